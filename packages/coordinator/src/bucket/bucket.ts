@@ -1,0 +1,143 @@
+// What programs can do with a bucket: photos that have a name, and no shard id. open-bucket.ts leads to the code of each call.
+import type { BlobHeaders } from '@backpack/protocol'
+import type { Readable } from 'node:stream'
+
+/** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
+export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>
+
+export interface ListedPhoto {
+  readonly name: string
+  readonly sizeBytes: number
+  /** With its quotes. */
+  readonly etag: string
+  /** Sixteen hex digits. */
+  readonly version: string
+  /** CRC-32 of all bytes, as eight hex digits. */
+  readonly checksum: string
+  readonly modifiedAtMs: number
+  /** Where it is now. No call needs it. */
+  readonly shardId: string
+}
+
+export interface Photo extends ListedPhoto {
+  readonly contentType: string
+  readonly headers: BlobHeaders | undefined
+  readonly expiresAtMs: number | undefined
+}
+
+export interface OpenPhoto {
+  readonly photo: Photo
+  /** The bytes that the body has, both included. Undefined if no range was asked for. */
+  readonly range: { readonly start: number; readonly end: number } | undefined
+  /** Ends with an error if the rest cannot be read. Read it to its end, or destroy it. */
+  readonly body: Readable
+}
+
+/** From `start` to `end`, which is included and may be behind the photo's, or the `last` so many bytes. */
+export type PhotoRange =
+  | { readonly start: number; readonly end?: number | undefined }
+  | { readonly last: number }
+
+/** ETags with commas between them, or `*`. If one does not hold, the call throws PRECONDITION_FAILED (details.exists). */
+export interface WriteConditions {
+  readonly ifMatch?: string | undefined
+  readonly ifNoneMatch?: string | undefined
+}
+
+export interface PhotoOptions {
+  /** Default: by the extension of the name. */
+  readonly contentType?: string | undefined
+  /** Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`. */
+  readonly headers?: BlobHeaders | undefined
+  /** From then on the photo counts as deleted. */
+  readonly expiresAtMs?: number | undefined
+}
+
+export interface BodyOptions {
+  /** How many bytes the body must have. A photo of more than 1 GiB needs it. */
+  readonly sizeBytes?: number | undefined
+  /** Who uploads, for the limits that clients share. */
+  readonly client?: string | undefined
+}
+
+export interface PageOptions {
+  readonly prefix?: string | undefined
+  /** Names that have this behind the prefix are listed together, up to there, like the files of a folder. */
+  readonly delimiter?: string | undefined
+  /** Go on behind this name or folder. */
+  readonly after?: string | undefined
+  /** Photos and folders together. 1 to 1,000, which is the default. */
+  readonly limit?: number | undefined
+}
+
+/** In the order of UTF-8 bytes. */
+export interface PhotoPage {
+  readonly photos: readonly ListedPhoto[]
+  readonly prefixes: readonly string[]
+  /** The `after` of the next page. Undefined if this is the last one. */
+  readonly next: string | undefined
+}
+
+/**
+ * A name is any well-formed text of 1 to 1,024 bytes. Nothing here checks the access list. Every call can throw BUCKET_UNKNOWN,
+ * NAME_INVALID, NAME_TOO_LONG, and NODES_AWAY if the answer depends on a shard that is away.
+ */
+export interface Bucket<Body = PhotoBody> {
+  readonly name: string
+  /** Replaces the photo of this name, wherever it is. Has the guarantees and errors of Coordinator.put(). */
+  put(name: string, body: Body, options?: PhotoOptions & BodyOptions & WriteConditions): Promise<ListedPhoto>
+  /** Undefined if there is no such photo. Throws RANGE_INVALID (details.sizeBytes). */
+  get(name: string, options?: { readonly range?: PhotoRange | undefined }): Promise<OpenPhoto | undefined>
+  head(name: string): Promise<Photo | undefined>
+  /** Returns whether there was such a photo. */
+  delete(name: string, options?: WriteConditions): Promise<boolean>
+  /** Has every photo that was acknowledged before the call, and none that was deleted before it. */
+  list(options?: PageOptions): Promise<PhotoPage>
+  readonly uploads: PartUploads<Body>
+}
+
+export interface UploadAddress {
+  readonly name: string
+  readonly uploadId: string
+}
+
+export interface UploadedPart extends Pick<ListedPhoto, 'sizeBytes' | 'etag' | 'checksum' | 'modifiedAtMs'> {
+  /** 1 to 10,000. */
+  readonly number: number
+}
+
+export interface UploadPage {
+  /** By name, then by age. */
+  readonly uploads: readonly (UploadAddress & { readonly startedAtMs: number })[]
+  readonly prefixes: readonly string[]
+  /** For the next page. Undefined if this is the last one. */
+  readonly next: { readonly after: string; readonly afterUploadId: string | undefined } | undefined
+}
+
+export interface CompleteOptions extends WriteConditions {
+  /** Every part but the last must have so many bytes, or the call throws PART_TOO_SMALL. Default: 0. */
+  readonly partBytesMin?: number | undefined
+  /** The CRC-32 that the whole must have, or the call throws CHECKSUM_MISMATCH. */
+  readonly checksum?: string | undefined
+}
+
+/** Photos that come in parts. Calls throw UPLOAD_UNKNOWN once the upload was completed or aborted, or is a day old. */
+export interface PartUploads<Body = PhotoBody> {
+  begin(name: string, options?: PhotoOptions): Promise<UploadAddress>
+  /** Throws PART_INVALID for a wrong number. */
+  putPart(
+    part: UploadAddress & { readonly number: number },
+    body: Body,
+    options?: BodyOptions,
+  ): Promise<UploadedPart>
+  /** The last one that came of each number, in the order of the numbers. */
+  parts(upload: UploadAddress): Promise<UploadedPart[]>
+  /** Makes a photo of these parts. It may be repeated. Throws PART_INVALID if one is unknown, or if their numbers do not rise. */
+  complete(
+    upload: UploadAddress,
+    parts: readonly Pick<UploadedPart, 'number' | 'etag'>[],
+    options?: CompleteOptions,
+  ): Promise<ListedPhoto>
+  abort(upload: UploadAddress): Promise<void>
+  list(options?: PageOptions & { readonly afterUploadId?: string | undefined }): Promise<UploadPage>
+}
