@@ -3,11 +3,13 @@ import type {
   AclEntry,
   ClusterSnapshot,
   DaemonEntry,
+  NamedBucket,
   ServerNode,
   Shard,
   ShardAccess,
 } from './cluster-snapshot.js'
 import type { ShardAclEntry } from './schema/acl-schemas.js'
+import type { BucketEntry, BucketsMap } from './schema/buckets-map.js'
 import { urlOf } from '@backpack/protocol'
 import type { QueueConfig, ServersMap, ShardSize, ShardsMap } from './schema/znode-schemas.js'
 
@@ -18,6 +20,7 @@ export interface ModelParts {
   readonly sizes: ReadonlyMap<string, ShardSize>
   /** By shard id. No entry: the shard has no ACL. 'unreadable': nobody may use the shard. */
   readonly acls: ReadonlyMap<string, ShardAclEntry | 'unreadable'>
+  readonly buckets?: BucketsMap | undefined
   readonly adminAcl: ShardAclEntry | 'unreadable' | undefined
   readonly queue: QueueConfig | undefined
   readonly daemons: readonly DaemonEntry[]
@@ -56,10 +59,24 @@ export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
   return Object.freeze({
     servers,
     shards,
+    buckets: new Map(
+      [...(parts.buckets ?? [])].map(([name, entry]) => [name, bucketOf(name, entry, shards)]),
+    ),
     queue: parts.queue === undefined ? undefined : freezeQueue(parts.queue),
     daemons: Object.freeze([...parts.daemons]),
     adminAccess: accessOf(parts.adminAcl),
     problems: Object.freeze([...parts.problems, ...findContradictions(parts)]),
+  })
+}
+
+function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, Shard>): NamedBucket {
+  return Object.freeze({
+    name,
+    shards: Object.freeze(entry.shards.flatMap(({ id }) => shards.get(id) ?? [])),
+    writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
+    access: accessOf({ acl: entry.acl }),
+    cors: entry.cors,
+    createdAtMs: entry.createdAtMs,
   })
 }
 
@@ -78,7 +95,7 @@ function freezeQueue({ key, servers }: QueueConfig) {
   return Object.freeze({ key, servers: Object.freeze(addresses) })
 }
 
-function findContradictions({ servers, shards }: ModelParts): string[] {
+function findContradictions({ servers, shards, buckets }: ModelParts): string[] {
   const problems: string[] = []
   const shardOf = new Map<string, string>()
   for (const [id, { nodes }] of shards) {
@@ -88,6 +105,10 @@ function findContradictions({ servers, shards }: ModelParts): string[] {
       if (other !== undefined) problems.push(`Server ${node} is in two shards: ${other} and ${id}`)
       shardOf.set(node, id)
     }
+  }
+  for (const [name, bucket] of buckets ?? []) {
+    for (const { id } of bucket.shards)
+      if (!shards.has(id)) problems.push(`Bucket ${name} names shard ${id}, which is unknown`)
   }
   return problems
 }

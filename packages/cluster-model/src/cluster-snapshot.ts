@@ -58,6 +58,27 @@ export interface Shard {
   readonly blobsMax: number | undefined
 }
 
+/** What pages of other sites may ask of a bucket, as in S3. An origin or header may have one `*`. */
+export interface CorsRule {
+  readonly id?: string | undefined
+  readonly origins: readonly string[]
+  readonly methods: readonly string[]
+  readonly headers: readonly string[]
+  readonly exposeHeaders: readonly string[]
+  readonly maxAgeSeconds?: number | undefined
+}
+
+/** Shards with one namespace and one access list. The lists of these shards say nothing about its photos. */
+export interface NamedBucket {
+  readonly name: string
+  readonly shards: readonly Shard[]
+  /** For each of its shards by id, also for one that the model has lost: from when on it takes photos, in ms since 1970. */
+  readonly writableAtMs: ReadonlyMap<string, number>
+  readonly access: ShardAccess
+  readonly cors: readonly CorsRule[]
+  readonly createdAtMs: number
+}
+
 export interface QueueAddresses {
   readonly key: string
   readonly servers: readonly { readonly host: string; readonly port: number }[]
@@ -77,6 +98,7 @@ export interface DaemonEntry {
 export interface ClusterSnapshot {
   readonly servers: ReadonlyMap<string, ServerNode>
   readonly shards: ReadonlyMap<string, Shard>
+  readonly buckets: ReadonlyMap<string, NamedBucket>
   /** Undefined while `/queue` is missing or unreadable. */
   readonly queue: QueueAddresses | undefined
   readonly daemons: readonly DaemonEntry[]

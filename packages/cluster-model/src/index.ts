@@ -5,7 +5,9 @@ export {
   type AclEntry,
   aclFlags,
   type ClusterSnapshot,
+  type CorsRule,
   type DaemonEntry,
+  type NamedBucket,
   type QueueAddresses,
   type ServerNode,
   type Shard,
@@ -28,6 +30,14 @@ export {
   setQueue,
   setShardWritable,
 } from './edit/edit-cluster.js'
+export {
+  addBucket,
+  allowUser,
+  denyUser,
+  growBucket,
+  removeBucket,
+  setBucketCors,
+} from './edit/edit-buckets.js'
 export { restoreModel, saveModel } from './edit/kept-model.js'
 export { LocalQueue } from './queue/local-queue.js'
 export { inspectRedis, type RedisInspection } from './queue/inspect-redis.js'
@@ -67,6 +77,7 @@ export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file-tree.js'
 export { openTree, type TreeAddress } from './tree/open-tree.js'
 export { keepNode, type KeptNode } from './tree/keep-node.js'
+export { takeLock, type TreeLock } from './tree/tree-lock.js'
 export { writeNode } from './tree/write-node.js'
 export { ZooKeeperTree } from './tree/zookeeper-tree.js'
 export { type ClusterWatch, watchCluster } from './watch-cluster.js'

@@ -1,13 +1,21 @@
 // Follows the model in the tree and gives it as frozen snapshots. While the tree is away, the last snapshot stays.
 import { buildSnapshot } from './build-snapshot.js'
-import type { ClusterSnapshot, ShardAccess } from './cluster-snapshot.js'
+import type { ClusterSnapshot } from './cluster-snapshot.js'
 import { ClusterError, isClusterError } from '@backpack/protocol'
+import { sameSnapshot } from './same-snapshot.js'
 import type { ShardAclEntry } from './schema/acl-schemas.js'
 import type { ShardSize } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { WatchedDaemons } from './watched-daemons.js'
 import { WatchedZnode } from './watched-znode.js'
-import { queueCodec, serversMapCodec, shardAclCodec, shardSizeCodec, shardsMapCodec } from './znode-codec.js'
+import {
+  bucketsMapCodec,
+  queueCodec,
+  serversMapCodec,
+  shardAclCodec,
+  shardSizeCodec,
+  shardsMapCodec,
+} from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
 /** Changes within this time make one snapshot. */
@@ -72,6 +80,7 @@ class TreeWatch implements ClusterWatch {
   readonly #servers
   readonly #shards
   readonly #queue
+  readonly #buckets
   readonly #adminAcl
   readonly #daemons
   readonly #sizes = new Map<string, WatchedZnode<ShardSize>>()
@@ -98,6 +107,9 @@ class TreeWatch implements ClusterWatch {
     })
     this.#adminAcl = this.#follow((changed) => {
       return new WatchedZnode(tree, treePaths.adminAcl, shardAclCodec, { changed, optional: true })
+    })
+    this.#buckets = this.#follow((changed) => {
+      return new WatchedZnode(tree, treePaths.bucketsMap, bucketsMapCodec, { changed, optional: true })
     })
     this.#daemons = this.#follow((changed) => new WatchedDaemons(tree, changed))
     this.#snapshot = this.#build()
@@ -227,6 +239,7 @@ class TreeWatch implements ClusterWatch {
       this.#shards,
       this.#queue,
       this.#adminAcl,
+      this.#buckets,
       ...this.#sizes.values(),
       ...this.#acls.values(),
     ]
@@ -252,6 +265,7 @@ class TreeWatch implements ClusterWatch {
       shards: this.#shards.value ?? new Map(),
       sizes: new Map(sizes),
       acls: new Map(acls),
+      buckets: this.#buckets.value,
       adminAcl: aclOf(this.#adminAcl),
       queue: this.#queue.value,
       daemons: this.#daemons.entries,
@@ -263,20 +277,4 @@ class TreeWatch implements ClusterWatch {
 /** An ACL that exists but was never understood keeps everybody out. So does one that could not be read. */
 function aclOf({ value, neverThere }: WatchedZnode<ShardAclEntry>): ShardAclEntry | 'unreadable' | undefined {
   return value ?? (neverThere ? undefined : 'unreadable')
-}
-
-/** After a reconnection everything is read again, usually without a change. */
-function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): boolean {
-  return describe(one) === describe(other)
-}
-
-function describe({ servers, shards, adminAccess, ...rest }: ClusterSnapshot): string {
-  const accesses = [...[...shards.values()].map(({ access }) => access), adminAccess].map(describeAccess)
-  return JSON.stringify([[...servers.values()], [...shards.values()], accesses, rest])
-}
-
-/** Secrets hide their text, so tokens are revealed to notice a change. The text is only compared. */
-function describeAccess(access: ShardAccess): unknown {
-  if (typeof access === 'string') return access
-  return [...access.users.values()].map(({ user, token, flags }) => [user, token.reveal(), flags])
 }

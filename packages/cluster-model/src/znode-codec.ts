@@ -3,6 +3,7 @@
 import type { z } from 'zod'
 import { ClusterError } from '@backpack/protocol'
 import { type ShardAclEntry, shardAclSchema } from './schema/acl-schemas.js'
+import { type BucketsMap, bucketsMapSchema } from './schema/buckets-map.js'
 import {
   type RepairRequest,
   repairRequestSchema,
@@ -51,9 +52,12 @@ export const shardSizeCodec: ZnodeCodec<ShardSize> = {
 
 export const shardAclCodec: ZnodeCodec<ShardAclEntry> = {
   decode: (path, data) => decode(shardAclSchema, path, data, { secret: true }),
-  // Tokens are written only here.
-  encode: ({ acl, ...rest }) =>
-    encode({ acl: acl.map(({ token, ...entry }) => ({ ...entry, token: token.reveal() })), ...rest }),
+  encode: (entry) => encode(writeAcl(entry)),
+}
+
+export const bucketsMapCodec: ZnodeCodec<BucketsMap> = {
+  decode: (path, data) => decode(bucketsMapSchema, path, data, { secret: true }),
+  encode: (buckets) => encode(byId(buckets, writeAcl)),
 }
 
 export const queueCodec: ZnodeCodec<QueueConfig> = {
@@ -110,6 +114,11 @@ function encode(value: unknown): Buffer {
 
 function byId<Entry>(entries: ReadonlyMap<string, Entry>, write: (entry: Entry) => object): object {
   return Object.fromEntries([...entries].map(([id, entry]) => [id, write(entry)]))
+}
+
+/** Tokens are written only here. */
+function writeAcl({ acl, ...rest }: Pick<ShardAclEntry, 'acl'>): object {
+  return { acl: acl.map(({ token, ...entry }) => ({ ...entry, token: token.reveal() })), ...rest }
 }
 
 /** Keeps unknown fields. */

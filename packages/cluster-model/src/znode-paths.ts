@@ -7,6 +7,10 @@ export const treePaths = {
   shardSize: (shardId: string) => `/shard-size-${shardId}`,
   /** Who may use a shard, and its limits. Without it everybody may use the shard. */
   shardAcl: (shardId: string) => `/shard-acl-${shardId}`,
+  /** The buckets that have a name of their own. */
+  bucketsMap: '/buckets-map',
+  /** One ephemeral child for each name that is being written under a condition. */
+  nameLocks: '/name-locks',
   /** Who may administer. */
   adminAcl: '/admin-acl',
   /** One ephemeral child per running daemon. */

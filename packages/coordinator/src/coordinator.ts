@@ -13,6 +13,8 @@ import { type BlobHeaders, ClusterError, detailsOfOptions, isReachable } from '@
 import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import type { AlarmNews } from './alarms/alarm-news.js'
+import type { Bucket } from './bucket/bucket.js'
+import { openBucket } from './bucket/open-bucket.js'
 import { type DeleteReceipt, handleDelete } from './delete/handle-delete.js'
 import { handlePut, type PutReceipt } from './upload/handle-put.js'
 import { handleGet, handleHead, type OpenBlob } from './read/handle-read.js'
@@ -111,6 +113,14 @@ export class Coordinator implements AsyncDisposable {
    */
   onAlarms(listener: (news: AlarmNews) => void): () => void {
     return this.#parts.alarms.onNews(listener)
+  }
+
+  /** The photos of a bucket, by their names alone. */
+  bucket(name: string): Bucket {
+    return openBucket(this.#parts, name, async (call) => {
+      this.#assertOpen()
+      return this.#track(call())
+    })
   }
 
   /** Stores a blob, with the guarantees and errors of handlePut(). Also throws COORDINATOR_CLOSED, COPIES_INVALID and HEADERS_INVALID. */

@@ -1,13 +1,20 @@
+import type { ClusterSnapshot as WholeSnapshot } from '@backpack/cluster-model'
+
+/** A program that makes one for scoreShards() may leave out the buckets. */
+export type ClusterSnapshot = Omit<WholeSnapshot, 'buckets'> & Partial<Pick<WholeSnapshot, 'buckets'>>
+
 export {
+  addBucket,
   addServer,
   addShard,
-  type ClusterSnapshot,
   type ClusterTree,
   type EditOptions,
   type EditReport,
   FileTree,
+  growBucket,
   initCluster,
   LocalQueue,
+  type NamedBucket,
   openTree,
   removeServer,
   type ReplicationQueue,
@@ -29,6 +36,18 @@ export {
 export type { Alarm } from './alarms/alarm.js'
 export type { AlarmCode, Severity } from './alarms/alarm-kinds.js'
 export type { AlarmNews } from './alarms/alarm-news.js'
+export type {
+  Bucket,
+  ListedPhoto,
+  OpenPhoto,
+  PageOptions,
+  PartUploads,
+  Photo,
+  PhotoOptions,
+  PhotoPage,
+  PhotoRange,
+  WriteConditions,
+} from './bucket/bucket.js'
 export { Coordinator, type PutBlobOptions } from './coordinator.js'
 export type { GatewayDoor, GatewayListening } from '@backpack/gateway'
 export type { DeleteReceipt } from './delete/handle-delete.js'

@@ -97,6 +97,19 @@ export const coordinatorLimits = {
   /** Every fifth round asks all nodes, not only those that failed. */
   probeAllRounds: 5,
   probeAnswerMs: 2_000,
+  /** For so many names in buckets, and for so long, a coordinator remembers the shard. */
+  knownPlacesMax: 100_000,
+  knownPlaceMs: 60_000,
+  /** How long a write with a condition waits for others of the same name. */
+  nameLockMs: 10_000,
+  /** How long a listing waits for a store that makes its index of names. */
+  nameIndexMs: 5_000,
+  /** An upload in parts ends after this time. */
+  partUploadMs: 86_400_000,
+  /** Parts stay so long after their photo or upload has gone, for requests that are under way. */
+  partsGraceMs: 300_000,
+  /** How often the leading coordinator looks for parts that nobody has removed. */
+  partsSweepEveryMs: 3_600_000,
   statsdEveryMs: 10_000,
   /** How many parked tasks are listed. */
   parkedListedMax: 1_000,

@@ -8,6 +8,7 @@ import {
 import { HttpNodeClient, StoreRequests } from '@backpack/store-client'
 import { BodyReader } from '@backpack/http-server'
 import { AlarmWatch } from './alarms/alarm-watch.js'
+import { PartsUpkeep } from './bucket/parts-upkeep.js'
 import type { CoordinatorParts } from './parts.js'
 import { InFlight } from './receive/in-flight.js'
 import { ClockCheck } from './nodes/clock-check.js'
@@ -15,6 +16,7 @@ import { NodeStats } from './nodes/node-stats.js'
 import { WriteMeasurements } from './nodes/write-measurements.js'
 import { SharedDraw } from './nodes/shared-draw.js'
 import { NodeHealth } from './nodes/node-health.js'
+import { KnownPlaces } from './nodes/known-places.js'
 import { LateNodes } from './nodes/late-nodes.js'
 import { NodeProbe } from './nodes/node-probe.js'
 import type { ResolvedOptions } from './options.js'
@@ -74,11 +76,14 @@ export function makeParts(
   const givenUp = new GivenUpCopies({ nodes, health, limits, log })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
   const parts: CoordinatorParts = {
+    tree,
     watch,
     nodes,
     reads,
     signs: clusterSecret !== undefined,
     health,
+    places: new KnownPlaces(limits),
+    releaseParts: (owner) => upkeep.release(owner),
     lateNodes: new LateNodes(limits.lateNodeTriedEveryMs),
     isUp: ({ id }) => health.isUp(id),
     queue: queueLink,
@@ -98,6 +103,7 @@ export function makeParts(
     freeSpaceLimits,
   }
   const probe = new NodeProbe(parts)
+  const upkeep = new PartsUpkeep(parts, () => sizes.held)
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -107,6 +113,7 @@ export function makeParts(
     () => probe.close(),
     () => givenUp.close(),
     () => readRepair.close(),
+    () => upkeep.close(),
   )
   if (statsd !== undefined) {
     const reporter = new StatsdReporter(parts, statsd)

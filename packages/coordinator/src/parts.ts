@@ -1,5 +1,5 @@
 // The parts of a coordinator that its flows use. make-parts.ts puts them together.
-import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
+import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { AlarmWatch } from './alarms/alarm-watch.js'
 import type { InFlight } from './receive/in-flight.js'
@@ -9,6 +9,7 @@ import type { NodeStats } from './nodes/node-stats.js'
 import type { WriteMeasurements } from './nodes/write-measurements.js'
 import type { SharedDraw } from './nodes/shared-draw.js'
 import type { NodeHealth } from './nodes/node-health.js'
+import type { KnownPlaces } from './nodes/known-places.js'
 import type { LateNodes } from './nodes/late-nodes.js'
 import type { DaemonLog } from '@backpack/protocol'
 import type { QueueLink } from './queue/queue-link.js'
@@ -17,7 +18,15 @@ import type { UploadReceiver } from './receive/receive-upload.js'
 import type { GivenUpCopies } from './nodes/given-up-copies.js'
 import type { UploadCounters } from './receive/upload-counters.js'
 
+/** An upload in parts. */
+export interface PartsOwner {
+  readonly bucket: string
+  readonly name: string
+  readonly uploadId: string
+}
+
 export interface CoordinatorParts {
+  readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly nodes: NodeClient
   /** For reads whose answers are passed on as they arrive. They have connections of their own. */
@@ -25,6 +34,9 @@ export interface CoordinatorParts {
   /** Whether requests to the nodes are signed. */
   readonly signs: boolean
   readonly health: NodeHealth
+  readonly places: KnownPlaces
+  /** Has the parts of an upload removed some time later, except those that its photo has then. */
+  readonly releaseParts: (owner: PartsOwner) => void
   readonly lateNodes: LateNodes
   readonly queue: QueueLink
   readonly readRepair: ReadRepair

@@ -1,4 +1,5 @@
 // Names and addresses as clients give them. A photo's address is `<shard>:<name>`, split at the first colon.
+import { bucketOfName, storedNameBytesMax } from './bucket-names.js'
 import { ClusterError } from './errors.js'
 
 const nameBytesMax = 1024
@@ -14,14 +15,19 @@ export interface BlobAddress {
  * Throws NAME_INVALID, NAME_RESERVED or NAME_TOO_LONG.
  */
 export function checkName(name: string): void {
-  if (name === '') throw new ClusterError('NAME_INVALID', 'A name must have at least one byte')
-  if (!name.isWellFormed()) throw new ClusterError('NAME_INVALID', 'A name must be well-formed Unicode')
   if (controlCharacter.test(name)) {
     throw new ClusterError('NAME_INVALID', 'A name must hold no control characters')
   }
   if (name === 'stats' || name.startsWith('-/')) {
     throw new ClusterError('NAME_RESERVED', 'The names "stats" and "-/…" are the stores\' own')
   }
+  checkNameInBucket(name)
+}
+
+/** In a bucket every character is allowed, and no name is reserved. Throws NAME_INVALID or NAME_TOO_LONG. */
+export function checkNameInBucket(name: string): void {
+  if (name === '') throw new ClusterError('NAME_INVALID', 'A name must have at least one byte')
+  if (!name.isWellFormed()) throw new ClusterError('NAME_INVALID', 'A name must be well-formed Unicode')
   if (name.length > nameBytesMax || Buffer.byteLength(name) > nameBytesMax) {
     throw new ClusterError('NAME_TOO_LONG', `A name may have ${nameBytesMax} bytes`)
   }
@@ -31,6 +37,14 @@ export function checkName(name: string): void {
 export function nameOfTarget(target: string): string {
   const name = decodeTarget(target)
   checkName(name)
+  return name
+}
+
+/** Like nameOfTarget(), between daemons: the name may be in the namespace of a bucket. */
+export function storedNameOfTarget(target: string): string {
+  const name = decodeTarget(target)
+  const isInBucket = bucketOfName(name) !== undefined && name.isWellFormed()
+  if (!isInBucket || Buffer.byteLength(name) > storedNameBytesMax) checkName(name)
   return name
 }
 

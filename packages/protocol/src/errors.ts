@@ -48,6 +48,11 @@ export const clusterErrorCatalogue = {
   COPIES_INVALID: { status: 400 },
   COPIES_MISSING: { status: 503, retryAfterSeconds: 1 },
   NODES_AWAY: { status: 503, retryAfterSeconds: 1 },
+  // buckets
+  BUCKET_UNKNOWN: { status: 404 },
+  UPLOAD_UNKNOWN: { status: 404 },
+  PART_INVALID: { status: 400 },
+  PART_TOO_SMALL: { status: 400 },
   // access and the gateway
   ACCESS_DENIED: { status: 403 },
   NOTHING_FITS: { status: 503, retryAfterSeconds: 5 },

@@ -19,3 +19,13 @@ export function parseEtag(etag: string | undefined): BlobTag | undefined {
   const [, version, checksum] = etagPattern.exec(etag ?? '') ?? []
   return version === undefined || checksum === undefined ? undefined : { version, checksum }
 }
+
+/** The time in a version, in ms since 1970. */
+export function msOfVersion(version: string): number {
+  return Number.parseInt(version.slice(0, 12), 16)
+}
+
+/** A tombstone with this version wins over everything that is older than `version`, and loses to that. */
+export function versionBefore(version: string): string {
+  return formatVersion(BigInt(`0x${version}`) - 1n)
+}

@@ -1,5 +1,22 @@
 export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './addresses.js'
-export { addressOfTarget, type BlobAddress, checkName, decodeTarget, nameOfTarget } from './blob-address.js'
+export {
+  bucketNameRule,
+  bucketOfName,
+  bucketOfPath,
+  isBucketName,
+  namespaceOf,
+  storedNameBytesMax,
+} from './bucket-names.js'
+export { combineChecksums } from './combine-checksums.js'
+export {
+  addressOfTarget,
+  type BlobAddress,
+  checkName,
+  checkNameInBucket,
+  storedNameOfTarget,
+  decodeTarget,
+  nameOfTarget,
+} from './blob-address.js'
 export { ReusedBuffers } from './reused-buffers.js'
 export {
   batchBlobBytesMax,
@@ -32,7 +49,7 @@ export {
 } from './errors.js'
 export { blamesRequest, meaningOf, type Refusal, refusalOf } from './error-codes.js'
 export { reasonFields, recordChoice } from './explain-answer.js'
-export { type BlobTag, formatVersion, parseEtag, versionPattern } from './etag.js'
+export { type BlobTag, formatVersion, msOfVersion, parseEtag, versionBefore, versionPattern } from './etag.js'
 export {
   lineageTarget,
   lineageVerdicts,
@@ -108,7 +125,7 @@ export {
   type PhotoLifetime,
   uncached,
 } from './cache-control.js'
-export { type BlobHeaders, headerLines, headersToKeep, isKeptHeader } from './kept-headers.js'
+export { type BlobHeaders, headerLines, headersInLines, headersToKeep, isKeptHeader } from './kept-headers.js'
 export {
   type BlobDetails,
   detailsHeader,

@@ -61,6 +61,17 @@ export function headerLines(kept: BlobHeaders): Buffer {
   return Buffer.from(lines.sort().join(''), 'latin1')
 }
 
+/** Reads what headerLines() returns. Undefined if there are none. */
+export function headersInLines(lines: Buffer): BlobHeaders | undefined {
+  if (lines.length === 0) return undefined
+  const headers: Record<string, string> = {}
+  for (const line of lines.toString('latin1').split('\r\n')) {
+    const colon = line.indexOf(': ')
+    if (colon > 0) headers[line.slice(0, colon)] = line.slice(colon + 2)
+  }
+  return headers
+}
+
 function checkedValue(name: string, value: string): string {
   if (!valuePattern.test(value)) throw invalid(`The value of ${name} has characters that no header can have`)
   if (!name.startsWith(ownPrefix) && value.length > valueBytesMax)

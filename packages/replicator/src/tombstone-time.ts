@@ -40,8 +40,3 @@ export async function askTombstoneTime(
   const safeBeforeMs = standalone ? 0 : (tombstonesSafeBeforeMs ?? 0)
   return { safeBeforeMs, isKnown, standalone, clockMs, damaged }
 }
-
-/** The time in a version of sixteen hex digits, in ms since 1970. */
-export function msOfVersion(version: string): number {
-  return Number.parseInt(version.slice(0, 12), 16)
-}

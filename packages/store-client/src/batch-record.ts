@@ -14,7 +14,7 @@ import type { PutNodeOptions } from './node-client.js'
 export const gatheredBytesMax = 256 * 1024
 
 /** No name of a store's own, and no character that a request target cannot have. */
-const pathPattern = /^\/(?!-\/|stats)[!"$-~]{1,3072}$/
+const pathPattern = /^\/(?!-\/(?![bup]\/)|stats)[!"$-~]{1,3072}$/
 const typePattern = /^[ -~]{0,255}$/
 const checksumPattern = /^[0-9a-f]{8}$/
 const nothing = Buffer.alloc(0)

@@ -25,6 +25,8 @@ export type SendBatch<Result> = (
   records: readonly BatchRecord[],
 ) => Promise<readonly (Result | Error)[] | undefined>
 
+type Takers = Pick<BatchTakers, 'has' | 'refused'>
+
 interface Waiting<Result> {
   readonly photo: GatheredRequest<Result>
   readonly record: BatchRecord
@@ -52,13 +54,13 @@ interface Gate<Result> {
 }
 
 export class GatheredRequests<Result> {
-  readonly #takers: BatchTakers
+  readonly #takers: Takers
   readonly #send: SendBatch<Result>
   readonly #patience: Patience
   /** By address, as long as something is on its way there. */
   readonly #gates = new Map<string, Gate<Result>>()
 
-  constructor(takers: BatchTakers, send: SendBatch<Result>, patience = noPatience) {
+  constructor(takers: Takers, send: SendBatch<Result>, patience = noPatience) {
     this.#takers = takers
     this.#send = send
     this.#patience = patience

@@ -1,6 +1,13 @@
 // Talks to store nodes over HTTP, with one connection pool per node. Redirects are not followed: a store sends none, and only the
 // model decides which node to ask.
-import { ClusterError, headersOfDetails, inDoubtHeader, problemsOf, type Secret } from '@backpack/protocol'
+import {
+  bucketOfPath,
+  ClusterError,
+  headersOfDetails,
+  inDoubtHeader,
+  problemsOf,
+  type Secret,
+} from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import { crc32 } from 'node:zlib'
 import * as z from 'zod'
@@ -10,7 +17,7 @@ import { DetailsKeepers, ofEarlierRelease } from './details-keepers.js'
 import { hasDetails } from './details-of-answer.js'
 import { GatheredRequests } from './gathered-requests.js'
 import { identifyStore } from './identify-store.js'
-import type { StoreNode } from './node-client.js'
+import { NameLookups } from './name-lookups.js'
 import {
   blobOf,
   drain,
@@ -32,6 +39,7 @@ import type {
   PutNodeOptions,
   PutNodeResult,
   ResendableBody,
+  StoreNode,
   UndeleteNodeOptions,
   UndeleteNodeResult,
 } from './node-client.js'
@@ -68,6 +76,7 @@ export class HttpNodeClient implements NodeClient {
   readonly #batches: StoreRequests
   readonly #detailsKeepers = new DetailsKeepers((node) => this.getJson(node, '/-/stats'))
   readonly #gathered: GatheredRequests<PutNodeResult>
+  readonly #lookups: NameLookups
   /** For whoever knows in advance what goes from one store to another. */
   readonly batches: PhotoBatches
 
@@ -85,6 +94,7 @@ export class HttpNodeClient implements NodeClient {
     const takers = new BatchTakers((node) => this.getJson(node, '/-/stats'))
     this.batches = new PhotoBatches(batches, takers)
     this.#gathered = new GatheredRequests(takers, (node, records) => sendBatch(batches, node, records))
+    this.#lookups = new NameLookups(batches, this)
     this.#clusterSecret = clusterSecret
   }
 
@@ -93,6 +103,10 @@ export class HttpNodeClient implements NodeClient {
     if (answer.status !== 200) return this.#absent(node, answer)
     await drain(answer)
     return { outcome: 'found', blob: blobOf(node, answer) }
+  }
+
+  lookUp(node: StoreNode, name: string): Promise<HeadResult> {
+    return this.#lookups.ask(node, name)
   }
 
   /** The stream fails with NODE_AWAY when it is read and the node sends nothing for `idleMs`. */
@@ -264,7 +278,8 @@ export class HttpNodeClient implements NodeClient {
   }
 
   #requestsFor({ method, path }: StoreRequest): StoreRequests {
-    return method === 'DELETE' || path.startsWith('/-/') ? this.#others : this.#requests
+    const isOwn = path.startsWith('/-/') && bucketOfPath(path) === undefined
+    return method === 'DELETE' || isOwn ? this.#others : this.#requests
   }
 
   async #absent(node: StoreNode, answer: NodeAnswer): Promise<Absence> {

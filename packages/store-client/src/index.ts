@@ -6,7 +6,14 @@ export { needsUpgrade } from './details-keepers.js'
 export { exactBody } from './exact-body.js'
 export { GatheredRequests } from './gathered-requests.js'
 export { HttpNodeClient, type HttpNodeClientOptions } from './http-node-client.js'
-export { checksumOfEtag, drain, readLate, readText } from './node-answers.js'
+export {
+  blobOf,
+  checksumOfEtag,
+  drain,
+  readLate,
+  readText,
+  refusalOf,
+} from './node-answers.js'
 export { identifyStore } from './identify-store.js'
 export type {
   DeleteNodeResult,

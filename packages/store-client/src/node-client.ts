@@ -118,6 +118,8 @@ export type ResendableBody = Buffer | (() => Readable)
  */
 export interface NodeClient extends AsyncDisposable {
   head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult>
+  /** Like head(), but by name, and together with others of the same moment. The blob has no date and no checksum of details. */
+  lookUp(node: StoreNode, name: string): Promise<HeadResult>
   get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult>
   put(node: StoreNode, path: string, body: ResendableBody, options: PutNodeOptions): Promise<PutNodeResult>
   /** Whether a blob with details can go there. An earlier release drops them. True if the node does not say. Throws NODE_AWAY. */

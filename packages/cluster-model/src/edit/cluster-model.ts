@@ -1,6 +1,7 @@
 // The model as edits see it: the content of the znodes and their versions. A missing znode is undefined.
 import { ClusterError, codeOf } from '@backpack/protocol'
 import type { ShardAclEntry } from '../schema/acl-schemas.js'
+import type { BucketsMap } from '../schema/buckets-map.js'
 import {
   idSchema,
   type QueueConfig,
@@ -10,6 +11,7 @@ import {
 } from '../schema/znode-schemas.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import {
+  bucketsMapCodec,
   queueCodec,
   serversMapCodec,
   shardAclCodec,
@@ -23,6 +25,7 @@ export interface ClusterModel {
   readonly servers: ServersMap | undefined
   readonly shards: ShardsMap | undefined
   readonly queue: QueueConfig | undefined
+  readonly buckets?: BucketsMap | undefined
   /** The size of the shard that the edit is about. */
   readonly size: ShardSize | undefined
 }
@@ -98,6 +101,7 @@ class ModelReader {
       servers: await this.read(treePaths.serversMap, serversMapCodec),
       shards: await this.read(treePaths.shardsMap, shardsMapCodec),
       queue: await this.read(treePaths.queue, queueCodec),
+      buckets: await this.read(treePaths.bucketsMap, bucketsMapCodec),
     }
   }
 }

@@ -17,7 +17,13 @@ const sizes = treePaths.shardSize('')
 const acls = treePaths.shardAcl('')
 
 /** In the order in which they are restored: nothing uses a shard before the last one is there. */
-const onlyOnce = [treePaths.adminAcl, treePaths.queue, treePaths.serversMap, treePaths.shardsMap]
+const onlyOnce = [
+  treePaths.adminAcl,
+  treePaths.bucketsMap,
+  treePaths.queue,
+  treePaths.serversMap,
+  treePaths.shardsMap,
+]
 
 export interface KeptModel {
   readonly servers: number

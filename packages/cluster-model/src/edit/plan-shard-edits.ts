@@ -11,6 +11,7 @@ import { shardSizeCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { type ClusterModel, type InitialisedModel, requireInitialised } from './cluster-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse, requireId } from './edit-plan.js'
+import { planJoining } from './plan-named-buckets.js'
 import { warnOfSharedHosts, warnOfSingleNode } from './shard-warnings.js'
 
 export interface AddShardRequest {
@@ -71,7 +72,10 @@ export function planSetShardWritable(model: ClusterModel, { id, writable }: SetW
   }
   const changed = (present.read_only === true) === writable
   return {
-    writes: changed ? [writeShard(shards, id, { ...present, read_only: !writable })] : [],
+    writes: [
+      ...(writable ? planJoining(model, id) : []),
+      ...(changed ? [writeShard(shards, id, { ...present, read_only: !writable })] : []),
+    ],
     done: [writable ? `Enabled shard ${id} for writing` : `Shard ${id} is read-only now`],
     warnings,
   }

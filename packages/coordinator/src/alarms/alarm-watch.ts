@@ -43,6 +43,11 @@ export class AlarmWatch {
     return this.#judge(await this.#parts.queue.figures())
   }
 
+  /** Whether a replicator has found that the node is not what it was, and has not completed it yet. */
+  async isIncomplete(nodeId: string): Promise<boolean> {
+    return (await this.#notes.read()).pasts.get(nodeId)?.problem !== undefined
+  }
+
   /** Looks, and tells the listeners what is new. To be called every few seconds. */
   round(): Promise<void> {
     this.#round ??= this.#lookAndTell().finally(() => {

@@ -1,6 +1,6 @@
 // Reads a file that a command is given, or standard input for `-`. Secrets are given this way, never as arguments.
 import { CliError } from '@backpack/command-line'
-import { decodeText, TextError } from '@backpack/protocol'
+import { decodeText, TextError, Secret, secretBytesMax } from '@backpack/protocol'
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 
@@ -25,4 +25,11 @@ export async function readInput(file: string, { bytesMax }: { readonly bytesMax:
 /** The name of the input in messages. */
 export function nameOfInput(file: string): string {
   return file === '-' ? 'Standard input' : file
+}
+
+/** Only the line end is removed, because a token may contain spaces. Throws CliError. */
+export async function readToken(file: string): Promise<Secret> {
+  const text = (await readInput(file, { bytesMax: secretBytesMax + 2 })).replace(/\r?\n$/, '')
+  if (text === '') throw new CliError(`${nameOfInput(file)} is empty: it must hold a token.`)
+  return new Secret(text)
 }

@@ -1,5 +1,5 @@
 // Sends a delete to all nodes of the shard at once. Nodes that are away get it from the queue.
-import { type ServerNode, type Task } from '@backpack/cluster-model'
+import { type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
 import type { DeleteNodeResult, HeadResult } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
 import { askNode } from '../nodes/ask-node.js'
@@ -28,12 +28,23 @@ export async function handleDelete(
   const shard = shardToRead(parts, shardId)
   if (shard === undefined) return { outcome: 'missing' }
   const path = pathOfName(name)
-  const { nodes } = shard
-  const present = await findPresent(parts, nodes, path)
+  const present = await findPresent(parts, shard.nodes, path)
   if (present === undefined) return { outcome: 'missing' }
   // A node that did not answer may have a blob that is newer than the tombstone.
   if (present.deleted && present.everybodyAnswered) return { outcome: 'deleted', version: present.version }
-  let newest = present.version
+  return {
+    outcome: 'deleted',
+    version: await writeTombstones(parts, shard, { path, newerThan: present.version }),
+  }
+}
+
+/** The second half of handleDelete(), for whoever knows that the shard has the blob. Returns the version of the tombstones. */
+export async function writeTombstones(
+  parts: CoordinatorParts,
+  { id: shardId, nodes }: Shard,
+  { path, newerThan }: { readonly path: string; readonly newerThan: string },
+): Promise<string> {
+  let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = mintVersion(newest)
     const asked = nodesToAsk(parts, nodes)
@@ -50,7 +61,7 @@ export async function handleDelete(
       continue
     }
     if (away.length > 0) await queueDeletes(parts, { shardId, path, version, from: nodes, away })
-    return { outcome: 'deleted', version }
+    return version
   }
   throw new ClusterError('NODES_AWAY', `The nodes of shard ${shardId} do not all take the delete: try again`)
 }
@@ -110,7 +121,7 @@ async function headAt(
 }
 
 /** Undefined when the node is away or fails. */
-async function deleteAt(
+export async function deleteAt(
   parts: CoordinatorParts,
   node: ServerNode,
   path: string,
@@ -125,7 +136,8 @@ async function deleteAt(
   }
 }
 
-async function queueDeletes(
+/** Throws QUEUE_AWAY. */
+export async function queueDeletes(
   parts: CoordinatorParts,
   options: {
     readonly shardId: string

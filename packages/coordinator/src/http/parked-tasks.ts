@@ -1,6 +1,7 @@
-// `GET /-/queue/parked` names blobs. So somebody sees only the tasks of shards that he may read; administrators see all.
-import type { ClusterSnapshot, ParkedTask, Task } from '@backpack/cluster-model'
+// `GET /-/queue/parked` names blobs. So somebody sees only the tasks of shards and buckets that he may read; administrators see all.
+import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/cluster-model'
 import { plainRights } from '@backpack/gateway'
+import { bucketOfPath } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
 import type { CoordinatorParts } from '../parts.js'
 
@@ -10,17 +11,21 @@ export async function parkedTasksFor(
 ): Promise<ParkedTask[]> {
   const parked = await queue.queue.parked(limits.parkedListedMax)
   const { snapshot } = watch
-  const { shards, adminAccess } = snapshot
-  const guarded = [...shards.values()].some(({ access }) => access !== 'open')
+  const { shards, buckets, adminAccess } = snapshot
+  const guarded = [...shards.values(), ...buckets.values()].some(({ access }) => access !== 'open')
   const mayDo = plainRights(request)
   if (!guarded || (adminAccess !== 'open' && mayDo('admin', adminAccess))) return parked
-  const readable = new Map<string | undefined, boolean>([[undefined, false]])
+  const readable = new Map<ShardAccess, boolean>()
   return parked.filter(({ task }) => {
-    const id = shardOf(snapshot, task)
-    let mayRead = readable.get(id)
+    const bucket = bucketOfPath(task.path)
+    const owner = bucket === undefined ? shards.get(shardOf(snapshot, task) ?? '') : buckets.get(bucket)
+    const access = owner?.access ?? 'closed'
+    // To read a photo of a bucket, one has to know its name. Only writers see names here.
+    const right = bucket === undefined ? 'read' : 'write'
+    let mayRead = readable.get(access)
     if (mayRead === undefined) {
-      mayRead = mayDo('read', shards.get(id as string)?.access ?? 'closed')
-      readable.set(id, mayRead)
+      mayRead = mayDo(right, access)
+      readable.set(access, mayRead)
     }
     return mayRead
   })

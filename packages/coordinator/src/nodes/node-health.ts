@@ -5,6 +5,8 @@ export class NodeHealth {
   /** By node id, in ms since 1970. */
   readonly #downSinceMs = new Map<string, number>()
   readonly #answered = new Set<string>()
+  /** By node id, on the clock of performance.now(). */
+  readonly #lastFailureMs = new Map<string, number>()
   #wasChosen = false
 
   noteSuccess(nodeId: string): void {
@@ -32,7 +34,14 @@ export class NodeHealth {
     return wasChosen
   }
 
+  /** Whether the node may have missed writes within this time. */
+  hasFailedWithin(nodeId: string, timeMs: number): boolean {
+    const failedAtMs = this.#lastFailureMs.get(nodeId)
+    return failedAtMs !== undefined && performance.now() - failedAtMs < timeMs
+  }
+
   noteFailure(nodeId: string): void {
+    this.#lastFailureMs.set(nodeId, performance.now())
     if (!this.#downSinceMs.has(nodeId)) this.#downSinceMs.set(nodeId, Date.now())
   }
 

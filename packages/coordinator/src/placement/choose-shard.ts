@@ -9,7 +9,16 @@ import { measurementsOf } from './measurements-of.js'
 import { placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
 
+/** What the shards of a bucket have of a name. */
+export interface Predecessor {
+  /** It gets the upload if it can. */
+  shardId: string | undefined
+  /** The upload gets a later one. */
+  version: string | undefined
+}
+
 export interface PlacementRequest {
+  readonly predecessor?: Predecessor | undefined
   /** The shard that was asked for. Undefined leaves the choice to the coordinator. */
   readonly shardId?: string | undefined
   /** How many nodes the shard must have. Default: one. */
@@ -31,6 +40,8 @@ export interface PlacementRequest {
 export function chooseShard(parts: CoordinatorParts, request: PlacementRequest): Shard | undefined {
   const { shardId, tried, sizeBytes, onChoice } = request
   if (shardId !== undefined && tried.size > 0) return undefined
+  const former = shardId === undefined ? formerShard(parts, request) : undefined
+  if (former !== undefined) return former
   const isShared =
     shardId === undefined &&
     tried.size === 0 &&
@@ -49,6 +60,14 @@ export function chooseShard(parts: CoordinatorParts, request: PlacementRequest):
   }
   if (tried.size > 0) return undefined
   throw placementError(choice, request)
+}
+
+/** The shard that has the name. Undefined if there is none, or if it is full or away. */
+function formerShard(parts: CoordinatorParts, request: PlacementRequest): Shard | undefined {
+  const shard = parts.watch.snapshot.shards.get(request.predecessor?.shardId ?? '')
+  if (shard === undefined || request.mayUse?.(shard) === false || !shard.nodes.some(parts.isUp))
+    return undefined
+  return weighShards(parts, { ...request, shardId: shard.id }).candidates[0]?.shard
 }
 
 /** The shard that the uploads of this moment go to. Undefined if there is none, or if it is not as good for this one. */

@@ -62,7 +62,7 @@ export function isRated(score: ShardScore): score is RatedShard {
 
 /** Rates or excludes every shard of the model as the place of a new blob of `sizeBytes`. Pure. */
 export function scoreShards(
-  snapshot: ClusterSnapshot,
+  snapshot: Omit<ClusterSnapshot, 'buckets'>,
   measurements: Measurements,
   sizeBytes: number,
 ): ShardScore[] {
@@ -74,7 +74,7 @@ export function scoreShards(
 
 /** Undefined if every shard is excluded. Pure, except for `measurements.random`. */
 export function pickShard(
-  snapshot: ClusterSnapshot,
+  snapshot: Omit<ClusterSnapshot, 'buckets'>,
   measurements: Measurements,
   sizeBytes: number,
 ): Shard | undefined {

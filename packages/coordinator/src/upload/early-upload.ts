@@ -30,7 +30,8 @@ export class EarlyUpload {
     this.#shard = shard
     parts.inFlight.add(shard.id, sizeBytes)
     const whole = { ...blob, sizeBytes, body, checksum: '', arrival: this.#arrival }
-    this.#stored = uploadBlob(parts, { shard, blob: whole, copies: placement.copies })
+    const { copies, predecessor } = placement
+    this.#stored = uploadBlob(parts, { shard, blob: whole, copies, newerThan: predecessor?.version })
     // Nobody asks for it if the client goes away.
     this.#stored.catch(() => undefined)
   }

@@ -9,7 +9,7 @@ import {
   meaningOf,
   pathOfName,
 } from '@backpack/protocol'
-import { checkMayWrite, chooseShard } from '../placement/choose-shard.js'
+import { checkMayWrite, chooseShard, type Predecessor } from '../placement/choose-shard.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { CoordinatorParts } from '../parts.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
@@ -20,6 +20,8 @@ import { uploadBlob } from './upload-blob.js'
 
 export interface PutRequest {
   readonly name: string
+  /** Only for a bucket, which has checked the name and put its namespace before it. It may change until the body has come. */
+  readonly predecessor?: Predecessor | undefined
   /** Who uploads, for the limits that clients share. Default: this process. */
   readonly client?: string | undefined
   /** Called once, after the upload was admitted. */
@@ -69,7 +71,7 @@ export async function handlePut(parts: CoordinatorParts, request: PutRequest): P
     early.upload = EarlyUpload.begin(parts, { arriving, blob: blobOf(request), placement: request })
   }
   try {
-    checkName(request.name)
+    if (request.predecessor === undefined) checkName(request.name)
     checkMayWrite(parts, request)
     await checkRoom(parts, request)
     // The signature of a request needs the whole body.
@@ -119,7 +121,7 @@ async function storeSomewhere(
   { received, early }: { received: ReceivedBody; early: EarlyUpload | undefined },
 ): Promise<PutReceipt> {
   const { sizeBytes, body, checksum, contentType = request.contentType } = received
-  const { copies, name, details, shardId, mayUse, onChoice } = request
+  const { copies, name, details, shardId, mayUse, onChoice, predecessor } = request
   // Field by field: V8 makes slow objects of spreads.
   const blob = { name, path: pathOfName(name), contentType, details, sizeBytes, body, checksum }
   let begun = early
@@ -128,7 +130,8 @@ async function storeSomewhere(
   const givenUp: { readonly shard: Shard; readonly version: string }[] = []
   while (tried.size < parts.limits.shardsTriedMax) {
     const begunShard = begun?.shardNow()
-    const shard = begunShard ?? chooseShard(parts, { shardId, copies, sizeBytes, tried, mayUse, onChoice })
+    const shard =
+      begunShard ?? chooseShard(parts, { shardId, copies, sizeBytes, tried, mayUse, onChoice, predecessor })
     if (shard === undefined) break
     // A shard whose nodes did not all wait for the whole gets another chance.
     if (begunShard === undefined || begun?.wasInterrupted !== true) tried.add(shard.id)
@@ -136,7 +139,9 @@ async function storeSomewhere(
     try {
       const sent = begunShard === undefined ? undefined : begun?.finish(checksum)
       begun = undefined
-      const stored = await (sent ?? uploadBlob(parts, { shard, blob, copies }))
+      // In a bucket the highest version of all shards counts, and what was given up gets a tombstone.
+      const newerThan = givenUp.at(-1)?.version ?? predecessor?.version
+      const stored = await (sent ?? uploadBlob(parts, { shard, blob, copies, newerThan }))
       if (haveLeft(parts, shard, stored.nodes)) {
         tried.delete(shard.id)
         for (const version of stored.versions) givenUp.push({ shard, version })

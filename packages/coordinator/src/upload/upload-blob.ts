@@ -12,6 +12,8 @@ export interface UploadOptions {
   readonly blob: UploadedBlob
   /** How many nodes get it at once. Undefined: all that are up. */
   readonly copies: number | undefined
+  /** A version that another shard may have of the name. */
+  readonly newerThan?: string | undefined
 }
 
 export interface StoredBlob {
@@ -34,7 +36,7 @@ const triesMax = 4
  */
 export async function uploadBlob(parts: CoordinatorParts, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
-  let version = mintVersion()
+  let version = mintVersion(options.newerThan)
   for (let tries = 1; ; tries++) {
     const outcomes = await sendVersion(parts, options, version)
     if (outcomes.some((each) => each.outcome === 'stored' || (each.outcome === 'failed' && each.mayHaveIt)))

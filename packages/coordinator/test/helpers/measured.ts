@@ -30,6 +30,7 @@ export function snapshotOf(shards: readonly Shard[]): ClusterSnapshot {
     shards: new Map(shards.map((each) => [each.id, each])),
     queue: undefined,
     daemons: [],
+    buckets: new Map(),
     adminAccess: 'open',
     problems: [],
   }

@@ -139,10 +139,11 @@ export class LaneRequest<Own> {
     return true
   }
 
-  /** The other lane handles `stats…` and `-/…`, whether they were percent-encoded or not. */
+  /** The other lane handles `stats…` and `-/…`, whether they were percent-encoded or not, except for the photos of buckets. */
   #isReserved(): boolean {
     const { name, nameStart, nameEnd } = this
-    if (name[nameStart] === 0x2d && name[nameStart + 1] === 0x2f) return true
+    if (name[nameStart] === 0x2d && name[nameStart + 1] === 0x2f)
+      return name.toString('latin1', nameStart, nameStart + 4) !== '-/b/'
     return nameEnd - nameStart >= 5 && name.toString('latin1', nameStart, nameStart + 5) === 'stats'
   }
 }

@@ -1,7 +1,7 @@
 // Copies many small photos from one node to another with few requests. It does only what is simple. Everything else is left to
 // copyBlob(), which knows what to do when a node is away or refuses.
 import type { Task } from '@backpack/cluster-model'
-import { codeOf, nameOfTarget } from '@backpack/protocol'
+import { codeOf, storedNameOfTarget } from '@backpack/protocol'
 import type { FetchedPhotos, StoreNode } from '@backpack/store-client'
 import type { CopyParts } from './copy-parts.js'
 import { placeTask } from './place-task.js'
@@ -51,7 +51,7 @@ interface Wanted {
 }
 
 function wantedFor(task: Task): Wanted {
-  return { task, name: nameOfTarget(task.path), version: task.version }
+  return { task, name: storedNameOfTarget(task.path), version: task.version }
 }
 
 /** Returns the places of the photos that the target has now. */

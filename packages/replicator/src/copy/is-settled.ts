@@ -1,8 +1,8 @@
 // Recognises a task that outlived its photo. All nodes knew the photo and its deletion, and have dropped the tombstone since. Such a
 // task comes back with a queue server that was away for weeks.
 import type { ServerNode } from '@backpack/cluster-model'
-import { codeOf } from '@backpack/protocol'
-import { askTombstoneTime, msOfVersion } from '../tombstone-time.js'
+import { codeOf, msOfVersion } from '@backpack/protocol'
+import { askTombstoneTime } from '../tombstone-time.js'
 import type { CopyParts } from './copy-parts.js'
 
 /** Call this when no node has anything under the name. Rejects with the signal's reason. */

@@ -2,10 +2,11 @@
 // hint, because whoever can write to the queue's Redis can make one up, and the replicator signs its requests for him. So the
 // model says which nodes are asked, and these nodes say what is copied or deleted.
 import type { Task } from '@backpack/cluster-model'
-import { codeOf, messageOf, nameOfTarget, pathOfName } from '@backpack/protocol'
+import { codeOf, messageOf, storedNameOfTarget, pathOfName } from '@backpack/protocol'
 import type { CopyParts } from './copy-parts.js'
 import { copyBlob } from './copy-blob.js'
 import { deleteBlob } from './delete-blob.js'
+import { dropReplaced, successorsOf } from './drop-replaced.js'
 import { placeTask, type TaskPlace } from './place-task.js'
 import { done, failed, type TaskResult } from './task-result.js'
 
@@ -34,13 +35,15 @@ export async function runTask(
   if (typeof path !== 'string') return path
   const task = { ...given, path }
   if (task.op === 'delete' && !isHint) return deleteBlob(parts, task, place.target, signal)
+  const successors = successorsOf(task, place, parts.model.snapshot)
+  if (successors !== undefined) return dropReplaced(parts, { task, target: place.target, successors }, signal)
   return copyBlob(parts, { task, place, isHint }, signal)
 }
 
 /** The target of its name in the only spelling that cannot mean one of the stores' own routes. */
 function pathOfTask({ path }: Task): string | TaskResult {
   try {
-    return pathOfName(nameOfTarget(path))
+    return pathOfName(storedNameOfTarget(path))
   } catch (error) {
     if (codeOf(error) === undefined) throw error
     return { outcome: 'refused', reason: `No store takes this name: ${messageOf(error)}` }

@@ -2,6 +2,7 @@
 import type { ClusterWatch, Shard } from '@backpack/cluster-model'
 import type { DaemonLog } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
+import { compareAcross } from './compare-across.js'
 import { differenceIn, type RepairReport } from './repair-report.js'
 import type { ShardLeadership } from './shard-leadership.js'
 import { type ShardTombstones, tellTombstones } from './shard-tombstones.js'
@@ -13,7 +14,7 @@ export interface Compared {
 
 interface ReleaseParts {
   readonly watch: Pick<ClusterWatch, 'snapshot'>
-  readonly nodes: Pick<NodeClient, 'post'>
+  readonly nodes: Pick<NodeClient, 'post' | 'getStream' | 'lookUp' | 'delete'>
   readonly keepTombstonesMs: number
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
   readonly leadership: ShardLeadership
@@ -30,9 +31,19 @@ export async function releaseTombstones(
   const { signal } = leadership
   if (signal.aborted || !leadership.held()) return undefined
   const safeBeforeMs = Math.max(0, Math.min(beforeMs, tombstones.clockMs) - keepTombstonesMs)
+  // What is new since the last time, and once more what may go now: a shard may have come back from a backup since.
+  const { droppedBeforeMs } = tombstones
+  const spans = [
+    [droppedBeforeMs, safeBeforeMs],
+    [Math.max(droppedBeforeMs, leadership.comparedAcrossMs), beforeMs],
+  ] as const
+  const difference =
+    differenceIn(report) ??
+    (await compareAcross(shard, { nodes, snapshot: watch.snapshot, spans, beforeMs, signal }))
+  if (difference === undefined) leadership.comparedAcrossMs = beforeMs
   const reason =
     tombstones.obstacle ??
-    differenceIn(report) ??
+    difference ??
     (problem === undefined ? undefined : `the model has a problem: ${problem}`) ??
     (await tellTombstones(shard.nodes, safeBeforeMs, { nodes, signal }))
   if (reason !== undefined) {

@@ -1,8 +1,7 @@
 // Makes the nodes of one shard equal: read all digests, find the buckets that differ, list their names slice by slice, copy.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
-import { messageOf } from '@backpack/protocol'
-import { msOfVersion } from '../tombstone-time.js'
+import { messageOf, msOfVersion } from '@backpack/protocol'
 import { type DigestQuery, type ListingLimits, mayHaveFrom, readDigest, readListing } from './ask-digests.js'
 import { DigestComparison } from './compare-digests.js'
 import { compareTotals } from './compare-totals.js'

@@ -19,6 +19,8 @@ export class ShardLeadership {
   hasFailed = false
   /** Why the last regular comparison let no further tombstones go. */
   tombstonesStay: string | undefined
+  /** Older versions were compared with the other shards of their buckets, in ms since 1970. */
+  comparedAcrossMs = 0
   readonly #closing = new AbortController()
   readonly #leadership: KeptNode
   readonly #times: ShardTimes

@@ -27,7 +27,7 @@ const onTheWayMs = 10_000
 export interface ShardRepairsOptions {
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly queue: Pick<ReplicationQueue, 'beginRepair' | 'endRepair'>
-  readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete'>
+  readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'>
   readonly copyTask: CopyTask
   /** Default: everything is copied one by one. */
   readonly copyTogether?: CopyTogether

@@ -19,6 +19,7 @@ const snapshot: ClusterSnapshot = {
   shards: new Map([['a', shard]]),
   queue: undefined,
   daemons: [],
+  buckets: new Map(),
   adminAccess: 'open',
   problems: [],
 }

@@ -33,6 +33,7 @@ export function snapshotOf(shards: Readonly<Record<string, readonly ServerNode[]
     ),
     queue: undefined,
     daemons: [],
+    buckets: new Map(),
     adminAccess: 'open',
     problems: [],
   }

@@ -1,11 +1,11 @@
 // What a listing may ask for, in the library and over HTTP.
-import { problemsOf } from '@backpack/protocol'
+import { problemsOf, storedNameBytesMax } from '@backpack/protocol'
 import * as z from 'zod'
 import type { BlobInfo } from '../blob/blob-info.js'
 import { StoreError } from '../errors.js'
 import type { PageQuery } from './name-page.js'
 
-const textMax = 1_024
+const textMax = storedNameBytesMax
 const limitMax = 10_000
 
 export interface ListOptions {

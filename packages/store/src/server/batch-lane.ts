@@ -4,12 +4,14 @@ import { clientOfAddress, type LaneConnection, readLaneHeaders } from '@backpack
 import {
   ReusedBuffers,
   batchBytesMax,
+  batchHeadTarget,
   batchReadTarget,
   batchTarget,
   type DaemonLog,
 } from '@backpack/protocol'
 import type { Store } from '../store.js'
 import { refusalOf } from './answer-codes.js'
+import { headTogether } from './head-together.js'
 import type { HttpLimits } from './http-limits.js'
 import type { LaneResponse } from './lane-response.js'
 import type { DaemonMetrics } from './metrics.js'
@@ -20,7 +22,7 @@ import type { RequestLog } from './request-log.js'
 import { storeBatch } from './store-batch.js'
 import { storeHeaders } from './store-request.js'
 
-const requests = [batchTarget, batchReadTarget].map((target) => ({
+const requests = [batchTarget, batchReadTarget, batchHeadTarget].map((target) => ({
   target,
   line: Buffer.from(`POST ${target} HTTP/1.1\r\n`),
 }))
@@ -210,6 +212,11 @@ export class BatchLane {
       return { parts: [answer], sizeBytes: answer.length }
     }
     this.#parts.access.requireReader()
+    if (target === batchHeadTarget) {
+      const answer = await headTogether(this.#parts, records)
+      done()
+      return { parts: [answer], sizeBytes: answer.length }
+    }
     const { release: onTaken, ...answer } = await readTogether(this.#parts, records, this.#buffers)
     done()
     return { ...answer, onTaken }

@@ -1,12 +1,13 @@
 // Makes the name of a blob from a request target. The name is everything after the first slash, including the query,
 // percent-decoded once.
-import { batchTarget } from '@backpack/protocol'
+import { batchTarget, bucketOfPath, storedNameBytesMax } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import { nameBytesMax } from '../volume/blob-name.js'
 
 /** Whether the daemon answers this target itself. */
 export function isReservedTarget(target: string): boolean {
-  return target === '/stats' || target.startsWith('/-/') || target.startsWith('/stats?')
+  if (target.startsWith('/-/')) return bucketOfPath(target) === undefined
+  return target === '/stats' || target.startsWith('/stats?')
 }
 
 /** A name follows, as in every other target of a blob. */
@@ -21,7 +22,7 @@ export function isAboutBlobs(target: string): boolean {
 export function decodeTarget(target: string): string {
   if (!target.startsWith('/'))
     throw new StoreError('NAME_INVALID', 'The request target must begin with a slash')
-  if (target.length > nameBytesMax * 3 + 1) {
+  if (target.length > storedNameBytesMax * 3 + 1) {
     throw new StoreError('NAME_TOO_LONG', `A name may have ${nameBytesMax} bytes`)
   }
   try {

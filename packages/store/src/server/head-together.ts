@@ -20,6 +20,7 @@ async function headOne({ store, log }: HeadParts, { name, namespace }: ReceivedR
   try {
     const blob = namespace === '' ? await store.openBlob(name, { withData: false }) : undefined
     if (blob === undefined) return { status: answerCatalogue.NOT_FOUND }
+    store.lineage.requireKnown(blob.info.location)
     const { sizeBytes, checksum, version, contentType = '', headers, expiresAtMs = 0 } = blob.info
     const about = { version, endSeconds: expiresAtMs / 1000 }
     if (blob.deleted) return { status: answerCatalogue.DELETED, ...about }
@@ -27,7 +28,8 @@ async function headOne({ store, log }: HeadParts, { name, namespace }: ReceivedR
     return { status: 200, ...about, contentType, details: encodeDetails(headers), data }
   } catch (thrown) {
     const { status, error, code } = refusalOf(thrown as Error)
-    if (status >= 500) log.error({ err: thrown, method: 'HEAD', name }, 'request failed')
+    if (status >= 500 && code !== 'STORE_IN_DOUBT')
+      log.error({ err: thrown, method: 'HEAD', name }, 'request failed')
     return { status, data: jsonOf({ error, code }) }
   }
 }

@@ -58,6 +58,9 @@ export interface PlainPut extends Omit<DaemonRequest, 'method' | 'checksum' | 's
   readonly signature: string | undefined
 }
 
+/** Also the photos of buckets begin so. */
+const reservedSpelling = /^\/(?:-|%2d)(?:\/|%2f)/i
+
 export class RequestAccess {
   readonly #storeUuid: string | undefined
   readonly #clusterSecret: Secret | undefined
@@ -127,6 +130,7 @@ export class RequestAccess {
 
   /** Whether the fast lane may answer a GET or HEAD of this target. It may not answer a link. */
   mayReadPlain(target: string): boolean {
+    if (this.#clusterSecret !== undefined && reservedSpelling.test(target)) return false
     return !this.#refuseUnsignedReads && (this.#linkKeys === undefined || !target.includes('?'))
   }
 
@@ -148,7 +152,7 @@ export class RequestAccess {
     const everybodys = { target, checksum: undefined }
     const [path = ''] = target.split('?', 1)
     if (openTargets.has(path)) return { ...everybodys, ...this.#permitNames(request) }
-    const reserved = target.startsWith('/-/')
+    const reserved = reservedSpelling.test(target)
     if (this.#linkKeys !== undefined && !reserved) {
       const link = parseLink(target)
       if (link !== undefined) {

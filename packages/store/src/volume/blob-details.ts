@@ -5,6 +5,7 @@ import { type BlobHeaders, headerLines, headersToKeep, messageOf } from '@backpa
 import { StoreError } from '../errors.js'
 
 export type { BlobHeaders }
+export { headersInLines as decodeDetails } from '@backpack/protocol'
 
 const nothing = Buffer.alloc(0)
 
@@ -21,17 +22,6 @@ export function invalidAsOurs<Result>(read: () => Result): Result {
   } catch (cause) {
     throw new StoreError('HEADERS_INVALID', messageOf(cause))
   }
-}
-
-/** Undefined if there are none. */
-export function decodeDetails(details: Buffer): BlobHeaders | undefined {
-  if (details.length === 0) return undefined
-  const headers: Record<string, string> = {}
-  for (const line of details.toString('latin1').split('\r\n')) {
-    const colon = line.indexOf(': ')
-    if (colon > 0) headers[line.slice(0, colon)] = line.slice(colon + 2)
-  }
-  return headers
 }
 
 /** Whether a blob that ends at this time has ended. 0 means never. */

@@ -40,9 +40,9 @@ export interface IndexRecord {
   readonly name: Buffer
 }
 
-/** Whether only a newer release can serve the needle. This one writes no other kinds than blobs, and no namespaces before names. */
+/** Whether only a newer release can serve the needle. This one writes no other kinds than blobs. */
 export function needsNewerRelease(record: IndexRecord): boolean {
-  return !isErased(record) && (record.kind !== needleKinds.blob || record.name.includes(0))
+  return !isErased(record) && record.kind !== needleKinds.blob
 }
 
 /** Whether the needle had to be forgotten. It counts less than any other. Its data length is 0, or what is still to be overwritten. */

@@ -2,6 +2,7 @@ import {
   type ClusterSnapshot,
   formatSize,
   importBuckets,
+  type NamedBucket,
   readCluster,
   type Shard,
 } from '@backpack/cluster-model'
@@ -64,19 +65,54 @@ export async function runBucketShow(given: unknown): Promise<number | void> {
   const { buckets, json, ...args } = parseArguments(showSchema, given)
   const snapshot = await withCluster(args, readCluster)
   const shards = shardsOf(snapshot, buckets)
-  if (json) return printJson(describeBuckets(shards, snapshot))
+  const named = [...snapshot.buckets.values()].filter(
+    ({ name }) => buckets.length === 0 || buckets.includes(name),
+  )
+  if (json)
+    return printJson({
+      ...describeBuckets(shards, snapshot),
+      ...(named.length > 0 && { named: named.map(describeNamed) }),
+    })
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
-  for (const line of renderBuckets(shards, snapshot)) printLine(line)
+  for (const line of [...renderNamed(named), ...renderBuckets(shards, snapshot)]) printLine(line)
 }
 
-function shardsOf({ shards }: ClusterSnapshot, ids: readonly string[]): Shard[] {
+function shardsOf({ shards, buckets }: ClusterSnapshot, ids: readonly string[]): Shard[] {
   if (ids.length === 0) return [...shards.values()]
-  const unknown = ids.filter((id) => !shards.has(id))
+  const unknown = ids.filter((id) => !shards.has(id) && !buckets.has(id))
   if (unknown.length > 0) {
-    const known = [...shards.keys()].join(',') || '(none)'
+    const known = [...buckets.keys(), ...shards.keys()].join(',') || '(none)'
     throw new CliError(`There is no bucket ${unknown.map(showName).join(',')}; there are ${known}.`)
   }
   return [...new Set(ids)].flatMap((id) => shards.get(id) ?? [])
+}
+
+function describeNamed({ name, shards, access, cors }: NamedBucket) {
+  return {
+    name,
+    shards: shards.map(({ id }) => id),
+    access: accessWord(access),
+    acl: describeUsers(access),
+    cors,
+  }
+}
+
+function renderNamed(buckets: readonly NamedBucket[]): string[] {
+  const rows = buckets.flatMap(({ name, shards, access, cors }) => {
+    const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
+    return rowsOf([name, shards.map(({ id }) => id).join(','), origins], access)
+  })
+  return rows.length === 0
+    ? []
+    : [...formatTable(['bucket', 'shards', 'origins', 'user', 'may', 'token'], rows), '']
+}
+
+/** A row for each user. The first one also has the cells of the bucket. */
+function rowsOf(own: readonly string[], access: Shard['access']): string[][] {
+  return userRows(access, describeUsers(access), { open: 'everything, as everybody' }).map((cells, index) => [
+    ...(index === 0 ? own : own.map(() => '')),
+    ...cells,
+  ])
 }
 
 function describeBuckets(shards: readonly Shard[], { adminAccess }: ClusterSnapshot) {
@@ -93,24 +129,20 @@ function describeBuckets(shards: readonly Shard[], { adminAccess }: ClusterSnaps
   }
 }
 
-function renderBuckets(shards: readonly Shard[], { adminAccess }: ClusterSnapshot): string[] {
+function renderBuckets(shards: readonly Shard[], { adminAccess, buckets }: ClusterSnapshot): string[] {
   const rows = shards.flatMap(({ id, nodes, access, usedBytesMax, blobsMax }) => {
     const limits = [
       usedBytesMax === undefined ? 'none' : formatSize(usedBytesMax),
       blobsMax === undefined ? 'none' : formatCount(blobsMax),
     ]
-    const own = [id, nodes.map((node) => node.id).join(','), ...limits]
-    return userRows(access, describeUsers(access), { open: 'everything, as everybody' }).map(
-      (cells, index) => [...(index === 0 ? own : own.map(() => '')), ...cells],
-    )
+    return rowsOf([id, nodes.map((node) => node.id).join(','), ...limits], access)
   })
   const admins = userRows(adminAccess, describeAdmins(adminAccess), {
     open: 'nobody through the gateway: there is no admin ACL',
   })
+  const table = formatTable(['bucket', 'groups', '>max size', '>max blobs', 'user', 'may', 'token'], rows)
   return [
-    ...formatTable(['bucket', 'groups', '>max size', '>max blobs', 'user', 'may', 'token'], rows),
-    countOf(shards.length, 'bucket'),
-    '',
+    ...(shards.length === 0 && buckets.size > 0 ? [] : [...table, countOf(shards.length, 'bucket'), '']),
     'Administration',
     ...formatTable(['user', 'may', 'token'], admins).map((line) => `  ${line}`),
   ]

@@ -16,12 +16,11 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { signLink } from '@backpack/gateway'
-import { Secret } from '@backpack/protocol'
+import type { Secret } from '@backpack/protocol'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
-import { nameOfInput, readInput } from '../read-input.js'
+import { readToken } from '../read-input.js'
 
-const tokenBytesMax = 4096
 const secondsOf: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
 const expiresDaysMax = 3650
 const expiresMessage = `must be a time from now such as 30s, 15m, 1h or 7d, at most ${expiresDaysMax}d`
@@ -90,13 +89,6 @@ async function tokenFor(args: SignArguments, right: { readonly writes: boolean }
   return args.shard === undefined
     ? tokenOfAll(snapshot, args.user)
     : tokenOf(shardOf(snapshot, args.shard), args.user, right)
-}
-
-/** Only the line end is removed, because a token may contain spaces. */
-async function readToken(file: string): Promise<Secret> {
-  const text = (await readInput(file, { bytesMax: tokenBytesMax + 2 })).replace(/\r?\n$/, '')
-  if (text === '') throw new CliError(`${nameOfInput(file)} is empty: it must hold a token.`)
-  return new Secret(text)
 }
 
 function shardOf({ shards }: ClusterSnapshot, id: string): Shard {

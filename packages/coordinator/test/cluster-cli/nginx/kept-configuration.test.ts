@@ -28,6 +28,7 @@ function modelOf(...args: Parameters<typeof snapshotOf>): ClusterSnapshot {
     servers: new Map(),
     queue: undefined,
     daemons: [],
+    buckets: new Map(),
     adminAccess: 'open',
     problems: [],
     ...snapshotOf(...args),

@@ -2,7 +2,7 @@
 // only once.
 import { crc32 } from 'node:zlib'
 import { chunkBytes, chunkCount } from '../../volume/needle-format.js'
-import { combineChecksums } from './combine-checksums.js'
+import { combineChecksums } from '@backpack/protocol'
 
 export interface Sums {
   readonly dataLength: number

@@ -1,0 +1,164 @@
+// Plans the edits of buckets that have a name of their own. Pure, except for the time.
+import { bucketNameRule, isBucketName, problemsOf } from '@backpack/protocol'
+import * as z from 'zod'
+import { describeFlags } from '../access-words.js'
+import { type AclEntry, aclFlags, type CorsRule } from '../cluster-snapshot.js'
+import { aclEntryShape } from '../schema/acl-schemas.js'
+import { type BucketEntry, type BucketsMap, corsRulesSchema } from '../schema/buckets-map.js'
+import { bucketsMapCodec } from '../znode-codec.js'
+import { treePaths } from '../znode-paths.js'
+import { type ClusterModel, requireInitialised } from './cluster-model.js'
+import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
+
+const bucketsMax = 1_000
+/** Every shard is asked for every name. */
+const shardsMax = 100
+/** A shard takes photos of a bucket only when all coordinators have had the time to learn that they must look there. */
+const joiningMs = 3_000
+
+const userSchema = z.object(aclEntryShape)
+
+export interface BucketRequest {
+  readonly name: string
+}
+
+export interface AddBucketRequest extends BucketRequest {
+  /** Default: all that are enabled, now or later. */
+  readonly shardIds?: readonly string[] | undefined
+  /** Default: none, so that everybody may do everything. */
+  readonly acl?: readonly AclEntry[] | undefined
+}
+
+export function planAddBucket(model: ClusterModel, { name, shardIds, acl = [] }: AddBucketRequest): EditPlan {
+  const { shards, buckets } = requireInitialised(model)
+  if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is no name of a bucket: ${bucketNameRule}`)
+  if (buckets?.has(name) === true) refuse(`There is a bucket ${name} already`)
+  if (shards.has(name)) refuse(`A shard is called ${name}: choose another name`)
+  if ((buckets?.size ?? 0) >= bucketsMax) refuse(`A cluster has at most ${bucketsMax} buckets`)
+  const enabled = [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id))
+  const ids = [...new Set(shardIds ?? enabled)]
+  if (ids.length === 0) refuse(`Bucket ${name} would have no shard: enable one, or name some`)
+  const warnings = checkShards(model, ids, ids.length)
+  if (acl.length === 0) warnings.push(`Everybody may read and write bucket ${name} until it has a user`)
+  const entry = {
+    shards: ids.map((id) => ({ id })),
+    grows: shardIds === undefined,
+    acl: [...new Map(acl.map((each) => [each.user, checkedUser(each)])).values()],
+    cors: [],
+    createdAtMs: Date.now(),
+  }
+  const done = [`Added bucket ${name} with shards ${listIds(ids)}`]
+  return { writes: writeBuckets(model, [[name, entry]]), done, warnings }
+}
+
+export function planGrowBucket(
+  model: ClusterModel,
+  { name, shardIds }: BucketRequest & { readonly shardIds: readonly string[] },
+): EditPlan {
+  const entry = withShards(requireBucket(model, name), shardIds)
+  return {
+    warnings: checkShards(model, shardIds, entry.shards.length),
+    writes: writeBuckets(model, [[name, entry]]),
+    done: [`Bucket ${name} has shards ${listIds(entry.shards.map(({ id }) => id))}`],
+  }
+}
+
+/** For a shard that is enabled: it joins the buckets that lie over all. */
+export function planJoining(model: ClusterModel, shardId: string): PlannedWrite[] {
+  const growing = [...(model.buckets ?? [])].filter(
+    ([, { grows, shards }]) => grows && shards.length < shardsMax,
+  )
+  return writeBuckets(
+    model,
+    growing.map(([name, entry]) => [name, withShards(entry, [shardId])]),
+  )
+}
+
+export function planRemoveBucket(model: ClusterModel, { name }: BucketRequest): EditPlan {
+  requireBucket(model, name)
+  return { writes: writeBuckets(model, [[name, undefined]]), done: [`Removed bucket ${name}`], warnings: [] }
+}
+
+export function planAllowUser(model: ClusterModel, { name, ...given }: BucketRequest & AclEntry): EditPlan {
+  const entry = requireBucket(model, name)
+  const { user, flags } = given
+  const users = new Map(entry.acl.map((each) => [each.user, each])).set(user, checkedUser(given))
+  const warnings = []
+  if (entry.acl.length === 0) warnings.push(`Bucket ${name} was open to everybody: now only its users get in`)
+  if ((flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0)
+    warnings.push(`Everybody can write to bucket ${name} without a signature`)
+  return {
+    writes: writeBuckets(model, [[name, { ...entry, acl: [...users.values()] }]]),
+    done: [`User ${JSON.stringify(user)} of bucket ${name} may: ${describeFlags(flags)}`],
+    warnings,
+  }
+}
+
+export function planDenyUser(
+  model: ClusterModel,
+  { name, user }: BucketRequest & { readonly user: string },
+): EditPlan {
+  const entry = requireBucket(model, name)
+  const acl = entry.acl.filter((each) => each.user !== user)
+  const shown = JSON.stringify(user)
+  if (acl.length === entry.acl.length) refuse(`Bucket ${name} has no user ${shown}`)
+  if (acl.length === 0)
+    refuse(`Without ${shown}, bucket ${name} would be open to everybody: allow another user first`)
+  const done = [`Removed user ${shown} from bucket ${name}`]
+  return { writes: writeBuckets(model, [[name, { ...entry, acl }]]), done, warnings: [] }
+}
+
+export function planSetCors(
+  model: ClusterModel,
+  { name, cors }: BucketRequest & { readonly cors: readonly CorsRule[] },
+): EditPlan {
+  const entry = requireBucket(model, name)
+  const { success, data, error } = corsRulesSchema.safeParse(cors)
+  if (!success) refuse(...problemsOf(error, 'cors'))
+  const origins = data.flatMap((rule) => rule.origins).join(', ') || 'no other site'
+  const done = [`Pages of ${origins} may send requests to bucket ${name}`]
+  return { writes: writeBuckets(model, [[name, { ...entry, cors: data }]]), done, warnings: [] }
+}
+
+function requireBucket(model: ClusterModel, name: string): BucketEntry {
+  const { buckets } = requireInitialised(model)
+  const known = listIds(buckets?.keys() ?? [])
+  return buckets?.get(name) ?? refuse(`There is no bucket ${JSON.stringify(name)}; there are ${known}`)
+}
+
+/** Returns warnings. */
+function checkShards(model: ClusterModel, ids: readonly string[], total: number): string[] {
+  const { shards } = requireInitialised(model)
+  const unknown = ids.filter((id) => !shards.has(id)).map((id) => JSON.stringify(id))
+  if (unknown.length > 0) refuse(`There is no shard ${listIds(unknown)}; there are ${listIds(shards.keys())}`)
+  if (total > shardsMax) refuse(`A bucket has at most ${shardsMax} shards`)
+  return ids
+    .filter((id) => shards.get(id)?.read_only === true)
+    .map((id) => `Shard ${id} takes no photos until it is enabled, but its stores must run from now on`)
+}
+
+function checkedUser({ user, token, flags }: AclEntry) {
+  const { success, data, error } = userSchema.safeParse({ user, token: token.reveal(), flags })
+  return success ? data : refuse(...problemsOf(error, 'user'))
+}
+
+function withShards(entry: BucketEntry, ids: readonly string[]): BucketEntry {
+  const added = [...new Set(ids)].filter((id) => !entry.shards.some((shard) => shard.id === id))
+  const writableAtMs = Date.now() + joiningMs
+  return { ...entry, shards: [...entry.shards, ...added.map((id) => ({ id, writableAtMs }))] }
+}
+
+/** Empty if nothing changes. */
+function writeBuckets(
+  model: ClusterModel,
+  changes: readonly (readonly [string, BucketEntry | undefined])[],
+): PlannedWrite[] {
+  const present: BucketsMap = model.buckets ?? new Map()
+  const wanted = new Map(present)
+  for (const [name, entry] of changes) {
+    if (entry === undefined) wanted.delete(name)
+    else wanted.set(name, entry)
+  }
+  const data = bucketsMapCodec.encode(wanted)
+  return data.equals(bucketsMapCodec.encode(present)) ? [] : [{ path: treePaths.bucketsMap, data }]
+}

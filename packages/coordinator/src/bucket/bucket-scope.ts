@@ -1,0 +1,95 @@
+// What every call to a bucket works with, and how the shards of the bucket are asked.
+import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
+import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
+import type { CoordinatorParts } from '../parts.js'
+
+export interface BucketScope {
+  readonly parts: CoordinatorParts
+  readonly bucketName: string
+}
+
+/** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
+export function bucketOf({ parts, bucketName }: BucketScope): NamedBucket {
+  const bucket = parts.watch.snapshot.buckets.get(bucketName)
+  if (bucket === undefined) {
+    const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` makes one`
+    throw new ClusterError('BUCKET_UNKNOWN', message)
+  }
+  if (bucket.shards.length < bucket.writableAtMs.size)
+    throw new ClusterError('MODEL_MISSING', `A shard of bucket ${bucketName} is not in the model`)
+  return bucket
+}
+
+/** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
+export function storedNameOf({ bucketName }: BucketScope, name: string): string {
+  checkNameInBucket(name)
+  return namespaceOf(bucketName, 'photo') + name
+}
+
+export interface NodeSaid<Said> {
+  readonly shard: Shard
+  readonly node: ServerNode
+  readonly said: Said
+}
+
+export interface ShardAnswers<Said> {
+  readonly answers: readonly NodeSaid<Said>[]
+  /** Shards for which no node has answered that should have everything. */
+  readonly away: readonly Shard[]
+  /** Whether every single node has answered. */
+  readonly isComplete: boolean
+  /** Why one has not. */
+  readonly cause: unknown
+}
+
+/** Asks the nodes of these shards at once. Those that are down would delay every request, so they are left out. */
+export async function askShards<Said>(
+  parts: CoordinatorParts,
+  shards: readonly Shard[],
+  ask: (node: ServerNode) => Promise<Said>,
+): Promise<ShardAnswers<Said>> {
+  const answers: NodeSaid<Said>[] = []
+  const asked: Promise<unknown>[] = []
+  let cause: unknown
+  let nodeCount = 0
+  const onFailure = (error: unknown) => {
+    if (codeOf(error) === undefined) throw error
+    cause = error
+  }
+  for (const shard of shards) {
+    nodeCount += Math.max(1, shard.nodes.length)
+    for (const node of shard.nodes.filter(parts.isUp))
+      asked.push(ask(node).then((said) => answers.push({ shard, node, said }), onFailure))
+  }
+  await Promise.all(asked)
+  const isComplete = answers.length === nodeCount
+  return { answers, away: isComplete ? [] : await findAway(parts, shards, answers), isComplete, cause }
+}
+
+async function findAway(
+  { alarms }: CoordinatorParts,
+  shards: readonly Shard[],
+  answers: readonly NodeSaid<unknown>[],
+): Promise<Shard[]> {
+  const answered = new Set(answers.map(({ node }) => node.id))
+  const away: Shard[] = []
+  for (const shard of shards) {
+    const nodes = shard.nodes.filter(({ id }) => answered.has(id))
+    if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
+    const incomplete = await Promise.all(nodes.map(({ id }) => alarms.isIncomplete(id)))
+    if (incomplete.every(Boolean)) away.push(shard)
+  }
+  return away
+}
+
+/** Throws NODES_AWAY if a shard is away. */
+export function requireEveryShard({ away, cause }: Pick<ShardAnswers<unknown>, 'away' | 'cause'>): void {
+  if (away.length === 0) return
+  const ids = away.map(({ id }) => id).join(',')
+  throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket does not answer`, { cause })
+}
+
+/** Throws NODES_AWAY unless all have answered. */
+export function requireEveryNode({ isComplete, cause }: ShardAnswers<unknown>): void {
+  if (!isComplete) throw new ClusterError('NODES_AWAY', 'Not all nodes of the bucket answer', { cause })
+}

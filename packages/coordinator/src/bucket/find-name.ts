@@ -1,0 +1,94 @@
+// Finds a name in the shards of a bucket. Of all that they have, the highest version counts.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import type { HeadResult, NodeBlob } from '@backpack/store-client'
+import { askNode } from '../nodes/ask-node.js'
+import type { CoordinatorParts } from '../parts.js'
+import {
+  askShards,
+  bucketOf,
+  type BucketScope,
+  requireEveryShard,
+  type ShardAnswers,
+} from './bucket-scope.js'
+
+export interface Needle {
+  readonly shard: Shard
+  readonly version: string
+  /** Undefined for a tombstone. */
+  readonly blob: NodeBlob | undefined
+}
+
+export interface LiveNeedle extends Needle {
+  readonly blob: NodeBlob
+}
+
+export interface Finding extends ShardAnswers<HeadResult> {
+  /** Undefined if no node that answered knows the name. */
+  readonly newest: Needle | undefined
+}
+
+const roundsMax = 4
+
+export function lookUp(
+  { health, nodes }: CoordinatorParts,
+  node: ServerNode,
+  name: string,
+): Promise<HeadResult> {
+  return askNode(health, node, () => nodes.lookUp(node, name))
+}
+
+/** Asks these shards once. */
+export async function findIn(
+  parts: CoordinatorParts,
+  shards: readonly Shard[],
+  name: string,
+): Promise<Finding> {
+  const { answers, away, isComplete, cause } = await askShards(parts, shards, (node) =>
+    lookUp(parts, node, name),
+  )
+  let newest: Needle | undefined
+  for (const { shard, said } of answers) {
+    if (said.outcome === 'missing') continue
+    const needle = { shard, version: versionIn(said), blob: said.outcome === 'found' ? said.blob : undefined }
+    if (newest === undefined || outranks(needle, newest)) newest = needle
+  }
+  return { answers, away, isComplete, cause, newest }
+}
+
+/**
+ * A photo that moves is written to one shard and then gets a tombstone in another. Whoever asks the first too early and the second late
+ * enough sees only that, so a tombstone counts when it is seen for the second time.
+ */
+export async function findName(scope: BucketScope, name: string): Promise<Finding> {
+  let seen: string | undefined
+  for (let round = 1; ; round++) {
+    const { shards } = bucketOf(scope)
+    const finding = await findIn(scope.parts, shards, name)
+    const { newest } = finding
+    if (newest === undefined || isLive(newest) || shards.length === 1) return finding
+    if (newest.version === seen || round === roundsMax) return finding
+    seen = newest.version
+  }
+}
+
+/** Undefined if there is no such blob. Throws NODES_AWAY if a shard that is away may have one. */
+export function liveIn(finding: Finding): LiveNeedle | undefined {
+  if (isLive(finding.newest)) return finding.newest
+  requireEveryShard(finding)
+  return undefined
+}
+
+export function isLive(needle: Needle | undefined): needle is LiveNeedle {
+  return needle?.blob !== undefined
+}
+
+/** Empty, and so below all others, if there is none. */
+export function versionIn(said: HeadResult): string {
+  if (said.outcome === 'missing') return ''
+  return said.outcome === 'found' ? said.blob.version : (said.version ?? '')
+}
+
+function outranks(one: Needle, other: Needle): boolean {
+  if (one.version !== other.version) return one.version > other.version
+  return isLive(one) === isLive(other) ? one.shard.id > other.shard.id : !isLive(one)
+}

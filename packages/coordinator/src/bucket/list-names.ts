@@ -1,0 +1,127 @@
+// Lists the names of a bucket in order. A node lists no tombstones, so those that have not listed a name are asked whether they know better.
+import type { ServerNode } from '@backpack/cluster-model'
+import { ClusterError, codeOf, namespaceOf, problemsOf } from '@backpack/protocol'
+import * as z from 'zod'
+import { bucketOf, type BucketScope } from './bucket-scope.js'
+import type { PageOptions, PhotoPage } from './bucket.js'
+import { findName, liveIn, lookUp, versionIn } from './find-name.js'
+import {
+  type MergedLine,
+  type MergedPage,
+  type NameLine,
+  type NameQuery,
+  readMergedPage,
+} from './node-pages.js'
+import { listedPhotoOf } from './photo-of.js'
+
+const pageLinesMax = 1_000
+/** So many questions of one listing are under way at once. */
+const lookupsMax = 8_000
+
+const textSchema = z
+  .string()
+  .refine(
+    (text) => text.isWellFormed() && Buffer.byteLength(text) <= 1_024,
+    'must be text of at most 1,024 bytes',
+  )
+  .default('')
+
+const pageSchema = z.object({
+  prefix: textSchema,
+  delimiter: textSchema,
+  after: textSchema,
+  limit: z.int().min(1).max(pageLinesMax).default(pageLinesMax),
+})
+
+/** Throws INVALID_OPTIONS. */
+export function parsePageOptions(options: PageOptions): z.output<typeof pageSchema> {
+  const { success, data, error } = pageSchema.safeParse(options)
+  if (success) return data
+  throw new ClusterError(
+    'INVALID_OPTIONS',
+    `Options not accepted: ${problemsOf(error, 'options').join('; ')}`,
+  )
+}
+
+/** See Bucket.list(). */
+export async function listPhotos(scope: BucketScope, options: PageOptions): Promise<PhotoPage> {
+  const { prefix, delimiter, after, limit } = parsePageOptions(options)
+  const namespace = namespaceOf(scope.bucketName, 'photo')
+  const query = { prefix: namespace + prefix, delimiter, after: namespace + after }
+  const lines = await listNames(scope, query, limit + 1)
+  const shown = lines.slice(0, limit)
+  const nameOf = ({ name }: NameLine) => name.slice(namespace.length)
+  return {
+    photos: shown.flatMap((line) =>
+      line.blob === undefined ? [] : listedPhotoOf(nameOf(line), line.shard.id, line.blob),
+    ),
+    prefixes: shown.filter(({ blob }) => blob === undefined).map(nameOf),
+    next: lines.length > limit ? nameOf(shown.at(-1) as NameLine) : undefined,
+  }
+}
+
+/** Returns fewer than `count` only at the end. Throws like readMergedPage(). */
+export async function listNames(scope: BucketScope, query: NameQuery, count: number): Promise<NameLine[]> {
+  const shardCount = bucketOf(scope).shards.length
+  const found: NameLine[] = []
+  let { after } = query
+  // At first a little more than the share of a shard. The names of one time may all be in the same one, so it grows.
+  for (let share = Math.ceil((1.25 * count) / shardCount) + 16; ; share *= 2) {
+    const limit = Math.min(share, count - found.length + 16, 2 * pageLinesMax)
+    const page = await readMergedPage(scope, { ...query, after }, limit)
+    const waiting = [...page.lines]
+    while (waiting.length > 0 && found.length < count) {
+      const some = waiting.splice(0, Math.min(count - found.length, Math.ceil(lookupsMax / shardCount)))
+      const lines = await Promise.all(some.map((line) => verify(scope, line, page)))
+      found.push(...lines.filter((line) => line !== undefined))
+    }
+    if (found.length === count || page.next === undefined) return found
+    after = page.next
+  }
+}
+
+/** Like listNames(), to the end. */
+export async function* walkNames(
+  scope: BucketScope,
+  query: NameQuery,
+): AsyncGenerator<NameLine, void, undefined> {
+  for (let { after } = query; ; ) {
+    const lines = await listNames(scope, { ...query, after }, pageLinesMax)
+    yield* lines
+    if (lines.length < pageLinesMax) return
+    after = lines.at(-1)?.name
+  }
+}
+
+/** Undefined if it is gone. */
+async function verify(
+  scope: BucketScope,
+  line: MergedLine,
+  { nodes }: MergedPage,
+): Promise<NameLine | undefined> {
+  const { name, shard, blob, nodeIds } = line
+  const siblings = nodes.get(shard.id)?.filter(({ id }) => !nodeIds.has(id)) ?? []
+  if (blob === undefined) {
+    const isThere = siblings.length === 0 || (await listNames(scope, { prefix: name }, 1)).length > 0
+    return isThere ? line : undefined
+  }
+  // An empty needle may stand for a photo in parts. Only its headers tell.
+  if (siblings.length === 0 && blob.sizeBytes > 0) {
+    const asked: Promise<boolean>[] = []
+    for (const [id, [node]] of nodes)
+      if (id !== shard.id && node !== undefined) asked.push(mayKnowBetter(scope, node, line))
+    if (!(await Promise.all(asked)).includes(true)) return line
+  }
+  const live = liveIn(await findName(scope, name))
+  return live && { name, shard: live.shard, blob: live.blob }
+}
+
+function mayKnowBetter({ parts }: BucketScope, node: ServerNode, { name, blob }: NameLine): Promise<boolean> {
+  return lookUp(parts, node, name).then(
+    (said) => versionIn(said) >= (blob?.version ?? ''),
+    (error: unknown) => {
+      if (codeOf(error) === undefined) throw error
+      return true
+    },
+  )
+}

@@ -1,0 +1,116 @@
+// Asks all nodes of a bucket for a page of their names, and merges the pages as far as all of them reach.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { ClusterError, detailOf } from '@backpack/protocol'
+import { text } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import {
+  askShards,
+  bucketOf,
+  type BucketScope,
+  type NodeSaid,
+  requireEveryShard,
+  requireEveryNode,
+} from './bucket-scope.js'
+import type { BlobFacts } from './photo-of.js'
+
+export interface NameQuery {
+  /** With the namespace, like `after`. */
+  readonly prefix: string
+  readonly delimiter?: string | undefined
+  readonly after?: string | undefined
+  /** Who must answer. Default: every shard. */
+  readonly needs?: 'nobody' | 'every shard' | 'every node' | undefined
+}
+
+export interface NameLine {
+  readonly name: string
+  readonly shard: Shard
+  /** Undefined for a folder. */
+  readonly blob: BlobFacts | undefined
+}
+
+export interface MergedLine extends NameLine {
+  /** The ids of the nodes that have listed this version. */
+  readonly nodeIds: Set<string>
+}
+
+export interface MergedPage {
+  /** In order, and each name once, with its highest version. */
+  readonly lines: readonly MergedLine[]
+  /** The nodes that have answered, by shard id. */
+  readonly nodes: ReadonlyMap<string, readonly ServerNode[]>
+  /** Undefined if no node has more. */
+  readonly next: string | undefined
+}
+
+const askAgainMs = 200
+
+/** `limit` is for each node. Throws NODES_AWAY and NOT_CONFIGURED. */
+export async function readMergedPage(
+  scope: BucketScope,
+  query: NameQuery,
+  limit: number,
+): Promise<MergedPage> {
+  const first = await askPages(scope, query, limit)
+  // A photo that moves to another shard can be in none of the pages of one moment. But then it is in those of the next.
+  const second = bucketOf(scope).shards.length === 1 ? [] : await askPages(scope, query, limit)
+  const texts = new Map(first.map(({ node, said }) => [node.id, said]))
+  const byName = new Map<string, MergedLine>()
+  let next: string | undefined
+  for (const { shard, node, said } of [
+    ...first,
+    ...second.filter((page) => texts.get(page.node.id) !== page.said),
+  ]) {
+    const lines = said.split('\n').slice(0, -1).map(parseLine)
+    const last = lines[limit - 1]?.name
+    if (last !== undefined && (next === undefined || compareNames(last, next) < 0)) next = last
+    for (const { name, blob } of lines) {
+      const known = byName.get(name)
+      if (known === undefined || (blob?.version ?? '') > (known.blob?.version ?? ''))
+        byName.set(name, { name, shard, blob, nodeIds: new Set([node.id]) })
+      else if (blob?.version === known.blob?.version) known.nodeIds.add(node.id)
+    }
+  }
+  const nodes = new Map<string, ServerNode[]>()
+  for (const { shard, node } of first) nodes.set(shard.id, [...(nodes.get(shard.id) ?? []), node])
+  const lines = [...byName.values()].filter(({ name }) => next === undefined || compareNames(name, next) <= 0)
+  return { lines: lines.sort((one, other) => compareNames(one.name, other.name)), nodes, next }
+}
+
+async function askPages(
+  scope: BucketScope,
+  { prefix, delimiter, after = '', needs = 'every shard' }: NameQuery,
+  limit: number,
+): Promise<readonly NodeSaid<string>[]> {
+  const { nodes, limits } = scope.parts
+  const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
+  const ask = async (node: ServerNode) => text(await nodes.getStream(node, `/-/names?${query.toString()}`))
+  const deadlineMs = performance.now() + limits.nameIndexMs
+  while (true) {
+    const asked = await askShards(scope.parts, bucketOf(scope).shards, ask)
+    const { cause, away, answers } = asked
+    const code = away.length === 0 ? undefined : detailOf(cause, 'code')
+    if (code === 'NAME_INDEX_OFF') {
+      const message = `Shard ${away[0]?.id} cannot list names. ${String(detailOf(cause, 'said'))}`
+      throw new ClusterError('NOT_CONFIGURED', message, { cause })
+    }
+    if (code !== 'NAME_INDEX_BEHIND' || performance.now() > deadlineMs) {
+      if (needs === 'every shard') requireEveryShard(asked)
+      if (needs === 'every node') requireEveryNode(asked)
+      return answers
+    }
+    await setTimeout(askAgainMs)
+  }
+}
+
+function parseLine(line: string): Pick<NameLine, 'name' | 'blob'> {
+  const entry = JSON.parse(line) as { prefix: string } | (BlobFacts & { name: string })
+  return 'prefix' in entry ? { name: entry.prefix, blob: undefined } : { name: entry.name, blob: entry }
+}
+
+/** By their UTF-8 bytes, which is by code points. `<` would put an emoji before U+FFFF. */
+function compareNames(one: string, other: string): number {
+  let at = 0
+  while (at < one.length && one.charCodeAt(at) === other.charCodeAt(at)) at++
+  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1)
+}

@@ -1,0 +1,45 @@
+// Puts the calls of a bucket together, for the library and for the S3 listener.
+import type { CoordinatorParts } from '../parts.js'
+import type { Bucket } from './bucket.js'
+import { listPhotos } from './list-names.js'
+import { putInParts } from './put-in-parts.js'
+import { getPhoto, headPhoto } from './read-photo.js'
+import { completeUpload, listParts, putPart } from './upload-parts.js'
+import { beginUpload, closeUpload, listUploads } from './upload-records.js'
+import type { BucketBody } from './write-needle.js'
+import { deletePhoto, detailsOfPhoto, putPhoto } from './write-photo.js'
+
+/** Every call goes through it. */
+type Run = <Result>(call: () => Promise<Result>) => Promise<Result>
+
+/** Asks nobody. If there is no such bucket, its calls throw. */
+export function openBucket(
+  parts: CoordinatorParts,
+  bucketName: string,
+  run: Run = (call) => call(),
+): Bucket<BucketBody> {
+  const scope = { parts, bucketName }
+  return {
+    name: bucketName,
+    put: (name, body, options = {}) =>
+      run(async () => {
+        const { contentType, sizeBytes, client } = options
+        if (typeof body !== 'function' && (sizeBytes ?? 0) > parts.limits.blobBytesMax)
+          return putInParts(scope, { name, body }, options)
+        const details = detailsOfPhoto(options)
+        return putPhoto(scope, { name, body, contentType, details, sizeBytes, client }, options)
+      }),
+    get: (name, options) => run(() => getPhoto(scope, name, options?.range)),
+    head: (name) => run(() => headPhoto(scope, name)),
+    delete: (name, options = {}) => run(() => deletePhoto(scope, name, options)),
+    list: (options = {}) => run(() => listPhotos(scope, options)),
+    uploads: {
+      begin: (name, options = {}) => run(() => beginUpload(scope, name, options)),
+      putPart: (part, body, options) => run(() => putPart(scope, part, { ...options, body })),
+      parts: (upload) => run(() => listParts(scope, upload)),
+      complete: (upload, wanted, options) => run(() => completeUpload(scope, upload, { ...options, wanted })),
+      abort: (upload) => run(() => closeUpload(scope, upload)),
+      list: (options = {}) => run(() => listUploads(scope, options)),
+    },
+  }
+}

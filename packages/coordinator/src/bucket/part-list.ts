@@ -1,0 +1,74 @@
+// The list of the parts of a photo, and how the photo is read by it. Neither a list nor a part ever changes.
+import { ClusterError } from '@backpack/protocol'
+import { Readable } from 'node:stream'
+import { json } from 'node:stream/consumers'
+import * as z from 'zod'
+import { bucketOf, type BucketScope } from './bucket-scope.js'
+import type { OpenPhoto } from './bucket.js'
+import { findName, liveIn } from './find-name.js'
+import { folderOfUpload, type PartsPointer } from './photo-of.js'
+import { readNeedle } from './read-needle.js'
+
+export const listPrefix = 'list.'
+
+const listSchema = z.object({
+  format: z.literal(1),
+  /** Of the photo. */
+  name: z.string(),
+  /** The ids are names in the folder of the upload. */
+  parts: z.array(z.object({ id: z.string(), shardId: z.string(), sizeBytes: z.int().min(0) })),
+})
+
+export type PartList = z.output<typeof listSchema>
+
+/** Undefined if there is none of this name. Throws NODES_AWAY. */
+export async function readJson(scope: BucketScope, name: string): Promise<unknown> {
+  const live = liveIn(await findName(scope, name))
+  const read = live && (await readNeedle(scope.parts, { shard: live.shard, name }))
+  return read && json(read.body)
+}
+
+/** Throws NODES_AWAY, also if it is gone. */
+export async function readPartList(
+  scope: BucketScope,
+  { uploadId, listId }: Pick<PartsPointer, 'uploadId' | 'listId'>,
+): Promise<PartList> {
+  const list = await readJson(scope, folderOfUpload(scope.bucketName, uploadId) + listPrefix + listId)
+  if (list === undefined) throw partMissing()
+  return listSchema.parse(list)
+}
+
+/** The first part is open when it resolves, so that most failures come before an answer has begun. */
+export async function readParts(
+  scope: BucketScope,
+  pointer: PartsPointer,
+  { start, end }: NonNullable<OpenPhoto['range']>,
+): Promise<Readable> {
+  const folder = folderOfUpload(scope.bucketName, pointer.uploadId)
+  const openers: (() => Promise<Readable>)[] = []
+  let offset = 0
+  for (const { id, shardId, sizeBytes } of (await readPartList(scope, pointer)).parts) {
+    const piece = { start: Math.max(0, start - offset), end: Math.min(sizeBytes - 1, end - offset) }
+    offset += sizeBytes
+    if (piece.start > piece.end) continue
+    const range = piece.end - piece.start + 1 === sizeBytes ? undefined : piece
+    openers.push(async () => {
+      const shard = bucketOf(scope).shards.find((each) => each.id === shardId)
+      const read = shard && (await readNeedle(scope.parts, { shard, name: folder + id, range }))
+      if (read === undefined) throw partMissing()
+      return read.body
+    })
+  }
+  const first = await openers.shift()?.()
+  // Until somebody reads, nobody else listens. He gets the error then.
+  first?.on('error', () => undefined)
+  async function* chunks() {
+    if (first !== undefined) yield* first as AsyncIterable<Buffer>
+    for (const open of openers) yield* (await open()) as AsyncIterable<Buffer>
+  }
+  return Readable.from(chunks(), { objectMode: false }).once('close', () => first?.destroy())
+}
+
+function partMissing(): ClusterError {
+  return new ClusterError('NODES_AWAY', 'No node has a part of the photo')
+}

@@ -1,0 +1,68 @@
+// What the needle of a name says about its photo. That of a photo in parts is empty, and has a header that leads to the list of the parts.
+// docs/formats/buckets.md describes both. Pure.
+import { type BlobHeaders, msOfVersion, namespaceOf } from '@backpack/protocol'
+import type { NodeBlob } from '@backpack/store-client'
+import type { ListedPhoto, Photo } from './bucket.js'
+
+/** It has a name that stores keep and copy like any other. Clients can neither set nor see it. */
+export const partsHeader = 'x-amz-meta-backpack-parts'
+
+export interface PartsPointer {
+  readonly uploadId: string
+  /** A hash of the list. */
+  readonly listId: string
+  readonly sizeBytes: number
+  readonly checksum: string
+}
+
+export function pointerIn({ headers }: Pick<NodeBlob, 'headers'>): PartsPointer | undefined {
+  const text = headers?.[partsHeader]
+  if (text === undefined) return undefined
+  const [uploadId = '', listId = '', size, checksum = ''] = text.split(' ')
+  return { uploadId, listId, sizeBytes: Number(size), checksum }
+}
+
+export function pointerHeader({ uploadId, listId, sizeBytes, checksum }: PartsPointer): BlobHeaders {
+  return { [partsHeader]: `${uploadId} ${listId} ${sizeBytes} ${checksum}` }
+}
+
+/** What stands before the names of the parts and lists of an upload. */
+export function folderOfUpload(bucketName: string, uploadId: string): string {
+  return `${namespaceOf(bucketName, 'part')}${uploadId}/`
+}
+
+export type BlobFacts = Pick<NodeBlob, 'version' | 'etag' | 'sizeBytes' | 'headers'>
+
+export function listedPhotoOf(name: string, shardId: string, blob: BlobFacts): ListedPhoto {
+  const { version } = blob
+  const pointer = pointerIn(blob)
+  const checksum = pointer?.checksum ?? blob.etag.slice(-9, -1)
+  const sizeBytes = pointer?.sizeBytes ?? blob.sizeBytes
+  const etag = pointer === undefined ? blob.etag : `"${version}-${checksum}"`
+  return { name, sizeBytes, etag, version, checksum, modifiedAtMs: msOfVersion(version), shardId }
+}
+
+export function photoOf(name: string, shardId: string, blob: NodeBlob): Photo {
+  const { sizeBytes, etag, version, checksum, modifiedAtMs } = listedPhotoOf(name, shardId, blob)
+  const { contentType, expiresAtMs } = blob
+  const headers = withoutPointer(blob.headers)
+  // Field by field: V8 makes slow objects of spreads.
+  return {
+    name,
+    sizeBytes,
+    etag,
+    version,
+    checksum,
+    modifiedAtMs,
+    shardId,
+    contentType,
+    headers,
+    expiresAtMs,
+  }
+}
+
+function withoutPointer(headers: BlobHeaders | undefined): BlobHeaders | undefined {
+  if (headers?.[partsHeader] === undefined) return headers
+  const others = Object.entries(headers).filter(([name]) => name !== partsHeader)
+  return others.length === 0 ? undefined : Object.fromEntries(others)
+}

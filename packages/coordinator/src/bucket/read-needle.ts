@@ -1,0 +1,80 @@
+// Reads the bytes of one name from the nodes of a shard.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
+import { blobOf, drain, type NodeBlob, refusalOf } from '@backpack/store-client'
+import type { Readable } from 'node:stream'
+import { askNode } from '../nodes/ask-node.js'
+import { orderNodes } from '../nodes/node-order.js'
+import type { CoordinatorParts } from '../parts.js'
+import type { OpenPhoto } from './bucket.js'
+
+export interface WantedNeedle {
+  readonly shard: Shard
+  readonly name: string
+  /** A node that has an older one is passed over. */
+  readonly versionMin?: string | undefined
+  readonly range?: OpenPhoto['range']
+  /** A node that has another one is passed over. */
+  readonly etag?: string | undefined
+}
+
+export interface OpenNeedle {
+  /** Its size is that of the body. */
+  readonly blob: NodeBlob
+  readonly body: Readable
+}
+
+/** Undefined if the shard does not have it, or not any more. Throws NODES_AWAY if a node that fails may have it. */
+export async function readNeedle(
+  parts: CoordinatorParts,
+  wanted: WantedNeedle,
+): Promise<OpenNeedle | undefined> {
+  const { shard, name } = wanted
+  const lacking: ServerNode[] = []
+  let cause: unknown
+  for (const node of orderNodes(shard.nodes, name, parts.isUp)) {
+    try {
+      const read = await askNode(parts.health, node, () => readAt(parts, node, wanted))
+      if (read === 'deleted') return undefined
+      if (read === 'lacking') {
+        lacking.push(node)
+        continue
+      }
+      if (lacking.length > 0) parts.readRepair.note({ shardId: shard.id, name, lacking, from: node })
+      return read
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error
+      if (detailOf(error, 'code') === 'BLOB_DAMAGED') lacking.push(node)
+      cause = error
+    }
+  }
+  if (cause === undefined) return undefined
+  throw new ClusterError('NODES_AWAY', `No node of shard ${shard.id} can serve the photo`, { cause })
+}
+
+async function readAt(
+  { reads }: CoordinatorParts,
+  node: ServerNode,
+  { name, versionMin = '', range, etag }: WantedNeedle,
+): Promise<OpenNeedle | 'lacking' | 'deleted'> {
+  const headers: Record<string, string> = {}
+  if (range !== undefined) headers['Range'] = `bytes=${range.start}-${range.end}`
+  if (etag !== undefined) headers['If-Match'] = etag
+  const answer = await reads.ask(node, { method: 'GET', path: pathOfName(name), headers })
+  const { status, body } = answer
+  if (status === 404 || status === 410 || status === 412) {
+    await drain(answer)
+    return status === 410 && String(answer.headers['x-backpack-version']) >= versionMin
+      ? 'deleted'
+      : 'lacking'
+  }
+  if (status !== (range === undefined ? 200 : 206)) throw await refusalOf(node, answer)
+  let isWanted = false
+  try {
+    const blob = blobOf(node, answer)
+    isWanted = blob.version >= versionMin
+    return isWanted ? { blob, body } : 'lacking'
+  } finally {
+    if (!isWanted) body.destroy()
+  }
+}

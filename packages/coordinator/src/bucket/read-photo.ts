@@ -1,0 +1,118 @@
+// Reads a photo of a bucket: from the shard where it was a moment ago, or else from where all shards say that it is.
+import type { Shard } from '@backpack/cluster-model'
+import { ClusterError, codeOf } from '@backpack/protocol'
+import { bucketOf, type BucketScope, storedNameOf } from './bucket-scope.js'
+import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
+import { findIn, findName, isLive, liveIn, type LiveNeedle } from './find-name.js'
+import { readParts } from './part-list.js'
+import { photoOf, pointerIn } from './photo-of.js'
+import { readNeedle, type WantedNeedle } from './read-needle.js'
+
+/** The photo may be replaced between the question where it is and the read. */
+const triesMax = 5
+
+/** See Bucket.head(). */
+export async function headPhoto(scope: BucketScope, photoName: string): Promise<Photo | undefined> {
+  const live = await findLive(scope, storedNameOf(scope, photoName))
+  return live && photoOf(photoName, live.shard.id, live.blob)
+}
+
+/** See Bucket.get(). */
+export async function getPhoto(
+  scope: BucketScope,
+  photoName: string,
+  range: PhotoRange | undefined,
+): Promise<OpenPhoto | undefined> {
+  const name = storedNameOf(scope, photoName)
+  const likely = range === undefined ? likelyPlace(scope, name) : undefined
+  const there = likely && (await openWhole(scope, photoName, likely).catch(unlessAway))
+  if (there !== undefined) return there
+  for (let tries = 0; tries < triesMax; tries++) {
+    const live = await findLive(scope, name)
+    if (live === undefined) return undefined
+    const open = await (range === undefined
+      ? openWhole(scope, photoName, { shard: live.shard, name, versionMin: live.version })
+      : openRange(scope, photoName, { live, range }))
+    if (open !== undefined) return open
+  }
+  throw new ClusterError('COORDINATOR_BUSY', 'The photo changes faster than it can be read: try again')
+}
+
+/** Undefined if all shards must be asked. One that was away may still have a photo that has moved. */
+function likelyPlace(scope: BucketScope, name: string): WantedNeedle | undefined {
+  const { places, health, limits } = scope.parts
+  const { shards } = bucketOf(scope)
+  const known = places.get(name)
+  const shard: Shard | undefined =
+    shards.length === 1 ? shards[0] : shards.find(({ id }) => id === known?.shardId)
+  if (shard === undefined || shard.nodes.some(({ id }) => health.hasFailedWithin(id, limits.knownPlaceMs)))
+    return undefined
+  return { shard, name, versionMin: known?.version }
+}
+
+async function findLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
+  const likely = likelyPlace(scope, name)
+  if (likely?.versionMin !== undefined) {
+    const { newest } = await findIn(scope.parts, [likely.shard], name)
+    if (isLive(newest) && newest.version >= likely.versionMin) return newest
+  }
+  const finding = await findName(scope, name)
+  const { newest, away } = finding
+  if (newest !== undefined && away.length === 0)
+    scope.parts.places.note(name, newest.shard.id, newest.version)
+  return liveIn(finding)
+}
+
+async function openWhole(
+  scope: BucketScope,
+  photoName: string,
+  wanted: WantedNeedle,
+): Promise<OpenPhoto | undefined> {
+  const read = await readNeedle(scope.parts, wanted)
+  if (read === undefined) return undefined
+  const photo = photoOf(photoName, wanted.shard.id, read.blob)
+  const pointer = pointerIn(read.blob)
+  if (pointer === undefined) return { photo, range: undefined, body: read.body }
+  read.body.resume()
+  return {
+    photo,
+    range: undefined,
+    body: await readParts(scope, pointer, { start: 0, end: photo.sizeBytes - 1 }),
+  }
+}
+
+async function openRange(
+  scope: BucketScope,
+  photoName: string,
+  { live: { shard, blob }, range: wanted }: { readonly live: LiveNeedle; readonly range: PhotoRange },
+): Promise<OpenPhoto | undefined> {
+  const photo = photoOf(photoName, shard.id, blob)
+  const range = rangeIn(photo, wanted)
+  const pointer = pointerIn(blob)
+  if (pointer !== undefined) return { photo, range, body: await readParts(scope, pointer, range) }
+  const name = storedNameOf(scope, photoName)
+  const read = await readNeedle(scope.parts, {
+    shard,
+    name,
+    range,
+    etag: blob.etag,
+    versionMin: blob.version,
+  })
+  return read && { photo, range, body: read.body }
+}
+
+/** Throws RANGE_INVALID. */
+function rangeIn({ sizeBytes }: Photo, range: PhotoRange): NonNullable<OpenPhoto['range']> {
+  const last = sizeBytes - 1
+  const [start, end] =
+    'last' in range
+      ? [Math.max(0, sizeBytes - range.last), last]
+      : [range.start, Math.min(last, range.end ?? last)]
+  if (Number.isInteger(start) && Number.isInteger(end) && start >= 0 && start <= end) return { start, end }
+  throw new ClusterError('RANGE_INVALID', `The photo has ${sizeBytes} bytes`, { sizeBytes })
+}
+
+function unlessAway(error: unknown): undefined {
+  if (codeOf(error) !== 'NODES_AWAY') throw error
+  return undefined
+}

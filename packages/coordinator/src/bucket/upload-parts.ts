@@ -1,0 +1,142 @@
+// Takes the parts of an upload, and makes a photo of them without moving a byte.
+import { ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
+import { hash, randomBytes } from 'node:crypto'
+import { formatChecksum } from '../receive/receive-upload.js'
+import { type BucketScope, storedNameOf } from './bucket-scope.js'
+import type { CompleteOptions, ListedPhoto, PhotoOptions, UploadAddress, UploadedPart } from './bucket.js'
+import { withQuotes } from './conditions.js'
+import { findName, liveIn } from './find-name.js'
+import { walkNames } from './list-names.js'
+import type { NameQuery } from './node-pages.js'
+import { listPrefix, type PartList, readJson } from './part-list.js'
+import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
+import { closeUpload, recordNameOf, requireOpen, uploadUnknown } from './upload-records.js'
+import { type NeedleToWrite, writeNeedle } from './write-needle.js'
+import { putPhoto } from './write-photo.js'
+
+export const partsMax = 10_000
+const nothing = Buffer.alloc(0)
+
+type WantedPart = Pick<UploadedPart, 'number' | 'etag'>
+/** Its name is that in the folder of the upload. */
+type StoredPart = ListedPhoto & WantedPart
+
+/** See PartUploads.putPart(). Each one gets a name of its own, so that a late one cannot change a photo. */
+export async function putPart(
+  scope: BucketScope,
+  { number, ...upload }: UploadAddress & { readonly number: number },
+  { body, sizeBytes, client }: Pick<NeedleToWrite, 'body' | 'sizeBytes' | 'client'>,
+): Promise<UploadedPart> {
+  if (!Number.isInteger(number) || number < 1 || number > partsMax)
+    throw new ClusterError('PART_INVALID', `The number of a part is from 1 to ${partsMax}`)
+  await requireOpen(scope, upload)
+  const id = `${String(number).padStart(5, '0')}.${randomBytes(8).toString('hex')}`
+  const name = folderOfUpload(scope.bucketName, upload.uploadId) + id
+  const receipt = await writeNeedle(scope, { name, body, sizeBytes, client })
+  return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
+}
+
+/** See PartUploads.parts(). */
+export async function listParts(scope: BucketScope, upload: UploadAddress): Promise<UploadedPart[]> {
+  await requireOpen(scope, upload)
+  const latest = new Map<number, StoredPart>()
+  for await (const part of storedParts(scope, upload))
+    if (part.version > (latest.get(part.number)?.version ?? '')) latest.set(part.number, part)
+  return [...latest.values()].map(uploadedPartOf)
+}
+
+/** See PartUploads.complete(). It writes the list, then the photo, and then closes the upload. After a kill it can be repeated. */
+export async function completeUpload(
+  scope: BucketScope,
+  upload: UploadAddress,
+  { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
+): Promise<ListedPhoto> {
+  const { name, uploadId } = upload
+  const kept = (await readJson(scope, recordNameOf(scope, upload))) as PhotoOptions | undefined
+  if (kept === undefined) return completedBefore(scope, upload)
+  const parts = await findParts(scope, upload, wanted)
+  const whole = sumUp(parts, options)
+  const list: PartList = {
+    format: 1,
+    name,
+    parts: parts.map(({ name: id, shardId, sizeBytes }) => ({ id, shardId, sizeBytes })),
+  }
+  const listBytes = Buffer.from(JSON.stringify(list))
+  const listId = hash('sha256', listBytes).slice(0, 32)
+  await writeNeedle(scope, {
+    name: folderOfUpload(scope.bucketName, uploadId) + listPrefix + listId,
+    body: listBytes,
+  })
+  // If it is aborted from now on, the photo is there long before anybody looks for parts to remove.
+  await requireOpen(scope, upload)
+  const headers = { ...kept.headers, ...pointerHeader({ uploadId, listId, ...whole }) }
+  const details = { headers, expiresAtMs: kept.expiresAtMs }
+  const photo = await putPhoto(
+    scope,
+    { name, body: nothing, contentType: kept.contentType, details },
+    options,
+  )
+  await closeUpload(scope, upload).catch((error: unknown) => {
+    if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
+  })
+  return photo
+}
+
+/** For a client that has missed the first answer. */
+async function completedBefore(scope: BucketScope, { name, uploadId }: UploadAddress): Promise<ListedPhoto> {
+  const live = liveIn(await findName(scope, storedNameOf(scope, name)))
+  if (live === undefined || pointerIn(live.blob)?.uploadId !== uploadId) throw uploadUnknown()
+  return listedPhotoOf(name, live.shard.id, live.blob)
+}
+
+/** A shard that is away matters only if a part is not found without it. */
+async function findParts(
+  scope: BucketScope,
+  upload: UploadAddress,
+  wanted: readonly WantedPart[],
+): Promise<StoredPart[]> {
+  if (wanted.length === 0 || wanted.some(({ number }, at) => !(number > (wanted[at - 1]?.number ?? 0))))
+    throw new ClusterError('PART_INVALID', 'A photo needs at least one part, and their numbers must rise')
+  const etags = new Map(wanted.map(({ number, etag }) => [number, withQuotes(etag)]))
+  const found = new Map<number, StoredPart>()
+  for (const needs of ['nobody', 'every shard'] as const) {
+    for await (const part of storedParts(scope, upload, needs))
+      if (etags.get(part.number) === part.etag) found.set(part.number, part)
+    if (found.size === wanted.length) return wanted.flatMap(({ number }) => found.get(number) ?? [])
+  }
+  const lacking = wanted.find(({ number }) => !found.has(number))
+  throw new ClusterError('PART_INVALID', `There is no part ${lacking?.number} with this ETag`)
+}
+
+function sumUp(parts: readonly StoredPart[], { partBytesMin = 0, checksum: expected }: CompleteOptions) {
+  const small = parts.slice(0, -1).find(({ sizeBytes }) => sizeBytes < partBytesMin)
+  if (small !== undefined) {
+    const message = `Part ${small.number} has ${small.sizeBytes} bytes; all but the last need ${partBytesMin}`
+    throw new ClusterError('PART_TOO_SMALL', message)
+  }
+  let [sizeBytes, sum] = [0, 0]
+  for (const part of parts) {
+    sizeBytes += part.sizeBytes
+    sum = combineChecksums(sum, Number.parseInt(part.checksum, 16), part.sizeBytes)
+  }
+  const checksum = formatChecksum(sum)
+  if (expected === undefined || expected === checksum) return { sizeBytes, checksum }
+  throw new ClusterError('CHECKSUM_MISMATCH', `The parts together have the checksum ${checksum}`)
+}
+
+async function* storedParts(
+  scope: BucketScope,
+  { uploadId }: UploadAddress,
+  needs?: NameQuery['needs'],
+): AsyncGenerator<StoredPart, void, undefined> {
+  const prefix = folderOfUpload(scope.bucketName, uploadId)
+  for await (const { name, shard, blob } of walkNames(scope, { prefix, needs })) {
+    const id = name.slice(prefix.length)
+    if (blob !== undefined && !id.startsWith(listPrefix))
+      yield { ...listedPhotoOf(id, shard.id, blob), number: Number.parseInt(id, 10) }
+  }
+}
+
+function uploadedPartOf({ number, sizeBytes, etag, checksum, modifiedAtMs }: StoredPart): UploadedPart {
+  return { number, sizeBytes, etag, checksum, modifiedAtMs }
+}

@@ -1,0 +1,89 @@
+// An upload in parts is open as long as its record is there: a needle that says what the photo will keep, and ends by itself.
+import { checkNameInBucket, ClusterError, headersToKeep, msOfVersion, namespaceOf } from '@backpack/protocol'
+import { randomBytes } from 'node:crypto'
+import { mintVersion } from '../mint-version.js'
+import type { BucketScope } from './bucket-scope.js'
+import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from './bucket.js'
+import { findName, liveIn, type LiveNeedle } from './find-name.js'
+import { parsePageOptions, walkNames } from './list-names.js'
+import { partsHeader } from './photo-of.js'
+import { deleteNeedle, writeNeedle } from './write-needle.js'
+import { detailsOfPhoto } from './write-photo.js'
+
+/** Between the name and the id. It sorts before all that names usually have. */
+const separator = '\u0001'
+const idPattern = /^[0-9a-f]{32}$/
+const idLength = 32
+const pointerLengthMax = 100
+
+/** Throws NAME_INVALID, NAME_TOO_LONG and UPLOAD_UNKNOWN. */
+export function recordNameOf({ bucketName }: BucketScope, { name, uploadId }: UploadAddress): string {
+  checkNameInBucket(name)
+  if (!idPattern.test(uploadId)) throw uploadUnknown()
+  return namespaceOf(bucketName, 'upload') + name + separator + uploadId
+}
+
+export function uploadUnknown(): ClusterError {
+  return new ClusterError(
+    'UPLOAD_UNKNOWN',
+    'There is no such upload: it may be completed, aborted or too old',
+  )
+}
+
+/** See PartUploads.begin(). */
+export async function beginUpload(
+  scope: BucketScope,
+  name: string,
+  options: PhotoOptions,
+): Promise<UploadAddress> {
+  // It begins with the time, so that ids sort by age.
+  const upload = { name, uploadId: mintVersion() + randomBytes(8).toString('hex') }
+  const { contentType } = options
+  const kept: PhotoOptions = { contentType, ...detailsOfPhoto(options) }
+  // What the photo cannot keep is refused now, and not after all parts have come.
+  headersToKeep({ ...kept.headers, [partsHeader]: 'x'.repeat(pointerLengthMax) })
+  await writeNeedle(scope, {
+    name: recordNameOf(scope, upload),
+    body: Buffer.from(JSON.stringify(kept)),
+    contentType,
+    details: detailsOfPhoto({ expiresAtMs: Date.now() + scope.parts.limits.partUploadMs }),
+  })
+  return upload
+}
+
+/** Throws UPLOAD_UNKNOWN. */
+export async function requireOpen(scope: BucketScope, upload: UploadAddress): Promise<LiveNeedle> {
+  const record = liveIn(await findName(scope, recordNameOf(scope, upload)))
+  if (record === undefined) throw uploadUnknown()
+  return record
+}
+
+/** Parts that no photo has go some time later. Throws UPLOAD_UNKNOWN. */
+export async function closeUpload(scope: BucketScope, upload: UploadAddress): Promise<void> {
+  await deleteNeedle(scope, recordNameOf(scope, upload), await requireOpen(scope, upload))
+  scope.parts.releaseParts({ bucket: scope.bucketName, name: upload.name, uploadId: upload.uploadId })
+}
+
+/** See PartUploads.list(). The folders are made here, because the stores would look for the delimiter in the ids, too. */
+export async function listUploads(
+  scope: BucketScope,
+  { afterUploadId = '', ...options }: NonNullable<Parameters<PartUploads['list']>[0]>,
+): Promise<UploadPage> {
+  const { prefix, delimiter, after, limit } = parsePageOptions(options)
+  const namespace = namespaceOf(scope.bucketName, 'upload')
+  const behind = after === '' ? '' : after + separator + (idPattern.test(afterUploadId) ? afterUploadId : 'g')
+  const uploads: UploadPage['uploads'][number][] = []
+  const prefixes: string[] = []
+  let last: UploadPage['next']
+  for await (const line of walkNames(scope, { prefix: namespace + prefix, after: namespace + behind })) {
+    const [name, uploadId] = [line.name.slice(namespace.length, -idLength - 1), line.name.slice(-idLength)]
+    const at = delimiter === '' ? -1 : name.indexOf(delimiter, prefix.length)
+    const folder = at < 0 ? undefined : name.slice(0, at + delimiter.length)
+    if (folder === (prefixes.at(-1) ?? after)) continue
+    if (uploads.length + prefixes.length === limit) return { uploads, prefixes, next: last }
+    if (folder === undefined) uploads.push({ name, uploadId, startedAtMs: msOfVersion(uploadId) })
+    else prefixes.push(folder)
+    last = { after: folder ?? name, afterUploadId: folder === undefined ? uploadId : undefined }
+  }
+  return { uploads, prefixes, next: undefined }
+}

@@ -1,0 +1,97 @@
+// An upload to a bucket, step by step: find the name → store the photo, there if possible → remove what other shards have. And a delete.
+import type { TreeLock } from '@backpack/cluster-model'
+import { type BlobDetails, ClusterError, detailsOfOptions } from '@backpack/protocol'
+import type { Predecessor } from '../placement/choose-shard.js'
+import { type BucketScope, storedNameOf } from './bucket-scope.js'
+import type { ListedPhoto, PhotoOptions, WriteConditions } from './bucket.js'
+import { checkConditions, hasConditions, lockName } from './conditions.js'
+import { type Finding, findName, liveIn } from './find-name.js'
+import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
+import { deleteNeedle, dropOlder, type NeedleToWrite, receiverOf, writeNeedle } from './write-needle.js'
+
+/** Throws HEADERS_INVALID. */
+export function detailsOfPhoto(options: PhotoOptions): BlobDetails | undefined {
+  const details = detailsOfOptions(options)
+  if (details?.headers?.[partsHeader] === undefined) return details
+  throw new ClusterError('HEADERS_INVALID', `The header ${partsHeader} is Backpack's own`)
+}
+
+/** See Bucket.put(). */
+export async function putPhoto(
+  scope: BucketScope,
+  photo: Omit<NeedleToWrite, 'predecessor'>,
+  conditions: WriteConditions,
+): Promise<ListedPhoto> {
+  const { contentType, details, sizeBytes, client } = photo
+  const name = storedNameOf(scope, photo.name)
+  const isConditional = hasConditions(conditions)
+  const predecessor: Predecessor = { shardId: undefined, version: undefined }
+  const find = async () => {
+    const finding = await findName(scope, name)
+    if (isConditional) checkConditions(finding, conditions)
+    predecessor.shardId = finding.newest?.shard.id
+    predecessor.version = finding.newest?.version
+    return finding
+  }
+  let before = await find()
+  let lock: TreeLock | undefined
+  // The lock is taken when the body is there, so that a slow client keeps nobody waiting.
+  const receiveAndLock = async () => {
+    const received = await receiverOf(scope, photo)(undefined)
+    try {
+      lock = await lockName(scope, name)
+      before = await find()
+      return received
+    } catch (error) {
+      received.release()
+      throw error
+    }
+  }
+  try {
+    const body = isConditional ? receiveAndLock : photo.body
+    const receipt = await writeNeedle(scope, {
+      name,
+      body,
+      contentType,
+      details,
+      sizeBytes,
+      client,
+      predecessor,
+    })
+    releaseParts(scope, photo.name, before)
+    await dropOlder(scope, name, receipt)
+    const blob = details === undefined ? receipt : { ...receipt, headers: details.headers }
+    return listedPhotoOf(photo.name, receipt.shardId, blob)
+  } finally {
+    if (lock !== undefined) await lock.release()
+  }
+}
+
+/** See Bucket.delete(). */
+export async function deletePhoto(
+  scope: BucketScope,
+  photoName: string,
+  conditions: WriteConditions,
+): Promise<boolean> {
+  const name = storedNameOf(scope, photoName)
+  const lock = hasConditions(conditions) ? await lockName(scope, name) : undefined
+  try {
+    const finding = await findName(scope, name)
+    checkConditions(finding, conditions)
+    const { newest, answers, isComplete } = finding
+    // A delete that failed half-way may have left the photo on some nodes.
+    const isLeft = !isComplete || answers.some(({ said }) => said.outcome === 'found')
+    if (newest === undefined || !isLeft) return false
+    const version = await deleteNeedle(scope, name, newest)
+    releaseParts(scope, photoName, finding)
+    await dropOlder(scope, name, { shardId: newest.shard.id, version })
+    return liveIn(finding) !== undefined
+  } finally {
+    await lock?.release()
+  }
+}
+
+function releaseParts({ parts, bucketName }: BucketScope, name: string, { newest }: Finding): void {
+  const pointer = newest?.blob && pointerIn(newest.blob)
+  if (pointer !== undefined) parts.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId })
+}

@@ -1,0 +1,70 @@
+// The commands that make and change buckets with a name of their own.
+import { aclFlags, addBucket, allowUser, denyUser, growBucket, setBucketCors } from '@backpack/cluster-model'
+import { parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import { Secret } from '@backpack/protocol'
+import { randomUUID } from 'node:crypto'
+import * as z from 'zod'
+import { readToken } from '../read-input.js'
+import { editShape, runEdits } from '../run-edit.js'
+
+const anybody = '*'
+const preflightKeptSeconds = 3_600
+
+const bucketSchema = z.object({ name: z.string(), ...editShape })
+const idList = z.string().transform((text) => text.split(',').map((id) => id.trim()))
+
+export async function runBucketAdd(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, shards, ...args } = parseArguments(bucketSchema.extend({ shards: idList.optional() }), given)
+  return runEdits(args, signal, [(tree, options) => addBucket(tree, { name, shardIds: shards }, options)])
+}
+
+export async function runBucketGrow(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, shards, ...args } = parseArguments(bucketSchema.extend({ shards: z.array(idList) }), given)
+  const request = { name, shardIds: shards.flat() }
+  return runEdits(args, signal, [(tree, options) => growBucket(tree, request, options)])
+}
+
+const allowSchema = bucketSchema.extend({
+  user: z.string(),
+  write: z.boolean(),
+  tokenFile: pathArgument.optional(),
+})
+
+export async function runBucketAllow(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, user, write, tokenFile, ...args } = parseArguments(allowSchema, given)
+  const isAnybody = user === anybody
+  if (isAnybody && tokenFile !== undefined)
+    throw usageError(`token-file: '*' is everybody, who needs no token`)
+  if (!isAnybody && tokenFile === undefined)
+    throw usageError('token-file: a user needs a token; `openssl rand -hex 32 > FILE` makes one')
+  const token = tokenFile === undefined ? new Secret(randomUUID()) : await readToken(tokenFile)
+  const flags = (write ? aclFlags.write : 0) + (isAnybody ? aclFlags.unsigned : 0)
+  return runEdits(args, signal, [(tree, options) => allowUser(tree, { name, user, token, flags }, options)])
+}
+
+export async function runBucketDeny(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, user, ...args } = parseArguments(bucketSchema.extend({ user: z.string() }), given)
+  return runEdits(args, signal, [(tree, options) => denyUser(tree, { name, user }, options)])
+}
+
+const origin = z
+  .string()
+  .regex(/^(?:\*|[a-z][\w+.-]*:\/\/[^/\s]+\/?)$/, "must be like https://example.com, without a path, or '*'")
+  .transform((text) => text.replace(/\/$/, ''))
+const corsSchema = bucketSchema.extend({ origins: z.array(origin).default([]), none: z.boolean() })
+
+export async function runBucketCors(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, origins, none, ...args } = parseArguments(corsSchema, given)
+  if (none !== (origins.length === 0)) throw usageError('origins: name some, or say --none')
+  const methods = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE']
+  const rule = {
+    origins,
+    methods,
+    headers: ['*'],
+    exposeHeaders: ['ETag'],
+    maxAgeSeconds: preflightKeptSeconds,
+  }
+  return runEdits(args, signal, [
+    (tree, options) => setBucketCors(tree, { name, cors: none ? [] : [rule] }, options),
+  ])
+}

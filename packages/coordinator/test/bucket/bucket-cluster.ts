@@ -1,0 +1,65 @@
+// A small cluster with the bucket `photos` over all its shards.
+import { addBucket, setShardWritable } from '@backpack/cluster-model'
+import { until } from '@backpack/test-cluster/until'
+import { text } from 'node:stream/consumers'
+import { onTestFinished } from 'vitest'
+import type { Bucket, PageOptions } from '../../src/bucket/bucket.js'
+import { Coordinator } from '../../src/coordinator.js'
+import { type ClusterPlan, smallCluster, untilSeen } from '../helpers/small-cluster.js'
+
+export async function bucketCluster({ shardIds, ...plan }: ClusterPlan & { shardIds?: string[] } = {}) {
+  const limits = { nameIndexMs: 60_000, ...plan.limits }
+  const cluster = await smallCluster({ nodesPerShard: [2, 2], ...plan, limits })
+  const { tree, queue, coordinator, nodes } = cluster
+  await addBucket(tree, { name: 'photos', shardIds })
+  await until(() => coordinator.snapshot.buckets.has('photos'), 'the bucket is known')
+  const nodesOf = (start: string) => [...nodes.values()].filter(({ id }) => id.startsWith(start))
+  return {
+    ...cluster,
+    photos: coordinator.bucket('photos'),
+    /** The bucket through another coordinator, which always draws this number to choose a shard. */
+    another: async (draw = 0) => {
+      const other = await Coordinator.open({ cluster: tree, queue, limits, random: () => draw })
+      onTestFinished(() => other.close())
+      return other.bucket('photos')
+    },
+    /** The ids of the nodes that have the photo. */
+    holders: async (name: string) => {
+      const ids: string[] = []
+      for (const node of nodes.values()) if (await node.read(`-/b/photos/${name}`)) ids.push(node.id)
+      return ids
+    },
+    /** By the id of a shard or node. */
+    stop: async (id: string) => {
+      for (const node of nodesOf(id)) await node.stop()
+    },
+    restart: async (id: string) => {
+      for (const node of nodesOf(id)) await node.restart()
+      for (const node of nodesOf(id)) await untilSeen(cluster, node.id, 'up')
+    },
+    setWritable: async (id: string, writable: boolean) => {
+      await setShardWritable(tree, { id, writable })
+      await until(() => coordinator.snapshot.shards.get(id)?.readOnly === !writable, 'the change is known')
+    },
+  }
+}
+
+export async function textOf(
+  bucket: Bucket,
+  ...args: Parameters<Bucket['get']>
+): Promise<string | undefined> {
+  const open = await bucket.get(...args)
+  return open && text(open.body)
+}
+
+/** The names and folders of all pages. */
+export async function listAll(bucket: Bucket, options: PageOptions = {}) {
+  const all = { names: [] as string[], prefixes: [] as string[] }
+  for (let { after } = options; ; ) {
+    const { photos, prefixes, next } = await bucket.list({ ...options, after })
+    all.names.push(...photos.map(({ name }) => name))
+    all.prefixes.push(...prefixes)
+    if (next === undefined) return all
+    after = next
+  }
+}

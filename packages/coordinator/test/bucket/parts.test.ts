@@ -1,0 +1,128 @@
+import { until } from '@backpack/test-cluster/until'
+import { Readable } from 'node:stream'
+import { expect, test } from 'vitest'
+import type { Bucket } from '../../src/bucket/bucket.js'
+import { bucketCluster, textOf } from './bucket-cluster.js'
+
+async function uploadOf({ uploads }: Bucket, name: string, texts: readonly string[]) {
+  const upload = await uploads.begin(name, { contentType: 'text/x-test', headers: { 'x-amz-meta-a': 'b' } })
+  const parts = await Promise.all(
+    texts.map((text, at) => uploads.putPart({ ...upload, number: at + 1 }, Buffer.from(text))),
+  )
+  return { upload, parts }
+}
+
+/** What the parts in all stores say, and `list` for each list. */
+async function storedParts({ nodes }: Awaited<ReturnType<typeof bucketCluster>>): Promise<string> {
+  const found: string[] = []
+  for (const { store } of nodes.values()) {
+    for await (const { info, data } of store.scan({ withData: true }))
+      if (info.name.startsWith('-/p/')) found.push(info.name.includes('/list.') ? 'list' : String(data))
+  }
+  return found.sort().join(' ')
+}
+
+test('parts in any shards are one photo, whose bytes are stored once', async () => {
+  const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits: { sameShardBytesMax: 0 } })
+  const { photos } = cluster
+  const { upload, parts } = await uploadOf(photos, 'a', ['he', 'l', '', 'lo'])
+  expect(await photos.uploads.parts(upload)).toEqual(parts)
+  expect((await photos.list()).photos).toEqual([])
+  const photo = await photos.uploads.complete(upload, parts, { checksum: '3610a686' })
+  expect(await photos.uploads.complete(upload, parts)).toEqual(photo)
+  expect(await photos.head('a')).toEqual({
+    ...photo,
+    sizeBytes: 5,
+    contentType: 'text/x-test',
+    headers: { 'x-amz-meta-a': 'b' },
+  })
+  expect((await photos.list()).photos).toEqual([photo])
+  expect(await textOf(photos, 'a')).toBe('hello')
+  for (let start = 0; start < 5; start++) {
+    for (let end = start; end < 6; end++)
+      expect(await textOf(photos, 'a', { range: { start, end } })).toBe('hello'.slice(start, end + 1))
+  }
+  expect(await storedParts(cluster)).toBe(' he l list lo')
+  await expect(photos.uploads.abort(upload)).rejects.toMatchObject({ code: 'UPLOAD_UNKNOWN' })
+})
+
+test('wrong parts make no photo', async () => {
+  const { photos } = await bucketCluster({ nodesPerShard: [1] })
+  const { uploads } = photos
+  const { upload, parts } = await uploadOf(photos, 'a', ['x', 'y'])
+  const refusals = [
+    ['PART_INVALID', () => uploads.complete(upload, [])],
+    ['PART_INVALID', () => uploads.complete(upload, parts.toReversed())],
+    ['PART_INVALID', () => uploads.complete(upload, [{ ...parts[0]!, number: 2 }])],
+    ['PART_INVALID', () => uploads.putPart({ ...upload, number: 10_001 }, Buffer.from('x'))],
+    ['PART_TOO_SMALL', () => uploads.complete(upload, parts, { partBytesMin: 2 })],
+    ['CHECKSUM_MISMATCH', () => uploads.complete(upload, parts, { checksum: '00000000' })],
+    ['PRECONDITION_FAILED', () => uploads.complete(upload, parts, { ifMatch: '*' })],
+    ['UPLOAD_UNKNOWN', () => uploads.complete({ ...upload, name: 'b' }, parts)],
+    ['UPLOAD_UNKNOWN', () => uploads.parts({ name: 'a', uploadId: '../x' })],
+    [
+      'HEADERS_INVALID',
+      () => photos.put('b', Buffer.alloc(0), { headers: { 'X-Amz-Meta-Backpack-Parts': 'x' } }),
+    ],
+  ] as const
+  for (const [code, call] of refusals) await expect(call(), String(call)).rejects.toMatchObject({ code })
+  expect((await photos.list()).photos).toEqual([])
+})
+
+test('open uploads are listed by name, in pages and folders', async () => {
+  const { uploads } = (await bucketCluster({ nodesPerShard: [1] })).photos
+  for (const name of ['c', 'b/2', 'a', 'a', 'b/1']) await uploads.begin(name)
+  await uploads.abort(await uploads.begin('d'))
+  const seen: string[] = []
+  for (let next: object | undefined = {}; next !== undefined; ) {
+    const page = await uploads.list({ ...next, limit: 1, delimiter: '/' })
+    seen.push(...page.uploads.map(({ name }) => name), ...page.prefixes)
+    next = page.next
+  }
+  expect(seen).toEqual(['a', 'a', 'b/', 'c'])
+})
+
+test('parts go when they were left out, or their photo or upload has gone', async () => {
+  const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits: { partsGraceMs: 200 } })
+  const { photos } = cluster
+  for (const name of ['kept', 'replaced', 'deleted']) {
+    const { upload, parts } = await uploadOf(photos, name, [name, 'unused'])
+    await photos.uploads.complete(upload, parts.slice(0, 1))
+  }
+  await until(async () => !(await storedParts(cluster)).includes('unused'), 'unused parts are gone')
+  await uploadOf(photos, 'kept', ['open'])
+  await photos.uploads.abort((await uploadOf(photos, 'kept', ['aborted'])).upload)
+  await photos.put('replaced', Buffer.from('x'))
+  await photos.delete('deleted')
+  await until(async () => (await storedParts(cluster)) === 'kept list open', 'the others are gone')
+  expect(await textOf(photos, 'kept')).toBe('kept')
+})
+
+test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', async () => {
+  const limits = { partsGraceMs: 100, partUploadMs: 5_000, partsSweepEveryMs: 100 }
+  const cluster = await bucketCluster({ nodesPerShard: [1], limits })
+  const { photos, nodes } = cluster
+  await photos.list()
+  for (const name of ['kept', 'unnoticed']) {
+    const { upload, parts } = await uploadOf(photos, name, [name])
+    await photos.uploads.complete(upload, parts)
+  }
+  await uploadOf(photos, 'kept', ['abandoned'])
+  await until(async () => (await storedParts(cluster)) === 'kept list list unnoticed', 'the upload is gone')
+  await nodes.get('11')!.store.delete('-/b/photos/unnoticed')
+  await until(async () => (await storedParts(cluster)) === 'kept list', 'the other parts are gone')
+  expect(await textOf(photos, 'kept')).toBe('kept')
+})
+
+test('a body that is too large for a needle is stored in parts, if it has its length', async () => {
+  const { photos } = await bucketCluster({ nodesPerShard: [1], limits: { blobBytesMax: 1_000 } })
+  const chunks = ['a'.repeat(700), 'b'.repeat(1_500), 'c'.repeat(800)]
+  const put = (sizeBytes: number) =>
+    photos.put('a', Readable.from(chunks.map((text) => Buffer.from(text))), { sizeBytes })
+  for (const wrong of [2_000, 2_999, 3_001])
+    await expect(put(wrong)).rejects.toMatchObject({ code: 'LENGTH_MISMATCH' })
+  expect(await photos.head('a')).toBeUndefined()
+  await put(3_000)
+  expect(await textOf(photos, 'a')).toBe(chunks.join(''))
+  expect((await photos.uploads.list()).uploads).toEqual([])
+})

@@ -1,0 +1,81 @@
+// Compares a shard with the other shards of its buckets: for each name that it got lately, they must not have an older photo. Until that
+// is certain, its tombstones are all that keeps such a photo from coming back.
+import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
+import { bucketOfName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
+import type { NodeClient } from '@backpack/store-client'
+import { type DigestQuery, readDigest, readListing } from './ask-digests.js'
+import type { ComparedBucket } from './compare-digests.js'
+import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
+import { planSlices } from './plan-slices.js'
+
+const sliceNamesMax = 50_000
+/** For each node, so many names are asked for at once. */
+const togetherMax = 250
+
+export interface AcrossOptions extends DigestQuery {
+  readonly nodes: Pick<NodeClient, 'getStream' | 'lookUp' | 'delete'>
+  readonly snapshot: ClusterSnapshot
+  /** The times of the versions to look at: from and to, in ms since 1970. */
+  readonly spans: readonly (readonly [number, number])[]
+}
+
+/** Call it when the nodes of the shard are equal. Returns why it could not be done. Throws the signal's reason. */
+export async function compareAcross(shard: Shard, options: AcrossOptions): Promise<string | undefined> {
+  const others = new Map<string, ServerNode[]>()
+  for (const { name, shards } of options.snapshot.buckets.values()) {
+    const rest = shards.filter(({ id }) => id !== shard.id)
+    if (rest.length > 0 && rest.length < shards.length)
+      others.set(
+        name,
+        rest.flatMap(({ nodes, leaving = [] }) => [...nodes, ...leaving]),
+      )
+  }
+  const [node] = shard.nodes
+  if (others.size === 0 || node === undefined) return undefined
+  try {
+    for await (const needles of needlesOf(node, options)) {
+      const asked = needles.flatMap((needle) => {
+        const nodes = others.get(bucketOfName(needle.name) ?? '') ?? []
+        return nodes.map((other) => dropIfOlder(other, needle, options))
+      })
+      await Promise.all(asked)
+    }
+    return undefined
+  } catch (error) {
+    if (codeOf(error) === undefined) throw error
+    return `it was not compared with the other shards of its buckets: ${messageOf(error)}`
+  }
+}
+
+async function* needlesOf(
+  node: ServerNode,
+  options: AcrossOptions,
+): AsyncGenerator<ListedNeedle[], void, undefined> {
+  const groups: ComparedBucket[] = []
+  await readDigest(options, node, ({ bucket, live, tombstones }) => {
+    const differs = options.spans.some(
+      ([from, to]) => bucket >= bucketAfter(from) - slotsPerHour && bucket < bucketAfter(to),
+    )
+    groups.push({ bucket, names: live.count + tombstones.count, differs })
+  })
+  groups.sort((one, other) => one.bucket - other.bucket)
+  for (const slice of planSlices(groups, sliceNamesMax)) {
+    const limits = { needlesMax: 4 * sliceNamesMax, bytesMax: Number.POSITIVE_INFINITY }
+    const listing = await readListing(options, node, { ...slice, ...limits })
+    const needles = listing === 'long' ? [] : [...listing.values()]
+    for (let at = 0; at < needles.length; at += togetherMax) {
+      options.signal.throwIfAborted()
+      yield needles.slice(at, at + togetherMax)
+    }
+  }
+}
+
+async function dropIfOlder(
+  node: ServerNode,
+  { name, version }: ListedNeedle,
+  { nodes, signal }: AcrossOptions,
+): Promise<void> {
+  const there = await nodes.lookUp(node, name)
+  if (there.outcome === 'found' && there.blob.version < version)
+    await nodes.delete(node, pathOfName(name), versionBefore(version), signal)
+}

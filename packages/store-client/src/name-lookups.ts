@@ -1,0 +1,64 @@
+// Asks stores what they have of a name. Most of them have nothing, and in a batch that answer costs far less than that to a HEAD.
+import {
+  batchHeadTarget,
+  type BatchRecord,
+  formatVersion,
+  headersInLines,
+  pathOfName,
+  type ReceivedRecord,
+} from '@backpack/protocol'
+import { GatheredRequests } from './gathered-requests.js'
+import { refusalIn } from './node-answers.js'
+import type { HeadResult, NodeClient, StoreNode } from './node-client.js'
+import { askTogether } from './send-batch.js'
+import type { StoreRequests } from './store-requests.js'
+
+const missing: HeadResult = { outcome: 'missing' }
+/** Every store that knows buckets takes batches. */
+const everyStore = { has: () => true, refused: () => undefined }
+
+export class NameLookups {
+  readonly #requests: StoreRequests
+  readonly #client: Pick<NodeClient, 'head'>
+  readonly #gathered = new GatheredRequests(everyStore, (node, records) => this.#send(node, records))
+
+  constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>) {
+    this.#requests = requests
+    this.#client = client
+  }
+
+  ask(node: StoreNode, name: string): Promise<HeadResult> {
+    const alone = () => this.#askAlone(node, name)
+    return this.#gathered.ask(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
+  }
+
+  async #askAlone(node: StoreNode, name: string): Promise<HeadResult> {
+    const [result] = (await this.#send(node, [{ name }])) ?? []
+    if (result instanceof Error) throw result
+    return result ?? this.#client.head(node, pathOfName(name))
+  }
+
+  async #send(node: StoreNode, records: readonly BatchRecord[]): Promise<(HeadResult | Error)[] | undefined> {
+    const said = await askTogether(this.#requests, node, { target: batchHeadTarget, records })
+    return said?.map((record) => resultOf(node, record))
+  }
+}
+
+function resultOf(node: StoreNode, record: ReceivedRecord): HeadResult | Error {
+  const { status, data, endSeconds } = record
+  if (status === 404) return missing
+  const version = formatVersion(record.version)
+  if (status === 410) return { outcome: 'deleted', version }
+  if (status !== 200) return refusalIn(node, status, data.toString('utf8'))
+  const { sizeBytes, checksum } = JSON.parse(data.toString('utf8')) as { sizeBytes: number; checksum: string }
+  const blob = {
+    version,
+    etag: `"${version}-${checksum}"`,
+    sizeBytes,
+    contentType: record.contentType || 'application/octet-stream',
+    lastModified: undefined,
+    headers: headersInLines(record.details),
+    expiresAtMs: endSeconds === 0 ? undefined : endSeconds * 1000,
+  }
+  return { outcome: 'found', blob }
+}
