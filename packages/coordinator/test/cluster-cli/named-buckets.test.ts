@@ -1,0 +1,89 @@
+import {
+  addShard,
+  FileTree,
+  readCluster,
+  restoreModel,
+  saveModel,
+  setShardWritable,
+} from '@backpack/cluster-model'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { join } from 'node:path'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
+import { BucketCluster } from './bucket-cluster.js'
+
+let cluster: BucketCluster
+
+beforeEach(async () => {
+  cluster = new BucketCluster(temporaryDirectory())
+  await cluster.initialise()
+  await cluster.edit(async (tree) => {
+    for (const id of ['1', '2', '3'])
+      await addShard(tree, { id, nodes: [id], capacityBytes: 2 ** 30, ifExists: 'refuse' })
+    await setShardWritable(tree, { id: '1', writable: true })
+  })
+})
+
+const run = (words: string, input = '') => cluster.run(['bucket', ...words.split(' ')], { input })
+
+test('a bucket is made, grows, gets users and origins, and is in a copy of the model', async () => {
+  const token = 'the token of the writer'
+  const commands = [
+    'add photos --shards 1,2',
+    'grow photos 3',
+    'allow photos writer --write --token-file -',
+    'allow photos *',
+    'cors photos https://example.com/',
+    'show',
+  ]
+  for (const words of commands) {
+    const { code, stdout, stderr } = await run(words, `\ufeff${token}\r\n`)
+    expect(code, stderr).toBe(0)
+    expect(stdout).toContain('photos')
+    expect(stdout + stderr).not.toContain(token)
+  }
+  const acl = [
+    { user: 'writer', flags: 2 },
+    { user: '*', flags: 1 },
+  ]
+  expect(JSON.parse((await run('show photos --json')).stdout)).toMatchObject({
+    named: [{ name: 'photos', shards: ['1', '2', '3'], acl, cors: [{ origins: ['https://example.com'] }] }],
+  })
+  expect((await run('deny photos *')).code).toBe(0)
+  expect((await run('deny photos writer')).stderr).toContain('would be open to everybody')
+  const file = join(temporaryDirectory(), 'model.json')
+  await cluster.edit((tree) => saveModel(tree, file))
+  const tree = await FileTree.open({ path: join(temporaryDirectory(), 'tree.json') })
+  onTestFinished(() => tree.close())
+  await restoreModel(tree, file)
+  const access = (await readCluster(tree)).buckets.get('photos')?.access
+  expect(typeof access === 'object' && [...access.users.values()].map((user) => user.token.reveal())).toEqual(
+    [token],
+  )
+})
+
+test('a bucket without shards lies over all that are enabled, also later', async () => {
+  await run('add all')
+  await run('add some --shards 1')
+  await cluster.edit((tree) => setShardWritable(tree, { id: '3', writable: true }))
+  const { buckets } = await cluster.edit(readCluster)
+  expect([...buckets.values()].map(({ shards }) => shards.map(({ id }) => id))).toEqual([['1', '3'], ['1']])
+})
+
+test('mistakes are refused with their reason', async () => {
+  await run('add photos')
+  const before = (await run('show --json')).stdout
+  const mistakes = {
+    'add photos': 'already',
+    'add My_Photos': 'small letters',
+    'grow photos 9': 'no shard "9"',
+    'grow fotos 2': 'there are photos',
+    'allow photos writer': 'openssl rand',
+    'cors photos example.com': 'https://example.com',
+  }
+  for (const [words, reason] of Object.entries(mistakes)) {
+    const { code, stderr } = await run(words)
+    expect(code).not.toBe(0)
+    expect(stderr).toContain(reason)
+  }
+  expect((await run('show --json')).stdout).toBe(before)
+})

@@ -1,0 +1,95 @@
+// Photos of a bucket that were replaced or deleted in another shard while theirs was away.
+import { addBucket, type Task } from '@backpack/cluster-model'
+import { pathOfName } from '@backpack/protocol'
+import { until } from '@backpack/test-cluster/until'
+import { expect, test } from 'vitest'
+import { SmallCluster, versionOf } from './helpers/small-cluster.js'
+
+const dayMs = 86_400_000
+const [old, newer] = [versionOf(9 * dayMs), versionOf(8 * dayMs)]
+const often = {
+  repairEveryMs: 50,
+  keepTombstonesMs: dayMs,
+  repairLimits: { settleMs: 1, lookEveryMs: 20, retryMsMin: 20, retryMsMax: 40 },
+}
+const inBucket = (name: string) => `-/b/photos/${name}`
+const at = (version: string) => ({ version: BigInt(`0x${version}`) })
+
+/** Shard 3 is not of the bucket. */
+async function afterAbsence() {
+  const cluster = await SmallCluster.start({
+    shards: { '1': ['1'], '2': ['2'], '3': ['3'] },
+    backoffMostMs: 5,
+  })
+  await addBucket(cluster.tree, { name: 'photos', shardIds: ['1', '2'] })
+  const names = [...['replaced', 'deleted', 'kept'].map(inBucket), 'plain']
+  for (const name of names) await cluster.store('1').store.put(name, Buffer.from('old'), at(old))
+  for (const name of [inBucket('replaced'), 'plain'])
+    await cluster.store('2').store.put(name, Buffer.from('new'), at(newer))
+  await cluster.store('2').store.delete(inBucket('deleted'), at(newer))
+  await cluster.store('3').store.delete(inBucket('kept'), at(newer))
+  const left = async (id: string) => {
+    const read = await Promise.all(names.map((name) => cluster.store(id).read(name)))
+    return names.filter((_, place) => read[place] !== undefined)
+  }
+  return { cluster, names, left }
+}
+
+test('a task deletes only what another shard of the bucket has replaced', async () => {
+  const { cluster, names, left } = await afterAbsence()
+  const tasks = names.flatMap((name) =>
+    ['2', '3'].map(
+      (from): Task => ({
+        op: 'delete',
+        shard: '1',
+        path: pathOfName(name),
+        version: versionOf(0),
+        from: [from],
+        to: '1',
+      }),
+    ),
+  )
+  await cluster.queue.push(tasks)
+  await cluster.replicate()
+  await until(async () => {
+    const { due, delayed, leased } = await cluster.queue.figures()
+    return due + delayed + leased === 0
+  }, 'all tasks are done or parked')
+  expect(await left('1')).toEqual([inBucket('kept'), 'plain'])
+  // The tombstone must not win over the new photo, whatever the task says.
+  expect((await cluster.store('1').store.openBlob(inBucket('replaced')))?.info.version).toBe(
+    at(newer).version - 1n,
+  )
+})
+
+test('without tasks, tombstones stay until all shards of the bucket have compared', async () => {
+  const { cluster, left } = await afterAbsence()
+  await cluster.store('1').stop()
+  const replicator = await cluster.replicate(often)
+  const reason = async () => (await replicator.stats()).tombstonesStay['2'] ?? ''
+  await until(async () => (await reason()).includes('other shards of its buckets'), 'it says why they stay')
+  const { tombstones } = cluster.store('2').store
+  expect(tombstones.safeBeforeMs).toBe(0)
+  await cluster.store('1').restart()
+  await until(() => tombstones.safeBeforeMs > 0, 'they may go')
+  expect(await left('1')).toEqual([inBucket('kept'), 'plain'])
+  expect(await left('2')).toEqual([inBucket('replaced'), 'plain'])
+})
+
+test('a repair copies all that belongs to a bucket, with any name', async () => {
+  const cluster = await SmallCluster.start()
+  const names = [
+    inBucket('\0\n"'),
+    inBucket('../stats'),
+    `-/u/photos/${'\u0001'.repeat(1_057)}`,
+    '-/p/photos/large',
+  ]
+  for (const [place, name] of names.entries())
+    await cluster.store('1').store.put(name, Buffer.alloc(place * 600_000), at(old))
+  await cluster.replicate(often)
+  for (const [place, name] of names.entries())
+    await until(
+      async () => (await cluster.store('2').read(name))?.length === place * 600_000,
+      `photo ${place} is copied`,
+    )
+})
