@@ -21,6 +21,7 @@ import { findWorkerFile } from './worker-file.js'
 const listingsMax = 64
 /** Compaction waits so long until the index has read a volume that is about to go. */
 const releaseMsMax = 30_000
+const listingTriesMax = 20
 const restartMs = 10_000
 const statusMsMax = 1_000
 
@@ -44,6 +45,8 @@ export class NameIndex implements NameLists {
   /** The volumes that were copied here. */
   #copies: Readonly<Record<string, string>> = {}
   readonly #closing = new AbortController()
+  /** On the clock of performance.now(). */
+  #releasedAtMs = Number.NEGATIVE_INFINITY
   #hasNews = false
   #telling: Promise<void> | undefined
   #removing: Promise<void> = Promise.resolve()
@@ -51,13 +54,11 @@ export class NameIndex implements NameLists {
 
   constructor(parts: NameIndexParts) {
     this.#parts = parts
-    const { path, readOnly, nameIndex, eraseAfterMs } = parts.options
+    const { path, readOnly, nameIndex } = parts.options
     this.#path = namesDirectory(path)
     if (readOnly) this.#missing = 'the store was opened to read only'
-    else if (nameIndex === false || eraseAfterMs !== undefined) {
-      // After a crash, the index of a store that erases could still have names of deleted blobs.
-      this.#missing =
-        nameIndex === false ? 'it is switched off' : 'a store that erases deleted blobs keeps none'
+    else if (nameIndex === false) {
+      this.#missing = 'it is switched off'
       // It would miss what happens now.
       this.#removing = rm(this.#path, { recursive: true, force: true })
         .catch(() => disown(this.#path))
@@ -73,10 +74,16 @@ export class NameIndex implements NameLists {
     if (thread === undefined) throw this.#refusal()
     if (thread.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings wait')
     try {
-      await flushIndexLogs(this.#parts)
-      void this.#follow()
-      const { lines } = await thread.ask({ kind: 'list', query })
-      if (lines !== undefined) return lines
+      for (let tries = 0; tries < listingTriesMax; tries++) {
+        const startedAtMs = performance.now()
+        await flushIndexLogs(this.#parts)
+        void this.#follow()
+        const { lines } = await thread.ask({ kind: 'list', query })
+        if (lines === undefined) break
+        // A needle that was erased or moved meanwhile keeps no older one out, and the index may not have its successor yet.
+        if (this.#releasedAtMs >= startedAtMs) continue
+        if (this.#parts.volumes.all().every(({ index }) => index.rewrittenAtMs < startedAtMs)) return lines
+      }
     } catch (cause) {
       throw this.#refusal(cause)
     }
@@ -115,6 +122,7 @@ export class NameIndex implements NameLists {
     const thread = this.#thread
     // The next start sees that the volume is missing.
     if (thread === undefined) return
+    this.#releasedAtMs = performance.now()
     const volumeId = volume.id
     const isRead = new AbortController()
     try {

@@ -36,6 +36,8 @@ export class IndexLog {
   #mayRewrite = true
   /** True once a reader did not get to the end, because some bytes of the log have changed. The next start mends the log. */
   isDamaged = false
+  /** When the last rewrite() began, on the clock of performance.now(). */
+  rewrittenAtMs = Number.NEGATIVE_INFINITY
   /** How many records it has, flushed or not. */
   recordCount: number
 
@@ -114,6 +116,7 @@ export class IndexLog {
    * on. Returns false if the volume is being removed.
    */
   rewrite(files: DiskFiles, path: string, change: RecordChange): Promise<boolean> {
+    this.rewrittenAtMs = performance.now()
     const rewritten = this.#flushing.then(() => this.#rewrite(files, path, change))
     this.#flushing = rewritten.then(
       () => undefined,

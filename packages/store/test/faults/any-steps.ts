@@ -290,9 +290,7 @@ export class AnySteps {
     const store = this.#store as Store
     const problems = await problemsOf(store, this.#expected, when)
     if (problems.length > 0) throw new Error(problems.join('; '))
-    // With erasing, a listing can have deleted names after a crash: docs/store.md says so.
-    const { nameIndex, eraseAfterMs } = this.#upkeep
-    if (nameIndex === true && eraseAfterMs === undefined) await this.#compareListing(store, when)
+    if (this.#upkeep.nameIndex === true) await this.#compareListing(store, when)
   }
 
   async #compareListing(store: Store, when: string): Promise<void> {

@@ -244,9 +244,11 @@ test('if the index cannot be written, uploads go on, and a listing says why', as
   expect((await store.get('b'))?.data).toEqual(photo)
 })
 
-test('a store that erases deleted blobs has no index', async () => {
+test('a store that erases deleted blobs lists the others', async () => {
   const store = await openStore({ nameIndex: true, eraseAfterMs: 3_600_000 })
-  expect((await thrownBy(store.list())).code).toBe('NAME_INDEX_OFF')
+  for (const name of ['a', 'b']) await store.put(name, photo)
+  await store.delete('a')
+  expect(await namesIn(store)).toEqual(['b'])
 })
 
 test('a store has an index only if somebody wants it', async () => {
