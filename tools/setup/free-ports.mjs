@@ -13,10 +13,11 @@ const text = /** @type {const} */ ({ type: 'string' })
  * @param {string[]} args Those of `npm start`.
  */
 export async function requireFreePorts(args) {
-  const options = { host: text, port: text, 'store-port': text }
+  const options = { host: text, port: text, 's3-port': text, 'store-port': text }
   const { values } = parseArgs({ args, options, strict: false })
   const storePort = Number(values['store-port'] ?? 12_011)
   const ports = [Number(values.port ?? 12_001), ...(storePort === 0 ? [] : [storePort, storePort + 1])]
+  if (values['s3-port'] !== undefined) ports.push(Number(values['s3-port']))
   for (const port of ports) {
     if (!(await isTaken(port, String(values.host ?? '127.0.0.1')))) continue
     throw new SetupError(

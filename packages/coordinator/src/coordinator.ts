@@ -23,7 +23,8 @@ import type { ShardVersions } from './undelete/merge-versions.js'
 import { type GatewaySettings, withSettings } from './gateway-settings.js'
 import type { GatewayListening } from '@backpack/gateway'
 import type { CoordinatorParts } from './parts.js'
-import { type Listening, type ListenOptions, startListening } from './http/start-listening.js'
+import type { Listening, ListenOptions } from './http/open-port.js'
+import { startListening } from './http/start-listening.js'
 import { makeParts } from './make-parts.js'
 import { type CoordinatorOptions, resolveOptions } from './options.js'
 import { packageVersion } from './package-version.js'
@@ -185,22 +186,24 @@ export class Coordinator implements AsyncDisposable {
         url: listening.url,
         packageVersion: packageVersion(),
       })
-      const registered: Listening = {
-        ...listening,
-        drain: async () => {
-          this.#listening.delete(registered)
-          await Promise.all([registration.close(), listening.drain()])
-        },
-      }
-      this.#listening.add(registered)
       if (!this.#signs && isReachable(options.host)) {
         this.#parts.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
       }
-      return registered
+      return this.#keep(listening, () => Promise.all([registration.close(), listening.drain()]))
     } catch (error) {
       await listening.drain()
       throw error
     }
+  }
+
+  /** Serves the buckets to clients of S3. Rejects with the error of listen(2), such as EADDRINUSE. */
+  async listenS3(options: ListenOptions): Promise<Listening> {
+    this.#assertOpen()
+    const { startS3 } = await import('./s3/start-s3.js')
+    const listening = await startS3(this.#parts, options)
+    if (this.#closing !== undefined) await listening.drain()
+    this.#assertOpen()
+    return this.#keep(listening, () => listening.drain())
   }
 
   /**
@@ -244,20 +247,22 @@ export class Coordinator implements AsyncDisposable {
       // A close() that began meanwhile does not know this gateway.
       if (this.#closing !== undefined) await listening.drain()
       this.#assertOpen()
-      const closing: GatewayListening = {
-        ...listening,
-        drain: async () => {
-          this.#listening.delete(closing)
-          await listening.drain()
-          await forget()
-        },
-      }
-      this.#listening.add(closing)
-      return closing
+      return this.#keep(listening, () => listening.drain().then(forget))
     } catch (error) {
       await forget()
       throw error
     }
+  }
+
+  /** Returns the listener with `end` as its drain(). close() calls it if nobody has before. */
+  #keep<Kept extends Pick<Listening, 'drain'>>(listening: Kept, end: () => Promise<unknown>): Kept {
+    const drain = async () => {
+      this.#listening.delete(kept)
+      await end()
+    }
+    const kept: Kept = { ...listening, drain }
+    this.#listening.add(kept)
+    return kept
   }
 
   async #close(): Promise<void> {

@@ -23,6 +23,7 @@ import type { ResolvedOptions } from './options.js'
 import { QueueLink } from './queue/queue-link.js'
 import { ReadRepair } from './queue/read-repair.js'
 import { bodyErrors, UploadReceiver } from './receive/receive-upload.js'
+import { ServedCounts } from './served-counts.js'
 import { guardSpool } from './receive/spool-space.js'
 import type { ShardSizes } from './nodes/shard-sizes.js'
 import { StoreUuids } from './nodes/store-uuids.js'
@@ -90,6 +91,7 @@ export function makeParts(
     readRepair,
     alarms,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
+    served: new ServedCounts(),
     inFlight: new InFlight(),
     sharedDraw: new SharedDraw(limits),
     uploads: new UploadCounters(limits),

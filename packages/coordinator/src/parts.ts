@@ -14,6 +14,7 @@ import type { LateNodes } from './nodes/late-nodes.js'
 import type { DaemonLog } from '@backpack/protocol'
 import type { QueueLink } from './queue/queue-link.js'
 import type { ReadRepair } from './queue/read-repair.js'
+import type { ServedCounts } from './served-counts.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
 import type { GivenUpCopies } from './nodes/given-up-copies.js'
 import type { UploadCounters } from './receive/upload-counters.js'
@@ -42,6 +43,7 @@ export interface CoordinatorParts {
   readonly readRepair: ReadRepair
   readonly alarms: AlarmWatch
   readonly receiver: UploadReceiver
+  readonly served: ServedCounts
   readonly inFlight: InFlight
   readonly sharedDraw: SharedDraw
   readonly uploads: UploadCounters

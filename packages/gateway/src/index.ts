@@ -10,7 +10,7 @@ export {
   type UploadOptions,
 } from './client/gateway-client.js'
 export { type LinkRequest, signLink } from './client/sign-link.js'
-export { isOverlapping } from './config/listen-address.js'
+export { isOverlapping, parseListenAddress } from './config/listen-address.js'
 export { LiveConfig } from './config/live-config.js'
 export type { GatewayBody, GatewayCoordinator, GatewayUpload } from './gateway-parts.js'
 export { type GatewayDoor, type GatewayListening, startGateway } from './start-gateway.js'

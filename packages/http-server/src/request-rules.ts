@@ -29,6 +29,8 @@ export interface RefusalForm {
   render(code: RefusalCode, error: string): string
   /** Headers of every reply. */
   headers(): readonly (readonly [string, string])[]
+  /** Whether the server itself refuses changes by foreign pages, and headers that it does not understand. Default: false. */
+  readonly judgesWrites?: boolean
 }
 
 const noHeaders: readonly (readonly [string, string])[] = []
@@ -91,6 +93,7 @@ export class RequestRules {
   #faultOfWrite(request: IncomingMessage): Fault | undefined {
     const { method = '', headers } = request
     if (method === 'GET' || method === 'HEAD' || method === 'OPTIONS') return undefined
+    if (this.#form.judgesWrites === true) return undefined
     return isForeignWrite(request, this.#form.headers()) ? foreignWrite : faultOfWrite(method, headers)
   }
 

@@ -52,6 +52,11 @@ export function faultOfWrite(method: string, headers: IncomingHttpHeaders): Faul
   return undefined
 }
 
+/** The same for one header. Its name is in lower case. */
+export function faultOfWriteHeader(method: string, name: string, value: string): Fault | undefined {
+  return rules.get(name)?.(value.trim(), method)
+}
+
 function only(accepted: RegExp, fault: Fault): Rule {
   return (value) => (accepted.test(value) ? undefined : fault)
 }

@@ -49,9 +49,9 @@ export function headersToKeep(headers: BlobHeaders): BlobHeaders | undefined {
     if (name.startsWith(ownPrefix)) ownBytes += name.length + value.length
   }
   if (ownBytes > ownBytesMax)
-    throw invalid(`The ${ownPrefix}… headers have more than ${ownBytesMax} bytes together`)
+    throw tooLarge(`The ${ownPrefix}… headers have more than ${ownBytesMax} bytes together`)
   if (count > countMax || allBytes > allBytesMax)
-    throw invalid(`A blob keeps at most ${countMax} headers and ${allBytesMax} bytes of them`)
+    throw tooLarge(`A blob keeps at most ${countMax} headers and ${allBytesMax} bytes of them`)
   return count === 0 ? undefined : result
 }
 
@@ -86,6 +86,10 @@ function appliedCodings(value: string): string {
   if (!applied.every((coding) => namePattern.test(coding)))
     throw invalid('Content-Encoding is a list of names, such as gzip')
   return applied.length === codings.length ? value : applied.join(', ')
+}
+
+function tooLarge(message: string): ClusterError {
+  return new ClusterError('HEADERS_INVALID', message, { tooLarge: true })
 }
 
 function invalid(message: string): ClusterError {

@@ -44,3 +44,4 @@ export {
 export { askTogether } from './send-batch.js'
 export { SentBody } from './sent-body.js'
 export { type StoreRequest, StoreRequests } from './store-requests.js'
+export { WholeBody } from './plain/opened-answer.js'

@@ -7,6 +7,7 @@ import { exchange, type NodeAnswer, nodeAway, type NodeRequest } from './node-ex
 import { NodePools, type NodePoolsOptions } from './node-pools.js'
 import { NodeLines } from './plain/node-lines.js'
 import type { AnswerTaker } from './plain/node-line.js'
+import { AnswerOpener } from './plain/opened-answer.js'
 import { askWhole, type WholeAnswer } from './plain/whole-answer.js'
 import { signRequest } from './sign-request.js'
 
@@ -69,6 +70,17 @@ export class StoreRequests {
   /** Resolves with the head of the answer. Throws like exchange(). */
   async ask(node: StoreNode, request: StoreRequest): Promise<NodeAnswer> {
     return this.#exchange(node, request, await this.#sign(node, request))
+  }
+
+  /** Like ask() for a GET without headers, at less cost. A small body is a WholeBody. */
+  async get(node: StoreNode, path: string): Promise<NodeAnswer> {
+    const request = { method: 'GET', path, headers: noHeaders } as const
+    const errorOf = (cause: Error | undefined) =>
+      nodeAway(placeOf(node), cause?.message ?? 'it broke off', cause)
+    const plain = await new Promise<NodeAnswer | undefined>((resolve, reject) => {
+      if (!this.askPlainly(node, request, new AnswerOpener({ resolve, reject, errorOf }))) resolve(undefined)
+    })
+    return plain ?? this.ask(node, request)
   }
 
   /**

@@ -37,7 +37,8 @@ function besideAddress(
 ): string {
   if (kind === 'coordinator') {
     const gateway = cluster.gateways.get(id)
-    return gateway === undefined ? '' : `gateway ${gateway.url}`
+    const s3Url = cluster.s3Urls.get(id)
+    return [gateway && `gateway ${gateway.url}`, s3Url && `S3 ${s3Url}`].filter(Boolean).join('   ')
   }
   return shard === undefined ? '' : `shard ${shard}`
 }

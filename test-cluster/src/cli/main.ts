@@ -5,6 +5,7 @@ import { TestCluster } from '../cluster/test-cluster.js'
 import { type ClusterArguments, parseClusterArguments, usage } from './cluster-arguments.js'
 import { describeAddresses, describeTrials, showPhoto } from './describe-cluster.js'
 import { describeGatewayTrials, guardShard } from './gateway-trials.js'
+import { prepareS3Trials } from './s3-trials.js'
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const exitCodes = { failed: 1, usage: 2 }
@@ -51,14 +52,18 @@ async function serve(options: ClusterArguments, signal: AbortSignal): Promise<vo
     say(`${((performance.now() - startedAtMs) / 1000).toFixed(1).padStart(6)} s  ${step}`)
   }
   say('Starting a cluster')
-  await using cluster = await TestCluster.start({ ...options, signal, onStep: sayStep })
+  await using cluster = await TestCluster.start({ ...options, s3: true, signal, onStep: sayStep })
   sayStep('ready')
   sayBlock(describeAddresses(cluster))
   if (cluster.gateways.size > 0) await guardShard(cluster)
   const photo: string[] = []
   const uploaded = await showPhoto(cluster, (line) => photo.push(line))
   sayBlock(photo)
-  const trials = [...describeTrials(cluster, uploaded), ...describeGatewayTrials(cluster)]
+  const trials = [
+    ...describeTrials(cluster, uploaded),
+    ...describeGatewayTrials(cluster),
+    ...(await prepareS3Trials(cluster)),
+  ]
   sayBlock(['Try in another terminal:', ...trials.map((line) => `  ${line}`)])
   sayBlock(['Ctrl-C stops it.'])
   if (!signal.aborted) await once(signal, 'abort')

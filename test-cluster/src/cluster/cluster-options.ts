@@ -27,6 +27,8 @@ export interface TestClusterOptions {
    * such as { headers: { Server: 'x' } }. Paths must be absolute. Default: no gateway.
    */
   readonly gateway?: Readonly<Record<string, unknown>> | undefined
+  /** Whether every coordinator serves S3 on a free port. Default: false. */
+  readonly s3?: boolean
   /** Arguments for every `backpack-replicator`, after the two of 2013. */
   readonly replicatorArguments?: readonly string[]
   /**

@@ -21,6 +21,7 @@ export class ClusterParts {
   readonly coordinators = new Map<number, Daemon>()
   /** By the number of their coordinator. Empty without the option. */
   readonly gateways = new Map<number, Gateway>()
+  readonly s3Urls = new Map<number, string>()
   readonly replicators = new Map<number, Daemon>()
   readonly redises = new Map<number, RedisProcess>()
   readonly zookeepers = new Map<number, LosingMember>()
@@ -79,6 +80,11 @@ export class ClusterParts {
     const gateway = await this.#configureGateway(id)
     const config = gateway === undefined ? [] : ['--config', gateway.configPath]
     const own = ['--spool', this.#directoryOf(name), ...config, ...this.#options.coordinatorArguments]
+    if (this.#options.s3 === true) {
+      const s3Port = await freePort()
+      own.push('--s3', `127.0.0.1:${s3Port}`)
+      this.s3Urls.set(id, urlOf(s3Port))
+    }
     const readyUrls = [`${urlOf(port)}/-/live`, ...(gateway === undefined ? [] : [`${gateway.url}/ping/`])]
     const coordinator = this.#daemon(name, port, 'backpack-coordinator', [...where, ...own], readyUrls)
     this.coordinators.set(id, coordinator)

@@ -90,6 +90,10 @@ export class TestCluster implements AsyncDisposable {
     return this.#parts.gateways
   }
 
+  get s3Urls(): ReadonlyMap<number, string> {
+    return this.#parts.s3Urls
+  }
+
   /** Ids of the stores of each shard that this object has made. */
   get shards(): ReadonlyMap<string, readonly number[]> {
     return this.#shards

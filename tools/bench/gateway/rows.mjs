@@ -7,12 +7,13 @@ import { interleave } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
 import { compare } from '../store/report/row.mjs'
+import { fillBucket, s3LinesOf } from './s3-targets.mjs'
 import { guardedShard, openShard } from './system.mjs'
 import { lineOf, writeTargets } from './targets.mjs'
 
-const goals = { get: { most: 1.4 }, put: { most: 1.2 } }
+const goals = { get: { most: 1.4 }, put: { most: 1.2 }, s3: { most: 1.5 } }
 /** More than any contender reaches, because each name is uploaded only once. */
-const uploadsPerSecondMax = 6_000
+const uploadsPerSecondMax = 10_000
 
 export async function measureGets(context) {
   const { system, say, work, pool, connections, seconds, blobs } = context
@@ -21,15 +22,19 @@ export async function measureGets(context) {
     await fillOverHttp({ port, pool, count: blobs })
     await warmAll({ port, count: blobs })
   }
+  await fillBucket({ s3: system.s3, pool, count: blobs })
+  const s3 = s3LinesOf(system.s3, pool)
   const contenders = [
     { key: 'plain', server: system.plain, line: lineOf.plainGet },
     { key: 'link', server: system.gateway, line: lineOf.linkGet },
     { key: 'header', server: system.gateway, line: lineOf.headerGet },
     { key: 'open', server: system.gateway, line: lineOf.openGet },
+    { key: 's3-header', server: system.s3, line: s3.headerGet },
+    { key: 's3-open', server: system.s3, line: s3.openGet },
   ].map((contender) => ({ ...contender, targets: join(work, `get-${contender.key}`) }))
-  for (const { targets, line } of contenders) writeTargets(targets, { line, count: blobs })
-  const measure = ({ server, targets }, round) =>
-    measureLoad({
+  const measure = ({ server, targets, line }, round) => {
+    writeTargets(targets, { line, count: blobs })
+    return measureLoad({
       server,
       load: {
         script: 'wrk-targets.lua',
@@ -42,11 +47,14 @@ export async function measureGets(context) {
       say,
       bytesPerAnswerMin: blobBytes,
     })
+  }
   const runs = await measureAll(context, contenders, measure)
   return [
     ...compareBoth('/get by a signed link', { runs, ours: 'link', goal: goals.get }),
     ...compareBoth('/get signed by a header', { runs, ours: 'header', goal: goals.get }),
     ...compareBoth('/get of a shard without an ACL', { runs, ours: 'open' }),
+    ...compareBoth('S3 GET signed by a header', { runs, ours: 's3-header', goal: goals.s3 }),
+    ...compareBoth('S3 GET, anonymous', { runs, ours: 's3-open', goal: goals.s3 }),
   ]
 }
 
@@ -56,10 +64,13 @@ export async function measurePuts(context) {
   const bodies = join(work, 'bodies')
   const targets = join(work, 'put')
   writeFileSync(bodies, Buffer.concat(pool))
+  const s3 = s3LinesOf(system.s3, pool)
   const contenders = [
     { key: 'plain', server: system.plain, line: lineOf.plainPut },
     { key: 'link', server: system.gateway, line: lineOf.linkPut },
     { key: 'header', server: system.gateway, line: lineOf.headerPut },
+    { key: 's3-header', server: system.s3, line: s3.headerPut },
+    { key: 's3-link', server: system.s3, line: s3.linkPut },
   ]
   let started = 0
   const measure = ({ server, line }) =>
@@ -79,6 +90,8 @@ export async function measurePuts(context) {
   return [
     ...compareBoth('/upload by a signed link', { runs, ours: 'link', goal: goals.put }),
     ...compareBoth('/upload signed by a header', { runs, ours: 'header', goal: goals.put }),
+    ...compareBoth('S3 PUT with a signed body', { runs, ours: 's3-header', goal: goals.s3 }),
+    ...compareBoth('S3 PUT by a signed link', { runs, ours: 's3-link', goal: goals.s3 }),
   ]
 }
 
@@ -89,7 +102,7 @@ async function measureAll({ runs }, contenders, measure) {
 }
 
 function compareBoth(work, { runs, ours, goal }) {
-  const key = work.startsWith('/get') ? 'get' : 'put'
+  const key = /get/i.test(work) ? 'get' : 'put'
   const pair = { ours: runs.get(ours), theirs: runs.get('plain'), against: 'the plain listener' }
   return [
     compare({ key, work: `${work}: CPU`, unit: 'µs CPU', field: 'cpuUs', goal }, pair),

@@ -6,6 +6,8 @@ import { freePort } from '../store/servers/child.mjs'
 
 export const openShard = '1'
 export const guardedShard = 'b2'
+/** It lies on the open shard. Everybody may read it, and `user` may write. */
+export const bucket = 'photos'
 const shards = { [openShard]: [1, 2], [guardedShard]: [3, 4] }
 
 /** May read and write the guarded shard with signed requests. */
@@ -21,14 +23,23 @@ export async function startSystem({ work, say }) {
   const acl = [{ user, token, flags: mayWrite }]
   writeFileSync(bucketsPath, JSON.stringify({ buckets: { [guardedShard]: { groups: [3, 4], acl } } }))
   await administer(base.zookeeper, 'bucket', 'import', bucketsPath)
+  const tokenPath = join(work, 'token')
+  writeFileSync(tokenPath, token, { mode: 0o600 })
+  await administer(base.zookeeper, 'bucket', 'add', bucket, '--shards', openShard)
+  await administer(base.zookeeper, 'bucket', 'allow', bucket, user, '--write', '--token-file', tokenPath)
+  await administer(base.zookeeper, 'bucket', 'allow', bucket, '*')
+  const s3Port = await freePort()
   const gatewayPort = await freePort()
   const configPath = join(work, 'gateway.json')
   writeFileSync(configPath, JSON.stringify({ proxy: { address: `127.0.0.1:${gatewayPort}` } }))
-  const coordinator = await startCoordinator(base.zookeeper, { args: ['--config', configPath] })
+  const coordinator = await startCoordinator(base.zookeeper, {
+    args: ['--config', configPath, '--s3', `127.0.0.1:${s3Port}`],
+  })
   return {
-    /** Both listeners are in one process. */
+    /** All listeners are in one process. */
     plain: { ...coordinator, label: 'plain listener' },
     gateway: { ...coordinator, port: gatewayPort, label: 'gateway' },
+    s3: { ...coordinator, port: s3Port, label: 'S3' },
     storesOf: (shardId) => shards[shardId].map((id) => base.stores[id - 1]),
     untilDrained: () => untilDrained(coordinator.port),
     async stop() {

@@ -1,4 +1,4 @@
-// The requests of the load generator, one on each line: `target`, or `target`, a tab, and one header.
+// The requests of the load generator, one on each line: the target, and a tab before each header.
 import { writeFileSync } from 'node:fs'
 import { blobName } from '../store/blobs.mjs'
 import { signLink } from '../../../packages/coordinator/dist/client.js'
@@ -20,7 +20,7 @@ export const lineOf = {
 
 /** Writes the lines of blobs first … first + count − 1. */
 export function writeTargets(path, { line, first = 0, count }) {
-  const lines = Array.from({ length: count }, (_, index) => `${line(first + index)}\n`)
+  const lines = Array.from({ length: count }, (_, index) => `${line(first + index, index)}\n`)
   writeFileSync(path, lines.join(''))
 }
 

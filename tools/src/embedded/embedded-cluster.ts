@@ -1,7 +1,15 @@
 // A whole cluster in one process: two stores that make one shard, a coordinator and a replicator. The model is in a file, the
 // queue in a log. The HTTP API is the same as on many machines, and there is nothing to install.
-import { addServer, addShard, FileTree, initCluster, LocalQueue, readCluster } from '@backpack/cluster-model'
-import { type AlarmNews, Coordinator } from '@backpack/coordinator'
+import {
+  addBucket,
+  addServer,
+  addShard,
+  FileTree,
+  initCluster,
+  LocalQueue,
+  readCluster,
+} from '@backpack/cluster-model'
+import { type AlarmNews, Coordinator, type Listening } from '@backpack/coordinator'
 import { Replicator } from '@backpack/replicator'
 import { closeToOthers, privateDirectoryMode, type Secret } from '@backpack/protocol'
 import { type Daemon, startDaemon, Store } from '@backpack/store'
@@ -16,6 +24,8 @@ export interface EmbeddedOptions {
   readonly host: string
   /** The coordinator's port. 0 picks a free one. */
   readonly port: number
+  /** The port for S3. 0 picks a free one. Default: the one after `port`, or a free one if that is in use. */
+  readonly s3Port?: number | undefined
   /** The first store's port. The second store takes the next one. 0 picks free ones. Stores listen only on 127.0.0.1. */
   readonly storePort: number
   /** The size of the shard in bytes. Undefined: half of the disk's free space when the shard is made. */
@@ -31,6 +41,9 @@ export interface EmbeddedOptions {
 export interface EmbeddedCluster {
   /** Where the coordinator listens, with a slash at the end. */
   readonly url: string
+  readonly s3Url: string
+  /** The buckets that had no access list at the start. */
+  readonly openBuckets: readonly string[]
   readonly storeUrls: readonly string[]
   /** How many copies were still to be made when the previous process ended. */
   readonly queuedAtStart: number
@@ -68,6 +81,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
     const tree = await FileTree.open({ path: join(directory, 'cluster.json') })
     closers.push(() => tree.close())
     await describeCluster(tree, { stores, capacityBytes: capacityBytes ?? 0 })
+    await addFirstBucket(tree)
     const queue = await LocalQueue.open({ directory: join(directory, 'queue') })
     closers.push(() => queue.close())
     const { total: queuedAtStart } = await queue.figures()
@@ -83,8 +97,13 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
     closers.push(() => replicator.close())
     const listening = await coordinator.listen({ host, port })
     closers.push(() => listening.drain())
+    const s3 = await listenS3(coordinator, options)
+    closers.push(() => s3.drain())
+    const buckets = [...coordinator.snapshot.buckets.values()]
     return {
       url: listening.url,
+      s3Url: s3.url,
+      openBuckets: buckets.filter(({ access }) => access === 'open').map(({ name }) => name),
       storeUrls: stores.map(({ url }) => url),
       queuedAtStart,
       onAlarms: (listener) => void coordinator.onAlarms(listener),
@@ -94,6 +113,26 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
     await closeAll(closers).catch((err: unknown) => log.error({ err }, 'could not be closed'))
     throw error
   }
+}
+
+async function listenS3(
+  coordinator: Coordinator,
+  { host, port, s3Port }: EmbeddedOptions,
+): Promise<Listening> {
+  try {
+    return await coordinator.listenS3({ host, port: s3Port ?? (port === 0 ? 0 : port + 1) })
+  } catch (error) {
+    // A port that nobody has asked for must not keep the cluster from starting.
+    if (s3Port !== undefined) throw error
+    return coordinator.listenS3({ host, port: 0 })
+  }
+}
+
+/** A cluster with access lists gets none: an open bucket would let everybody write to its disks. */
+async function addFirstBucket(tree: FileTree): Promise<void> {
+  const { buckets, shards, adminAccess } = await readCluster(tree)
+  const isOpen = adminAccess === 'open' && [...shards.values()].every(({ access }) => access === 'open')
+  if (buckets.size === 0 && isOpen) await addBucket(tree, { name: 'photos' })
 }
 
 function openStore({ directory, durability, log, onFatal }: EmbeddedOptions, id: string): Promise<Store> {

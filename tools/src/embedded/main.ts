@@ -25,6 +25,7 @@ const schema = z.object({
   directory: pathArgument,
   host: z.string().min(1),
   port: listenPortArgument,
+  s3Port: listenPortArgument.optional(),
   storePort: listenPortArgument,
   capacity: sizeArgument.optional(),
   durability: z.enum(['sync', 'os']),
@@ -54,6 +55,7 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
               default: '12001',
               describe: "The coordinator's port; 0 picks a free one",
             },
+            's3-port': { type: 'string', describe: 'The port for S3; default: the one after --port, 12002' },
             'store-port': {
               type: 'string',
               default: '12011',
@@ -152,14 +154,21 @@ function refuseSingleStore(directory: string): void {
 }
 
 function announce(
-  { url, storeUrls, queuedAtStart }: EmbeddedCluster,
+  { url, s3Url, openBuckets, storeUrls, queuedAtStart }: EmbeddedCluster,
   { directory, host }: { directory: string; host: string },
 ): void {
   const everywhere = host === '0.0.0.0' || host === '::'
-  const near = everywhere ? `http://127.0.0.1:${new URL(url).port || '80'}/` : url
+  const nearOf = (address: string) =>
+    everywhere ? `http://127.0.0.1:${new URL(address).port || '80'}/` : address
+  const near = nearOf(url)
   printNote(`Serving ${directory} at ${url} (one shard on two stores: ${storeUrls.join(' ')})`)
   if (queuedAtStart > 0) printNote(`Copies still to be made from before: ${queuedAtStart}`)
   printNote(`Try it: curl -X PUT --data 'hello' '${near}hello.txt' && curl '${near}1:hello.txt'`)
+  printNote(`S3: ${s3Url}${openBuckets.length === 0 ? '' : ` (open to any key: ${openBuckets.join(', ')})`}`)
+  if (openBuckets.length > 0) {
+    const photo = `${nearOf(s3Url)}${openBuckets[0]}/cat.jpg`
+    printNote(`By name alone: curl -T cat.jpg ${photo} && curl -o copy.jpg ${photo}`)
+  }
   printNote(`See how it is: ${near}-/ui`)
   printNote('Ctrl-C stops it.')
 }

@@ -43,6 +43,18 @@ test('an upload is read back through the coordinator and is on both stores', {
   expect(new Set([...etags, put.headers.get('etag')]).size).toBe(1)
 })
 
+test('the bucket that the console names takes a photo, and has it after the next start', {
+  timeout: limitMs,
+}, async () => {
+  const directory = temporaryDirectory()
+  const addressIn = async (server: ServerProcess) =>
+    (await server.printed(/curl -T cat\.jpg (\S+\/photos\/cat\.jpg)/, limitMs))[1]!
+  const first = start(directory)
+  expect((await fetch(await addressIn(first), { method: 'PUT', body: 'meow' })).status).toBe(200)
+  await first.stop()
+  expect(await (await fetch(await addressIn(start(directory)))).text()).toBe('meow')
+})
+
 test('the console names the page, problems as they arise, and when they are over', {
   timeout: limitMs,
 }, async () => {

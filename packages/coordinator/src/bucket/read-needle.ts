@@ -60,7 +60,9 @@ async function readAt(
   const headers: Record<string, string> = {}
   if (range !== undefined) headers['Range'] = `bytes=${range.start}-${range.end}`
   if (etag !== undefined) headers['If-Match'] = etag
-  const answer = await reads.ask(node, { method: 'GET', path: pathOfName(name), headers })
+  const path = pathOfName(name)
+  const isPlain = range === undefined && etag === undefined
+  const answer = await (isPlain ? reads.get(node, path) : reads.ask(node, { method: 'GET', path, headers }))
   const { status, body } = answer
   if (status === 404 || status === 410 || status === 412) {
     await drain(answer)

@@ -8,6 +8,7 @@ import {
   sizeArgument,
   wholeNumberArgument,
 } from '@backpack/command-line'
+import { parseListenAddress } from '@backpack/gateway'
 import * as z from 'zod'
 
 const statsdPort = 8125
@@ -21,6 +22,13 @@ const statsdArgument = z
   })
   .refine(({ port }) => port >= 1 && port <= 65_535, 'must have a port from 1 to 65535')
 
+const addressArgument = z.string().transform((text, context) => {
+  const address = parseListenAddress(text)
+  if (address !== undefined && address.host !== '') return { host: address.host, port: address.port }
+  context.addIssue({ code: 'custom', message: 'must be host:port, such as 127.0.0.1:12002' })
+  return z.NEVER
+})
+
 export const serveSchema = z.object({
   zkServers: z.string().min(1, 'must be host:port, or several with commas between'),
   zkRoot: z.string().startsWith('/', 'must begin with a slash'),
@@ -31,6 +39,7 @@ export const serveSchema = z.object({
   spool: z.string().min(1, 'must be a directory').optional(),
   spoolReserveBytes: sizeArgument.optional(),
   config: z.string().min(1, 'must be a file').optional(),
+  s3: addressArgument.optional(),
   ...uploadArguments,
   clusterSecretFile: pathArgument.optional(),
   ...redisAccessArguments,

@@ -13,7 +13,7 @@ import {
 import { isReachable, codeOf, type RedisAccess, type Secret } from '@backpack/protocol'
 import { pino } from 'pino'
 import { Coordinator } from '../coordinator.js'
-import type { Listening } from '../http/start-listening.js'
+import type { Listening, ListenOptions } from '../http/open-port.js'
 import { mayDo } from './may-do.js'
 import type { ServeArguments } from './serve-arguments.js'
 import { GatewayCommand } from './serve-gateway.js'
@@ -49,14 +49,16 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       }),
     async serve(coordinator) {
       await gateway?.listen(coordinator, { host, port })
-      const { url } = await listen(coordinator, { host, port })
+      const s3 = settings.s3 && (await listen(settings.s3, (address) => coordinator.listenS3(address)))
+      const { url } = await listen({ host, port }, (address) => coordinator.listen(address))
       await untilCluster(coordinator, settings, signal)
       if (signal.aborted) return
       for (const problem of coordinator.snapshot.problems) printNote(`The model: ${problem}`)
       // Whoever waits for these lines may send requests at once, so nothing can fail after them. They are printed in one
       // write, because log lines go to the same output and could come between them.
-      printLine(`coordinator is ready!\nListening to ${url}`)
+      printLine(`coordinator is ready!\nListening to ${url}${s3 === undefined ? '' : `\nS3: ${s3.url}`}`)
       warnWhenReachable(host, coordinator, clusterSecret)
+      if (settings.s3 !== undefined) warnOfS3(settings.s3.host, coordinator)
       gateway?.print(coordinator, { warnOfSecret: clusterSecret === undefined && !isReachable(host) })
       log.info({ url, zkServers, zkRoot }, 'listening')
     },
@@ -78,14 +80,26 @@ async function open(options: Parameters<typeof Coordinator.open>[0]): Promise<Co
 }
 
 async function listen(
-  coordinator: Coordinator,
-  { host, port }: { host: string; port: number },
+  address: ListenOptions,
+  start: (address: ListenOptions) => Promise<Listening>,
 ): Promise<Listening> {
   try {
-    return await coordinator.listen({ host, port })
+    return await start(address)
   } catch (cause) {
-    throw listenError(cause, { host, port })
+    throw listenError(cause, address)
   }
+}
+
+function warnOfS3(host: string, { snapshot }: Coordinator): void {
+  if (!isReachable(host)) return
+  printNote(`Warning: S3 listens on ${host} without HTTPS: photos and links can be read on their way.`)
+  const buckets = [...snapshot.buckets.values()]
+  const open = buckets.filter(({ access }) => access === 'open').map(({ name }) => name)
+  if (open.length > 0)
+    printNote(`Whoever reaches it can read, add and delete every photo of: ${open.join(', ')}.`)
+  const lists = [...buckets, ...snapshot.shards.values(), { access: snapshot.adminAccess }]
+  if (lists.every(({ access }) => access === 'open'))
+    printNote('Anybody can make buckets, because the cluster has no ACL.')
 }
 
 function warnWhenReachable(host: string, { snapshot }: Coordinator, clusterSecret: Secret | undefined): void {

@@ -49,19 +49,19 @@ function isReservedTarget(target: string): boolean {
 }
 
 function frontOf(parts: AppParts, rules: RequestRules, fastifyHandler: RequestHandler): RequestHandler {
-  const { metrics, log, draining } = parts
+  const { served, log, draining } = parts
   return (request, response) => {
     if (draining()) response.setHeader('Connection', 'close')
     rules.admit(request, response, () => {
       const { url = '' } = request
       if (isReservedTarget(url) && !url.startsWith(undeleteTarget)) {
-        response.once('close', () => metrics.answers.add(request.method ?? '', response.statusCode))
+        response.once('close', () => served.answers.add(request.method ?? '', response.statusCode))
         fastifyHandler(request, response)
         return
       }
       serve(parts, request, response)
         .catch((error: unknown) => sendThrown(response, error, log))
-        .finally(() => metrics.countPhotoAnswer(request.method ?? '', response.statusCode))
+        .finally(() => served.countPhotoAnswer(request.method ?? '', response.statusCode))
         // Reached only if answering itself fails.
         .catch(() => response.destroy())
     })

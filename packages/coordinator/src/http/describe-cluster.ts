@@ -1,6 +1,5 @@
 // `GET /-/cluster` shows the model as this coordinator sees it, with what it knows about the nodes and the queue.
 import type { CoordinatorParts } from '../parts.js'
-import type { CoordinatorMetrics } from './metrics.js'
 
 export async function describeCluster({
   watch,
@@ -9,8 +8,8 @@ export async function describeCluster({
   queue,
   alarms,
   uploads,
-  metrics,
-}: CoordinatorParts & { readonly metrics: Pick<CoordinatorMetrics, 'filesRead'> }) {
+  served,
+}: CoordinatorParts) {
   const { snapshot } = watch
   const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
   return {
@@ -41,7 +40,7 @@ export async function describeCluster({
     queue: { ...snapshot.queue, figures: figures ?? null },
     daemons: snapshot.daemons,
     /** Of this coordinator, since its start. */
-    traffic: { uploads: uploads.uploaded, uploadedBytes: uploads.uploadedBytes, reads: metrics.filesRead },
+    traffic: { uploads: uploads.uploaded, uploadedBytes: uploads.uploadedBytes, reads: served.filesRead },
     problems: snapshot.problems,
   }
 }

@@ -2,11 +2,12 @@
 import type { Shard } from '@backpack/cluster-model'
 import { clientOfAddress, type LaneConnection, type LaneRequest } from '@backpack/http-server'
 import { pathOfName } from '@backpack/protocol'
-import { KnownHeads, type PlainClient, readPlainly } from '@backpack/store-client'
+import { KnownHeads, readPlainly } from '@backpack/store-client'
 import { readFromNodes } from '../read/read-from-nodes.js'
 import { answerTo, blobMissing, type JsonAnswer } from './answers.js'
 import type { FastLaneParts } from './fast-lane-parts.js'
 import { plainName } from './plain-name.js'
+import { ReadingClient } from './reading-client.js'
 
 interface Read {
   readonly method: 'GET' | 'HEAD'
@@ -48,7 +49,7 @@ export class LaneReads {
   }
 
   async #answer(connection: LaneConnection, read: Read): Promise<void> {
-    const { reads: stores, metrics, log, connections } = this.#parts
+    const { reads: stores, served, log, connections } = this.#parts
     const { method, shard, name } = read
     const path = pathOfName(name)
     const lifetime = { maxAgeSeconds: shard.maxAgeSeconds }
@@ -69,7 +70,7 @@ export class LaneReads {
       const [, target = ''] = read.request.toString('latin1').split(' ', 2)
       this.#say(connection, client, answerTo(thrown, { method, target, log }), method)
     }
-    metrics.countPhotoAnswer(method, client.status)
+    served.countPhotoAnswer(method, client.status)
     connections.finish(connection, undefined)
   }
 
@@ -78,57 +79,5 @@ export class LaneReads {
     if (client.isGone()) return
     const { connections, answers } = this.#parts
     connections.write(connection, answers.json(answer, { isHead: method === 'HEAD' }))
-  }
-}
-
-class ReadingClient implements PlainClient {
-  status = 200
-  readonly #parts: FastLaneParts
-  readonly #connection: LaneConnection
-  /** Since when a part waits for the client. */
-  #waitsSinceMs: number | undefined
-  /** How long parts have waited in this window, and how many bytes they had. */
-  #waitedMs = 0
-  #takenBytes = 0
-
-  constructor(parts: FastLaneParts, connection: LaneConnection) {
-    this.#parts = parts
-    this.#connection = connection
-  }
-
-  isGone(): boolean {
-    return this.#connection.socket.destroyed
-  }
-
-  headOf(status: number, headers: Readonly<Record<string, string>>): string {
-    this.status = status
-    return this.#parts.answers.head(status, headers)
-  }
-
-  write(bytes: Buffer, onTaken: () => void): boolean {
-    const { socket } = this.#connection
-    this.#parts.connections.write(this.#connection, bytes, () => {
-      if (this.#waitsSinceMs !== undefined) this.#noteTaken(bytes.length, this.#waitsSinceMs)
-      onTaken()
-    })
-    const isTaken = socket.writableLength === 0
-    if (!isTaken) this.#waitsSinceMs = performance.now()
-    return isTaken
-  }
-
-  /** Ends the connection of a client that takes part after part, but too slowly. */
-  #noteTaken(bytes: number, sinceMs: number): void {
-    const { answerWindowMs, answerBytesPerSecondMin } = this.#parts.limits
-    this.#waitsSinceMs = undefined
-    this.#waitedMs += performance.now() - sinceMs
-    this.#takenBytes += bytes
-    if (this.#waitedMs < answerWindowMs) return
-    if (this.#takenBytes < (answerBytesPerSecondMin * this.#waitedMs) / 1000) this.breakOff()
-    this.#waitedMs = 0
-    this.#takenBytes = 0
-  }
-
-  breakOff(): void {
-    this.#connection.socket.destroy()
   }
 }

@@ -104,7 +104,7 @@ export class LaneUploads {
 
   async #store(connection: LaneConnection, upload: Upload): Promise<void> {
     const { name, client, copies = this.#parts.copies, shardId, contentType, target, arriving } = upload
-    const { log, metrics, connections, answers } = this.#parts
+    const { log, served, connections, answers } = this.#parts
     const { socket } = connection
     let answer: JsonAnswer
     try {
@@ -136,7 +136,7 @@ export class LaneUploads {
     }
     if (socket.destroyed) return
     const closes = arriving?.isWhole === false
-    metrics.answers.add('PUT', answer.status)
+    served.answers.add('PUT', answer.status)
     connections.write(connection, answers.json(answer, { closes }))
     if (closes) {
       // What still comes of the body is ignored.

@@ -1,5 +1,5 @@
 // The metrics of a coordinator. Events are counted where they happen.
-import { AnswerCounts, MetricsRegistry } from '@backpack/http-server'
+import { MetricsRegistry } from '@backpack/http-server'
 import { setAlarms } from './alarm-metrics.js'
 import { sizesOf } from './cluster-stats.js'
 import { measurementsOf } from '../placement/measurements-of.js'
@@ -12,11 +12,6 @@ const photoBytes = 64 * 1024
 export class CoordinatorMetrics {
   readonly #registry = new MetricsRegistry('backpack_coordinator_')
   readonly #parts: CoordinatorParts
-  readonly answers = new AnswerCounts()
-  connections = () => 0
-  connectionsRefused = 0
-  /** Photos, or ranges of them, that were sent since the start. */
-  filesRead = 0
 
   constructor(parts: CoordinatorParts) {
     this.#parts = parts
@@ -26,13 +21,8 @@ export class CoordinatorMetrics {
     return this.#registry.contentType
   }
 
-  countPhotoAnswer(method: string, status: number): void {
-    this.answers.add(method, status)
-    if (method === 'GET' && (status === 200 || status === 206)) this.filesRead++
-  }
-
   async render(): Promise<string> {
-    this.#registry.setRequests(this.answers)
+    this.#registry.setRequests(this.#parts.served.answers)
     this.#setOwn()
     this.#setCluster()
     this.#setChoice()
@@ -42,16 +32,16 @@ export class CoordinatorMetrics {
   }
 
   #setOwn(): void {
-    const { uploads, receiver } = this.#parts
-    this.#registry.set('connections', 'Open connections', this.connections())
+    const { uploads, receiver, served } = this.#parts
+    this.#registry.set('connections', 'Open connections', served.connections)
     this.#registry.total(
       'connections_refused',
       'Connections refused since the start',
-      this.connectionsRefused,
+      served.connectionsRefused,
     )
     this.#registry.set('uploads_under_way', 'Uploads under way', uploads.underWay)
     this.#registry.total('files_uploaded', 'Uploads taken since the start', uploads.uploaded)
-    this.#registry.total('files_read', 'Photos sent since the start', this.filesRead)
+    this.#registry.total('files_read', 'Photos sent since the start', served.filesRead)
     this.#registry.total(
       'files_failed',
       'Uploads failed since the start, by no fault of their client',

@@ -96,7 +96,7 @@ export class UploadReceiver {
     }
     if (sizeBytes !== undefined && this.#takeMemory(client, sizeBytes))
       return this.#collect(request, sizeBytes, sender)
-    return this.#receive(this.#bodies.parts(request, silenceMs), sizeBytes, { ...sender, mayBeEmpty })
+    return this.receiveParts(this.#bodies.parts(request, silenceMs), sizeBytes, { ...sender, mayBeEmpty })
   }
 
   /**
@@ -114,7 +114,7 @@ export class UploadReceiver {
   ): Promise<ReceivedBody> {
     if (!(source instanceof Uint8Array)) {
       this.checkSize(sizeBytes)
-      return this.#receive(source, sizeBytes, { client: '', mayBeEmpty: true })
+      return this.receiveParts(source, sizeBytes, { client: '', mayBeEmpty: true })
     }
     this.checkSize(source.byteLength)
     if (sizeBytes !== undefined && sizeBytes !== source.byteLength)
@@ -151,7 +151,7 @@ export class UploadReceiver {
     const file = fileOfForm(this.#bodies.parts(request, silenceMs), formType, (type) => {
       contentType = type
     })
-    return { ...(await this.#receive(file, undefined, { client, mayBeEmpty })), contentType }
+    return { ...(await this.receiveParts(file, undefined, { client, mayBeEmpty })), contentType }
   }
 
   /** For a body with a known length, whose memory is already reserved. */
@@ -170,7 +170,8 @@ export class UploadReceiver {
     }
   }
 
-  async #receive(
+  /** For a body that the caller reads and decodes. Throws like receiveRequest(), and what `source` throws. */
+  async receiveParts(
     source: AsyncIterable<Uint8Array>,
     sizeBytes: number | undefined,
     { client, mayBeEmpty, onArriving }: Omit<UploadSender, 'silenceMs'>,

@@ -48,6 +48,16 @@ async function started(args: readonly string[]): Promise<{ daemon: RunningComman
 }
 
 describe('the daemon', () => {
+  test('serves S3 with --s3', async () => {
+    const args = [...(await cluster()).place, '127.0.0.1', '0', '--s3']
+    const { daemon } = await started([...args, '127.0.0.1:0'])
+    const port = Number((await daemon.printed(/S3: http:\S+:(\d+)\/\n/))[1])
+    expect((await send(port, 'PUT', '/photos')).status).toBe(200)
+    expect((await send(port, 'PUT', '/photos/cat', { body: 'meow' })).status).toBe(200)
+    expect((await send(port, 'GET', '/photos/cat')).body.toString()).toBe('meow')
+    expect((await runCommand(bin, [...args, '12002'])).stderr).toContain('must be host:port')
+  })
+
   test('says that it is ready, takes uploads, serves them, and ends on SIGTERM when they are done', async () => {
     const { place } = await cluster()
     const { daemon, port } = await started([...place, '127.0.0.1', '0'])

@@ -1,4 +1,4 @@
--- Requests for the targets of a file, a line for each: `target`, or `target`, a tab, and one header.
+-- Requests for the targets of a file, a line for each: the target, and a tab before each header.
 -- Arguments: host, nothing, file, method, mode, seed, file of bodies or "-", bytes per body, threads.
 -- mode "random": any line, again and again. mode "once": each line at most once, in their order; a thread that has used
 -- up its share sets `wrapped`, and the run must be thrown away.
@@ -23,7 +23,7 @@ function init(args)
   for line in io.lines(path) do
     if not once or number % count == thread_index then
       local target, header = line:match("^([^\t]*)\t?(.*)$")
-      if header ~= "" then header = header .. "\r\n" end
+      if header ~= "" then header = header:gsub("\t", "\r\n") .. "\r\n" end
       heads[#heads + 1] = string.format("%s %s HTTP/1.1\r\nHost: %s\r\n%s%s\r\n", method, target, host, header, length)
     end
     number = number + 1

@@ -1,0 +1,111 @@
+// Decides what the sender of a request may do. The access key is a user of an access list, and the secret key its token. Pure.
+import {
+  type AclEntry,
+  aclFlags,
+  type ClusterSnapshot,
+  type NamedBucket,
+  type ShardAccess,
+} from '@backpack/cluster-model'
+import { S3Error } from '../wire/s3-error.js'
+import { type Signature, signatureMismatch } from './signature.js'
+
+/** To manage a bucket is to delete it or to change its CORS rules. */
+export type Right = 'read' | 'list' | 'write' | 'manage'
+
+/** Undefined: anonymous. */
+type Sender = Signature | undefined
+
+const anybody = '*'
+
+/** Returns the bucket. Throws NoSuchBucket, or what denialOf() returns. */
+export function checkRight(
+  snapshot: ClusterSnapshot,
+  sender: Sender,
+  name: string,
+  right: Right,
+): NamedBucket {
+  const bucket = snapshot.buckets.get(name)
+  if (bucket === undefined) throw noSuchBucket(name)
+  const isAllowed =
+    right === 'manage' ? mayManage(snapshot, sender, bucket) : may(bucket.access, sender, right)
+  if (!isAllowed) throw denialOf(snapshot, sender)
+  return bucket
+}
+
+export function noSuchBucket(name: string): S3Error {
+  return new S3Error('NoSuchBucket', 'The specified bucket does not exist', { BucketName: name })
+}
+
+export function may(access: ShardAccess, sender: Sender, right: Exclude<Right, 'manage'> | 'admin'): boolean {
+  if (access === 'open') return true
+  const entry = entryOf(access, sender)
+  if (entry === undefined) return false
+  if ((right === 'write' || right === 'admin') && !has(entry, right)) return false
+  if (verifiedIn(access, sender) !== undefined) return true
+  // Names that nobody can guess protect public photos, so those who read without a signature get no list of them.
+  return has(entry, 'unsigned') && (right !== 'list' || has(entry, 'write'))
+}
+
+/** The entry whose token signed the request. That of `*` proves nothing: it is usually a placeholder. */
+export function verifiedIn(access: ShardAccess, sender: Sender): AclEntry | undefined {
+  const entry = entryOf(access, sender)
+  return entry !== undefined && entry.user !== anybody && sender?.isMadeWith(entry.token) === true
+    ? entry
+    : undefined
+}
+
+export function isAdmin({ adminAccess }: ClusterSnapshot, sender: Sender): boolean {
+  return adminAccess !== 'open' && may(adminAccess, sender, 'admin')
+}
+
+/** Who makes a bucket with this request. Undefined if the sender may make none. */
+export function creatorOf(snapshot: ClusterSnapshot, sender: Sender): AclEntry | 'anybody' | undefined {
+  const { adminAccess } = snapshot
+  if (adminAccess !== 'open')
+    return isAdmin(snapshot, sender) ? (verifiedIn(adminAccess, sender) ?? 'anybody') : undefined
+  const lists = listsOf(snapshot)
+  if (lists.length === 0) return 'anybody'
+  return entriesOf(lists, sender).find((entry) => has(entry, 'write') && sender?.isMadeWith(entry.token))
+}
+
+function mayManage(snapshot: ClusterSnapshot, sender: Sender, { access }: NamedBucket): boolean {
+  if (snapshot.adminAccess !== 'open') return isAdmin(snapshot, sender)
+  return may(access, sender, 'write') && creatorOf(snapshot, sender) !== undefined
+}
+
+/** The entry of any list whose token signed the request. */
+export function verifiedAnywhere(snapshot: ClusterSnapshot, sender: Sender): AclEntry | undefined {
+  return entriesOf(listsOf(snapshot), sender).find(({ token }) => sender?.isMadeWith(token))
+}
+
+/** Why a sender is refused: InvalidAccessKeyId, SignatureDoesNotMatch or AccessDenied. */
+export function denialOf(snapshot: ClusterSnapshot, sender: Sender): S3Error {
+  if (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
+    return new S3Error('AccessDenied', 'Access Denied')
+  if (entriesOf(listsOf(snapshot), sender).length > 0) return signatureMismatch()
+  return new S3Error('InvalidAccessKeyId', 'No access list has a user with the name of this access key')
+}
+
+function listsOf({ adminAccess, buckets, shards }: ClusterSnapshot): ShardAccess[] {
+  const others = [...buckets.values(), ...shards.values()].map(({ access }) => access)
+  return [adminAccess, ...others].filter((access) => access !== 'open')
+}
+
+/** Each token and set of flags once: a user of a thousand buckets must not cost a thousand signatures. */
+function entriesOf(lists: readonly ShardAccess[], sender: Sender): AclEntry[] {
+  const entries = new Map<string, AclEntry>()
+  for (const access of lists) {
+    const entry = entryOf(access, sender)
+    if (entry !== undefined && entry.user !== anybody)
+      entries.set(`${entry.flags} ${entry.token.reveal()}`, entry)
+  }
+  return [...entries.values()]
+}
+
+function entryOf(access: ShardAccess, sender: Sender): AclEntry | undefined {
+  return typeof access === 'string' ? undefined : access.users.get(sender?.claim.user ?? anybody)
+}
+
+function has({ flags }: AclEntry, flag: keyof typeof aclFlags): boolean {
+  return (flags & aclFlags[flag]) !== 0
+}

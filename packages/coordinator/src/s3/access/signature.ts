@@ -1,0 +1,131 @@
+// Verifies AWS Signature Version 4: of a request, and of the chunks and the trailer of its body. Pure.
+import type { Secret } from '@backpack/protocol'
+import { createHmac, createSecretKey, hash, type KeyObject, timingSafeEqual } from 'node:crypto'
+import type { S3Request } from '../wire/messages.js'
+import { S3Error } from '../wire/s3-error.js'
+import { encodeComponent, encodePath, type Target } from '../wire/target.js'
+
+export const algorithm = 'AWS4-HMAC-SHA256'
+export const emptyHash = hash('sha256', '')
+
+/** What a request says about its signature. */
+export interface Claim {
+  readonly user: string
+  readonly isLink: boolean
+  /** `20130524T000000Z` */
+  readonly time: string
+  /** `20130524/us-east-1/s3/aws4_request` */
+  readonly scope: string
+  readonly signedHeaders: readonly string[]
+  readonly payloadHash: string
+  readonly signature: string
+}
+
+export class Signature {
+  readonly claim: Claim
+  readonly #request: Pick<S3Request, 'method' | 'headers'>
+  readonly #target: Target
+  #checked: Secret | undefined
+  #fits = false
+
+  constructor(claim: Claim, request: Pick<S3Request, 'method' | 'headers'>, target: Target) {
+    this.claim = claim
+    this.#request = request
+    this.#target = target
+  }
+
+  isMadeWith(token: Secret): boolean {
+    if (token !== this.#checked) this.#fits = this.#verify(token)
+    this.#checked = token
+    return this.#fits
+  }
+
+  #verify(token: Secret): boolean {
+    const { time, scope, signature } = this.claim
+    const { path, rawPath } = this.#target
+    const key = signingKey(token, scope)
+    const fits = (canonical: string | Buffer) =>
+      isSignatureOf(key, `${algorithm}\n${time}\n${scope}\n${hash('sha256', canonical)}`, signature)
+    // The SDKs for JavaScript and Python sign a header as UTF-8 and send it as Latin-1. Others sign the bytes that they send.
+    const fitsText = (text: string) =>
+      fits(text) || (/[\x80-\xff]/.test(text) && fits(Buffer.from(text, 'latin1')))
+    const encoded = encodePath(path)
+    // curl signs the path as it was typed.
+    return fitsText(this.#canonical(encoded)) || (rawPath !== encoded && fitsText(this.#canonical(rawPath)))
+  }
+
+  #canonical(path: string): string {
+    const { signedHeaders, payloadHash } = this.claim
+    const { method, headers } = this.#request
+    let lines = ''
+    for (const name of signedHeaders)
+      lines += `${name}:${(headers.get(name) ?? '').replace(/[ \t]+/g, ' ')}\n`
+    return `${method}\n${path}\n${canonicalQuery(this.#target)}\n${lines}\n${signedHeaders.join(';')}\n${payloadHash}`
+  }
+}
+
+function canonicalQuery({ parameters }: Target): string {
+  const encoded: string[] = []
+  for (const [name, value] of parameters) {
+    // A space sorts before every character of a name, which `=` does not.
+    if (name !== 'X-Amz-Signature') encoded.push(`${encodeComponent(name)} ${encodeComponent(value)}`)
+  }
+  return encoded.sort().join('&').replaceAll(' ', '=')
+}
+
+/** Each signature in a body covers the one before it, so that no chunk can be moved or left out. Both methods throw SignatureDoesNotMatch. */
+export class SignatureChain {
+  readonly #key: KeyObject
+  readonly #timeAndScope: string
+  #previous: string
+
+  constructor({ time, scope, signature }: Pick<Claim, 'time' | 'scope' | 'signature'>, token: Secret) {
+    this.#key = signingKey(token, scope)
+    this.#timeAndScope = `${time}\n${scope}`
+    this.#previous = signature
+  }
+
+  checkChunk(dataHash: string, signature: string): void {
+    this.#check('PAYLOAD', `${emptyHash}\n${dataHash}`, signature)
+  }
+
+  checkTrailer(lines: string, signature: string): void {
+    this.#check('TRAILER', hash('sha256', lines), signature)
+  }
+
+  #check(kind: string, hashes: string, signature: string): void {
+    const text = `${algorithm}-${kind}\n${this.#timeAndScope}\n${this.#previous}\n${hashes}`
+    if (!isSignatureOf(this.#key, text, signature)) throw signatureMismatch()
+    this.#previous = signature
+  }
+}
+
+export function signatureMismatch(): S3Error {
+  return new S3Error(
+    'SignatureDoesNotMatch',
+    'The signature does not match. Check the secret key, and that no proxy changes the Host or the target.',
+  )
+}
+
+function isSignatureOf(key: KeyObject, text: string, signature: string): boolean {
+  if (!/^[0-9a-f]{64}$/.test(signature)) return false
+  const expected = createHmac('sha256', key).update(text).digest('hex')
+  return timingSafeEqual(Buffer.from(expected, 'latin1'), Buffer.from(signature, 'latin1'))
+}
+
+/** Links of eight days are valid at once. Anybody can name more regions. */
+const keysPerTokenMax = 32
+const signingKeys = new WeakMap<Secret, Map<string, KeyObject>>()
+
+/** A key takes four HMACs to derive, and is good for a day. */
+function signingKey(token: Secret, scope: string): KeyObject {
+  const keys = signingKeys.get(token) ?? new Map<string, KeyObject>()
+  const known = keys.get(scope)
+  if (known !== undefined) return known
+  let bytes: Buffer = Buffer.from(`AWS4${token.reveal()}`)
+  for (const step of scope.split('/')) bytes = createHmac('sha256', bytes).update(step).digest()
+  const key = createSecretKey(bytes)
+  if (keys.size >= keysPerTokenMax) keys.clear()
+  signingKeys.set(token, keys.set(scope, key))
+  return key
+}

@@ -1,0 +1,25 @@
+// An edit reaches the own snapshot through the tree, a moment after it was made. The next request of the client must see it.
+import type { NamedBucket } from '@backpack/cluster-model'
+import type { Call } from './call.js'
+
+const waitMsMax = 5_000
+
+/** Also resolves when the time is over: somebody else may have changed the bucket again. */
+export async function untilSeen(
+  { parts: { watch }, target }: Call,
+  isEdited: (bucket: NamedBucket | undefined) => boolean,
+): Promise<void> {
+  const isSeen = () => isEdited(watch.snapshot.buckets.get(target.bucket))
+  if (isSeen()) return
+  await new Promise<void>((resolve) => {
+    const end = () => {
+      clearTimeout(timer)
+      stop()
+      resolve()
+    }
+    const timer = setTimeout(end, waitMsMax)
+    const stop = watch.onChange(() => {
+      if (isSeen()) end()
+    })
+  })
+}

@@ -1,0 +1,47 @@
+// What is done with the headers of a request before its operation sees them. Pure.
+import { faultOfWriteHeader } from '@backpack/http-server'
+import { crc32Header } from './body/checksums.js'
+import { asHeaderValue, type S3Request } from './wire/messages.js'
+import { S3Error } from './wire/s3-error.js'
+import type { Target } from './wire/target.js'
+
+const movedHeader =
+  /^x-amz-(?!(?:algorithm|credential|date|expires|signedheaders|signature|content-sha256)$)/i
+/** The SDK for JavaScript puts the checksum of an empty body into every link for an upload. */
+const checksumOfNothing = 'AAAAAA=='
+
+/** SDKs move `x-amz-…` headers into the query of a link. Returns the request with these among its headers. */
+export function withHeadersOfLink(request: S3Request, { query }: Target): S3Request {
+  let headers: Map<string, string> | undefined
+  for (const [parameter, value] of query) {
+    if (!movedHeader.test(parameter)) continue
+    const name = parameter.toLowerCase()
+    if (name === crc32Header && value === checksumOfNothing) continue
+    headers ??= new Map(request.headers)
+    headers.set(name, asHeaderValue(value))
+  }
+  return headers === undefined ? request : { ...request, headers }
+}
+
+/** To ignore one of these would lose data, or leave it without a protection that its owner relies on. */
+const unimplemented: ReadonlySet<string> = new Set([
+  'if-unmodified-since',
+  'x-amz-if-match-last-modified-time',
+  'x-amz-if-match-size',
+  'x-amz-object-lock-mode',
+  'x-amz-server-side-encryption-customer-key',
+  'x-amz-write-offset-bytes',
+])
+
+/** S3 has rules of its own for these. */
+const judgedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5', 'content-type'])
+
+/** Throws S3Error if a change asks for something that nobody here understands. */
+export function checkWriteHeaders({ method, headers }: S3Request): void {
+  for (const [name, value] of headers) {
+    if (unimplemented.has(name))
+      throw new S3Error('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
+    const fault = judgedLater.has(name) ? undefined : faultOfWriteHeader(method, name, value)
+    if (fault !== undefined) throw new S3Error('InvalidRequest', fault.error)
+  }
+}

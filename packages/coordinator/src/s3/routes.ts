@@ -1,0 +1,86 @@
+// Which operation a request means, and which right it needs. S3 tells operations apart by a word in the query: the subresource.
+import type { Right } from './access/rights.js'
+import { deleteBucketCors, getBucketCors, putBucketCors } from './operations/bucket-cors.js'
+import { createBucket, deleteBucket, listBuckets } from './operations/buckets.js'
+import type { Call } from './operations/call.js'
+import { completeMultipartUpload } from './operations/complete-upload.js'
+import { copyObject, copySourceHeader, uploadPartCopy } from './operations/copy-object.js'
+import { deleteObject, deleteObjects } from './operations/delete-objects.js'
+import { getAcl, getBucketLocation, getBucketVersioning, headBucket } from './operations/fixed-answers.js'
+import { getObject } from './operations/get-object.js'
+import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
+import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
+import { putObject } from './operations/put-object.js'
+import type { S3Answer } from './wire/messages.js'
+import { S3Error } from './wire/s3-error.js'
+import type { Target } from './wire/target.js'
+
+type Operation = (call: Call) => S3Answer | Promise<S3Answer>
+type Route = readonly [operation: Operation, right?: Right]
+
+const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new Map(Object.entries(table))
+
+const ofService = routes({ GET: [listBuckets], HEAD: [listBuckets] })
+
+const ofBucket = routes({
+  HEAD: [headBucket, 'read'],
+  GET: [listObjects, 'list'],
+  'GET versions': [listObjectVersions, 'list'],
+  'GET uploads': [listMultipartUploads, 'list'],
+  'GET location': [getBucketLocation, 'read'],
+  'GET versioning': [getBucketVersioning, 'read'],
+  'GET acl': [getAcl, 'list'],
+  'GET cors': [getBucketCors, 'list'],
+  PUT: [createBucket],
+  'PUT cors': [putBucketCors, 'manage'],
+  'POST delete': [deleteObjects, 'write'],
+  DELETE: [deleteBucket, 'manage'],
+  'DELETE cors': [deleteBucketCors, 'manage'],
+})
+
+const ofObject = routes({
+  HEAD: [getObject, 'read'],
+  GET: [getObject, 'read'],
+  'GET acl': [getAcl, 'read'],
+  'GET uploadId': [listParts, 'list'],
+  PUT: [uploadOrCopy(putObject, copyObject), 'write'],
+  'PUT uploadId': [uploadOrCopy(uploadPart, uploadPartCopy), 'write'],
+  'POST uploads': [createMultipartUpload, 'write'],
+  'POST uploadId': [completeMultipartUpload, 'write'],
+  DELETE: [deleteObject, 'write'],
+  'DELETE uploadId': [abortMultipartUpload, 'write'],
+})
+
+function uploadOrCopy(upload: Operation, copy: Operation): Operation {
+  return (call) => (call.request.headers.has(copySourceHeader) ? copy(call) : upload(call))
+}
+
+const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
+const objectSubresources = words(
+  'acl attributes legal-hold renameObject restore retention select tagging torrent uploadId uploads',
+)
+const bucketSubresources =
+  words(`abac accelerate acl analytics cors delete encryption intelligent-tiering inventory lifecycle location
+  logging metadataConfiguration metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
+  replication requestPayment session tagging uploadId uploads versioning versions website`)
+
+/** Throws NotImplemented, MethodNotAllowed or InvalidArgument. */
+export function routeOf(method: string, { bucket, key, query }: Target): Route {
+  const isRead = method === 'GET' || method === 'HEAD'
+  const subresources = key === '' ? bucketSubresources : objectSubresources
+  let name = method
+  for (const [word, value] of query) {
+    // S3 gets new subresources. A change of one that is unknown here must not replace or delete the object itself.
+    if (subresources.has(word) || (!isRead && value === '' && !/^(?:x-|partNumber$|versionId$)/i.test(word)))
+      name += ` ${word}`
+  }
+  if (!isRead && query.has('partNumber') && !query.has('uploadId'))
+    throw new S3Error('InvalidArgument', 'A partNumber needs an uploadId')
+  const route = (bucket === '' ? ofService : key === '' ? ofBucket : ofObject).get(name)
+  if (route !== undefined) return route
+  if (name !== method)
+    throw new S3Error('NotImplemented', `Backpack does not implement this operation: ${name}`)
+  if (method === 'POST' && bucket !== '' && key === '')
+    throw new S3Error('NotImplemented', 'Backpack takes no uploads by forms: use a signed link for PUT')
+  throw new S3Error('MethodNotAllowed', 'The specified method is not allowed against this resource.')
+}

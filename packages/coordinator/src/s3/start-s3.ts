@@ -1,0 +1,46 @@
+// Serves the S3 API on a port of its own. Only coordinators that do so import this folder.
+import { makeServer, type RefusalForm, RequestRules } from '@backpack/http-server'
+import { type Listening, type ListenOptions, openPort } from '../http/open-port.js'
+import type { CoordinatorParts } from '../parts.js'
+import { S3Lane } from './s3-lane.js'
+import { serveHttp } from './serve-http.js'
+import { errorDocument, xmlType } from './wire/write-xml.js'
+
+const faultCodes: Readonly<Record<string, string>> = {
+  HEADERS_TOO_LARGE: 'RequestHeaderSectionTooLarge',
+  HTTP_VERSION_UNKNOWN: 'HttpVersionNotSupported',
+  METHOD_NOT_ALLOWED: 'MethodNotAllowed',
+  REQUEST_TOO_SLOW: 'RequestTimeout',
+}
+
+const xmlForm: RefusalForm = {
+  contentType: xmlType,
+  wrongMethod: 'METHOD_NOT_ALLOWED',
+  render: (code, error) => errorDocument({ Code: faultCodes[code] ?? 'BadRequest', Message: error }),
+  headers: () => [],
+  judgesWrites: true,
+}
+
+/** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
+export function startS3(
+  parts: CoordinatorParts,
+  { host, port, fastLane = true }: ListenOptions,
+): Promise<Listening> {
+  const rules = new RequestRules(parts.limits, xmlForm)
+  let isDraining = false
+  const server = makeServer((request, response) => {
+    if (isDraining) response.setHeader('Connection', 'close')
+    rules.admit(request, response, () => void serveHttp(parts, request, response))
+  }, parts.limits)
+  rules.watch(server)
+  const lane = fastLane ? new S3Lane(parts, { server, rules }).connections : undefined
+  return openPort(parts, {
+    host,
+    port,
+    server,
+    rules,
+    lane,
+    onDrain: () => (isDraining = true),
+    close: () => void server.close(),
+  })
+}

@@ -1,0 +1,115 @@
+// The errors of S3, and which of them the errors of the cluster become. Clients decide by these codes.
+import { type ClusterErrorCode, codeOf, detailOf, meaningOf, messageOf } from '@backpack/protocol'
+
+export const s3Statuses = {
+  AuthorizationHeaderMalformed: 400,
+  AuthorizationQueryParametersError: 400,
+  BadDigest: 400,
+  BadRequest: 400,
+  EntityTooLarge: 400,
+  EntityTooSmall: 400,
+  IncompleteBody: 400,
+  InvalidArgument: 400,
+  InvalidBucketName: 400,
+  InvalidDigest: 400,
+  InvalidPart: 400,
+  InvalidPartOrder: 400,
+  InvalidRequest: 400,
+  InvalidURI: 400,
+  KeyTooLongError: 400,
+  MalformedTrailerError: 400,
+  MalformedXML: 400,
+  MaxMessageLengthExceeded: 400,
+  MetadataTooLarge: 400,
+  RequestTimeout: 400,
+  XAmzContentSHA256Mismatch: 400,
+  AccessDenied: 403,
+  AccessForbidden: 403,
+  InvalidAccessKeyId: 403,
+  InvalidChunkSizeError: 403,
+  RequestTimeTooSkewed: 403,
+  SignatureDoesNotMatch: 403,
+  NoSuchBucket: 404,
+  NoSuchCORSConfiguration: 404,
+  NoSuchKey: 404,
+  NoSuchUpload: 404,
+  MethodNotAllowed: 405,
+  BucketAlreadyExists: 409,
+  BucketAlreadyOwnedByYou: 409,
+  BucketNotEmpty: 409,
+  OperationAborted: 409,
+  MissingContentLength: 411,
+  PreconditionFailed: 412,
+  InvalidPartNumber: 416,
+  InvalidRange: 416,
+  InternalError: 500,
+  NotImplemented: 501,
+  ServiceUnavailable: 503,
+  SlowDown: 503,
+  InsufficientStorage: 507,
+} as const
+
+export type S3Code = keyof typeof s3Statuses
+
+/** For the flows of the coordinator it is a fault of the client, and they count it as one. */
+export class S3Error extends Error {
+  override readonly name = 'S3Error'
+  readonly code: ClusterErrorCode = 'REQUEST_INVALID'
+  readonly s3Code: S3Code
+  /** Further elements of the answer. */
+  readonly fields: Readonly<Record<string, string>>
+
+  constructor(s3Code: S3Code, message: string, fields: Readonly<Record<string, string>> = {}) {
+    super(message)
+    this.s3Code = s3Code
+    this.fields = fields
+  }
+}
+
+const translations: Readonly<Partial<Record<ClusterErrorCode, S3Code>>> = {
+  ACCESS_DENIED: 'AccessDenied',
+  BLOB_MISSING: 'NoSuchKey',
+  BLOB_TOO_LARGE: 'EntityTooLarge',
+  BODY_TOO_SLOW: 'RequestTimeout',
+  BUCKET_UNKNOWN: 'NoSuchBucket',
+  CHECKSUM_MISMATCH: 'BadDigest',
+  COORDINATOR_BUSY: 'SlowDown',
+  EDIT_LOCKED: 'SlowDown',
+  EDIT_REFUSED: 'OperationAborted',
+  HEADERS_INVALID: 'InvalidArgument',
+  LENGTH_MISMATCH: 'IncompleteBody',
+  NAME_INVALID: 'InvalidArgument',
+  NAME_TOO_LONG: 'KeyTooLongError',
+  PART_INVALID: 'InvalidPart',
+  PART_TOO_SMALL: 'EntityTooSmall',
+  PRECONDITION_FAILED: 'PreconditionFailed',
+  RANGE_INVALID: 'InvalidRange',
+  UPLOAD_UNKNOWN: 'NoSuchUpload',
+}
+
+/** What the client learns about anything that was thrown. */
+export function asS3Error(thrown: unknown): S3Error {
+  if (thrown instanceof S3Error) return thrown
+  const code = codeOf(thrown)
+  if (code === undefined) return new S3Error('InternalError', 'The request failed; see the log')
+  if (isConditionOnMissing(thrown)) return new S3Error('NoSuchKey', keyMissing)
+  if (code === 'HEADERS_INVALID' && detailOf(thrown, 'tooLarge') === true)
+    return new S3Error('MetadataTooLarge', messageOf(thrown))
+  return new S3Error(translations[code] ?? codeOfStatus(meaningOf(thrown).status), messageOf(thrown))
+}
+
+function codeOfStatus(status: number): S3Code {
+  if (status === 507) return 'InsufficientStorage'
+  return status < 500 ? 'InvalidRequest' : 'ServiceUnavailable'
+}
+
+/** Whether If-Match failed because there is no such object. S3 does not call that a failed condition. */
+export function isConditionOnMissing(thrown: unknown): boolean {
+  return codeOf(thrown) === 'PRECONDITION_FAILED' && detailOf(thrown, 'exists') === false
+}
+
+const keyMissing = 'The specified key does not exist.'
+
+export function noSuchKey(key: string): S3Error {
+  return new S3Error('NoSuchKey', keyMissing, { Key: key })
+}

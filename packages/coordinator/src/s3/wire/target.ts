@@ -1,0 +1,86 @@
+// Reads the bucket, the key and the query from a request target. A key is no path: dots and slashes stay as they are. Pure.
+import { S3Error } from './s3-error.js'
+
+export interface Target {
+  /** As it was sent. */
+  readonly rawPath: string
+  readonly path: string
+  /** Empty for the list of buckets. */
+  readonly bucket: string
+  /** Empty for the bucket itself. */
+  readonly key: string
+  /** All parameters, for the signature. */
+  readonly parameters: readonly (readonly [string, string])[]
+  /** The first value of each. */
+  readonly query: ReadonlyMap<string, string>
+  /** Whether parameters were left out because they cannot be decoded. */
+  readonly isQueryMalformed: boolean
+}
+
+/** `bucketOfHost` is given if the path has only the key. Throws InvalidURI. */
+export function parseTarget(target: string, bucketOfHost?: string): Target {
+  const mark = target.indexOf('?')
+  const rawPath = mark < 0 ? target : target.slice(0, mark)
+  const path = decode(rawPath)
+  if (path === undefined || !rawPath.startsWith('/')) throw invalidUri()
+  const slash = bucketOfHost === undefined ? path.indexOf('/', 1) : 0
+  const bucket = bucketOfHost ?? path.slice(1, slash < 0 ? undefined : slash)
+  const key = slash < 0 ? '' : path.slice(slash + 1)
+  if (bucket === '' && key !== '') throw invalidUri()
+  const parameters: [string, string][] = []
+  const query = new Map<string, string>()
+  let isQueryMalformed = false
+  for (const parameter of mark < 0
+    ? []
+    : target
+        .slice(mark + 1)
+        .replaceAll('+', ' ')
+        .split('&')) {
+    if (parameter === '') continue
+    const equals = parameter.indexOf('=')
+    const name = decode(equals < 0 ? parameter : parameter.slice(0, equals))
+    const value = equals < 0 ? '' : decode(parameter.slice(equals + 1))
+    if (name === undefined || value === undefined) {
+      isQueryMalformed = true
+      continue
+    }
+    parameters.push([name, value])
+    if (!query.has(name)) query.set(name, value)
+  }
+  return { rawPath, path, bucket, key, parameters, query, isQueryMalformed }
+}
+
+export function invalidUri(): S3Error {
+  return new S3Error('InvalidURI', "Couldn't parse the specified URI.")
+}
+
+function decode(text: string): string | undefined {
+  if (!text.includes('%')) return text
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return undefined
+  }
+}
+
+/** Percent-encodes everything but the unreserved characters of RFC 3986, as signatures do. */
+export function encodeComponent(text: string): string {
+  if (/^[\w.~-]*$/.test(text)) return text
+  return encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
+  )
+}
+
+/** The same, but slashes stay. */
+export function encodePath(text: string): string {
+  return /^[\w.~/-]*$/.test(text) ? text : encodeComponent(text).replaceAll('%2F', '/')
+}
+
+/** Undefined if it is not given. Throws InvalidArgument. */
+export function wholeNumberIn(values: ReadonlyMap<string, string>, name: string): number | undefined {
+  const text = values.get(name)
+  if (text === undefined) return undefined
+  if (/^\d{1,15}$/.test(text)) return Number(text)
+  throw new S3Error('InvalidArgument', `${name} must be a whole number`, { ArgumentName: name })
+}

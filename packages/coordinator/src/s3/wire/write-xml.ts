@@ -1,0 +1,44 @@
+// Writes the documents of S3. Pure.
+import type { S3Answer } from './messages.js'
+
+const declaration = '<?xml version="1.0" encoding="UTF-8"?>\n'
+export const xmlType = 'application/xml'
+
+const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
+/** A parser would change line ends. XML 1.0 has no way to write the other control characters; S3 writes them like this, too. */
+const special = /[&<>"\u0000-\u001f\u0085\u2028\ufffe\uffff]/g
+
+/** An element of text for each field that is not undefined. */
+export function fields(values: Readonly<Record<string, string | number | boolean | undefined>>): string {
+  let xml = ''
+  for (const name in values) {
+    const value = values[name]
+    if (value === undefined) continue
+    const text = String(value).replace(
+      special,
+      (mark) => entities[mark] ?? `&#x${mark.charCodeAt(0).toString(16)};`,
+    )
+    xml += `<${name}>${text}</${name}>`
+  }
+  return xml
+}
+
+/** The children are XML already. */
+export function element(name: string, ...children: readonly string[]): string {
+  return `<${name}>${children.join('')}</${name}>`
+}
+
+export function xmlAnswer(root: string, ...children: readonly string[]): S3Answer {
+  const xml = `${declaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join('')}</${root}>`
+  return { status: 200, headers: { 'Content-Type': xmlType }, body: Buffer.from(xml) }
+}
+
+/** Control characters are left out: a client must be able to read the code, whatever key the error names. */
+export function errorDocument(values: Readonly<Record<string, string>>): string {
+  return declaration + element('Error', fields(values).replace(/&#x\w+;/g, ''))
+}
+
+/** In whole seconds, like Last-Modified: clients compare the two. */
+export function xmlTime(timeMs: number): string {
+  return new Date(Math.floor(timeMs / 1000) * 1000).toISOString()
+}

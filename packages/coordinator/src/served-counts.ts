@@ -1,0 +1,19 @@
+// What the plain listener and the one for S3 have served together, for the metrics.
+import { AnswerCounts } from '@backpack/http-server'
+
+export class ServedCounts {
+  readonly answers = new AnswerCounts()
+  readonly listeners = new Set<{ readonly connections: number }>()
+  connectionsRefused = 0
+  /** Photos, or ranges of them, that were sent since the start. */
+  filesRead = 0
+
+  get connections(): number {
+    return [...this.listeners].reduce((sum, { connections }) => sum + connections, 0)
+  }
+
+  countPhotoAnswer(method: string, status: number, isPhoto = true): void {
+    this.answers.add(method, status)
+    if (isPhoto && method === 'GET' && (status === 200 || status === 206)) this.filesRead++
+  }
+}

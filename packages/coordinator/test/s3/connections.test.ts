@@ -1,0 +1,76 @@
+// What both lanes do with a connection: several requests, readers and stores that go away, limits, and the end.
+import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
+import { RawConnection } from '@backpack/test-cluster/raw-http'
+import { until } from '@backpack/test-cluster/until'
+import { once } from 'node:events'
+import { describe, expect, test } from 'vitest'
+import { smallS3 } from './small-s3.js'
+
+const buckets = { photos: {} }
+const head = (line: string, more = '') => `${line} HTTP/1.1\r\nHost: a\r\n${more}\r\n`
+const putHead = head('PUT /photos/a', 'Content-Length: 4\r\n')
+const get = head('GET /photos/a')
+/** More than the sockets on its way can hold. */
+const large = Buffer.alloc(32 * 2 ** 20, patternBytes(99_991))
+
+describe.each([true, false])('with fast lane: %s', (fastLane) => {
+  test('requests are answered in their order, one by one and all at once', async () => {
+    const { s3 } = await smallS3({ buckets, fastLane })
+    const withUnreadBody = head('PUT /none/a', `Content-Length: ${get.length}\r\n`) + get
+    const requests = [
+      `${putHead}meow`,
+      get,
+      withUnreadBody,
+      head('DELETE /photos/a'),
+      get,
+      head('PUT /photos/a'),
+    ]
+    const statuses = [200, 200, 404, 204, 404, 411]
+    const connection = await RawConnection.open(s3.port)
+    for (const [at, request] of requests.entries()) {
+      connection.write(request)
+      expect((await connection.read())?.status).toBe(statuses[at])
+    }
+    connection.write(requests.join(''))
+    for (const status of statuses) expect((await connection.read())?.status).toBe(status)
+  })
+
+  test('a slow upload is answered although the listener drains', async () => {
+    const { s3, metrics } = await smallS3({ buckets, fastLane })
+    const connection = await RawConnection.open(s3.port)
+    connection.write(`${putHead}me`)
+    await until(async () => (await metrics()).includes('_uploads_under_way 1\n'), 'it has begun')
+    const drained = s3.drain()
+    connection.write('ow')
+    expect((await connection.read())?.status).toBe(200)
+    await drained
+  })
+
+  test('a large object waits for its reader, and its store is let go when the reader leaves', async () => {
+    const { s3, coordinator, node, ask } = await smallS3({ buckets, fastLane })
+    await coordinator.bucket('photos').put('a', large)
+    const begin = async () => {
+      const connection = await RawConnection.open(s3.port)
+      connection.write(get)
+      await once(connection.socket, 'data')
+      connection.socket.pause()
+      return connection
+    }
+    const [patient, leaving] = [await begin(), await begin()]
+    expect((await ask('GET /photos/a')).body.equals(large)).toBe(true)
+    leaving.close()
+    patient.socket.resume()
+    expect((await patient.read())?.body.equals(large)).toBe(true)
+    // It would wait for an answer that is still under way.
+    await node('11').stop()
+  })
+})
+
+test('connections have the limit of the other listeners', async () => {
+  const { s3, outcome, metrics } = await smallS3({ buckets, limits: { connectionsMax: 1, spareRatio: 0 } })
+  const connection = await RawConnection.open(s3.port)
+  connection.write(head('PUT /photos/a', 'Content-Length: 4\r\nExpect: 100-continue\r\n'))
+  await connection.read()
+  expect(await outcome('GET /photos')).toBe('503')
+  expect(await metrics()).toContain('_connections_refused 1\n')
+})

@@ -1,0 +1,206 @@
+// Reads, conditions, copies and deletes.
+import { documentPolicy } from '@backpack/protocol'
+import { describe, expect, test } from 'vitest'
+import { encodePath } from '../../src/s3/wire/target.js'
+import { crc32Of } from './signing.js'
+import { anonymous, smallS3 } from './small-s3.js'
+
+const body = '0123456789'
+const buckets = { photos: { wendy: 2, '*': 1 }, others: { otto: 2 } }
+
+describe.each([true, false])('with fast lane: %s', (fastLane) => {
+  test('any key is stored', async () => {
+    const { ask, outcome } = await smallS3({ fastLane })
+    const keys = [
+      'stats',
+      '-/x',
+      '/',
+      'a//b/',
+      '../up',
+      '.',
+      ' ',
+      "a+b&c=d?e#f%'*",
+      'ä😀',
+      'line\nend',
+      'k'.repeat(1024),
+    ]
+    for (const key of keys)
+      expect(await outcome(`PUT /photos/${encodePath(key)}`, { body: key }), key).toBe('200')
+    for (const key of keys) expect((await ask(`GET /photos/${encodePath(key)}`)).text).toBe(key)
+    expect((await ask('GET /photos?encoding-type=url')).all('Key').map(decodeURIComponent)).toEqual(
+      keys.toSorted(),
+    )
+    expect(await outcome(`PUT /photos/${'k'.repeat(1025)}`)).toBe('400 KeyTooLongError')
+    expect(await outcome('GET /photos/%ff')).toBe('400 InvalidURI')
+  })
+
+  test('an object keeps its headers byte for byte', async () => {
+    const { ask } = await smallS3({ fastLane })
+    const kept = {
+      'content-type': 'image/png',
+      'cache-control': 'max-age=7',
+      'content-disposition': 'inline; filename="ä"',
+      'x-amz-meta-a': 'b  é',
+      'x-amz-meta-empty': '',
+    }
+    const headers = {
+      ...kept,
+      'content-encoding': 'aws-chunked, gzip',
+      'x-amz-acl': 'public-read',
+      'x-amz-tagging': 'a=b',
+    }
+    const { etag } = (await ask('PUT /photos/a', { headers, body, framing: 'unsigned' })).headers
+    for (const method of ['GET', 'HEAD']) {
+      const read = await ask(`${method} /photos/a`, { headers: { 'x-amz-checksum-mode': 'ENABLED' } })
+      expect(read.headers).toMatchObject({
+        ...kept,
+        etag,
+        'content-encoding': 'gzip',
+        'content-length': '10',
+        'x-amz-checksum-crc32': crc32Of(body),
+      })
+    }
+  })
+
+  test('ranges and conditions of a read', async () => {
+    const { ask } = await smallS3({ fastLane })
+    await ask('PUT /photos/a', { body })
+    const { etag = '', 'last-modified': modified = '' } = (await ask('HEAD /photos/a')).headers
+    const before = new Date(Date.parse(modified) - 1000).toUTCString()
+    const cases: [Record<string, string>, string, string?][] = [
+      [{ range: 'bytes=2-4' }, '206', 'bytes 2-4/10'],
+      [{ range: 'bytes=8-99' }, '206', 'bytes 8-9/10'],
+      [{ range: 'bytes=-3' }, '206', 'bytes 7-9/10'],
+      [{ range: 'bytes=10-' }, '416', 'bytes */10'],
+      [{ range: 'bytes=-0' }, '416', 'bytes */10'],
+      [{ range: 'bytes=0-1,3-4' }, '200'],
+      [{ range: 'bytes=4-2' }, '200'],
+      [{ range: 'bytes=2-', 'if-range': etag }, '206', 'bytes 2-9/10'],
+      [{ range: 'bytes=2-', 'if-range': '"old"' }, '200'],
+      [{ 'if-match': etag.slice(1, -1), 'if-unmodified-since': before }, '200'],
+      [{ 'if-match': '"old"' }, '412'],
+      [{ 'if-unmodified-since': before }, '412'],
+      [{ 'if-none-match': `"old", W/${etag}`, range: 'bytes=99-' }, '304'],
+      [{ 'if-none-match': '"old"', 'if-modified-since': modified }, '200'],
+      [{ 'if-modified-since': modified }, '304'],
+      [{ 'if-modified-since': before }, '200'],
+    ]
+    for (const method of ['GET', 'HEAD']) {
+      for (const [asked, status, range] of cases) {
+        const { outcome, headers } = await ask(`${method} /photos/a`, {
+          headers: { ...asked, 'x-amz-checksum-mode': 'ENABLED' },
+        })
+        const found = [outcome.slice(0, 3), headers['content-range'], 'x-amz-checksum-crc32' in headers]
+        expect(found, JSON.stringify(asked)).toEqual([status, range, status === '200'])
+      }
+    }
+    expect((await ask('GET /photos/a', { headers: { range: 'bytes=2-4' } })).text).toBe('234')
+  })
+})
+
+test('caches keep only what is for everybody, and an uploaded page runs no scripts', async () => {
+  const { ask, outcome } = await smallS3({ buckets })
+  await ask('PUT /photos/a.jpg', { body })
+  const open = await ask('GET /photos/a.jpg?fbclid=1&sale=50%&location=here', anonymous)
+  expect(open.headers).toMatchObject({
+    'cache-control': 'max-age=300',
+    'content-type': 'image/jpeg',
+    'x-content-type-options': 'nosniff',
+  })
+  expect((await ask('GET /photos/b', anonymous)).headers['cache-control']).toBe('max-age=5')
+  expect((await ask('GET /photos/a.jpg')).headers['vary']).toBe('Authorization')
+  expect((await ask('GET /photos')).headers['cache-control']).toBe('private, no-store')
+  const asPage = 'GET /photos/a.jpg?response-content-type=text/html'
+  expect((await ask(asPage, { expiresIn: 60 })).headers).toMatchObject({
+    'cache-control': 'private, no-store',
+    'content-type': 'text/html',
+    'content-security-policy': documentPolicy,
+  })
+  expect(await outcome(asPage, anonymous)).toBe('400 InvalidRequest')
+  expect(await outcome(`${asPage}%0d%0aa:b`)).toBe('400 InvalidArgument')
+  expect((await ask('GET /a.jpg', { headers: { host: 'photos.localhost:12002' } })).text).toBe(body)
+})
+
+test('conditions of a write', async () => {
+  const { ask, outcome } = await smallS3()
+  const put = (headers: Record<string, string>) => outcome('PUT /photos/a', { headers, body })
+  expect(await put({ 'if-match': '*' })).toBe('404 NoSuchKey')
+  const racing = await Promise.all([1, 2, 3].map(() => put({ 'if-none-match': '*' })))
+  expect(racing.sort()).toEqual(['200', '412 PreconditionFailed', '412 PreconditionFailed'])
+  const headers = { 'if-match': (await ask('HEAD /photos/a')).headers['etag']!.slice(1, -1) }
+  expect([await put(headers), await put(headers)]).toEqual(['200', '412 PreconditionFailed'])
+  expect(await outcome('DELETE /photos/a', { headers })).toBe('412 PreconditionFailed')
+  expect([await outcome('DELETE /photos/a'), await outcome('DELETE /photos/a', { headers })]).toEqual([
+    '204',
+    '204',
+  ])
+  expect(await outcome('GET /photos/a')).toBe('404 NoSuchKey')
+})
+
+test('a copy keeps or replaces the metadata, and needs the right to read its source', async () => {
+  const { ask, outcome } = await smallS3({ buckets })
+  const { etag = '' } = (await ask('PUT /photos/a%20b', { body, headers: { 'x-amz-meta-a': '1' } })).headers
+  const copy = (source: string, headers = {}) =>
+    outcome('PUT /photos/c', { headers: { 'x-amz-copy-source': source, 'x-amz-meta-a': '2', ...headers } })
+  expect(await copy('/photos/a%20b', { 'x-amz-copy-source-if-match': etag })).toBe('200')
+  expect(await ask('GET /photos/c')).toMatchObject({ text: body, headers: { 'x-amz-meta-a': '1' } })
+  expect(await copy('photos/c')).toBe('400 InvalidRequest')
+  expect(await copy('photos%2Fc', { 'x-amz-metadata-directive': 'REPLACE' })).toBe('200')
+  expect(await ask('GET /photos/c')).toMatchObject({ text: body, headers: { 'x-amz-meta-a': '2' } })
+  expect(await copy('photos/a%20b', { 'x-amz-copy-source-if-none-match': etag })).toBe(
+    '412 PreconditionFailed',
+  )
+  expect(await copy('photos/none')).toBe('404 NoSuchKey')
+  expect(await copy('none/a')).toBe('404 NoSuchBucket')
+  expect(await copy('others/a')).toBe('403 AccessDenied')
+  expect(await copy('photos')).toBe('400 InvalidArgument')
+})
+
+test('several objects are deleted at once', async () => {
+  const { ask } = await smallS3()
+  for (const key of ['a%26', '%20b', 'c']) await ask(`PUT /photos/${key}`)
+  const remove = (objects: string[], more = '') =>
+    ask('POST /photos?delete', {
+      body: `<Delete>${more}${objects.map((xml) => `<Object>${xml}</Object>`).join('')}</Delete>`,
+    })
+  expect((await remove(['<Key>a&amp;</Key>', '<Key>none</Key>'])).all('Key')).toEqual(['a&amp;', 'none'])
+  const quiet = await remove(
+    ['<Key> b</Key><VersionId>null</VersionId>', '<Key>c</Key><ETag>old</ETag>'],
+    '<Quiet>true</Quiet>',
+  )
+  expect([quiet.all('Key'), quiet.all('Code')]).toEqual([['c'], ['PreconditionFailed']])
+  expect((await remove(Array<string>(1_001).fill('<Key>c</Key>'))).outcome).toBe('400 MalformedXML')
+  expect((await ask('GET /photos')).all('Key')).toEqual(['c'])
+})
+
+test('what is not implemented says so, and leaves the object alone', async () => {
+  const { ask, outcome } = await smallS3()
+  await ask('PUT /photos/a', { body })
+  for (const line of [
+    'PUT /photos/a?acl',
+    'DELETE /photos/a?tagging',
+    'PUT /photos/a?novelty',
+    'DELETE /photos?policy',
+    'GET /photos?lifecycle',
+    'POST /photos',
+  ])
+    expect(await outcome(line), line).toBe('501 NotImplemented')
+  for (const line of ['DELETE /photos/a?versionId=7', 'PUT /photos/a?partNumber=1'])
+    expect(await outcome(line)).toBe('400 InvalidArgument')
+  expect(await outcome('PATCH /photos/a')).toBe('405 MethodNotAllowed')
+  expect((await ask('GET /photos/a')).text).toBe(body)
+})
+
+test('a store that is away is a 503, which is counted, and logged without the signature', async () => {
+  const lines: string[] = []
+  const note = (details: object) => void lines.push(JSON.stringify(details))
+  const { ask, node, metrics } = await smallS3({ options: { log: { info: note, warn: note, error: note } } })
+  await node('11').stop()
+  expect(await ask('GET /photos/a', { expiresIn: 60 })).toMatchObject({
+    outcome: '503 ServiceUnavailable',
+    headers: { 'retry-after': '1' },
+  })
+  expect(lines.join()).toContain('"/photos/a"')
+  expect(lines.join()).not.toMatch(/[0-9a-f]{64}/)
+  expect(await metrics()).toContain('requests_total{method="GET",status="503"} 1')
+})

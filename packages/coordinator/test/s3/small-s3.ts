@@ -1,0 +1,76 @@
+// A small cluster with buckets and an S3 listener, and a client that sends exactly what it is told.
+import { addBucket } from '@backpack/cluster-model'
+import { Secret } from '@backpack/protocol'
+import { requestOnce } from '@backpack/test-cluster/raw-http'
+import { until } from '@backpack/test-cluster/until'
+import { type ClusterPlan, smallCluster } from '../helpers/small-cluster.js'
+import { type Asked, bytesOf, prepare, type Prepared, tokenOf } from './signing.js'
+
+export interface S3Plan extends ClusterPlan {
+  /** The flags of the users of each bucket. Default: `photos`, which wendy may write. */
+  readonly buckets?: Readonly<Record<string, Readonly<Record<string, number>>>>
+  readonly fastLane?: boolean
+}
+
+export interface Sent extends Asked {
+  /** Changes the request after it was signed. */
+  readonly tamper?: (request: Prepared) => unknown
+}
+
+export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = true, ...plan }: S3Plan = {}) {
+  // On a busy machine a store takes long to start its index of names.
+  const limits = { nameIndexMs: 60_000, ...plan.limits }
+  const cluster = await smallCluster({ nodesPerShard: [1], ...plan, limits })
+  const { coordinator, tree } = cluster
+  for (const [name, users] of Object.entries(buckets)) {
+    const acl = Object.entries(users).map(([user, flags]) => ({
+      user,
+      flags,
+      token: new Secret(tokenOf(user)),
+    }))
+    await addBucket(tree, { name, acl })
+    await until(() => coordinator.snapshot.buckets.has(name), `bucket ${name} is known`)
+  }
+  const s3 = await coordinator.listenS3({ host: '127.0.0.1', port: 0, fastLane })
+
+  /** `line` is the method and the target. wendy signs unless `user` is given. */
+  async function ask(line: string, sent: Sent = {}) {
+    const [method = '', target = ''] = line.split(' ')
+    const request = await prepare(method, target, { user: 'wendy', ...sent })
+    sent.tamper?.(request)
+    const { status, headers, body } = await requestOnce(s3.port, bytesOf(request), {
+      head: method === 'HEAD',
+    })
+    const text = body.toString()
+    const all = (name: string) =>
+      [...text.matchAll(new RegExp(`<${name}>([^<]*)</`, 'g'))].map((match) => match[1]!)
+    return {
+      /** The status, and the code of an error: `404 NoSuchKey`. */
+      outcome: [status, ...(status >= 400 ? all('Code') : [])].join(' '),
+      headers: Object.fromEntries(headers.map(([name, value]) => [name.toLowerCase(), value])),
+      body,
+      text,
+      all,
+    }
+  }
+
+  async function storedNames(): Promise<string[]> {
+    const names: string[] = []
+    for (const { store } of cluster.nodes.values())
+      for await (const { info } of store.scan()) names.push(info.name)
+    return names
+  }
+
+  const outcome = async (line: string, sent?: Sent) => (await ask(line, sent)).outcome
+  const metrics = async () => (await fetch(`${cluster.url}/-/metrics`)).text()
+  return { ...cluster, s3, ask, outcome, storedNames, metrics }
+}
+
+export const anonymous = { user: undefined }
+
+/** For `tamper`. */
+export function replacing(pattern: RegExp | string, text: string): (request: Prepared) => void {
+  return (request) => {
+    request.body = Buffer.from(request.body.toString('latin1').replace(pattern, text), 'latin1')
+  }
+}

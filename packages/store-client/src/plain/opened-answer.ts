@@ -1,0 +1,82 @@
+// Takes an answer from a plain connection for somebody who wants its body as a stream.
+import { Readable } from 'node:stream'
+import type { AnswerHead } from './answer-head.js'
+import type { AnswerPart, AnswerTaker, NodeLine } from './node-line.js'
+
+/** A larger body is passed on as it comes. About as much waits in a stream anyway. */
+const wholeBytesMax = 128 * 1024
+
+/** A body that is in memory already. Whoever takes `bytes` saves the cost of the stream, and need not end it. */
+export class WholeBody extends Readable {
+  readonly bytes: Buffer
+
+  constructor(bytes: Buffer) {
+    super()
+    this.bytes = bytes
+  }
+
+  override _read(): void {
+    this.push(this.bytes)
+    this.push(null)
+  }
+}
+
+export interface OpenedAnswer extends Pick<AnswerHead, 'status' | 'headers'> {
+  readonly body: Readable
+}
+
+export interface OpenerParts {
+  /** Undefined: only a whole HTTP client understands the answer. */
+  readonly resolve: (answer: OpenedAnswer | undefined) => void
+  readonly reject: (error: Error) => void
+  readonly errorOf: (cause: Error | undefined) => Error
+}
+
+export class AnswerOpener implements AnswerTaker {
+  readonly #parts: OpenerParts
+  #whole: OpenedAnswer | undefined
+  #stream: Readable | undefined
+
+  constructor(parts: OpenerParts) {
+    this.#parts = parts
+  }
+
+  onHead({ status, headers, sizeBytes }: AnswerHead, line: NodeLine): Buffer | undefined {
+    if (sizeBytes <= wholeBytesMax) {
+      const bytes = Buffer.allocUnsafe(sizeBytes)
+      this.#whole = { status, headers, body: new WholeBody(bytes) }
+      return bytes
+    }
+    // After the last byte the line belongs to others.
+    const body = new Readable({
+      highWaterMark: wholeBytesMax,
+      read: () => {
+        if (line.isFor(this)) line.goOn()
+      },
+      destroy: (error, done) => {
+        if (line.isFor(this)) line.fail(new Error('Nobody reads the rest'))
+        done(error)
+      },
+    })
+    // It can fail before its reader listens.
+    this.#stream = body.on('error', () => undefined)
+    this.#parts.resolve({ status, headers, body })
+    return undefined
+  }
+
+  onPart({ memory, start, end }: AnswerPart): boolean {
+    return this.#stream?.push(Buffer.from(memory.subarray(start, end))) ?? true
+  }
+
+  onEnd(): void {
+    if (this.#stream === undefined) this.#parts.resolve(this.#whole)
+    else this.#stream.push(null)
+  }
+
+  onFailure(cause: Error | undefined): void {
+    const { resolve, reject, errorOf } = this.#parts
+    if (this.#stream !== undefined) this.#stream.destroy(errorOf(cause))
+    else if (cause === undefined) resolve(undefined)
+    else reject(errorOf(cause))
+  }
+}
