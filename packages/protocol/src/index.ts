@@ -139,6 +139,7 @@ export {
 } from './blob-details.js'
 export { type GuardedDisk, SpaceGuard } from './space-guard.js'
 export { formEncode, signedText, type SignedParts } from './signed-text.js'
+export { keptSizeBytesMax, sizeKeyPattern, sizesTarget } from './size-target.js'
 export {
   checkDaemonSignature,
   type DaemonRequest,

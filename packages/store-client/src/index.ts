@@ -15,6 +15,7 @@ export {
   refusalOf,
 } from './node-answers.js'
 export { identifyStore } from './identify-store.js'
+export { type KeptSize, KeptSizes, type SizeAddress } from './kept-sizes.js'
 export type {
   DeleteNodeResult,
   GetResult,

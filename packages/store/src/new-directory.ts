@@ -9,6 +9,7 @@ const identityFile = 'store.json'
 /** What a store has before, or without, its store.json, and the files in these folders. */
 const ownFolders: Readonly<Record<string, RegExp>> = {
   volumes: /^\d{8}\.(volume|index|sealed)(\.|$)/,
+  sizes: /^\d{8}\.(volume|index)$/,
   incoming: /^\d+\.part$/,
   names: /^(level|runs|index\.json(\.tmp)?)$/,
 }

@@ -67,6 +67,8 @@ export interface StoreOptions {
   heldBytesMax?: number | undefined
   /** Disk space that always stays free. Default: one volume and 2 % of the disk. */
   reserveBytes?: number | undefined
+  /** Disk space for the sizes that image servers make of the blobs. 0: none are kept. Default: 5 % of the disk, at most 32 GiB. */
+  sizesBytesMax?: number | undefined
   /** Memory for all uploads together. There is a quarter more for clients that use little. Default: 160 MiB. */
   memoryBytesMax?: number | undefined
   /**
@@ -158,6 +160,7 @@ const optionsSchema = z
     blobBytesMax: z.int().min(1).max(blobBytesMax).default(blobBytesMax),
     heldBytesMax: z.int().min(0).max(heldBytesMax).default(heldBytesMax),
     reserveBytes: z.int().min(0).optional(),
+    sizesBytesMax: z.int().min(0).optional(),
     memoryBytesMax: z
       .int()
       .min(2 * mebibyte)

@@ -7,6 +7,7 @@ import type { NameIndexStats } from './names/name-index.js'
 import type { StoreParts } from './open-parts.js'
 import type { DamagedBlobs } from './scrub/damage-report.js'
 import type { ScrubStats } from './scrub/scrubber.js'
+import type { SizesStats } from './sizes/store-sizes.js'
 import type { VolumeFormat } from './volume/superblock.js'
 import type { Volume } from './volume/volume.js'
 import type { VolumeSet } from './volume/volume-set.js'
@@ -84,6 +85,8 @@ export interface StoreStats {
   readonly standalone: boolean
   /** Whether names can be listed in order. */
   readonly nameIndex: NameIndexStats
+  /** What image servers have made of the blobs. It is not in `usedBytes`, and counts as available. */
+  readonly sizes: SizesStats
 }
 
 export interface StatsOfWriters {
@@ -101,6 +104,7 @@ interface StatsOfStore {
   readonly puts: OperationStats
   readonly deletes: number
   readonly bodies: { readonly budget: { readonly usedBytes: number } }
+  readonly sizes: { stats(totalBytes: number): SizesStats }
   readonly downloads: { readonly usedBytes: number }
 }
 
@@ -139,6 +143,7 @@ export async function collectStats(
     damagedBlobs,
     standalone: options.standalone,
     nameIndex,
+    sizes: store.sizes.stats(space.totalBytes),
   }
 }
 

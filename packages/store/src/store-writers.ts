@@ -8,6 +8,7 @@ import { VolumeEnds, volumeEndsMax } from './blob/volume-ends.js'
 import { VolumeSyncer } from './blob/volume-syncer.js'
 import { VolumeWriter } from './blob/volume-writer.js'
 import type { MemoryBudget } from './blob/incoming/memory-budget.js'
+import type { CompactOptions, CompactResult } from './compact/compactor.js'
 import { CountedCompactor } from './compact/counted-compactor.js'
 import { RetiredVolumes } from './compact/retired-volumes.js'
 import { Bin } from './compact/bin.js'
@@ -20,6 +21,7 @@ import { erasureTimes } from './erase/erasure-times.js'
 import type { KeyMap } from './key-map/key-map.js'
 import { NameIndex } from './names/name-index.js'
 import type { StoreParts } from './open-parts.js'
+import type { StoreSizes } from './sizes/store-sizes.js'
 import { Undeleter } from './undelete/undeleter.js'
 import { Upkeep } from './upkeep.js'
 import type { UpkeepParts } from './upkeep-parts.js'
@@ -28,6 +30,7 @@ export interface StoreWritersParts extends StoreParts {
   readonly finder: BlobFinder
   readonly space: SpaceGuard
   readonly budget: MemoryBudget
+  readonly sizes: StoreSizes
   readonly hours: VolumeHours
   /** Counts the photos that come in batches. */
   readonly puts: { add(bytes: number, tookMs: number): void }
@@ -52,6 +55,7 @@ export class StoreWriters {
   readonly all: readonly VolumeWriter[]
   readonly #log: StoreParts['options']['log']
   readonly upkeep: Upkeep
+  readonly #sizes: StoreSizes
   readonly #retired: RetiredVolumes
 
   constructor(parts: StoreWritersParts) {
@@ -77,6 +81,7 @@ export class StoreWriters {
     this.ends = new VolumeEnds(straight, syncer)
     this.all = [small, large, ...straight, moved, binned]
     this.#log = log
+    this.#sizes = parts.sizes
     const blobs = new BlobWriter({ finder, small, large, space, storeId, tombstones })
     this.blobs = blobs
     this.batches = {
@@ -105,6 +110,7 @@ export class StoreWriters {
       writer: moved,
       writers: this.all,
       holding,
+      dropSizes: (bytes) => parts.sizes.free(bytes),
       freeBytes: async () => (await files.space(path)).freeBytes,
       log,
     })
@@ -118,9 +124,21 @@ export class StoreWriters {
     })
   }
 
+  /** First the volumes of blobs, then those of their sizes. */
+  async compact(options: CompactOptions): Promise<CompactResult> {
+    const result = await this.compactor.run(options)
+    const sizesBytes = await this.#sizes.compact(options)
+    return sizesBytes === 0 ? result : { ...result, sizesBytes }
+  }
+
   /** Waits for operations in progress, and writes the index logs. A failure is logged. */
   async close(): Promise<void> {
-    await Promise.all([this.upkeep.close(), this.compactor.close(), this.undeleter.close()])
+    await Promise.all([
+      this.upkeep.close(),
+      this.compactor.close(),
+      this.undeleter.close(),
+      this.#sizes.close(),
+    ])
     await this.#retired.close()
     await this.blobs.idle()
     await this.ends.close()

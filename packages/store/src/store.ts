@@ -26,6 +26,7 @@ import type { DeleteOptions, PutOptions } from './blob/put-rules.js'
 import { checkChecksum, checkVersion, encodePut } from './blob/put-rules.js'
 import type { RecoveryReport } from './recovery/recover-volume.js'
 import { type ScanEntry, type ScanOptions, scanStore } from './scan.js'
+import { StoreSizes } from './sizes/store-sizes.js'
 import { collectStats, OperationStats, type StoreStats } from './stats.js'
 import { StoreState } from './store-state.js'
 import { BlobFinder } from './blob/blob-finder.js'
@@ -50,6 +51,7 @@ export class Store implements AsyncDisposable {
   readonly tombstones: Tombstones
   readonly lineage: Lineage
   readonly names: NameLists
+  readonly sizes: StoreSizes
   deletes = 0
   readonly #parts: StoreParts
   readonly #finder: BlobFinder
@@ -60,7 +62,6 @@ export class Store implements AsyncDisposable {
 
   private constructor(parts: StoreParts) {
     const { options, volumes, keyMap } = parts
-    const { files, path } = options
     this.#parts = parts
     this.#state = new StoreState(options)
     this.recovery = parts.reports
@@ -73,14 +74,15 @@ export class Store implements AsyncDisposable {
       this.#state.set('failed')
       options.onFatal?.(error)
     }
-    parts.lock?.onLost(() => onFatal(new StoreError('STORE_FAILED', `The lock of ${path} is gone`)))
+    parts.lock?.onLost(() => onFatal(new StoreError('STORE_FAILED', `The lock of ${options.path} is gone`)))
     this.downloads = new DownloadMemory(options.downloadMemoryBytesMax)
-    this.#space = guardSpace(files, path, options)
+    this.#space = guardSpace({ space: () => this.sizes.space() }, options.path, options)
     this.bodies = new BodyReceiver(options, this.#space)
+    this.sizes = new StoreSizes({ ...parts, finder: this.#finder, state: this.#state, store: this })
     const requireWritable = () => this.#state.requireWritable()
-    const { budget } = this.bodies
+    const [{ budget }, { hours }] = [this.bodies, this.digests]
     const shared = { finder: this.#finder, space: this.#space, budget, puts: this.puts, requireWritable }
-    this.#writers = new StoreWriters({ ...parts, ...shared, hours: this.digests.hours, onFatal })
+    this.#writers = new StoreWriters({ ...parts, ...shared, hours, sizes: this.sizes, onFatal })
     this.batches = this.#writers.batches
     this.names = this.#writers.names
   }
@@ -208,11 +210,8 @@ export class Store implements AsyncDisposable {
    */
   scan(options: ScanOptions = {}): AsyncGenerator<ScanEntry, void, undefined> {
     this.#state.requireReadable()
-    const { keyMap, volumes } = this.#parts
-    return scanStore(
-      { keyMap, volumes, log: this.#parts.options.log, openBlob: (name) => this.openBlob(name) },
-      options,
-    )
+    const { log } = this.#parts.options
+    return scanStore({ ...this.#parts, log, openBlob: (name) => this.openBlob(name) }, options)
   }
 
   /**
@@ -246,7 +245,7 @@ export class Store implements AsyncDisposable {
    */
   async compact(options: CompactOptions = {}): Promise<CompactResult> {
     this.#state.requireWritable()
-    return this.#writers.compactor.run(options)
+    return this.#writers.compact(options)
   }
 
   /** Adds an empty volume for the next writer that needs one. Returns its id. Throws DISK_FULL and WRITE_FAILED. */

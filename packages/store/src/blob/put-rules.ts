@@ -79,7 +79,7 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
 let lastType = { text: '', bytes: Buffer.alloc(0) }
 
 /** Nobody may change the bytes. Throws CONTENT_TYPE_INVALID. */
-function encodeContentType(contentType = ''): Buffer {
+export function encodeContentType(contentType = ''): Buffer {
   if (contentType === lastType.text) return lastType.bytes
   const named = contentType === '' || isMediaType(contentType)
   if (!named || contentType.length > contentTypeBytesMax || !printableAscii.test(contentType)) {

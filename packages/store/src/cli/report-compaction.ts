@@ -7,11 +7,12 @@ export interface CompactionReport {
   readonly volumes: readonly CompactedVolume[]
   /** With what moved out of a volume that was not finished. */
   readonly movedBytes: number
+  readonly sizesBytes: number | undefined
   readonly interrupted: boolean
 }
 
 export function reportCompaction(
-  { volumes, movedBytes, interrupted }: CompactionReport,
+  { volumes, movedBytes, sizesBytes, interrupted }: CompactionReport,
   {
     dryRun,
     minGarbage,
@@ -22,7 +23,7 @@ export function reportCompaction(
   const removed = volumes.filter(({ outcome }) => outcome === 'removed')
   const regainedBytes = sumOf(removed, garbageOf)
   if (json) {
-    printJson({ volumes, regainedBytes, movedBytes, interrupted })
+    printJson({ volumes, regainedBytes, movedBytes, sizesBytes, interrupted })
     return
   }
   for (const volume of volumes) printLine(`volume ${volume.volumeId}: ${describe(volume)}`)
@@ -30,7 +31,8 @@ export function reportCompaction(
     printLine(`${formatBytes(regainedBytes)} came back, ${formatBytes(movedBytes)} moved.`)
     printNote('Interrupted. What has moved stays moved. Run the same command again to go on.')
   } else if (volumes.length === 0) {
-    printLine(`Nothing to do: no volume has ${minGarbage} % of deleted and overwritten blobs.`)
+    if (sizesBytes === undefined)
+      printLine(`Nothing to do: no volume has ${minGarbage} % of deleted and overwritten blobs.`)
   } else if (dryRun) {
     printLine(`${formatBytes(sumOf(volumes, garbageOf))} would come back.`)
   } else {
@@ -39,6 +41,8 @@ export function reportCompaction(
       printNote('The disk has them after the grace time of the store, usually a minute.')
     }
   }
+  if (sizesBytes !== undefined)
+    printLine(`${formatBytes(sizesBytes)} of kept sizes ${dryRun ? 'would come' : 'came'} back.`)
   if (volumes.some(({ outcome }) => outcome === 'damaged')) {
     printNote(
       '`backpack check` names what is damaged. Store it again or let a replica heal it, then compact again.',

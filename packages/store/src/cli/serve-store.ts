@@ -25,6 +25,7 @@ export interface DaemonSettings {
   readonly keyMap: NonNullable<StoreOptions['keyMap']>
   readonly logLevel: string
   readonly reserveBytes?: number | undefined
+  readonly sizesBytesMax?: number | undefined
   readonly compactGarbageRatio?: number | undefined
   readonly compactGraceMs: number
   readonly keepDeletedMs?: number | undefined

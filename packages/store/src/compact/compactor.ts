@@ -60,6 +60,8 @@ export interface CompactedVolume extends VolumeUse {
 export interface CompactResult {
   readonly volumes: readonly CompactedVolume[]
   readonly regainedBytes: number
+  /** What came back besides from the sizes of such blobs, or would in a dry run. Missing if that is nothing. */
+  readonly sizesBytes?: number | undefined
 }
 
 export interface CompactorParts extends Omit<NeedleMover, 'writer'> {
@@ -73,6 +75,7 @@ export interface CompactorParts extends Omit<NeedleMover, 'writer'> {
   readonly retired: RetiredVolumes
   readonly census: Census
   readonly bin: Bin
+  readonly dropSizes: (bytes: number) => Promise<void>
   readonly freeBytes: () => Promise<number>
   readonly log: DaemonLog
 }
@@ -167,6 +170,7 @@ export class Compactor {
   ): Promise<CompactedVolume | undefined> {
     const { writers, remover, retired, log } = this.#parts
     if ((await this.#lackingBytes(use)) > 0) await retired.makeRoom()
+    await this.#parts.dropSizes(await this.#lackingBytes(use))
     const lackingBytes = await this.#lackingBytes(use)
     if (lackingBytes > 0) return { ...unmoved(use, 'no-room'), lackingBytes }
     // Also if it has to wait: with one large upload after the other, its end would never be free.

@@ -42,7 +42,7 @@ interface SmallDiskOptions extends Reserve {
  * Without `reserveBytes`, the reserve is the size of one volume plus 2 % of the disk. The guard throws DISK_FULL when it is
  * reached.
  */
-export function guardSpace(files: DiskFiles, path: string, reserve: Reserve): SpaceGuard {
+export function guardSpace(files: Pick<DiskFiles, 'space'>, path: string, reserve: Reserve): SpaceGuard {
   return new SpaceGuard({
     look: () => files.space(path),
     reserveBytes: (totalBytes) => reserveOf(totalBytes, reserve),

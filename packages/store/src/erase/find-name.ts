@@ -6,7 +6,7 @@ import { silentLog } from '@backpack/protocol'
 import { nodeDiskFiles } from '../disk/disk-files.js'
 import { readFully } from '../disk/whole-io.js'
 import { replacesNeedle } from '../key-map/newest-needle.js'
-import { isUnborn, readIdentity, volumesDirectory } from '../recovery/open-directory.js'
+import { isUnborn, readIdentity, sizesDirectory, volumesDirectory } from '../recovery/open-directory.js'
 import { recoverVolume } from '../recovery/recover-volume.js'
 import { hasEnded } from '../volume/blob-details.js'
 import { compareRank, versionMs } from '../volume/blob-version.js'
@@ -19,6 +19,8 @@ import { readPromise } from './promise-file.js'
 
 export interface NeedleOnDisk {
   readonly name: string
+  /** Set if it is a size that was made of the blob. Then the volume is one in `sizes/`. */
+  readonly isSize?: true
   readonly volumeId: number
   readonly offsetBytes: number
   readonly lengthBytes: number
@@ -43,6 +45,7 @@ export interface NameOnDisk {
 interface FoundRecord extends IndexRecord {
   readonly volumeId: number
   readonly hasBytes: boolean
+  readonly isSize?: boolean
 }
 
 export interface FindOptions {
@@ -61,8 +64,30 @@ export async function findName(
 ): Promise<NameOnDisk> {
   const log = silentLog
   await readIdentity(directory, { files: nodeDiskFiles, writable: false, log })
+  const blobs = await searchFolder(volumesDirectory(directory), names, options)
+  const onVolumes = (count: number) => options.onVolumes(blobs.length + count)
+  const sizes =
+    (await searchFolder(sizesDirectory(directory), names, { ...options, onVolumes }).catch(ifRemoved)) ?? []
+  const damaged = DamagedNeedles.open({ files: nodeDiskFiles, path: directory, writable: false, log })
+  const all = [...blobs, ...sizes]
+  const records = [
+    ...blobs.flatMap((found) => found.records),
+    ...sizes.flatMap((found) => found.records.map((record) => ({ ...record, isSize: true }))),
+  ]
+  const eraseAfterMs = readPromise(directory)
+  return {
+    needles: names.flatMap((name) =>
+      judge(
+        records.filter((record) => record.name.equals(name)),
+        { damaged, eraseAfterMs },
+      ),
+    ),
+    unknownBytes: all.reduce((sum, { unknownBytes }) => sum + unknownBytes, 0),
+  }
+}
+
+async function searchFolder(folder: string, names: readonly Buffer[], options: FindOptions) {
   const byVolume = new Map<string, { records: FoundRecord[]; unknownBytes: number }>()
-  const folder = volumesDirectory(directory)
   // Meanwhile compaction may move needles to new volumes.
   for (let left = await volumesIn(folder); left.length > 0; ) {
     options.onVolumes(byVolume.size + left.length)
@@ -75,19 +100,7 @@ export async function findName(
     for (const fileName of byVolume.keys()) if (!present.includes(fileName)) byVolume.delete(fileName)
     left = present.filter((fileName) => !byVolume.has(fileName))
   }
-  const damaged = DamagedNeedles.open({ files: nodeDiskFiles, path: directory, writable: false, log })
-  const all = [...byVolume.values()]
-  const records = all.flatMap((found) => found.records)
-  const eraseAfterMs = readPromise(directory)
-  return {
-    needles: names.flatMap((name) =>
-      judge(
-        records.filter((record) => record.name.equals(name)),
-        { damaged, eraseAfterMs },
-      ),
-    ),
-    unknownBytes: all.reduce((sum, { unknownBytes }) => sum + unknownBytes, 0),
-  }
+  return [...byVolume.values()]
 }
 
 async function volumesIn(folder: string): Promise<string[]> {
@@ -152,6 +165,11 @@ async function bytesAfterSeal(
   return (await isOnlyZeros(range, read)) ? 0 : range.endBytes - range.offsetBytes
 }
 
+function belongsTo(record: FoundRecord, newest: FoundRecord): boolean {
+  if (record.isSize === true) return record.version === newest.version && !newest.tombstone
+  return compareRank(record, newest) === 0
+}
+
 /** `records` are those of one name. */
 function judge(
   records: readonly FoundRecord[],
@@ -160,12 +178,12 @@ function judge(
   const source = { isDamaged: (place: FoundRecord) => damaged.has(place) }
   let newest: FoundRecord | undefined
   for (const record of records) {
-    if (isErased(record) || !record.hasBytes) continue
+    if (record.isSize === true || isErased(record) || !record.hasBytes) continue
     if (newest === undefined || replacesNeedle(source, record, newest)) newest = record
   }
   return records.map((record) => {
     const { volumeId, offsetBytes, lengthBytes, version, tombstone, endSeconds, hasBytes } = record
-    const isPresent = newest !== undefined && compareRank(record, newest) === 0 && !hasEnded(endSeconds)
+    const isPresent = newest !== undefined && belongsTo(record, newest) && !hasEnded(endSeconds)
     const state = !hasBytes ? 'erased' : tombstone ? 'deleted' : isPresent ? 'present' : 'old'
     // What died at no known time counts from when it was stored.
     const goneByMs =
@@ -174,6 +192,7 @@ function judge(
         : undefined
     return {
       name: record.name.toString('utf8'),
+      ...(record.isSize === true && { isSize: true as const }),
       volumeId,
       offsetBytes,
       lengthBytes,

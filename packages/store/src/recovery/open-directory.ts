@@ -40,6 +40,10 @@ export function volumesDirectory(path: string): string {
   return join(path, 'volumes')
 }
 
+export function sizesDirectory(path: string): string {
+  return join(path, 'sizes')
+}
+
 export function incomingDirectory(path: string): string {
   return join(path, 'incoming')
 }

@@ -14,6 +14,7 @@ import { StoreError } from '../errors.js'
 import { invalidAsOurs } from '../volume/blob-details.js'
 import { formatVersion, parseVersion } from '../volume/blob-version.js'
 import { blobBytesMax, wholeChecksumBytesMax } from '../volume/needle-format.js'
+import type { BodySource } from '../blob/incoming/body-receiver.js'
 import type { Preconditions } from '../blob/put-rules.js'
 import type { Store } from '../store.js'
 import { sendCode } from './answer-codes.js'
@@ -24,7 +25,7 @@ import { parseLink } from './redirect-link.js'
 import type { Permit } from './request-access.js'
 import { blobHeaders, detailsHeaders, unchangedHeaders } from './response-head.js'
 import { requireSeal, sealedParts } from './sealed-body.js'
-import { mayWait, readRangePart, sendRange } from './send-range.js'
+import { mayWait, type RangeOrder, type RangePart, readRangePart, sendRange } from './send-range.js'
 
 /** Every target that is not reserved is routed here. A name may contain anything, so fastify's router must not interpret it. */
 export const blobRoute = '/blob'
@@ -44,23 +45,13 @@ export function registerBlobRoutes(
 }
 
 async function servePut(store: Store, bodies: BodyReader, request: FastifyRequest, reply: FastifyReply) {
-  const { target, checksum, seal } = permitOf(request)
+  const { target, checksum } = permitOf(request)
   const name = decodeTarget(target)
   const version = requestedVersion(request)
   const isCopy = version !== undefined
   const sizeBytes = announcedLength(request, isCopy)
   const details = invalidAsOurs(() => detailsOfUpload(request.headers, { isCopy }))
-  const goAhead = () => {
-    if (expectsContinue(request.raw)) reply.raw.writeContinue()
-  }
-  const collect = async () => {
-    goAhead()
-    return requireSeal(await bodies.collect(request.raw, sizeBytes), seal)
-  }
-  const small = sizeBytes <= wholeChecksumBytesMax
-  const parts = startingWith(goAhead, bodies.parts(request.raw))
-  const source = small ? collect : seal === undefined ? parts : sealedParts(parts, seal)
-  const result = await store.put(name, source, {
+  const result = await store.put(name, bodyOf(reply, bodies, sizeBytes), {
     sizeBytes,
     contentType: contentTypeFor(name, request.headers['content-type']),
     headers: details?.headers,
@@ -77,8 +68,24 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
     .send()
 }
 
+/** The body of a PUT. It is read when the store has memory for it, and compared with its seal. */
+export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: number): BodySource {
+  const { request } = reply
+  const { seal } = permitOf(request)
+  const goAhead = () => {
+    if (expectsContinue(request.raw)) reply.raw.writeContinue()
+  }
+  const collect = async () => {
+    goAhead()
+    return requireSeal(await bodies.collect(request.raw, sizeBytes), seal)
+  }
+  const small = sizeBytes <= wholeChecksumBytesMax
+  const parts = startingWith(goAhead, bodies.parts(request.raw))
+  return small ? collect : seal === undefined ? parts : sealedParts(parts, seal)
+}
+
 /** Returns what build-app.ts found out about the request before it came here. */
-function permitOf(request: FastifyRequest): Permit {
+export function permitOf(request: FastifyRequest): Permit {
   return request.getDecorator<Permit>('permit')
 }
 
@@ -92,7 +99,7 @@ async function* startingWith(goAhead: () => void, parts: AsyncGenerator<Buffer, 
  * A body without a length or without any bytes gets 411, as in 2013. Scripts rely on this. Only a daemon that copies a blob knows
  * that it is empty on purpose.
  */
-function announcedLength({ headers }: FastifyRequest, isCopy: boolean): number {
+export function announcedLength({ headers }: FastifyRequest, isCopy: boolean): number {
   const length = headers['content-length']
   const isMissing = length === undefined || headers['transfer-encoding'] !== undefined
   if (isMissing || (Number(length) === 0 && !isCopy)) {
@@ -148,12 +155,20 @@ async function serveGet(
     reply.code(206).header('Content-Range', `bytes ${range.start}-${range.end}/${info.sizeBytes}`)
   }
   store.gets.add(sizeBytes, performance.now() - startedAtMs)
+  return sendData(reply, { order, first, log })
+}
+
+/** Sends the head that the reply has, and the range of which `first` is the beginning. */
+export function sendData(
+  reply: FastifyReply,
+  { order, first, log }: { order: RangeOrder; first: RangePart; log: DaemonLog },
+): FastifyReply {
   const response = reply.raw
   if (mayWait(response, first, order)) return reply.send(first.bytes)
   reply.hijack()
   response.writeHead(reply.statusCode, reply.getHeaders() as OutgoingHttpHeaders)
   sendRange(response, order, first).catch((error: unknown) => {
-    log.error({ err: error, target: request.originalUrl }, 'an answer ended early')
+    log.error({ err: error, target: reply.request.originalUrl }, 'an answer ended early')
     response.destroy()
   })
   return reply

@@ -7,7 +7,7 @@ import {
   type RequestHandler,
   RequestRules,
 } from '@backpack/http-server'
-import { type DaemonLog, uncached } from '@backpack/protocol'
+import { type DaemonLog, sizesTarget, uncached } from '@backpack/protocol'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Server } from 'node:http'
 import { StoreError } from '../errors.js'
@@ -26,6 +26,7 @@ import { registerNamesRoute } from './names-route.js'
 import { registerOwnRoutes } from './own-routes.js'
 import type { RequestLog } from './request-log.js'
 import type { Permit, RequestAccess } from './request-access.js'
+import { registerSizeRoutes, sizesRoute } from './size-routes.js'
 import { registerUndeleteRoute, undeleteRoute } from './undelete-route.js'
 
 export interface AppParts {
@@ -67,6 +68,7 @@ export function buildApp(parts: AppParts, rules = new RequestRules(parts.limits)
   registerLineageRoutes(app, parts)
   registerCompactRoute(app, parts)
   registerUndeleteRoute(app, parts)
+  registerSizeRoutes(app, parts)
   registerBatchRoute(app, parts)
   registerBlobRoutes(app, parts)
   return app
@@ -75,6 +77,7 @@ export function buildApp(parts: AppParts, rules = new RequestRules(parts.limits)
 /** The router never sees the name of a blob. */
 function routeOf(target: string): string {
   if (target.startsWith(undeleteTarget)) return undeleteRoute
+  if (target.startsWith(sizesTarget)) return sizesRoute
   return isReservedTarget(target) ? target : blobRoute
 }
 

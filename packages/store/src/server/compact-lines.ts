@@ -40,6 +40,12 @@ export const compactLine: z.ZodType<CompactLine> = z.union([
     progress: z.object({ volumeId: z.number(), movedBytes: z.number(), totalBytes: z.number() }),
   }),
   z.object({ volume }),
-  z.object({ result: z.looseObject({ volumes: z.array(volume), regainedBytes: z.number() }) }),
+  z.object({
+    result: z.looseObject({
+      volumes: z.array(volume),
+      regainedBytes: z.number(),
+      sizesBytes: z.number().optional(),
+    }),
+  }),
   z.object({ error: z.string(), code: z.string() }),
 ])

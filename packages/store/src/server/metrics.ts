@@ -2,6 +2,7 @@
 import { AnswerCounts, MetricsRegistry } from '@backpack/http-server'
 import type { LastCompaction } from '../compact/counted-compactor.js'
 import type { ScrubStats } from '../scrub/scrubber.js'
+import type { SizesStats } from '../sizes/store-sizes.js'
 import type { VolumeStats } from '../stats.js'
 import type { Store } from '../store.js'
 
@@ -55,7 +56,21 @@ export class DaemonMetrics {
     this.#setUse(stats.volumes)
     this.#setCompaction(stats.lastCompaction)
     this.#setScrub(stats.scrub)
+    this.#setSizes(stats.sizes)
     return this.#registry.render()
+  }
+
+  #setSizes(sizes: SizesStats): void {
+    const registry = this.#registry
+    registry.set('sizes', 'Kept sizes, with those that wait for compaction', sizes.count)
+    registry.set('sizes_disk_bytes', 'Bytes of the volumes and index logs of sizes', sizes.diskBytes)
+    registry.set('sizes_limit_bytes', 'Bytes that sizes may take', sizes.bytesMax)
+    registry.set('sizes_memory_bytes', 'Memory of the tables of sizes', sizes.memoryBytes)
+    registry.total('sizes_hits', 'Sizes served since the start', sizes.hits)
+    registry.total('sizes_misses', 'Sizes asked for in vain since the start', sizes.misses)
+    registry.total('sizes_stored', 'Sizes stored since the start', sizes.stored)
+    registry.total('sizes_dropped', 'Sizes dropped to make room since the start', sizes.dropped)
+    registry.total('sizes_damaged_reads', 'Reads of damaged sizes since the start', sizes.damagedReads)
   }
 
   #setCompaction(last: LastCompaction | undefined): void {

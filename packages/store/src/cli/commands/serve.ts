@@ -18,6 +18,11 @@ export const serveCommand: Command = {
       type: 'string',
       describe: 'Keep so much of the disk free (10gb, 1.5tb); default: 3.5gb and 2 % of the disk',
     },
+    'sizes-bytes-max': {
+      type: 'string',
+      describe:
+        'Keep so much of the sizes that image servers make (100gb); 0: none; default: 5 % of the disk, at most 32gb',
+    },
     'compact-garbage': {
       type: 'string',
       default: '25',

@@ -66,12 +66,13 @@ async function compactAndReport(
   const progress = new Progress({ label: 'compacting', unit: 'bytes', enabled: !json && !quiet })
   const volumes: CompactedVolume[] = []
   let movedBytes = 0
+  let sizesBytes: number | undefined
   const report = (interrupted: boolean) => {
     progress.stop()
-    reportCompaction({ volumes, movedBytes, interrupted }, { dryRun, minGarbage, json, url })
+    reportCompaction({ volumes, movedBytes, sizesBytes, interrupted }, { dryRun, minGarbage, json, url })
   }
   try {
-    await compact({
+    const result = await compact({
       dryRun,
       garbageRatioMin: minGarbage / 100,
       bytesPerSecondMax: compactRate ?? (url === undefined ? undefined : servedRate),
@@ -83,6 +84,7 @@ async function compactAndReport(
         movedBytes = latest.movedBytes
       },
     })
+    sizesBytes = result.sizesBytes
   } catch (error) {
     if (signal.aborted || movedBytes > 0 || volumes.length > 0) report(true)
     if (signal.aborted) return undefined

@@ -83,10 +83,11 @@ function print(name: string, { needles, unknownBytes }: NameOnDisk, old: readonl
 }
 
 function describe(needle: NeedleOnDisk, name: string): string[] {
-  const { volumeId, offsetBytes, lengthBytes, version, state } = needle
+  const { volumeId, offsetBytes, lengthBytes, version, state, isSize = false } = needle
   const other = needle.name === name ? '' : ` (${showName(needle.name)})`
-  const places = [volumeId, offsetBytes, lengthBytes].map(String)
-  return [...places, storedAt(version), meanings[state] + other]
+  const places = [isSize ? `sizes/${volumeId}` : volumeId, offsetBytes, lengthBytes].map(String)
+  const of = isSize && state === 'present' ? 'a size of ' : ''
+  return [...places, storedAt(version), of + meanings[state] + other]
 }
 
 function adviceFor(old: readonly NeedleOnDisk[]): string {

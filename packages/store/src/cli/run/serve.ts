@@ -23,6 +23,7 @@ const schema = z.object({
   port: listenPortArgument,
   durability: z.enum(['sync', 'os'], 'must be sync or os'),
   reserveBytes: sizeArgument.optional(),
+  sizesBytesMax: sizeArgument.optional(),
   compactGarbage: wholeNumberArgument({ min: 0, max: 100 }),
   compactGrace: durationArgument,
   keepDeleted: durationArgument.optional(),

@@ -1,0 +1,147 @@
+// The sizes of a store as an image server sees them.
+import { parseSecret } from '@backpack/protocol'
+import { KeptSizes, StoreRequests } from '@backpack/store-client'
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { StoreOptions } from '../../src/index.js'
+import { formatVersion } from '../../src/volume/blob-version.js'
+import { runDaemon } from '../helpers/daemon.js'
+import { flipBit, sizeFiles } from './with-sizes.js'
+
+const secret = 'a secret of the cluster that is long enough'
+const sizeOf = (bytes: number) => ({ contentType: 'image/webp', data: randomBytes(bytes) })
+const small = sizeOf(300)
+
+function clientWith(text: string | undefined): KeptSizes {
+  const clusterSecret = text === undefined ? undefined : parseSecret(text, 'secret')
+  const requests = new StoreRequests({
+    silenceMsMax: 60_000,
+    connectMs: 60_000,
+    connectionsPerNodeMax: 4,
+    clusterSecret,
+  })
+  onTestFinished(() => requests.close())
+  return new KeptSizes(requests)
+}
+
+async function start(storeOptions: Partial<StoreOptions> = {}, isSigned = true) {
+  const daemon = await runDaemon({
+    storeOptions: { sizesBytesMax: 2 ** 30, ...storeOptions },
+    ...(isSigned && { clusterSecret: secret }),
+  })
+  const { origin: url, hostname: host, port } = new URL(daemon.url)
+  const node = { id: '1', url, host, port: Number(port), storeUuid: daemon.store.uuid }
+  const photo = async (name: string, expiresAtMs?: number) => {
+    const { version } = await daemon.store.put(name, Buffer.from('photo'), { expiresAtMs })
+    return { name, version: formatVersion(version), key: 'w400.webp' }
+  }
+  return { ...daemon, node, photo, sizes: clientWith(isSigned ? secret : undefined) }
+}
+
+test.each([true, false])(
+  'sizes of any name and length come back as they were (signed: %s)',
+  async (isSigned) => {
+    const { node, photo, sizes, store } = await start({}, isSigned)
+    const lengths = {
+      'cat.jpg': 20_000,
+      empty: 0,
+      '/a/../ü ?x=%41#': 2 ** 20 + 1,
+      '-/b/photos/\u0000\r\n': 16 * 2 ** 20,
+      [`-/b/photos/${'ü'.repeat(570)}`]: 200_000,
+    }
+    for (const [name, bytes] of Object.entries(lengths)) {
+      const address = await photo(name)
+      const other = { ...address, key: '..' }
+      const size = sizeOf(bytes)
+      expect(await sizes.get(node, address)).toBeUndefined()
+      expect(await sizes.put(node, address, size)).toBe(true)
+      expect(await sizes.get(node, other)).toBeUndefined()
+      expect(await sizes.put(node, other, small)).toBe(true)
+      expect((await sizes.get(node, address))?.data.equals(size.data)).toBe(true)
+      expect(await sizes.get(node, other)).toEqual(small)
+    }
+    await expect.poll(async () => (await store.stats()).bodyMemoryBytes).toBe(0)
+    expect(await (await fetch(`${node.url}/-/stats`)).json()).toMatchObject({
+      sizes: { count: 10, hits: 10, misses: 10, stored: 10 },
+    })
+    expect(await (await fetch(`${node.url}/-/metrics`)).text()).toContain('\nbackpack_sizes_hits 10\n')
+  },
+)
+
+test('a size goes with its original', async () => {
+  const { node, photo, sizes, store } = await start()
+  const endMs = Date.now() + 3_600_000
+  const all = [await photo('deleted'), await photo('overwritten'), await photo('ended', endMs)]
+  for (const address of all) expect(await sizes.put(node, address, small)).toBe(true)
+  await store.delete('deleted')
+  expect(await sizes.get(node, await photo('overwritten'))).toBeUndefined()
+  vi.useFakeTimers({ toFake: ['Date'], now: endMs + 2_000 })
+  onTestFinished(() => void vi.useRealTimers())
+  const unknown = ['never', '', '\n', '\ud800', 'x'.repeat(2000)].map((name) => ({
+    name,
+    version: '0'.repeat(16),
+    key: 'a',
+  }))
+  for (const address of [...all, ...unknown]) {
+    expect(await sizes.get(node, address)).toBeUndefined()
+    expect(await sizes.put(node, address, small)).toBe(false)
+  }
+})
+
+test.each([false, true])(
+  'a store in doubt has no sizes until it was compared (misplaced: %s)',
+  async (misplaced) => {
+    const first = await start()
+    const address = await first.photo('cat.jpg')
+    await first.sizes.put(first.node, address, small)
+    await first.store.close()
+    const { node, sizes, store } = await start({ path: first.path })
+    await store.lineage.doubt('1', { misplaced, answering: misplaced })
+    expect(await sizes.get(node, address)).toBeUndefined()
+    expect(await sizes.put(node, address, small)).toBe(false)
+    await store.lineage.settle('1')
+    expect(await sizes.get(node, address)).toEqual(small)
+  },
+)
+
+test.each([5_000, 3_000_000])(
+  'a damaged size of %i bytes is missing until it is made again',
+  async (bytes) => {
+    const { node, photo, sizes, store, path } = await start()
+    const address = await photo('cat.jpg')
+    await sizes.put(node, address, sizeOf(bytes))
+    flipBit(sizeFiles(path, '.volume')[0] as string, bytes)
+    expect(await sizes.get(node, address)).toBeUndefined()
+    expect(await store.stats()).toMatchObject({ damagedReads: 0, sizes: { damagedReads: 1, hits: 0 } })
+    await sizes.put(node, address, small)
+    expect(await sizes.get(node, address)).toEqual(small)
+  },
+)
+
+test.each([{ sizesBytesMax: 0 }, { reserveBytes: 2 ** 50 }])('nothing is kept with %o', async (options) => {
+  const { store, path, photo } = await start()
+  const address = await photo('cat.jpg')
+  await store.close()
+  const { node, sizes } = await start({ path, ...options })
+  for (const bytes of [100, 16 * 2 ** 20, 16 * 2 ** 20 + 1])
+    expect(await sizes.put(node, address, sizeOf(bytes))).toBe(false)
+  expect(existsSync(join(path, 'sizes'))).toBe(false)
+})
+
+test('requests without the secret and wrong addresses are refused, and a stopped store is away', async () => {
+  const { node, photo, sizes, drain } = await start()
+  const address = await photo('cat.jpg')
+  for (const [client, asked] of [
+    [clientWith(undefined), address],
+    [clientWith(`not ${secret}`), address],
+    [sizes, { ...address, key: 'a/b' }],
+    [sizes, { ...address, version: 'new' }],
+  ] as const) {
+    await expect(client.get(node, asked)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
+    await expect(client.put(node, asked, small)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
+  }
+  await drain()
+  await expect(sizes.get(node, address)).rejects.toMatchObject({ code: 'NODE_AWAY' })
+})

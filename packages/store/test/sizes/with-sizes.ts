@@ -1,0 +1,66 @@
+// Photos with sizes whose bytes say what they belong to, and a look at their files.
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { expect } from 'vitest'
+import type { Store } from '../../src/index.js'
+import type { SizeAddress } from '../../src/sizes/store-sizes.js'
+
+export interface MadeSize extends SizeAddress {
+  readonly data: Buffer
+}
+
+/** Stores a photo and a size of it. */
+export async function addSize(store: Store, name: string, bytes = 5_000): Promise<MadeSize> {
+  const { version } = await store.put(name, Buffer.from('photo'))
+  const size = { name, version, key: 'w400', data: Buffer.alloc(bytes, `<${name} ${version}>`) }
+  expect(await store.sizes.put(size, size.data)).toBe(true)
+  return size
+}
+
+export async function addSizes(store: Store, count: number, bytes?: number): Promise<MadeSize[]> {
+  const sizes: MadeSize[] = []
+  for (let number = 0; number < count; number++) sizes.push(await addSize(store, `${number}.jpg`, bytes))
+  return sizes
+}
+
+export function namesOf(sizes: readonly MadeSize[]): string[] {
+  return sizes.map(({ name }) => name)
+}
+
+/** The names of those that are served. Fails if one has other bytes than it was given. */
+export async function served(store: Store, sizes: readonly MadeSize[]): Promise<string[]> {
+  const names: string[] = []
+  for (const size of sizes) {
+    const found = await store.sizes.open(size)
+    if (found === undefined) continue
+    expect((await buffer(found.read())).equals(size.data), size.name).toBe(true)
+    names.push(size.name)
+  }
+  return names
+}
+
+/** The names of those of which any file has a piece. */
+export function onDisk(path: string, sizes: readonly MadeSize[]): string[] {
+  const bytes = Buffer.concat(sizeFiles(path).map((file) => readFileSync(file)))
+  return namesOf(sizes.filter(({ name, version }) => bytes.includes(`<${name} ${version}>`)))
+}
+
+export function sizeFiles(path: string, ending = ''): string[] {
+  const folder = join(path, 'sizes')
+  const names = existsSync(folder) ? readdirSync(folder).sort() : []
+  return names.filter((name) => name.endsWith(ending)).map((name) => join(folder, name))
+}
+
+export function bytesOfSizes(path: string): number {
+  return sizeFiles(path).reduce(
+    (sum, file) => sum + (statSync(file, { throwIfNoEntry: false })?.size ?? 0),
+    0,
+  )
+}
+
+export function flipBit(file: string, at: number): void {
+  const bytes = readFileSync(file)
+  bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << (at % 8)), at)
+  writeFileSync(file, bytes, { flag: 'r+' })
+}
