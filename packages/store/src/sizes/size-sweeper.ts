@@ -97,12 +97,15 @@ export class SizeSweeper {
   async #compact(options: CompactOptions): Promise<number> {
     const { garbageRatioMin = 0.25, dryRun = false, bytesPerSecondMax = Number.POSITIVE_INFINITY } = options
     const signal = AbortSignal.any([this.#closing.signal, options.signal ?? this.#closing.signal])
-    const pace = new Pace(bytesPerSecondMax, signal)
+    const { eraseAfterMs = Number.POSITIVE_INFINITY } = this.#parts.options
     let regainedBytes = 0
     await this.#forEach(async (sizes) => {
       let deadBytes = 0
       for await (const { record } of this.#dead(sizes, signal)) deadBytes += record.lengthBytes
       if (deadBytes === 0 || deadBytes < garbageRatioMin * sizes.volume.usedBytes) return
+      // Nothing is erased in a copy before it is complete, so it gets a quarter of the promised time at most.
+      const bytesPerSecondMin = (sizes.volume.usedBytes / (eraseAfterMs / 4)) * 1000
+      const pace = new Pace(Math.max(bytesPerSecondMax, bytesPerSecondMin), signal)
       if (!dryRun) await this.#shrink(sizes, deadBytes, pace)
       regainedBytes += deadBytes
     }, signal)

@@ -1,4 +1,5 @@
-// docs/operations.md says that a store may run while rsync copies its directory. Here it writes, deletes and compacts all the time.
+// docs/operations.md says that a store may run while rsync copies its directory. Here it writes, deletes and compacts all the time,
+// and its sizes come and go.
 import { setTimeout as delay } from 'node:timers/promises'
 import { hasProgram } from '@backpack/test-cluster/page-commands'
 import { expect, test } from 'vitest'
@@ -32,6 +33,7 @@ test.skipIf(!hasProgram('rsync'))(
       path: machine.path('/var/lib/backpack'),
       volumeBytesMax: 50_000,
       heldBytesMax,
+      sizesBytesMax: 50_000,
     })
     const expected = new Map<string, Buffer | undefined>()
     let isBusy = true
@@ -39,7 +41,10 @@ test.skipIf(!hasProgram('rsync'))(
       for (let number = 0; isBusy; number++) {
         const name = `passing/${number % 50}`
         if (number % 3 === 0) await store.delete(name)
-        else await store.put(name, photo(`${number} `))
+        else {
+          const { version } = await store.put(name, photo(`${number} `))
+          await store.sizes.put({ name, version, key: 'small' }, photo(name))
+        }
       }
     }
     const compact = async () => {

@@ -130,6 +130,33 @@ test.each([{ sizesBytesMax: 0 }, { reserveBytes: 2 ** 50 }])('nothing is kept wi
   expect(existsSync(join(path, 'sizes'))).toBe(false)
 })
 
+test('a store that does not know these targets keeps nothing', async () => {
+  const { node, photo } = await start()
+  const address = await photo('cat.jpg')
+  const sizes = clientWith(secret)
+  // An earlier release answers as this one does for any other reserved target.
+  const spy = vi.spyOn(StoreRequests.prototype, 'ask')
+  onTestFinished(() => spy.mockRestore())
+  const misdirect = () =>
+    spy.mockImplementationOnce(function (this: StoreRequests, to, request) {
+      return this.ask(to, { ...request, path: request.path.replace('sizes', 'unknown') })
+    })
+  misdirect()
+  expect(await sizes.put(node, address, sizeOf(3_000_000))).toBe(false)
+  misdirect()
+  expect(await sizes.get(node, address)).toBeUndefined()
+})
+
+test('a size does not pass to another photo that a replica sends with the same version', async () => {
+  const { node, sizes, store } = await start()
+  const [loser, winner] = [Buffer.from('b'), Buffer.from('a')] as const
+  const { version } = await store.put('cat.jpg', loser)
+  const address = { name: 'cat.jpg', version: formatVersion(version), key: 'a' }
+  expect(await sizes.put(node, address, small)).toBe(true)
+  await store.put('cat.jpg', winner, { version })
+  expect(await sizes.get(node, address)).toBeUndefined()
+})
+
 test('requests without the secret and wrong addresses are refused, and a stopped store is away', async () => {
   const { node, photo, sizes, drain } = await start()
   const address = await photo('cat.jpg')

@@ -1,0 +1,120 @@
+// Whatever happens to a store while it writes, drops, compacts and erases sizes: each is whole or missing, and no photo is harmed.
+import { cpSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { faultCount } from '@backpack/test-cluster/fault-count'
+import { printedRandom } from '@backpack/test-cluster/seeded-random'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
+import { expect, test } from 'vitest'
+import type { Store } from '../../src/index.js'
+import { LosingDisk } from '../helpers/losing-disk.js'
+import { openStore } from '../helpers/open-store.js'
+import { TroubledDisk } from '../helpers/troubled-disk.js'
+import {
+  addSize,
+  addSizes,
+  flipBit,
+  type MadeSize,
+  namesOf,
+  onDisk,
+  served,
+  sizeFiles,
+} from '../sizes/with-sizes.js'
+
+/** Three sizes fill a volume. */
+const sizesBytesMax = 32 * 12_000
+
+/** A stopped store with sizes, of which every third has lost its photo. */
+async function prepared(bytes: number) {
+  const base = temporaryDirectory()
+  const store = await openStore({ path: base, sizesBytesMax })
+  const sizes = await addSizes(store, 8, bytes)
+  const dead = sizes.filter((_, at) => at % 3 === 0)
+  for (const { name } of dead) await store.delete(name)
+  await store.close()
+  const copy = () => {
+    const path = temporaryDirectory()
+    cpSync(base, path, { recursive: true })
+    return path
+  }
+  return { copy, dead, live: sizes.filter((size) => !dead.includes(size)) }
+}
+
+/** Returns the names of the sizes that are served after a start. */
+async function startAgain(path: string, { live, dead }: { live: MadeSize[]; dead: MadeSize[] }) {
+  const store = await openStore({ path, sizesBytesMax, eraseAfterMs: 80 })
+  expect(await served(store, dead)).toEqual([])
+  await until(() => onDisk(path, dead).length === 0, 'old sizes are overwritten')
+  const names = await served(store, live)
+  for (const { name } of live) expect(String((await store.get(name))?.data)).toBe('photo')
+  expect(await served(store, [await addSize(store, 'new')])).toEqual(['new'])
+  await store.close()
+  return names
+}
+
+test.each(['kill', 'power cut'])('a %s at any system call', async (trouble) => {
+  const random = printedRandom(`sizes and a ${trouble}`)
+  const { copy, live, dead } = await prepared(5_000)
+  // The last one makes old volumes go.
+  const more = live.map((size, at) => ({
+    ...size,
+    key: 'more',
+    data: random.bytes(at === 4 ? 350_000 : 6_000),
+  }))
+  const work = async (store: Store) => {
+    await store.sizes.compact({})
+    for (const size of more) await store.sizes.put(size, size.data)
+  }
+  const run = async (atCall: number) => {
+    const path = copy()
+    const files = new LosingDisk(path)
+    const store = await openStore({
+      path,
+      files,
+      sizesBytesMax,
+      ...(random.chance(0.5) && { eraseAfterMs: 80 }),
+    })
+    files.unplugAfter(atCall)
+    await work(store).catch((error: unknown) => expect(files.unplugged, String(error)).toBe(true))
+    const { dropped } = store.sizes.stats(0)
+    const calls = files.operations
+    files.unplugAfter(0)
+    await store.close()
+    // The real files have all that was written, as after a kill.
+    const after = trouble === 'kill' ? path : temporaryDirectory()
+    if (after !== path) files.powerCut(after, random)
+    const names = await startAgain(after, { live: [...live, ...more], dead })
+    if (dropped === 0) expect(names.slice(0, live.length), `call ${atCall}`).toEqual(namesOf(live))
+    return calls
+  }
+  const calls = await run(Number.POSITIVE_INFINITY)
+  for (let left = faultCount(`rounds of ${calls} calls`, { short: 10, full: 300 }); left > 0; left--)
+    await run(random.between(1, calls))
+})
+
+test('a flipped bit anywhere in the folder costs at most one size', async () => {
+  const random = printedRandom('flipped bits in sizes')
+  const { copy, live, dead } = await prepared(100)
+  for (let left = faultCount('flipped bits', { short: 12, full: 300 }); left > 0; left--) {
+    const path = copy()
+    const file = random.pick(sizeFiles(path))
+    flipBit(file, random.between(0, statSync(file).size - 1))
+    expect((await startAgain(path, { live, dead })).length).toBeGreaterThanOrEqual(live.length - 1)
+  }
+})
+
+test.each(['open', 'write', 'dataSync'])('if a %s of sizes fails, the store goes on', async (failing) => {
+  const path = temporaryDirectory()
+  const files = new TroubledDisk()
+  const store = await openStore({ path, files, sizesBytesMax })
+  const sizes = await addSizes(store, failing === 'open' ? 3 : 5)
+  files.fails = (operation, file) => operation === failing && file.startsWith(join(path, 'sizes'))
+  await expect(addSize(store, 'failed')).rejects.toMatchObject({ code: 'WRITE_FAILED' })
+  files.fails = () => false
+  expect(await served(store, [...sizes, await addSize(store, 'new')])).toEqual([
+    '0.jpg',
+    '1.jpg',
+    '2.jpg',
+    'new',
+  ])
+})

@@ -1,0 +1,115 @@
+// What becomes of the sizes of photos that are gone.
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
+import { expect, test } from 'vitest'
+import { backpack, startServe } from '../cli/backpack.js'
+import { openStore } from '../helpers/open-store.js'
+import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { addSize, addSizes, bytesOfSizes, namesOf, onDisk, served, sizeFiles } from './with-sizes.js'
+
+const sizesBytesMax = 2 ** 30
+
+test.each(['table', 'redis'] as const)(
+  'compaction gives back their space and keeps the others (%s)',
+  async (kind) => {
+    const path = temporaryDirectory()
+    const keyMap =
+      kind === 'table' ? { kind } : { kind, redis: { port: (await startRedis()).port, ...patientRedis } }
+    const store = await openStore({ path, keyMap, sizesBytesMax })
+    const sizes = [...(await addSizes(store, 4, 500_000)), await addSize(store, 'large', 1_200_000)]
+    await store.delete('0.jpg')
+    expect((await store.compact()).sizesBytes).toBeUndefined()
+    await store.put('1.jpg', Buffer.from('another photo'))
+    const { sizesBytes } = await store.compact({ dryRun: true })
+    expect(sizesBytes).toBeGreaterThan(1_000_000)
+    expect(onDisk(path, sizes)).toHaveLength(5)
+    expect(await store.compact({ garbageRatioMin: 0 })).toMatchObject({ sizesBytes })
+    expect(bytesOfSizes(path)).toBeLessThan(2_201_000)
+    expect(await served(store, sizes)).toEqual(['2.jpg', '3.jpg', 'large'])
+    await store.close()
+    expect(await served(await openStore({ path, keyMap }), sizes)).toEqual(['2.jpg', '3.jpg', 'large'])
+  },
+)
+
+test('a store compacts them by itself, also those that were made twice', async () => {
+  const path = temporaryDirectory()
+  const store = await openStore({ path, compactGarbageRatio: 0.25, compactIntervalMs: 20 })
+  const size = await addSize(store, 'cat.jpg')
+  await store.sizes.put(size, size.data)
+  await until(() => bytesOfSizes(path) < 6_000, 'one is left')
+  expect(await served(store, [size])).toEqual(['cat.jpg'])
+  await store.delete('cat.jpg')
+  await until(() => sizeFiles(path).length === 0, 'none is left')
+})
+
+test('compaction makes no size younger', async () => {
+  const store = await openStore({ sizesBytesMax: 320_000 })
+  const sizes = await addSizes(store, 55)
+  await store.delete('0.jpg')
+  expect((await store.compact()).sizesBytes).toBeGreaterThan(0)
+  for (let number = 0; number < 10; number++) await addSize(store, `new ${number}`)
+  const left = await served(store, sizes)
+  expect(left).not.toContain('1.jpg')
+  expect(left).toEqual(namesOf(sizes).slice(-left.length))
+})
+
+test('sizes come and are served while their volume is compacted', async () => {
+  const store = await openStore({ sizesBytesMax })
+  const sizes = await addSizes(store, 30)
+  for (let round = 0; round < 3; round++) {
+    await store.delete(sizes.shift()?.name ?? '')
+    let isDone = false
+    const compacting = store.compact({ garbageRatioMin: 0 }).finally(() => (isDone = true))
+    while (!isDone) {
+      sizes.push(await addSize(store, `${round}/${sizes.length}`))
+      expect(await served(store, sizes.slice(0, 1))).toHaveLength(1)
+    }
+    expect((await compacting).sizesBytes).toBeGreaterThan(0)
+    expect(await served(store, sizes)).toEqual(namesOf(sizes))
+  }
+})
+
+test('the search reads no original that has stayed where it was', async () => {
+  const files = new TroubledDisk()
+  const store = await openStore({ files })
+  await addSizes(store, 5)
+  files.fails = (operation, path) => operation === 'read' && path.endsWith('.volume')
+  expect(await store.sizes.compact({})).toBe(0)
+})
+
+test('a slow compaction does not keep them beyond the promised time', async () => {
+  const path = temporaryDirectory()
+  const store = await openStore({ path, eraseAfterMs: 400 })
+  const sizes = await addSizes(store, 3)
+  await store.delete('0.jpg')
+  const compacting = store.sizes.compact({ bytesPerSecondMax: 1 })
+  await store.delete('1.jpg')
+  await compacting
+  await until(() => onDisk(path, sizes).length === 1, 'they are overwritten')
+  expect(await served(store, sizes)).toEqual(['2.jpg'])
+})
+
+test('the commands show old sizes, erase them and give back their space', async () => {
+  const path = temporaryDirectory()
+  const store = await openStore({ path, sizesBytesMax })
+  const sizes = await addSizes(store, 3, 300_000)
+  await store.delete('0.jpg')
+  await store.put('1.jpg', Buffer.from('another photo'))
+  await store.close()
+  const old = await backpack(['erased', path, '0.jpg'])
+  expect(old.stdout).toMatch(/sizes\/2 .*OLD BYTES\nOld bytes are left in 2 places/)
+  expect(await backpack(['erased', path, '2.jpg'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('a size of the present blob'),
+  })
+  expect((await backpack(['compact', path, '--dry-run'])).stdout).toContain('of kept sizes would come back')
+  const { url } = await startServe(path, ['--erase-after', '1s', '--sizes-bytes-max', '1gb'])
+  for (const name of ['0.jpg', '1.jpg'])
+    await until(async () => (await backpack(['erased', path, name])).code === 0, `${name} is erased`)
+  expect(onDisk(path, sizes)).toEqual(['2.jpg'])
+  expect((await backpack(['compact', '--url', url])).stdout).toContain('of kept sizes came back')
+  expect(await (await fetch(`${url}-/stats`)).json()).toMatchObject({
+    sizes: { count: 1, bytesMax: sizesBytesMax },
+  })
+})

@@ -1,0 +1,103 @@
+// Sizes take only the room that they are given, and are no photos.
+import { existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
+import { expect, test } from 'vitest'
+import { type DiskFiles, nodeDiskFiles } from '../../src/disk/disk-files.js'
+import { openStore } from '../helpers/open-store.js'
+import { addSize, addSizes, bytesOfSizes, namesOf, served, sizeFiles } from './with-sizes.js'
+
+test('nothing that tells of photos changes with a size, and there is no folder before the first', async () => {
+  const path = temporaryDirectory()
+  const first = await openStore({ path })
+  const { version } = await first.put('cat.jpg', Buffer.from('photo'))
+  await first.close()
+  const store = await openStore({ path })
+  const address = { name: 'cat.jpg', version, key: 'w400' }
+  const beforeMs = Date.now() + 1
+  const look = async () => {
+    const { keyMap, volumes, usedBytes, puts } = await store.stats({ measured: true })
+    const seen: unknown[] = [keyMap, volumes, usedBytes, puts, store.lineage.report()]
+    for await (const { info } of store.scan()) seen.push(info)
+    for await (const bucket of store.digest({ beforeMs })) seen.push(bucket)
+    return seen
+  }
+  expect(await store.sizes.open(address)).toBeUndefined()
+  await store.compact()
+  const before = await look()
+  expect(existsSync(join(path, 'sizes'))).toBe(false)
+  expect(await store.sizes.put(address, Buffer.from('size'))).toBe(true)
+  expect(await look()).toEqual(before)
+})
+
+test.each([10, 9_000])('past the limit, the oldest go (%i bytes each)', async (bytes) => {
+  const path = temporaryDirectory()
+  const store = await openStore({ path, sizesBytesMax: 400_000 })
+  const sizes = await addSizes(store, 150, bytes)
+  const left = await served(store, sizes)
+  const fitting = 400_000 / Math.max(4096, bytes)
+  expect(left).toEqual(namesOf(sizes).slice(-left.length))
+  expect(left.length).toBeGreaterThan(0.9 * fitting)
+  expect(left.length).toBeLessThan(fitting)
+  expect(bytesOfSizes(path)).toBeLessThanOrEqual(400_000)
+  expect((await store.stats()).sizes).toMatchObject({ count: left.length, dropped: 150 - left.length })
+  await store.close()
+  expect(await served(await openStore({ path, sizesBytesMax: 0 }), sizes)).toEqual([])
+  expect(sizeFiles(path)).toEqual([])
+})
+
+test('a size takes less than 30 bytes of memory', async () => {
+  const store = await openStore({ sizesBytesMax: 2 ** 30 })
+  const size = await addSize(store, 'cat.jpg', 10)
+  for (let key = 1; key < 1_000; key++) await store.sizes.put({ ...size, key: String(key) }, size.data)
+  expect((await store.stats()).sizes.memoryBytes).toBeLessThan(30_000)
+})
+
+test('their space counts as free, and they go when photos need it', async () => {
+  const path = temporaryDirectory()
+  let freeBytes = 1_000_000
+  const space = async () => ({ freeBytes: freeBytes - bytesOfSizes(path), totalBytes: 1_000_000 })
+  const store = await openStore({
+    path,
+    files: { ...nodeDiskFiles, space },
+    sizesBytesMax: 600_000,
+    reserveBytes: 100_000,
+  })
+  const sizes = await addSizes(store, 20, 20_000)
+  freeBytes = 300_000
+  await until(async () => (await store.stats()).availableBytes <= 200_000, 'the store has looked at its disk')
+  expect((await store.stats()).availableBytes).toBe(200_000)
+  expect(await served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
+  sizes.push(await addSize(store, 'new.jpg', 20_000))
+  expect(await served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
+  await store.put('large.jpg', Buffer.alloc(190_000))
+})
+
+test('a store opens and serves photos before it has read its sizes', async () => {
+  const path = temporaryDirectory()
+  const first = await openStore({ path })
+  const sizes = await addSizes(first, 3)
+  await first.close()
+  let goOn = () => {}
+  const gate = new Promise<void>((resolve) => (goOn = resolve))
+  const open: DiskFiles['open'] = async (file, flags) => {
+    if (file.startsWith(join(path, 'sizes'))) await gate
+    return nodeDiskFiles.open(file, flags)
+  }
+  const store = await openStore({ path, files: { ...nodeDiskFiles, open } })
+  await store.put('cat.jpg', Buffer.from('photo'))
+  const asked = served(store, sizes)
+  goOn()
+  expect(await asked).toEqual(namesOf(sizes))
+})
+
+test('the folder of a stopped store can be removed', async () => {
+  const path = temporaryDirectory()
+  const first = await openStore({ path })
+  const old = await addSize(first, 'old.jpg')
+  await first.close()
+  rmSync(join(path, 'sizes'), { recursive: true })
+  const store = await openStore({ path })
+  expect(await served(store, [old, await addSize(store, 'new.jpg')])).toEqual(['new.jpg'])
+})
