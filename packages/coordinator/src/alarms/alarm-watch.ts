@@ -28,6 +28,7 @@ export class AlarmWatch {
   readonly #news = new NewsFinder()
   /** By the key of the alarm. */
   #sinceMs = new Map<string, number>()
+  #codes: readonly Alarm['code'][] = []
   #photos = new Map<string, number>()
   #parked: ReadonlyMap<string, number> = new Map()
   #parkedAtMs = Number.NEGATIVE_INFINITY
@@ -36,6 +37,11 @@ export class AlarmWatch {
   constructor(parts: AlarmWatchParts) {
     this.#parts = parts
     this.#notes = new ReplicatorNotes(parts.tree)
+  }
+
+  /** What was wrong at the last look, each code once. For health checks, which must not wait for ZooKeeper. */
+  get codes(): readonly Alarm['code'][] {
+    return this.#codes
   }
 
   /** What is wrong now. */
@@ -81,6 +87,7 @@ export class AlarmWatch {
   async #judge(queue: QueueFigures | undefined): Promise<ClusterCondition> {
     const facts = await this.#collect(queue)
     const { alarms, copies, ...rest } = judgeCluster(facts)
+    this.#codes = [...new Set(alarms.map(({ code }) => code))]
     this.#photos = new Map(
       [...copies].flatMap(([id, { photos }]) => (photos === undefined ? [] : [[id, photos]])),
     )

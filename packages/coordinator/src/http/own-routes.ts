@@ -39,7 +39,7 @@ export function registerOwnRoutes(app: FastifyInstance<Server>, parts: AppParts)
   app.get('/-/ready', async (_request, reply) => {
     const reasons = await whyNotReady(parts)
     if (reasons.length > 0) reply.code(503).header('Retry-After', '1')
-    return reply.send({ ready: reasons.length === 0, reasons })
+    return reply.send({ ready: reasons.length === 0, reasons, alarms: parts.alarms.codes })
   })
 
   registerExplainRoute(app, parts)

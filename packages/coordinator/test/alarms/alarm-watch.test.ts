@@ -75,6 +75,15 @@ test('what replicators write about a node is shown', async () => {
   expect((await show(cluster)).alarms).toMatchObject([{ code: 'NODE_MISPLACED', node: '11', sinceMs: 7 }])
 })
 
+test('/-/ready names what is wrong, and stays 200 while the coordinator can work', async () => {
+  const cluster = await smallCluster({ limits: often })
+  const ready = async () => jsonOf(await send(cluster.port, 'GET', '/-/ready'))
+  await expect.poll(ready).toEqual({ ready: true, reasons: [], alarms: ['NO_REPLICATOR'] })
+  const replicator = await registerDaemon(cluster.tree, { kind: 'replicator', packageVersion: '1' })
+  onTestFinished(() => replicator.close())
+  await expect.poll(ready).toEqual({ ready: true, reasons: [], alarms: [] })
+})
+
 test('parked copies count as missing', async () => {
   const cluster = await wellCluster()
   const { queue } = cluster

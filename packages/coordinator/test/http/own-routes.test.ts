@@ -46,7 +46,7 @@ test('failed uploads are counted, refused ones are not', async () => {
 describe('/-/ready', () => {
   test('is 200 with a model and a queue', async () => {
     const { port } = await smallCluster()
-    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toEqual({ ready: true, reasons: [] })
+    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({ ready: true, reasons: [] })
     expect(jsonOf(await send(port, 'GET', '/-/live'))).toEqual({ live: true })
   })
 
@@ -54,13 +54,13 @@ describe('/-/ready', () => {
     const { port } = await smallCluster({ nodesPerShard: [] })
     const answer = await send(port, 'GET', '/-/ready')
     expect([answer.status, answer.headers['retry-after']]).toEqual([503, '1'])
-    expect(jsonOf(answer)).toEqual({ ready: false, reasons: ['the model has no shards'] })
+    expect(jsonOf(answer)).toMatchObject({ ready: false, reasons: ['the model has no shards'] })
   })
 
   test('is 503 and says why without a queue', async () => {
     const { port, queue } = await smallCluster()
     await queue.close()
-    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toEqual({
+    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({
       ready: false,
       reasons: ['no queue server answers'],
     })
@@ -75,7 +75,7 @@ describe('/-/ready', () => {
     const answer = await send(port, 'PUT', '/a', { body: 'meow' })
     expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '2'])
     for (const node of nodes.values()) expect((await send(node.port, 'GET', '/a')).status).toBe(200)
-    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toEqual({
+    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({
       ready: false,
       reasons: [expect.stringMatching(/no queue server takes tasks/)],
     })
