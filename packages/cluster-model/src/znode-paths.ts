@@ -28,4 +28,6 @@ export const treePaths = {
   repairStates: '/repair-state',
   /** How far the repair of a shard is, and how the last one ended. Written by the replicator that leads the shard. */
   repairState: (shardId: string) => `/repair-state/${shardId}`,
+  /** The coordinators that the leader of a shard has seen, and how many have ended since it compared the shard. */
+  shardCoordinators: (shardId: string) => `/shard-coordinators/${shardId}`,
 } as const

@@ -12,6 +12,8 @@ export interface KeepOptions {
    * How long to leave a free path to others, in ms, asked each time. So whoever leads least can be quickest. Default: not at all.
    */
   readonly leaveToOthersMs?: (() => number) | undefined
+  /** Called when this process has got the node after somebody else had it, or after it was lost. It must not throw. */
+  readonly onTakenOver?: (() => void) | undefined
 }
 
 export interface KeptNode {
@@ -39,12 +41,19 @@ export function keepNode(
   tree: ClusterTree,
   path: string,
   data: Buffer,
-  { signal, leaveToOthersMs = () => 0 }: KeepOptions = {},
+  { signal, leaveToOthersMs = () => 0, onTakenOver = () => {} }: KeepOptions = {},
 ): KeptNode {
-  const keeper = new NodeKeeper({ tree, path, leaveToOthersMs }, data)
+  const keeper = new NodeKeeper({ tree, path, leaveToOthersMs, onTakenOver }, data)
   if (signal?.aborted !== true) keeper.start()
   signal?.addEventListener('abort', () => void keeper.release(), { once: true })
   return keeper
+}
+
+interface KeeperParts {
+  readonly tree: ClusterTree
+  readonly path: string
+  readonly leaveToOthersMs: () => number
+  readonly onTakenOver: () => void
 }
 
 class NodeKeeper implements KeptNode {
@@ -62,16 +71,16 @@ class NodeKeeper implements KeptNode {
   #lookWaiting = false
   #released: Promise<void> | undefined
   readonly #leaveToOthersMs: () => number
+  readonly #onTakenOver: () => void
+  #hasLooked = false
   readonly #releasing = new AbortController()
 
-  constructor(
-    { tree, path, leaveToOthersMs }: { tree: ClusterTree; path: string; leaveToOthersMs: () => number },
-    data: Buffer,
-  ) {
+  constructor({ tree, path, leaveToOthersMs, onTakenOver }: KeeperParts, data: Buffer) {
     this.#tree = tree
     this.#path = path
     this.#data = data
     this.#leaveToOthersMs = leaveToOthersMs
+    this.#onTakenOver = onTakenOver
   }
 
   start(): void {
@@ -135,7 +144,10 @@ class NodeKeeper implements KeptNode {
       this.#made = true
       this.#made = await makeEphemeral(this.#tree, this.#path, this.#data)
     }
+    const wasWithout = this.#hasLooked && !this.#held
+    this.#hasLooked = true
     this.#held = this.#made && losses === this.#losses
+    if (wasWithout && this.#held) this.#onTakenOver()
     // Somebody else was quicker. The tree reports the end of a node only if it was seen, and this one may have come and gone
     // between two looks. Or the connection was lost meanwhile, and may be back already.
     const missed = node === undefined && !this.#made

@@ -25,6 +25,18 @@ const reportSchema: z.ZodType<LineageReport> = z.object({
 /** 'silent': it does not answer. 'unknown': it is of an earlier release. */
 export type NodeNews = LineageReport | 'silent' | 'unknown'
 
+export function isReport(news: NodeNews | undefined): news is LineageReport {
+  return typeof news === 'object'
+}
+
+export function answers(news: NodeNews | undefined): boolean {
+  return news !== undefined && news !== 'silent'
+}
+
+export function isBack(before: NodeNews | undefined, now: NodeNews): boolean {
+  return isReport(before) && isReport(now) ? before.run !== now.run : before === 'silent' && answers(now)
+}
+
 export interface NodeWatchParts {
   readonly nodes: Pick<NodeClient, 'getJson'>
   readonly node: ServerNode

@@ -5,7 +5,7 @@ import { type DaemonLog, type LineageReport, lineageTarget, type LineageVerdict 
 import type { NodeClient } from '@backpack/store-client'
 import { healDamage, type HealerParts } from './heal-damage.js'
 import { judgePast, type PastProblem } from './judge-past.js'
-import { askForNews, type NodeNews, NodeWatch } from './node-watch.js'
+import { answers, askForNews, isBack, isReport, type NodeNews, NodeWatch } from './node-watch.js'
 import type { PastRecords } from './past-records.js'
 
 /** The last change of a sound node is written down this often, because each edit stays in ZooKeeper's log for good. */
@@ -22,6 +22,8 @@ export interface ShardPastParts {
   readonly shardOf: (nodeId: string) => string | undefined
   /** Called when a node must be compared, and when any node comes back before that is done. */
   readonly onNeed: () => void
+  /** Called when a node answers that was silent or was restarted. */
+  readonly onBack?: () => void
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
 }
 
@@ -74,12 +76,18 @@ export class ShardPast {
   /** The nodes that answer and must be compared. None if there is no other node to compare them with. */
   inNeed(): ServerNode[] {
     const all = [...this.#known.values()]
-    if (all.filter(({ news }) => news !== undefined && news !== 'silent').length < 2) return []
+    if (all.filter(({ news }) => answers(news)).length < 2) return []
     return all.flatMap(({ node, news, past, hasMoreDamage }) => {
       const isMisplaced = past?.problem === 'misplaced'
       const isInNeed = hasMoreDamage || past?.problem !== undefined
       return isInNeed && !isMisplaced && isReport(news) ? [node] : []
     })
+  }
+
+  /** Whether there are several nodes, and all of them answer. */
+  canAllBeCompared(): boolean {
+    const all = [...this.#known.values()]
+    return all.length > 1 && all.every(({ news }) => answers(news))
   }
 
   /**
@@ -137,6 +145,7 @@ export class ShardPast {
       if (known?.watch !== watch) return
       const wasSilent = !isReport(known.news)
       const before = needOf(known)
+      if (isBack(known.news, news)) this.#parts.onBack?.()
       known.news = news
       if (news !== 'silent') known.answeredAtMs = performance.now()
       if (isReport(news)) await this.#judge(known, news)
@@ -265,10 +274,6 @@ export class ShardPast {
   #having(problem: PastProblem): ReadonlySet<string> {
     return new Set([...this.#known].flatMap(([id, { past }]) => (past?.problem === problem ? [id] : [])))
   }
-}
-
-function isReport(news: NodeNews | undefined): news is LineageReport {
-  return typeof news === 'object'
 }
 
 /** Whether readers may ask this node instead of one that was put back. One that is only late, or was not asked yet, counts as well. */

@@ -11,6 +11,7 @@ import {
 import { codeOf } from '@backpack/protocol'
 import { PastRecords } from '../lineage/past-records.js'
 import { ShardPast } from '../lineage/shard-past.js'
+import { EndedCoordinators } from './ended-coordinators.js'
 import { RepairRequests, type WaitingRepair } from './repair-requests.js'
 import type { RepairLimits } from './repair-shard.js'
 import { RepairStates, thisProcess } from './repair-states.js'
@@ -122,8 +123,15 @@ export class RepairLoop {
         else if (isNeeded && leadership.mayRetry())
           this.#start(leadership, () => this.#repairs.inNeed(shard, leadership, nodes))
       }
-      for (const { shard, leadership } of led)
+      for (const { shard, leadership } of led) {
         if (leadership.isDue()) this.#start(leadership, () => this.#repairs.round(shard, leadership))
+        else if (
+          leadership.coordinators.isDue() &&
+          leadership.past.canAllBeCompared() &&
+          leadership.mayRetry()
+        )
+          this.#start(leadership, () => this.#repairs.afterCoordinators(shard, leadership))
+      }
       await this.#share(led)
     } catch (error) {
       this.#options.log.warn({ err: error }, 'repairs wait')
@@ -144,8 +152,10 @@ export class RepairLoop {
       if (shard === undefined) leadership.isTaken = false
       else led.push({ shard, leadership })
       if (shard === undefined || leadership.isTaken) continue
+      await leadership.coordinators.read()
       leadership.take(await this.#states.read(id))
     }
+    for (const { leadership } of led) await leadership.coordinators.follow(this.#options.watch.snapshot)
     return led
   }
 
@@ -196,9 +206,11 @@ export class RepairLoop {
       const who = Buffer.from(JSON.stringify({ ...thisProcess, takesRequests: true }))
       const leaveToOthersMs = () =>
         this.#work.leaveToOthersMs([...this.#shards.values()].filter((each) => each.held()).length)
-      const node = keepNode(tree, `${treePaths.repairs}/${id}`, who, { leaveToOthersMs })
+      const onTakenOver = () => this.#lookSoon()
+      const node = keepNode(tree, `${treePaths.repairs}/${id}`, who, { leaveToOthersMs, onTakenOver })
       const past = this.#watchPast(id)
-      this.#shards.set(id, new ShardLeadership(node, past, { repairEveryMs, ...this.#limits }))
+      const coordinators = new EndedCoordinators(tree, id)
+      this.#shards.set(id, new ShardLeadership(node, past, coordinators, { repairEveryMs, ...this.#limits }))
     }
     for (const [id, { nodes }] of shards) this.#shards.get(id)?.follow(nodes.map((node) => node.id))
     await Promise.all(gone.map(([, leadership]) => leadership.close()))
@@ -210,6 +222,7 @@ export class RepairLoop {
       ...{ nodes, copyTask, log, records: new PastRecords(tree) },
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
+      onBack: () => this.#shards.get(shardId)?.noteNodeBack(),
       onNeed: () => {
         this.#shards.get(shardId)?.retryNow()
         this.#lookSoon()
@@ -229,7 +242,7 @@ export class RepairLoop {
   /** `repair` returns false if there was nothing to do. Then the next look comes when it is due, as it would find the same. */
   #start(leadership: ShardLeadership, repair: () => Promise<boolean | void>): void {
     if (leadership.running !== undefined || this.running.length >= this.#limits.shardsAtOnce) return
-    leadership.hasFailed = false
+    leadership.begin()
     leadership.running = repair()
       .catch((error: unknown) => {
         leadership.hasFailed = true

@@ -1,6 +1,7 @@
 // One shard in the repair loop: whether this process leads it, and when its next repair is due.
 import type { KeptNode, RepairState } from '@backpack/cluster-model'
 import type { ShardPast } from '../lineage/shard-past.js'
+import type { EndedCoordinators } from './ended-coordinators.js'
 
 export interface ShardTimes {
   readonly repairEveryMs: number
@@ -26,14 +27,18 @@ export class ShardLeadership {
   readonly #times: ShardTimes
   /** What its nodes were, and are. */
   readonly past: ShardPast
+  readonly coordinators: EndedCoordinators
   /** On the clock of performance.now(). */
   #dueAtMs: number
   /** Undefined until the first follow(). */
   #nodeIds: string | undefined
   #retryAtMs = 0
   #retryMs: number
+  /** Whether a node has come back since the last repair began. */
+  #isNodeBack = false
 
-  constructor(leadership: KeptNode, past: ShardPast, times: ShardTimes) {
+  constructor(leadership: KeptNode, past: ShardPast, coordinators: EndedCoordinators, times: ShardTimes) {
+    this.coordinators = coordinators
     this.past = past
     this.#leadership = leadership
     this.#times = times
@@ -79,6 +84,19 @@ export class ShardLeadership {
     this.#retryAtMs = 0
   }
 
+  /** The repair under way may have given the node up already. Then the next one does not wait either. */
+  noteNodeBack(): void {
+    this.#isNodeBack = true
+    this.#retryMs = this.#times.retryMsMin
+    this.retryNow()
+  }
+
+  /** Call this before each repair. */
+  begin(): void {
+    this.hasFailed = false
+    this.#isNodeBack = false
+  }
+
   /** Call this when the whole shard was compared and repaired. */
   done(): void {
     this.#retryMs = this.#times.retryMsMin
@@ -94,7 +112,7 @@ export class ShardLeadership {
 
   retryLater(): void {
     const { repairEveryMs, retryMsMax } = this.#times
-    this.#retryAtMs = performance.now() + this.#retryMs
+    this.#retryAtMs = this.#isNodeBack ? 0 : performance.now() + this.#retryMs
     this.#dueAtMs = performance.now() + Math.min(this.#retryMs, repairEveryMs)
     this.#retryMs = Math.min(this.#retryMs * 2, retryMsMax)
   }

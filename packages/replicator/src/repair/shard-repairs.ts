@@ -88,6 +88,15 @@ export class ShardRepairs {
     return true
   }
 
+  /** For what coordinators left half done. The regular round stays due when it is, because only that lets tombstones go. */
+  afterCoordinators(shard: Shard, leadership: ShardLeadership): Promise<void> {
+    return leadership.coordinators.settleBy(async () => {
+      const { report } = await this.#repair(shard, leadership, { beforeMs: versionMsEnd })
+      if (!isWhole(report)) leadership.retryLater()
+      return isWhole(report)
+    })
+  }
+
   /** Undefined if it ended early, because this process leads the shard no more. Then another replicator must go on. */
   async asked(
     shard: Shard,

@@ -4,7 +4,7 @@ import { pathOfName } from '@backpack/protocol'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
-import { begin, snapshotOf } from './loop-of-stores.js'
+import { begin, neverMs, snapshotOf } from './loop-of-stores.js'
 import { contentsOf, hoursAgo, startNodes } from './store-nodes.js'
 
 /** Queues more for the node than is kept for it. */
@@ -73,6 +73,30 @@ test('a repair in which something failed is not the end of it: it is tried again
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
 })
 
+test('a repair that fails because a node was restarted meanwhile goes on at once', async () => {
+  const nodes = await startNodes(2)
+  const [one, two] = nodes as [StoreNode, StoreNode]
+  const { queue, start, openTree, copyTask } = await begin(nodes)
+  const tree = await openTree()
+  const isNoted = async () =>
+    (await tree.get('/lineage/2'))?.data.includes(two.store.lineage.report().run) === true
+  let tries = 0
+  start(tree, {
+    limits: { retryMsMin: neverMs },
+    copyTask: async (task, signal) => {
+      if (tries++ > 0) return copyTask(task, signal)
+      await two.restart()
+      await until(isNoted, 'the restart is noticed')
+      return 'failed'
+    },
+  })
+  await until(isNoted, 'the node is known')
+  await one.store.put('a', Buffer.from('photo'))
+  await overflow(queue, '2')
+  await until(async () => (await needing(queue)).length === 0, 'no node needs a repair')
+  expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
+})
+
 test('in the regular round old differences are repaired, and young ones left to the queue', async () => {
   const nodes = await startNodes(2)
   const [one, two] = nodes as [StoreNode, StoreNode]
@@ -123,6 +147,19 @@ test('of two replicators one repairs a shard, and the other when the first is go
   const done = first.reports.length
   await until(() => second.reports.length > 2, 'the second one repairs')
   expect(first.reports.length).toBe(done)
+})
+
+test('a replicator that takes a shard over does not wait for its next look', async () => {
+  const nodes = await startNodes(2)
+  const { start, openTree } = await begin(nodes)
+  const first = start(await openTree(), { repairEveryMs: 50 })
+  await until(() => first.reports.length > 0, 'the first one repairs')
+  const second = start(await openTree(), { repairEveryMs: 1, limits: { lookEveryMs: neverMs } })
+  const done = first.reports.length
+  await until(() => first.reports.length > done + 5, 'some rounds are done')
+  await first.loop.close()
+  await nodes[1]?.restartEmpty()
+  await until(() => second.reports.length > 0, 'the second one repairs')
 })
 
 test('a shard that is added is repaired, one that is removed no more', async () => {

@@ -1,0 +1,77 @@
+// A coordinator that is killed may have given an upload or a delete to only some nodes, and queued nothing. Its client got no answer, but
+// readers would get different ones until the next round. So a shard is compared when a coordinator has ended. The tree remembers who was
+// there, because the leader of the shard may have ended with the same machine.
+import { type ClusterSnapshot, type ClusterTree, treePaths, writeNode } from '@backpack/cluster-model'
+import * as z from 'zod'
+
+/** For each ms of such a comparison, the stores have so many without one, also if a coordinator ends again and again. */
+const restPerMs = 4
+
+const noteSchema = z.object({
+  /** Their names below `/daemons`. */
+  running: z.array(z.string()),
+  /** How many have ended since the shard was compared for that. */
+  ended: z.int().min(0),
+})
+
+type Note = z.infer<typeof noteSchema>
+
+export class EndedCoordinators {
+  readonly #tree: ClusterTree
+  readonly #path: string
+  #note: Note = { running: [], ended: 0 }
+  #written = ''
+  /** On the clock of performance.now(). */
+  #restUntilMs = 0
+
+  constructor(tree: ClusterTree, shardId: string) {
+    this.#tree = tree
+    this.#path = treePaths.shardCoordinators(shardId)
+  }
+
+  /** Call this when this process begins to lead the shard. Throws TREE_AWAY and TREE_CLOSED. */
+  async read(): Promise<void> {
+    const node = await this.#tree.get(this.#path)
+    this.#note = node === undefined ? { running: [], ended: 0 } : decode(node.data)
+    this.#written = JSON.stringify(this.#note)
+  }
+
+  /** Never rejects. */
+  async follow({ daemons }: Pick<ClusterSnapshot, 'daemons'>): Promise<void> {
+    const running = daemons.flatMap(({ kind, id }) => (kind === 'coordinator' ? [id] : [])).sort()
+    const note = this.#note
+    note.ended += note.running.filter((id) => !running.includes(id)).length
+    note.running = running
+    const text = JSON.stringify(note)
+    if (text === this.#written) return
+    try {
+      await writeNode(this.#tree, this.#path, Buffer.from(text))
+      this.#written = text
+    } catch {
+      // The next call writes it.
+    }
+  }
+
+  isDue(): boolean {
+    return this.#note.ended > 0 && performance.now() >= this.#restUntilMs
+  }
+
+  /** `repair` returns whether it was whole. It does not count for coordinators that end meanwhile. */
+  async settleBy(repair: () => Promise<boolean>): Promise<void> {
+    const note = this.#note
+    const { ended } = note
+    const startedAtMs = performance.now()
+    if (!(await repair())) return
+    note.ended -= ended
+    this.#restUntilMs = performance.now() + (performance.now() - startedAtMs) * restPerMs
+  }
+}
+
+/** A note that cannot be read may have named anybody. */
+function decode(data: Buffer): Note {
+  try {
+    return noteSchema.parse(JSON.parse(data.toString()))
+  } catch {
+    return { running: [], ended: 1 }
+  }
+}
