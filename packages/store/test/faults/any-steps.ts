@@ -9,7 +9,7 @@ import { type Attempt, ExpectedBlobs, problemsOf, sourceOf } from '../helpers/ex
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
-import { unsyncedFiles } from '../helpers/unsynced-files.js'
+import { threadlessFiles } from '../helpers/threadless-files.js'
 
 export type Change =
   | {
@@ -78,7 +78,7 @@ export class AnySteps {
   /** From the top: the process, what the system remembers and syncs, the disk. */
   #process: KillableFiles
   #system: LosingDisk
-  readonly #disk = new TroubledDisk(unsyncedFiles)
+  readonly #disk = new TroubledDisk(threadlessFiles(new SeededRandom(1)))
   #path: string
   #lives = 0
   #cut: { readonly seed: number | undefined } | undefined
