@@ -5,6 +5,8 @@ export interface TestClusterOptions {
   readonly servers?: 2 | 3
   /** Default: 1 with two servers, 3 with three. */
   readonly zookeepers?: 1 | 3
+  /** Gets the addresses of ZooKeeper, and returns those that coordinators and replicators use, such as a proxy's. */
+  readonly wayToZooKeeper?: (servers: string) => Promise<string>
   /** Redis servers of the queue. Default: one on each server. */
   readonly redises?: 1 | 2 | 3
   /** On each server. Default: 1. */

@@ -28,6 +28,7 @@ export class ClusterParts {
   readonly #options: ResolvedOptions
   readonly #directory = new TemporaryDirectory()
   #ensemble: ZooKeeperEnsemble | undefined
+  #wayToZooKeeper = ''
   #closed = false
 
   constructor(options: ResolvedOptions) {
@@ -75,7 +76,7 @@ export class ClusterParts {
 
   async startCoordinator(id: number, serverId: number, root: string): Promise<void> {
     const port = await freePort()
-    const where = [this.ensemble.connectString, root, '127.0.0.1', String(port)]
+    const where = [this.#wayToZooKeeper, root, '127.0.0.1', String(port)]
     const name = `coordinator ${id}`
     const gateway = await this.#configureGateway(id)
     const config = gateway === undefined ? [] : ['--config', gateway.configPath]
@@ -93,7 +94,7 @@ export class ClusterParts {
 
   async startReplicator(id: number, serverId: number, root: string): Promise<void> {
     const port = await freePort()
-    const where = [this.ensemble.connectString, root]
+    const where = [this.#wayToZooKeeper, root]
     const args = [...where, '--port', String(port), ...this.#options.replicatorArguments]
     const readyUrls = [`${urlOf(port)}/-/live`]
     const replicator = this.#daemon(`replicator ${id}`, port, 'backpack-replicator', args, readyUrls)
@@ -116,6 +117,8 @@ export class ClusterParts {
       parentDirectory: this.#directory.path,
       logPathOf: (id) => this.#logPath(`ZooKeeper ${id}`),
     })
+    const { connectString } = this.#ensemble
+    this.#wayToZooKeeper = (await this.#options.wayToZooKeeper?.(connectString)) ?? connectString
     for (const id of this.#ensemble.ids) {
       const member = zooKeeperMember(this.#ensemble, id)
       this.zookeepers.set(id, member)

@@ -1,6 +1,6 @@
 // A server behind a network that loses a direction, or both. As with TCP, nothing is lost for good: it arrives when the network is whole.
-import { connect, createServer, type Socket } from 'node:net'
-import { listenOnFreePort } from './listen-on-free-port.js'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 
 /** 'refused': connections end at once. The others are silent. */
 export type Partition = 'none' | 'both ways' | 'requests lost' | 'answers lost' | 'refused'
@@ -13,25 +13,30 @@ interface Pair {
 export class PartitionProxy {
   readonly #pairs = new Set<Pair>()
   #partition: Partition = 'none'
-  #port = 0
+  readonly #listener = createServer({ noDelay: true })
 
   private constructor() {}
 
-  /** Runs until the test ends. */
+  /** Runs until close(). */
   static async start(serverPort: number): Promise<PartitionProxy> {
     const proxy = new PartitionProxy()
-    const listener = createServer({ noDelay: true }, (client) => proxy.#accept(client, serverPort))
-    proxy.#port = await listenOnFreePort(listener)
+    proxy.#listener.on('connection', (client) => proxy.#accept(client, serverPort))
+    await once(proxy.#listener.listen(0, '127.0.0.1'), 'listening')
     return proxy
   }
 
   get address(): string {
-    return `127.0.0.1:${this.#port}`
+    return `127.0.0.1:${(this.#listener.address() as AddressInfo).port}`
   }
 
   set(partition: Partition): void {
     this.#partition = partition
     for (const pair of this.#pairs) this.#apply(pair)
+  }
+
+  close(): void {
+    this.#listener.close()
+    this.set('refused')
   }
 
   #accept(client: Socket, port: number): void {

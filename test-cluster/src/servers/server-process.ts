@@ -2,6 +2,7 @@
 // owner.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { appendFileSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '../helpers/until.js'
 import { ProcessOutput } from './process-output.js'
 import { spawnGuarded } from './spawn-clean.js'
@@ -9,6 +10,8 @@ import { spawnGuarded } from './spawn-clean.js'
 /** A busy machine may take long. */
 const startMs = 60_000
 const stopMs = 15_000
+/** Asking more often takes the processor from the server that starts. */
+const askAgainMs = 20
 
 export interface ServerProcessOptions {
   readonly cwd?: string | undefined
@@ -68,8 +71,9 @@ export class ServerProcess {
 
   /** Resolves when `answers` is true. Rejects with the output when the server ends before that, or after `limitMs`. */
   async serves(what: string, answers: () => Promise<boolean>, limitMs = startMs): Promise<void> {
+    const hasStarted = async () => !this.running || (await answers()) || delay(askAgainMs, false)
     try {
-      await until(async () => !this.running || (await answers()), `${what} serves`, limitMs)
+      await until(hasStarted, `${what} serves`, limitMs)
     } catch (cause) {
       throw new Error(`${what} does not serve:\n${this.output}`, { cause })
     }

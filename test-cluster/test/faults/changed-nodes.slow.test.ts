@@ -3,34 +3,74 @@ import { cpSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pathOf } from '../../src/cluster/cluster-client.js'
+import type { Daemon } from '../../src/cluster/daemon.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { temporaryDirectory } from '../../src/helpers/temporary-directory.js'
 import { until } from '../../src/helpers/until.js'
 import { AcknowledgedUploads } from '../helpers/acknowledged-uploads.js'
+import { untilEqual } from '../helpers/equal-copies.js'
 
 const limitMs = fullFaults ? 900_000 : 180_000
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 1_100
+const missedPhotoBytes = 20_000
+/** Between two requests of a client, so that processes that start get the processor. */
+const restMs = 5
 
 describe('a store of a cluster in use', () => {
   let cluster: TestCluster
 
   beforeAll(async () => {
-    cluster = await TestCluster.start()
+    // Slow enough to be killed in the middle.
+    cluster = await TestCluster.start({ replicatorArguments: ['--bandwidth', '4mb'] })
   }, limitMs)
 
   afterAll(async () => {
     await cluster.close()
   })
 
+  async function usedBytes(): Promise<number> {
+    const { body } = await cluster.ask(cluster.store(4), { path: '/-/stats' })
+    return (JSON.parse(body.toString()) as { usedBytes: number }).usedBytes
+  }
+
+  /** Kills the replicator that fills store 4, or the store. Returns how often that was before the store had `wholeBytes`. */
+  async function killRefill(kills: number, wholeBytes: number): Promise<number> {
+    for (let kill = 0; kill < kills; kill++) {
+      // Some kills come right after photos have arrived.
+      const bytesMin = kill % 5 === 2 ? (await usedBytes()) + 50 * missedPhotoBytes : 0
+      let leader: Daemon | undefined
+      const isUnderWay = async () => {
+        await delay(100)
+        leader = await findRepairing()
+        return (await usedBytes()) >= Math.min(wholeBytes, leader === undefined ? wholeBytes : bytesMin)
+      }
+      await until(isUnderWay, 'the refill is under way', limitMs)
+      if (leader === undefined || (await usedBytes()) >= wholeBytes) return kill
+      await (kill % 2 === 0 ? leader : cluster.store(4)).restart()
+    }
+    return kills
+  }
+
+  async function findRepairing(): Promise<Daemon | undefined> {
+    for (const replicator of [cluster.replicator(1), cluster.replicator(2)]) {
+      const { body } = await cluster.ask(replicator, { path: '/-/metrics' })
+      if (/^backpack_replicator_repairing [1-9]/m.test(body.toString())) return replicator
+    }
+    return undefined
+  }
+
   it.each(['is emptied', 'is put back from a backup'])(
     'that %s is equal again, and no reader notices',
     async (what) => {
       const store = cluster.store(4)
-      const uploads = new AcknowledgedUploads(cluster, what)
+      const headers = () => ({ 'X-Backpack-Shard': '1' })
+      const uploads = new AcknowledgedUploads(cluster, what, { headers })
       const count = faultCount(`photos before a store ${what}`, { short: 200, full: 5_000 })
-      await uploads.several(count)
+      await uploads.several(60)
+      const isKnown = async () => (await cluster.ask(store, { path: '/-/lineage' })).body.includes('"node"')
+      await until(isKnown, 'a replicator knows the store')
       const backup = temporaryDirectory()
       await delay(copyAgeMs)
       cpSync(store.directory, backup, { recursive: true, preserveTimestamps: true })
@@ -40,6 +80,13 @@ describe('a store of a cluster in use', () => {
         expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
       }
       uploads.acknowledged.splice(0, deleted.length)
+      const missed = new AcknowledgedUploads(cluster, `${what}, missed`, {
+        headers,
+        sizeBytes: () => missedPhotoBytes,
+      })
+      await missed.several(count)
+      // Copies need not take exactly the room that the originals took.
+      const wholeBytes = (await usedBytes()) - (count * missedPhotoBytes) / 10
 
       let isOver = false
       const wrong = new Set<string>()
@@ -48,6 +95,8 @@ describe('a store of a cluster in use', () => {
           for (const { shardId, name } of kept) {
             const { status } = await cluster.read(shardId, name, { through })
             if (status !== 200) wrong.add(`a photo: ${status}`)
+            await uploads.one()
+            await delay(restMs)
           }
           for (const { shardId, name } of deleted) {
             const { status } = await cluster.read(shardId, name, { through })
@@ -56,21 +105,15 @@ describe('a store of a cluster in use', () => {
         }
       }
       const reading = [1, 2].map((through) => read(through))
-      uploads.start(2)
       await store.kill()
       rmSync(store.directory, { recursive: true })
       if (what !== 'is emptied')
         cpSync(backup, store.directory, { recursive: true, preserveTimestamps: true })
       await store.restart()
-      const kills = faultCount('replicators killed during a refill', { short: 2, full: 10 })
-      for (let killed = 0; killed < kills; killed++) {
-        const replicator = cluster.replicator(1 + (killed % 2))
-        await delay(500)
-        await replicator.kill()
-        await replicator.restart()
-      }
-      await uploads.stop()
-      await uploads.untilEverywhere(limitMs)
+      const kills = faultCount('kills of a refill', { short: 2, full: 10 })
+      const killed = await killRefill(kills, wholeBytes)
+      console.log(`${killed} kills came before the refill had ended`)
+      await expect.poll(usedBytes, { timeout: limitMs }).toBeGreaterThan(wholeBytes)
       const answersForAll = async () => {
         const answers = await Promise.all(
           deleted.map(({ shardId, name }) =>
@@ -84,6 +127,9 @@ describe('a store of a cluster in use', () => {
       await Promise.all(reading)
       expect([...wrong]).toEqual([])
       expect(uploads.refused).toEqual([])
+      await untilEqual(cluster, limitMs)
+      for (const each of [uploads, missed]) await each.untilEverywhere(limitMs)
+      if (fullFaults) expect(killed).toBe(kills)
     },
     limitMs,
   )

@@ -1,65 +1,96 @@
-// The network to a store, or to a server of the queue, is lost in one direction, in both, or refuses. Nobody waits long for it.
+// The network to a store, to a server of the queue or to ZooKeeper is lost in one direction, in both, or refuses. Nobody waits long for it.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { type Partition, PartitionProxy } from '../../src/helpers/partition-proxy.js'
 import { until } from '../../src/helpers/until.js'
 import { AcknowledgedUploads, oneCopy, type UploadsOptions } from '../helpers/acknowledged-uploads.js'
+import { passed } from '../helpers/at-once.js'
+import { untilEqual } from '../helpers/equal-copies.js'
 import { slowestMs } from '../helpers/slowest.js'
 
 const limitMs = fullFaults ? 900_000 : 240_000
 /** On a machine with other work, an answer takes longer than the 5 s that a request may wait for a silent server. */
 const slowestMsMax = 15_000
+const sessionsEndMs = 10_000
+const equalMsMax = 60_000
 const partitions: readonly Partition[] = ['both ways', 'requests lost', 'answers lost', 'refused']
 
 describe('a cluster whose network is torn', () => {
   let cluster: TestCluster
+  let zookeeper: PartitionProxy
+  const proxies: PartitionProxy[] = []
+
+  async function proxyBefore(address: string): Promise<PartitionProxy> {
+    const proxy = await PartitionProxy.start(Number(address.split(':').at(-1)))
+    proxies.push(proxy)
+    return proxy
+  }
 
   beforeAll(async () => {
-    cluster = await TestCluster.start()
+    cluster = await TestCluster.start({
+      wayToZooKeeper: async (server) => {
+        zookeeper = await proxyBefore(server)
+        return zookeeper.address
+      },
+    })
   }, limitMs)
 
   afterAll(async () => {
+    for (const proxy of proxies) proxy.close()
     await cluster.close()
   })
 
   async function goOnWhile(
     what: string,
-    tear: (partition: Partition) => void,
+    tear: (partition: Partition) => void | Promise<void>,
     options: UploadsOptions = {},
   ): Promise<void> {
     const count = faultCount(`uploads and reads while ${what}`, { short: 40, full: 1_000 })
     for (const partition of partitions) {
       const uploads = new AcknowledgedUploads(cluster, `${what}, ${partition}`, options)
       await uploads.several(10)
-      tear(partition)
-      uploads.start(4)
-      await until(() => uploads.acknowledged.length >= count, `${count} uploads were answered`, limitMs)
-      await uploads.stop()
+      const torn = tear(partition)
       let slowestReadMs = 0
-      for (const { name, shardId } of uploads.acknowledged.slice(0, 20)) {
-        const startedAtMs = performance.now()
-        expect((await cluster.read(shardId, name)).status, name).toBe(200)
-        slowestReadMs = Math.max(slowestReadMs, performance.now() - startedAtMs)
+      const read = async () => {
+        for (const { name, shardId } of uploads.acknowledged.slice(0, 20)) {
+          const startedAtMs = performance.now()
+          expect((await cluster.read(shardId, name)).status, name).toBe(200)
+          slowestReadMs = Math.max(slowestReadMs, performance.now() - startedAtMs)
+        }
       }
+      const use = () => Promise.all([read(), ...[1, 2, 3, 4].map(() => uploads.several(count / 8))])
+      // Before and after the daemons have noticed it.
+      await Promise.all([use(), torn])
+      await use()
       console.log(
         `${what}, ${partition}: slowest upload ${slowestMs(uploads).toFixed(0)} ms, read ${slowestReadMs.toFixed(0)} ms`,
       )
       expect(uploads.refused).toEqual([])
       expect(Math.max(slowestMs(uploads), slowestReadMs)).toBeLessThan(slowestMsMax)
-      tear('none')
-      const healedAtMs = performance.now()
+      const [, equalMs] = await Promise.all([tear('none'), untilEqual(cluster, limitMs)])
+      console.log(`equal again after ${(equalMs / 1_000).toFixed(1)} s`)
+      if (fullFaults) expect(equalMs).toBeLessThan(equalMsMax)
       await uploads.untilEverywhere(limitMs)
-      console.log(`equal again after ${((performance.now() - healedAtMs) / 1_000).toFixed(1)} s`)
     }
   }
 
   it(
     'serves while a store cannot be reached',
     async () => {
-      const proxy = await PartitionProxy.start(Number(new URL(cluster.store(4).url).port))
+      const proxy = await proxyBefore(cluster.store(4).url)
       await cluster.command('backpack-coordinator-add-server', '4', `http://${proxy.address}`)
-      await goOnWhile('store 4 is cut off', (partition) => proxy.set(partition))
+      // Otherwise the coordinators would avoid the store from the first partition on.
+      const headers = { 'X-Backpack-Shard': '1' }
+      const tear = async (partition: Partition) => {
+        proxy.set(partition)
+        if (partition !== 'none') return
+        for (const through of cluster.coordinators.keys()) {
+          const copies = async () => (await cluster.put('probe', 'x', { through, headers })).copies
+          await expect.poll(copies, { interval: 500 }).toBe(2)
+        }
+      }
+      await goOnWhile('store 4 is cut off', tear, { headers: () => headers })
     },
     limitMs,
   )
@@ -67,7 +98,7 @@ describe('a cluster whose network is torn', () => {
   it(
     'serves while a server of the queue cannot be reached',
     async () => {
-      const proxy = await PartitionProxy.start(Number(cluster.redis(1).address.split(':')[1]))
+      const proxy = await proxyBefore(cluster.redis(1).address)
       await cluster.admin(
         'queue',
         'set',
@@ -77,6 +108,25 @@ describe('a cluster whose network is torn', () => {
       await goOnWhile('a queue server is cut off', (partition) => proxy.set(partition), {
         headers: () => oneCopy,
       })
+    },
+    limitMs,
+  )
+
+  it(
+    'serves while ZooKeeper cannot be reached, says so, and follows it again afterwards',
+    async () => {
+      const saysAway = async () =>
+        (await cluster.ask(cluster.coordinator(1), { path: '/-/cluster' })).body.includes('ZOOKEEPER_AWAY')
+      const tear = async (partition: Partition) => {
+        zookeeper.set(partition)
+        await expect.poll(saysAway, { interval: 200 }).toBe(partition !== 'none')
+        if (fullFaults && partition !== 'none') await passed(sessionsEndMs)
+      }
+      await goOnWhile('ZooKeeper is cut off', tear, { headers: () => oneCopy })
+      await cluster.command('backpack-coordinator-disable-shard', '2')
+      for (const id of cluster.coordinators.keys())
+        await until(async () => (await cluster.statsOf(id)).writable_shards === 2, 'it follows the model')
+      if (fullFaults) await cluster.admin('repair', '--watch')
     },
     limitMs,
   )

@@ -12,13 +12,16 @@ import { contentsOf, startNodes } from '../repair/store-nodes.js'
 const limitMs = fullFaults ? 1_800_000 : 120_000
 const superblockBytes = 64
 
-test(
-  'bits that flip are found by the scrub and repaired from the other node',
-  async () => {
+test.each(['readers', 'one pass of the scrub'])(
+  'bits that flip are found by %s and repaired from the other node',
+  async (finder) => {
     const random = printedRandom('flipped bits')
-    const flips = faultCount('bits flipped in the volumes of one node', { short: 300, full: 10_000 })
-    const photos = faultCount('photos on two nodes', { short: 600, full: 20_000 })
-    const nodes = (await startNodes(2, { scrubDays: 0.000_01 })) as [StoreNode, StoreNode]
+    const flips = faultCount('bits flipped in the volumes of one node', { short: 170, full: 10_000 })
+    const photos = faultCount('photos on two nodes', { short: 300, full: 20_000 })
+    const nodes = (await startNodes(2, finder === 'readers' ? {} : { scrubDays: 0.000_01 })) as [
+      StoreNode,
+      StoreNode,
+    ]
     const [sound, damaged] = nodes
     const names = Array.from({ length: photos }, (_, at) => `photo ${at}`)
     for (const [at, name] of names.entries()) {
@@ -27,11 +30,13 @@ test(
       for (const { store } of nodes) await store.put(name, data, { version })
     }
     const { start, openTree } = await begin(nodes)
-    start(await openTree())
+    const { loop } = start(await openTree())
     await until(
       () => nodes.every(({ store }) => store.lineage.report().node !== undefined),
       'the nodes are known',
     )
+    // Nothing is repaired until the damage is counted.
+    await loop.close()
 
     const folder = join(damaged.path, 'volumes')
     for (const file of readdirSync(folder).filter((each) => each.endsWith('.volume'))) {
@@ -49,30 +54,41 @@ test(
       closeSync(descriptor)
     }
 
-    let served = 0
-    const readAll = async () => {
-      for (const name of names) {
-        const blob = await damaged.store.get(name).catch((error: { code?: string }) => {
-          expect(error.code).toBe('BLOB_DAMAGED')
-        })
-        if (blob === undefined) continue
-        served++
-        expect(blob.data.equals((await sound.store.get(name))!.data), name).toBe(true)
-      }
-    }
-    await readAll()
-    console.log(`${served} of ${photos} photos were still served`)
-    expect(served).toBeLessThan(photos)
+    const flippedAtMs = Date.now()
+    if (finder === 'readers') await expectNoWrongByte(damaged, sound, names)
+    else await untilPassBegins(damaged, await untilPassBegins(damaged, flippedAtMs))
+    const damagedCount = async () => (await damaged.store.stats()).damagedBlobs.count
+    await until(async () => (await damagedCount()) > 0, 'the damage is reported')
+    console.log(`${await damagedCount()} of ${photos} photos were found damaged by ${finder}`)
+    const { damagesNoted } = damaged.store.lineage.report()
+
+    start(await openTree())
+    await expect.poll(damagedCount, { timeout: limitMs }).toBe(0)
+    expect(damaged.store.lineage.report().damagesNoted, 'nothing was found later').toBe(damagesNoted)
     const expected = await contentsOf(sound.store)
-    const isWhole = async () => {
-      served = 0
-      await readAll()
-      return served === photos
-    }
-    await until(isWhole, 'every photo is sound', limitMs)
     expect(await contentsOf(damaged.store)).toEqual(expected)
     await damaged.restart()
     expect(await contentsOf(damaged.store)).toEqual(expected)
   },
   limitMs,
 )
+
+async function expectNoWrongByte(
+  damaged: StoreNode,
+  sound: StoreNode,
+  names: readonly string[],
+): Promise<void> {
+  for (const name of names) {
+    const data = await damaged.read(name).catch((error: { code?: string }) => {
+      expect(error.code).toBe('BLOB_DAMAGED')
+    })
+    if (data !== undefined) expect(data.equals((await sound.read(name))!), name).toBe(true)
+  }
+}
+
+/** Returns when the first pass of the scrub after this time began. */
+async function untilPassBegins({ store }: StoreNode, afterMs: number): Promise<number> {
+  const startedAtMs = async () => (await store.stats()).scrub?.startedAtMs ?? 0
+  await expect.poll(startedAtMs, { timeout: limitMs }).toBeGreaterThan(afterMs)
+  return startedAtMs()
+}

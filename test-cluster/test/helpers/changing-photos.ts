@@ -1,0 +1,129 @@
+// Clients that upload, overwrite, delete and read while a cluster is harmed, and a model of what each photo may be afterwards.
+import type { HttpAnswer, HttpQuestion } from '../../src/cluster/cluster-client.js'
+import type { TestCluster } from '../../src/cluster/test-cluster.js'
+import type { SeededRandom } from '../../src/helpers/seeded-random.js'
+import { oneCopy } from './acknowledged-uploads.js'
+import { atOnce } from './at-once.js'
+
+/** A photo repeats its text. */
+type Content = { readonly text: string; readonly sizeBytes: number } | 'deleted'
+
+interface Photo {
+  readonly name: string
+  readonly shardId: string
+  /** All that was asked for, in order. */
+  readonly contents: Content[]
+  /** The place of the last one that was acknowledged. Those after it may have happened or not. */
+  acknowledgedAt: number
+}
+
+/** Above 1 MiB a photo takes other ways through coordinators and stores. */
+const largeBytes = 1_100_000
+
+export class ChangingPhotos {
+  readonly counts = { uploads: 0, overwrites: 0, deletes: 0, reads: 0, refused: 0, broken: 0 }
+  readonly problems: string[] = []
+  readonly #cluster: TestCluster
+  readonly #random: SeededRandom
+  /** Without those that a client uses now, so that the changes of a photo have an order. */
+  readonly #photos: Photo[] = []
+  #number = 0
+
+  constructor(cluster: TestCluster, random: SeededRandom) {
+    this.#cluster = cluster
+    this.#random = random
+  }
+
+  /** Reads do not count. */
+  get acknowledged(): number {
+    return this.counts.uploads + this.counts.overwrites + this.counts.deletes
+  }
+
+  /** Any request, through any coordinator that runs. */
+  async step(): Promise<void> {
+    const random = this.#random
+    const { length } = this.#photos
+    // The copies of the latest photos may still be on their way.
+    const from = random.chance(0.5) ? 0 : Math.max(0, length - 20)
+    const [photo] = random.chance(0.4) ? [] : this.#photos.splice(random.between(from, length - 1), 1)
+    if (photo === undefined) return this.#upload()
+    if (random.chance(0.25)) await this.#read(photo)
+    else await this.#change(photo, random.chance(0.3) ? 'deleted' : this.#newContent())
+    this.#photos.push(photo)
+  }
+
+  /** Reads every photo from every node of its shard. */
+  async checkNodes(): Promise<void> {
+    await atOnce(4, this.#photos, async (photo) => {
+      for (const id of this.#cluster.nodesOf(photo.shardId)) {
+        const answer = await this.#cluster.getFrom(id, photo.name)
+        this.#check(photo, photo.acknowledgedAt, answer, `store ${id}`)
+      }
+    })
+  }
+
+  async #upload(): Promise<void> {
+    const content = this.#newContent()
+    const name = `photo-${this.#number}`
+    const answer = await this.#put(name, content, {})
+    if (answer?.status !== 200) return
+    const shardId = String(answer.headers['x-backpack-shard'])
+    this.#photos.push({ name, shardId, contents: [content], acknowledgedAt: 0 })
+    this.counts.uploads++
+  }
+
+  async #change(photo: Photo, content: Content): Promise<void> {
+    const { name, shardId, contents } = photo
+    contents.push(content)
+    const answer = await (content === 'deleted'
+      ? this.#ask({ method: 'DELETE', path: `/${shardId}:${name}` })
+      : this.#put(name, content, { 'X-Backpack-Shard': shardId }))
+    if (answer === undefined) return
+    if (answer.status >= 300) {
+      this.problems.push(`${name}: a change got ${answer.status} ${answer.body.toString()}`)
+      return
+    }
+    photo.acknowledgedAt = contents.length - 1
+    this.counts[content === 'deleted' ? 'deletes' : 'overwrites']++
+  }
+
+  /** A node that was away may still have an earlier version, so all of them are right here. */
+  async #read(photo: Photo): Promise<void> {
+    const answer = await this.#ask({ path: `/${photo.shardId}:${photo.name}` })
+    if (answer === undefined) return
+    this.#check(photo, 0, answer, 'a coordinator')
+    this.counts.reads++
+  }
+
+  #check({ name, contents }: Photo, from: number, { status, body }: HttpAnswer, who: string): void {
+    const allowed = contents.slice(from)
+    const fits = (content: Content) =>
+      content === 'deleted' ? status === 410 : status === 200 && body.equals(bytesOf(content))
+    if (allowed.some(fits)) return
+    const given = `${status} ${body.toString('utf8', 0, 40)}`
+    this.problems.push(`${name}: ${who} gives ${given}, and none of ${JSON.stringify(allowed)}`)
+  }
+
+  #newContent(): Content {
+    const sizeBytes = this.#random.chance(0.001) ? largeBytes : this.#random.between(10, 2_000)
+    return { text: `${++this.#number} `, sizeBytes }
+  }
+
+  #put(name: string, content: Content, given: Record<string, string>): Promise<HttpAnswer | undefined> {
+    const headers = { ...given, ...(this.#random.chance(0.2) ? oneCopy : {}) }
+    return this.#ask({ method: 'PUT', path: `/${name}`, body: bytesOf(content), headers })
+  }
+
+  /** Undefined if the client must try again. */
+  async #ask(question: HttpQuestion): Promise<HttpAnswer | undefined> {
+    const running = [...this.#cluster.coordinators.values()].filter((each) => each.running)
+    const answer = await this.#cluster.ask(this.#random.pick(running), question).catch(() => undefined)
+    if (answer !== undefined && answer.status < 500) return answer
+    this.counts[answer === undefined ? 'broken' : 'refused']++
+    return undefined
+  }
+}
+
+function bytesOf(content: Content): Buffer {
+  return content === 'deleted' ? Buffer.alloc(0) : Buffer.alloc(content.sizeBytes, content.text)
+}

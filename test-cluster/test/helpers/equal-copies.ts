@@ -1,0 +1,25 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { TestCluster } from '../../src/cluster/test-cluster.js'
+import { until } from '../../src/helpers/until.js'
+
+const totalPath = `/-/digest?before=${2 ** 48}&total=1`
+/** A store makes one digest at a time, and replicators need some, too. */
+const askEveryMs = 500
+
+/** Resolves when the nodes of each shard have the same photos and tombstones, acknowledged or not. Returns how many ms that took. */
+export async function untilEqual(cluster: TestCluster, limitMs: number): Promise<number> {
+  const startedAtMs = performance.now()
+  for (const [shardId, nodes] of cluster.shards) {
+    const areEqual = async () => {
+      const answers = await Promise.all(
+        nodes.map((id) => cluster.ask(cluster.store(id), { path: totalPath })),
+      )
+      const totals = new Set(answers.map(({ body }) => body.toString().trim()))
+      if (totals.size === 1 && answers.every(({ status }) => status === 200)) return true
+      await delay(askEveryMs)
+      throw new Error([...totals].join('\n'))
+    }
+    await until(areEqual, `the nodes of shard ${shardId} are equal`, limitMs)
+  }
+  return performance.now() - startedAtMs
+}
