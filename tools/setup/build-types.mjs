@@ -23,6 +23,7 @@ const privatePackages = [
   'http-server',
   'protocol',
   'store-client',
+  'transfer',
 ]
 
 const packagesFolder = join(workspaceRoot, 'packages')

@@ -29,10 +29,14 @@ const siblingsAllowed = new Map([
   ['protocol', []],
   ['http-server', []],
   ['store-client', ['protocol']],
-  ['store', ['command-line', 'http-server', 'protocol', 'store-client']],
+  ['transfer', ['command-line', 'protocol', 'store-client']],
+  ['store', ['command-line', 'http-server', 'protocol', 'store-client', 'transfer']],
   ['cluster-model', ['protocol']],
   ['gateway', ['cluster-model', 'http-server', 'protocol', 'store-client']],
-  ['coordinator', ['cluster-model', 'command-line', 'gateway', 'http-server', 'protocol', 'store-client']],
+  [
+    'coordinator',
+    ['cluster-model', 'command-line', 'gateway', 'http-server', 'protocol', 'store-client', 'transfer'],
+  ],
   ['replicator', ['cluster-model', 'command-line', 'http-server', 'protocol', 'store-client']],
 ])
 

@@ -77,6 +77,10 @@ export {
   type ProcessFilePlace,
 } from './process-file.js'
 export { ProcessLock, type ProcessLockOptions } from './process-lock.js'
+export { formatChecksum } from './format-checksum.js'
+export { guessContentType } from './guess-content-type.js'
+export { makeDirectory } from './make-directory.js'
+export { versionOfTime } from './version-of-time.js'
 export { problemsOf } from './problems-of.js'
 export { BodySeal, type ExpectedSeal, sealBody, SealCheck } from './body-seal.js'
 export { derivedKey, type KeyPurpose } from './derived-key.js'

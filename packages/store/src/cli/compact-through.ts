@@ -5,8 +5,7 @@ import { readText } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { CompactOptions, CompactResult } from '../compact/compactor.js'
 import { type CompactLine, compactLine, type CompactRequest, compactTarget } from '../server/compact-lines.js'
-import { checksumOfBytes } from '../transfer/client/checksum-of.js'
-import { Daemon, systemErrorOf } from '../transfer/client/daemon.js'
+import { checksumOfBytes, Daemon, systemErrorOf } from '@backpack/transfer'
 import { explainUrl, refusalOf } from './explain-url.js'
 
 const refusalBytesMax = 64 * 1024

@@ -1,8 +1,7 @@
 // Says what to do when a command cannot use the store at a URL, or needs the URL of a store that runs.
 import { CliError } from '@backpack/command-line'
 import { StoreError } from '../errors.js'
-import { refusalCode, refusalText } from '../transfer/client/refusal-text.js'
-import { connectionErrors } from '../transfer/import/http-target.js'
+import { connectionErrors, refusalCode, refusalText } from '@backpack/transfer'
 
 const secretAdvice =
   'Give the secret that the store has with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET. The clocks must agree, too.'

@@ -5,16 +5,18 @@ import { detailsOfAnswer, type NodeAnswer, readText } from '@backpack/store-clie
 import { pipeline as pipe, type Readable, Transform, type Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { crc32 } from 'node:zlib'
-import { type BlobAddress, showAddress } from '../transfer/client/blob-address.js'
-import { type Daemon, systemErrorOf } from '../transfer/client/daemon.js'
 import {
+  type BlobAddress,
+  type Daemon,
   droppedText,
   hasDropped,
   headersOf,
   noDetails,
   type PhotoDetails,
-} from '../transfer/client/photo-details.js'
-import { refusalText } from '../transfer/client/refusal-text.js'
+  refusalText,
+  showAddress,
+  systemErrorOf,
+} from '@backpack/transfer'
 
 const errorBytesMax = 64 * 1024
 

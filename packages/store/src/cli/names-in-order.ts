@@ -5,7 +5,7 @@ import { readText } from '@backpack/store-client'
 import { setTimeout } from 'node:timers/promises'
 import { type ListEntry, type ListOptions, parseLines } from '../names/list-options.js'
 import type { Store } from '../store.js'
-import { Daemon, systemErrorOf } from '../transfer/client/daemon.js'
+import { Daemon, systemErrorOf } from '@backpack/transfer'
 import { explainUrl, refusalOf } from './explain-url.js'
 
 const pageNames = 1_000

@@ -2,9 +2,8 @@
 // apart: the id of the store, or random bits if a coordinator gave the version. Copies keep it, so that every replica agrees
 // which of two needles is newer.
 import { versionPattern } from '@backpack/protocol'
-import { randomInt } from 'node:crypto'
 
-export { formatVersion } from '@backpack/protocol'
+export { formatVersion, versionOfTime } from '@backpack/protocol'
 
 /**
  * The latest time that a given version may have, in the year 10,854. No clock is that far ahead, and a store has room for 2^40
@@ -27,11 +26,6 @@ export function nextVersion({
 }): bigint {
   const presentMs = present === undefined ? -1 : versionMs(present)
   return (BigInt(Math.max(nowMs, presentMs + 1)) << 16n) | BigInt(storeId)
-}
-
-/** Returns a version for a blob that no store has given one. */
-export function versionOfTime(ms: number): bigint {
-  return (BigInt(ms) << 16n) | BigInt(randomInt(65_536))
 }
 
 /** The time part of a version, in milliseconds since 1970. */

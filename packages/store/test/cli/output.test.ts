@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { blobAddress, rawAddress, showAddress } from '../../src/transfer/client/blob-address.js'
+import { blobAddress, rawAddress, showAddress } from '@backpack/transfer'
 import { redisAddressArgument } from '../../src/cli/key-map-arguments.js'
 import { fromArgumentsOf2013 } from '../../src/cli/serve-2013.js'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { guessContentType } from '../../src/server/guess-content-type.js'
+import { guessContentType } from '@backpack/protocol'
 import { runDaemon } from '../helpers/daemon.js'
 
 const form = 'application/x-www-form-urlencoded'

@@ -1,5 +1,5 @@
 import { type Command, quietOption } from '@backpack/command-line'
-import { listName, ownFolder } from '../../transfer/export/own-folder.js'
+import { listName, ownFolder } from '@backpack/transfer'
 
 export const exportCommand: Command = {
   usage: 'export <directory> <target>',

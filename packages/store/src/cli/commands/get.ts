@@ -1,5 +1,5 @@
 import { clusterSecretOption, type Command, quietOption } from '@backpack/command-line'
-import { defaultUrl } from '../../transfer/client/blob-address.js'
+import { defaultUrl } from '@backpack/transfer'
 
 export const getCommand: Command = {
   usage: 'get <name>',

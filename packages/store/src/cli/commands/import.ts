@@ -5,7 +5,7 @@ import {
   quietOption,
   redisAccessOptions,
 } from '@backpack/command-line'
-import { detailsOptions } from './details-options.js'
+import { detailsOptions, treeOptions } from '@backpack/transfer'
 
 export const importCommand: Command = {
   usage: 'import [source] [directory]',
@@ -19,16 +19,7 @@ export const importCommand: Command = {
   },
   options: {
     url: { type: 'string', describe: 'Upload to this running store instead: http://host:port/' },
-    prefix: { type: 'string', describe: 'Put this before every name, such as photos/' },
-    'follow-links': {
-      type: 'boolean',
-      default: false,
-      describe: 'Store what symbolic links lead to, also outside of the tree',
-    },
-    'name-encoding': {
-      type: 'string',
-      describe: 'How to read names that are not UTF-8: latin1, cp850 (ZIP), shift_jis, gb18030, …',
-    },
+    ...treeOptions,
     'from-2013': {
       type: 'string',
       describe: 'Import this data directory of a 2013 store, left as it is',

@@ -1,5 +1,5 @@
 import { clusterSecretOption, type Command, jsonOption } from '@backpack/command-line'
-import { defaultUrl } from '../../transfer/client/blob-address.js'
+import { defaultUrl } from '@backpack/transfer'
 import { keyMapOptions } from './key-map-options.js'
 
 export const undeleteCommand: Command = {

@@ -1,6 +1,5 @@
 import { clusterSecretOption, type Command, jsonOption, quietOption } from '@backpack/command-line'
-import { detailsOptions } from './details-options.js'
-import { defaultUrl } from '../../transfer/client/blob-address.js'
+import { defaultUrl, detailsOptions } from '@backpack/transfer'
 
 export const uploadCommand: Command = {
   usage: 'upload <files..>',

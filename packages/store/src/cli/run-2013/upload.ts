@@ -7,10 +7,8 @@ import {
   readClusterSecret,
 } from '@backpack/command-line'
 import { urlOf } from '@backpack/protocol'
-import { rawAddress, showAddress } from '../../transfer/client/blob-address.js'
+import { checksumOfFile, Daemon, rawAddress, showAddress } from '@backpack/transfer'
 import { putBlob } from '../http-transfer.js'
-import { checksumOfFile } from '../../transfer/client/checksum-of.js'
-import { Daemon } from '../../transfer/client/daemon.js'
 import { findUploads, readUpload } from '../upload-sources.js'
 
 export async function upload(

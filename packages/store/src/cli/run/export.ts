@@ -12,16 +12,13 @@ import {
 } from '@backpack/command-line'
 import { realpath } from 'node:fs/promises'
 import * as z from 'zod'
-import { DirectorySink } from '../../transfer/export/directory-sink.js'
-import { listName, ownFolder } from '../../transfer/export/own-folder.js'
-import type { ExportSink } from '../../transfer/export/export-sink.js'
+import { DirectorySink, type ExportSink, isInside, listName, ownFolder } from '@backpack/transfer'
 import { FileOutput, StreamOutput } from '../../transfer/export/ndjson-outputs.js'
 import { NdjsonSink } from '../../transfer/export/ndjson-sink.js'
 import { type ExportSummary, runExport } from '../../transfer/export/run-export.js'
 import type { BlobInfo } from '../../blob/blob-info.js'
 import type { Store } from '../../store.js'
 import { openReadOnly } from '../open-store.js'
-import { isInside } from '../path-inside.js'
 
 const standardOutput = '-'
 

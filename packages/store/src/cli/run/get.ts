@@ -11,8 +11,7 @@ import {
 import { createWriteStream } from 'node:fs'
 import { rename, rm, stat } from 'node:fs/promises'
 import * as z from 'zod'
-import { blobAddress } from '../../transfer/client/blob-address.js'
-import { Daemon } from '../../transfer/client/daemon.js'
+import { blobAddress, Daemon } from '@backpack/transfer'
 import { headerLines } from '../describe-blob.js'
 import { type Answer, getBlob, type Transfer } from '../http-transfer.js'
 

@@ -2,7 +2,6 @@ import {
   CliError,
   parseArguments,
   pathArgument,
-  printNote,
   readClusterSecret,
   readRedisAccess,
   redisAccessArguments,
@@ -12,31 +11,33 @@ import {
 import { stat } from 'node:fs/promises'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
-import { DirectorySource } from '../../transfer/import/directory-source.js'
+import { encodeNewName } from '../../volume/blob-name.js'
+import {
+  adviceForTwoFolders,
+  detailsArguments,
+  detailsOf,
+  DirectorySource,
+  findSource,
+  HttpTarget,
+  importConcurrency,
+  type ImportSource,
+  type ImportTarget,
+  importWithReport,
+  isInside,
+  isUselessTarget,
+  nameEncodingArgument,
+  notAFolder,
+  notePrefix,
+  refuseStore,
+} from '@backpack/transfer'
 import { DataFiles2013 } from '../../transfer/import/from-2013/data-files.js'
 import { LogSource2013 } from '../../transfer/import/from-2013/log-source.js'
 import { RedisSource2013 } from '../../transfer/import/from-2013/redis-source.js'
-import { HttpTarget, isUselessTarget } from '../../transfer/import/http-target.js'
-import type { ImportSource } from '../../transfer/import/import-source.js'
-import type { ImportTarget } from '../../transfer/import/import-target.js'
-import { nameDecoder } from '../../transfer/import/name-encoding.js'
 import { NdjsonSource } from '../../transfer/import/ndjson-source.js'
-import { importConcurrency } from '../../transfer/import/run-import.js'
 import { StoreTarget } from '../../transfer/import/store-target.js'
-import { adviceForTwoFolders, findSource, notAFolder, refuseStore } from '../import-advice.js'
-import { detailsArguments, detailsOf } from '../details-arguments.js'
 import { explainUrl, lockedBy } from '../explain-url.js'
-import { importWithReport } from '../import-with-report.js'
 import { redisAddressArgument, refuseAccessAlone } from '../key-map-arguments.js'
 import { openWritable } from '../open-store.js'
-import { isInside } from '../path-inside.js'
-
-const nameEncodingArgument = z.string().transform((label, context) => {
-  const decode = nameDecoder(label)
-  if (decode !== undefined) return decode
-  context.addIssue({ code: 'custom', message: 'must be an encoding from before UTF-8, such as latin1' })
-  return z.NEVER
-})
 
 const schema = z.object({
   source: pathArgument.optional(),
@@ -63,11 +64,7 @@ export async function runImportCommand(given: unknown, signal: AbortSignal): Pro
   const places = placesOf(args)
   await refuseNesting(places, args.report)
   if (!places.is2013) await refuseStore(places.from, places.directory)
-  if (/[\p{L}\p{N}]$/u.test(args.prefix ?? '')) {
-    printNote(
-      `Note: names begin with ${args.prefix} and no slash. For a folder, add: --prefix ${args.prefix}/`,
-    )
-  }
+  notePrefix(args.prefix)
   const source = await openSource(places, args)
   try {
     const target = await openTarget(places, args)
@@ -171,7 +168,7 @@ async function openTarget(
 ): Promise<ImportTarget> {
   if (url !== undefined) {
     const secret = await readClusterSecret(clusterSecretFile)
-    return new HttpTarget(url, { connectionsMax: importConcurrency, secret })
+    return new HttpTarget(url, { connectionsMax: importConcurrency, secret, checkName: encodeNewName })
   }
   try {
     return new StoreTarget(await openWritable(directory, { quiet: quiet || json }))

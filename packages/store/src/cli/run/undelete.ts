@@ -13,7 +13,7 @@ import {
 import { versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import type { BlobInfo } from '../../blob/blob-info.js'
-import { defaultUrl } from '../../transfer/client/blob-address.js'
+import { defaultUrl } from '@backpack/transfer'
 import type { DeletedVersions } from '../../undelete/deleted-versions.js'
 import { formatVersion } from '../../volume/blob-version.js'
 import { describeBlob } from '../describe-blob.js'

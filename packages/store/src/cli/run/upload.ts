@@ -15,12 +15,17 @@ import {
 } from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
 import * as z from 'zod'
-import { blobAddress, readAddress, showAddress } from '../../transfer/client/blob-address.js'
-import { detailsArguments, detailsOf } from '../details-arguments.js'
+import {
+  blobAddress,
+  checksumOfFile,
+  Daemon,
+  detailsArguments,
+  detailsOf,
+  hasCode,
+  readAddress,
+  showAddress,
+} from '@backpack/transfer'
 import { putBlob } from '../http-transfer.js'
-import { checksumOfFile } from '../../transfer/client/checksum-of.js'
-import { Daemon } from '../../transfer/client/daemon.js'
-import { StoreError } from '../../errors.js'
 import { findUploads, readUpload, type Upload } from '../upload-sources.js'
 
 const uploadsAtOnce = 4
@@ -119,7 +124,7 @@ async function uploadOne(
     else printLine(`Stored ${stored.url} (${formatBytes(sizeBytes)})`)
     return undefined
   } catch (error) {
-    if (error instanceof StoreError && error.code === 'LENGTH_MISMATCH') return error.message
+    if (hasCode(error, 'LENGTH_MISMATCH')) return error.message
     if (!(error instanceof CliError) || error.advice !== undefined || signal.aborted) throw error
     return error.message
   }

@@ -1,7 +1,5 @@
 // Exports blobs as lines of JSON, the data in Base64. Large blobs are written piece by piece.
-import type { ScanEntry } from '../../scan.js'
-import type { ExportSink } from './export-sink.js'
-import { factsOf } from './photo-facts.js'
+import { type ExportSink, factsOf, type PhotoEntry } from '@backpack/transfer'
 
 export interface NdjsonOutput {
   /** Resolves when more may be written. */
@@ -22,12 +20,12 @@ export class NdjsonSink implements ExportSink {
     this.#output = output
   }
 
-  async write({ info, data, open }: ScanEntry): Promise<'written'> {
+  async write({ info, data, open }: PhotoEntry): Promise<'written'> {
     const start = `${JSON.stringify(factsOf(info)).slice(0, -1)},"dataBase64":"`
     const end = '"}\n'
     if (data === undefined) {
       await this.#output.write(start)
-      await this.#writeBase64(open() as AsyncIterable<Buffer>)
+      await this.#writeBase64(open())
       await this.#output.write(end)
     } else {
       await this.#output.write(start + data.toString('base64') + end)

@@ -1,7 +1,7 @@
 // Gives every blob of a store to a sink, in the order of the volumes.
 import type { BlobInfo } from '../../blob/blob-info.js'
 import type { Store } from '../../store.js'
-import type { ExportOutcome, ExportSink } from './export-sink.js'
+import type { ExportOutcome, ExportSink } from '@backpack/transfer'
 
 export interface ExportSummary {
   readonly blobs: number

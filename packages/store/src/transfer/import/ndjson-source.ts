@@ -4,8 +4,13 @@ import fs from 'node:fs/promises'
 import { crc32 } from 'node:zlib'
 import { StoreError } from '../../errors.js'
 import { encodeNewName } from '../../volume/blob-name.js'
-import { factsSchema, type ReadFacts } from '../export/photo-facts.js'
-import type { ImportFinding, ImportItem, ImportSource } from './import-source.js'
+import {
+  factsSchema,
+  type ImportFinding,
+  type ImportItem,
+  type ImportSource,
+  type ReadFacts,
+} from '@backpack/transfer'
 
 /** No text in JSON can contain this, because its quotes would be escaped. */
 const dataStart = Buffer.from(',"dataBase64":"')

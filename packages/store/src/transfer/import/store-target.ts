@@ -1,7 +1,8 @@
 // Imports into a data directory that no daemon has open.
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import type { ImportTarget, TargetBlob, TargetPut } from './import-target.js'
+import { encodeNewName } from '../../volume/blob-name.js'
+import type { ImportTarget, TargetBlob, TargetPut } from '@backpack/transfer'
 
 export class StoreTarget implements ImportTarget {
   readonly #store: Store
@@ -9,6 +10,10 @@ export class StoreTarget implements ImportTarget {
   /** Takes over the store: close() closes it. */
   constructor(store: Store) {
     this.#store = store
+  }
+
+  checkName(name: string): void {
+    encodeNewName(name)
   }
 
   head(name: string): Promise<TargetBlob | undefined> {

@@ -2,11 +2,14 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { NameHash } from '../../../src/key-map/name-hash.js'
-import { ExportList, type ListOptions, listPath } from '../../../src/transfer/export/export-list.js'
-import { escapedSegments } from '../../../src/transfer/export/export-path.js'
-import { LineIndex } from '../../../src/transfer/export/line-index.js'
-import { listLine } from '../../../src/transfer/export/listed-photo.js'
+import {
+  escapedSegments,
+  ExportList,
+  LineIndex,
+  listLine,
+  type ListOptions,
+  listPath,
+} from '@backpack/transfer'
 import type { Store } from '../../../src/index.js'
 import { openStore } from '../../helpers/open-store.js'
 
@@ -31,7 +34,7 @@ test('the last line for a path counts, also if all paths have the same place in 
   const store = await openStore()
   const target = makeTarget()
   const names = ['a', 'b', 'deep/c', 'line\u2028', '\u{1F600}']
-  const index = () => new LineIndex(new NameHash(Buffer.alloc(8), 1))
+  const index = () => new LineIndex(() => Buffer.alloc(5))
   const first = await openList(target, { index: index() })
   for (const name of names) await first.add(name, await lineOf(store, name, 'first'))
   await first.add('b', await lineOf(store, 'b', 'second'))

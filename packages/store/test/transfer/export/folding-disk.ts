@@ -1,7 +1,7 @@
 // The files of a disk like exFAT: it takes names for the same that differ in case or Unicode form, and refuses some characters.
 import fs from 'node:fs/promises'
 import { basename, dirname, join, relative } from 'node:path'
-import type { TargetFiles } from '../../../src/transfer/export/target-disk.js'
+import type { TargetFiles } from '@backpack/transfer'
 
 const refused = /[:*?"<>|\\]/
 

@@ -2,7 +2,7 @@
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'
-import { HttpTarget } from '../../../src/transfer/import/http-target.js'
+import { HttpTarget } from '@backpack/transfer'
 
 test.each(['seconds', 'a date'])('the import waits as long as it is asked to in %s', async (form) => {
   let freeAtMs: number | undefined

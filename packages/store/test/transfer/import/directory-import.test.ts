@@ -4,11 +4,15 @@ import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../../src/index.js'
-import { DirectorySource } from '../../../src/transfer/import/directory-source.js'
-import { HttpTarget } from '../../../src/transfer/import/http-target.js'
-import type { ImportFinding, ImportSource } from '../../../src/transfer/import/import-source.js'
-import type { ImportTarget } from '../../../src/transfer/import/import-target.js'
-import { importConcurrency, runImport } from '../../../src/transfer/import/run-import.js'
+import {
+  DirectorySource,
+  HttpTarget,
+  importConcurrency,
+  type ImportFinding,
+  type ImportSource,
+  type ImportTarget,
+  runImport,
+} from '@backpack/transfer'
 import { StoreTarget } from '../../../src/transfer/import/store-target.js'
 import { runDaemon } from '../../helpers/daemon.js'
 import { openStore } from '../../helpers/open-store.js'

@@ -1,7 +1,12 @@
-import { noDetails, type PhotoDetails } from '../../../src/transfer/client/photo-details.js'
-import type { ImportSource } from '../../../src/transfer/import/import-source.js'
-import type { ImportTarget } from '../../../src/transfer/import/import-target.js'
-import { type ImportResult, type ImportSummary, runImport } from '../../../src/transfer/import/run-import.js'
+import {
+  type ImportResult,
+  type ImportSource,
+  type ImportSummary,
+  type ImportTarget,
+  noDetails,
+  type PhotoDetails,
+  runImport,
+} from '@backpack/transfer'
 
 export interface ImportRun {
   readonly summary: ImportSummary

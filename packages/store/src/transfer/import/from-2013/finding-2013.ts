@@ -1,9 +1,8 @@
 // Turns a blob of a 2013 store into an item to import, or into the reason why it cannot be imported.
 import { StoreError } from '../../../errors.js'
 import { encodeNewName } from '../../../volume/blob-name.js'
-import { guessContentType } from '../../../server/guess-content-type.js'
-import type { ImportFinding, ImportRefusal } from '../import-source.js'
-import { showBytes } from '../show-bytes.js'
+import { guessContentType } from '@backpack/protocol'
+import { type ImportFinding, type ImportRefusal, showBytes } from '@backpack/transfer'
 import type { DataFiles2013 } from './data-files.js'
 import { decodeRawName, formatLocation, type Location2013 } from './names-2013.js'
 

@@ -1,8 +1,7 @@
 // Imports a 2013 store from its index logs alone, for a store whose Redis is lost. The newest record of each name counts. Every
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
 import fs from 'node:fs/promises'
-import { showBytes } from '../show-bytes.js'
-import type { ImportFinding, ImportSource } from '../import-source.js'
+import { type ImportFinding, type ImportSource, showBytes } from '@backpack/transfer'
 import type { DataFiles2013 } from './data-files.js'
 import { type Blob2013, findingOf, refuse2013, refuseCollision } from './finding-2013.js'
 import { type MetaLogContents, parseMetaLog } from './meta-log.js'

@@ -1,6 +1,5 @@
 // Imports the blobs to which the Redis of a 2013 store points. Its clients could read exactly these.
-import type { ImportFinding, ImportSource } from '../import-source.js'
-import { showBytes } from '../show-bytes.js'
+import { type ImportFinding, type ImportSource, showBytes } from '@backpack/transfer'
 import type { DataFiles2013 } from './data-files.js'
 import { type Blob2013, findingOf, originOf, refuse2013, refuseCollision } from './finding-2013.js'
 import { decodeRawName, isLater } from './names-2013.js'

@@ -1,5 +1,5 @@
 // Refuses what cannot be imported, with the command that does what was probably meant.
-import { CliError } from '@backpack/command-line'
+import { CliError, printNote } from '@backpack/command-line'
 import fs from 'node:fs/promises'
 import { basename, join, resolve } from 'node:path'
 
@@ -38,6 +38,15 @@ export function adviceForTwoFolders(folders: readonly [string, string]): string 
     return `backpack import ${shellWord(folder)} ./photos-store --prefix ${prefix}`
   })
   return ['The data directory comes last. To import both folders into a new store:', ...commands].join('\n')
+}
+
+/** There is no way back once all names begin with `photos` instead of `photos/`. */
+export function notePrefix(prefix = ''): void {
+  if (/[\p{L}\p{N}]$/u.test(prefix)) {
+    printNote(
+      `Note: names begin with ${prefix} and no slash. For a folder, add: --prefix ${prefix}/`,
+    )
+  }
 }
 
 async function isStore(folder: string): Promise<boolean> {

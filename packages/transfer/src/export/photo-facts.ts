@@ -1,8 +1,7 @@
 // Everything that a store knows of a photo besides its data, as JSON. Both forms of an export use it.
 import * as z from 'zod'
-import type { BlobInfo } from '../../blob/blob-info.js'
-import { formatVersion } from '../../volume/blob-version.js'
-import { formatChecksum } from '../../volume/format-checksum.js'
+import type { PhotoInfo } from '../photo-info.js'
+import { formatChecksum, formatVersion } from '@backpack/protocol'
 
 export interface PhotoFacts {
   readonly name: string
@@ -18,7 +17,7 @@ export interface PhotoFacts {
   readonly expiresAt?: string
 }
 
-export function factsOf(info: BlobInfo): PhotoFacts {
+export function factsOf(info: PhotoInfo): PhotoFacts {
   const { name, sizeBytes, contentType, version, checksum, modifiedAtMs, headers, expiresAtMs } = info
   return {
     name,
@@ -59,6 +58,6 @@ export const factsSchema = z
 
 /** What an export says of a photo, in the form of the store. */
 export type ReadFacts = Pick<
-  BlobInfo,
+  PhotoInfo,
   'name' | 'sizeBytes' | 'contentType' | 'checksum' | 'modifiedAtMs' | 'headers' | 'expiresAtMs'
 >

@@ -1,12 +1,10 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
 // or that the disk does not take, gets another path, and links that are already in the target are not followed.
-import { nodeDiskFiles } from '../../disk/disk-files.js'
-import { makeDirectory } from '../../disk/make-directory.js'
+import { makeDirectory } from '@backpack/protocol'
 import { randomUUID } from 'node:crypto'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
-import type { BlobInfo } from '../../blob/blob-info.js'
-import type { ScanEntry } from '../../scan.js'
+import type { PhotoEntry, PhotoInfo } from '../photo-info.js'
 import { escapedSegments, exportPathOf } from './export-path.js'
 import { ExportList } from './export-list.js'
 import type { ExportOutcome, ExportSink } from './export-sink.js'
@@ -64,7 +62,7 @@ export class DirectorySink implements ExportSink {
   /** Makes the target if it is missing. */
   static async open(target: string, options: DirectorySinkOptions = {}): Promise<DirectorySink> {
     const { files = fs } = options
-    await makeDirectory(target, nodeDiskFiles)
+    await makeDirectory(target)
     const folder = join(target, ownFolder)
     await files.mkdir(folder).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EEXIST') throw error
@@ -86,7 +84,7 @@ export class DirectorySink implements ExportSink {
     return this.#listed
   }
 
-  async write(entry: ScanEntry): Promise<ExportOutcome> {
+  async write(entry: PhotoEntry): Promise<ExportOutcome> {
     const { info } = entry
     await this.#writePart(entry)
     const path = exportPathOf(info.name, { folds: this.#disk.folds })
@@ -103,11 +101,11 @@ export class DirectorySink implements ExportSink {
   }
 
   /** Writes the blob to a temporary file first, so that an interrupted export leaves no half blob under its name. */
-  async #writePart({ info, data, open }: ScanEntry): Promise<void> {
+  async #writePart({ info, data, open }: PhotoEntry): Promise<void> {
     const file = await this.#files.open(this.#partPath, 'wx')
     try {
       if (data !== undefined) await file.writeFile(data)
-      else for await (const part of open() as AsyncIterable<Buffer>) await file.writeFile(part)
+      else for await (const part of open()) await file.writeFile(part)
       const modifiedAt = new Date(info.modifiedAtMs)
       await file.utimes(modifiedAt, modifiedAt)
     } catch (error) {
@@ -119,7 +117,7 @@ export class DirectorySink implements ExportSink {
   }
 
   /** Moves the temporary file to its path, or says why it cannot be there. */
-  async #place(segments: readonly string[], info: BlobInfo): Promise<Placed> {
+  async #place(segments: readonly string[], info: PhotoInfo): Promise<Placed> {
     try {
       const problem = await this.#makeFolders(segments.slice(0, -1))
       if (problem !== undefined) return { problem }
@@ -176,7 +174,7 @@ export class DirectorySink implements ExportSink {
   }
 
   /** Lists what the file cannot hold. If the list has an earlier photo of this name, it no longer holds. */
-  async #note(info: BlobInfo): Promise<void> {
+  async #note(info: PhotoInfo): Promise<void> {
     const needed = needsLine(info)
     if (needed) this.#listed++
     if (needed || (await this.#list.find(info.name)) !== undefined)

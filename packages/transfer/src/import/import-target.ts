@@ -1,9 +1,9 @@
 // The interface to the target of an import: a data directory, or a daemon over HTTP.
-import type { BlobInfo } from '../../blob/blob-info.js'
+import type { PhotoInfo } from '../photo-info.js'
 import type { PhotoDetails } from '../client/photo-details.js'
 
 /** The checksum is the CRC-32 of the data. */
-export type TargetBlob = Pick<BlobInfo, 'sizeBytes' | 'checksum' | 'contentType' | 'headers' | 'expiresAtMs'>
+export type TargetBlob = Pick<PhotoInfo, 'sizeBytes' | 'checksum' | 'contentType' | 'headers' | 'expiresAtMs'>
 
 export interface TargetPut extends PhotoDetails {
   readonly name: string
@@ -21,6 +21,8 @@ export interface TargetPut extends PhotoDetails {
 export interface ImportTarget {
   /** So many small blobs may be under way at once, because they go there together. It may change. Default: 0. */
   readonly smallAtOnceMax?: number
+  /** Throws if nothing can be stored under this name. */
+  checkName?(name: string): void
   /** Returns what is stored under a name. Returns undefined if there is nothing or if it was deleted. */
   head(name: string): Promise<TargetBlob | undefined>
   /** Stores a blob. Returns the checksum that the store computed. */

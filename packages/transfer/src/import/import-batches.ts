@@ -5,13 +5,13 @@ import {
   batchHeadTarget,
   type BatchRecord,
   batchTarget,
+  formatVersion,
+  headersInLines,
   onlyNewStatus,
   pathOfName,
   type ReceivedRecord,
 } from '@backpack/protocol'
 import { BatchTakers, GatheredRequests, recordOf, type StoreNode } from '@backpack/store-client'
-import { decodeDetails } from '../../volume/blob-details.js'
-import { formatVersion } from '../../volume/blob-version.js'
 import type { Daemon } from '../client/daemon.js'
 import type { TargetBlob, TargetPut } from './import-target.js'
 
@@ -99,7 +99,7 @@ function foundIn({ status, contentType, details, endSeconds, data }: ReceivedRec
     sizeBytes,
     checksum: Number.parseInt(checksum, 16),
     contentType: contentType === '' ? undefined : contentType,
-    headers: decodeDetails(details),
+    headers: headersInLines(details),
     expiresAtMs: endSeconds === 0 ? undefined : endSeconds * 1000,
   }
 }

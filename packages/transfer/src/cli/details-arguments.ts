@@ -2,7 +2,7 @@
 import { durationArgument } from '@backpack/command-line'
 import { type BlobHeaders, endSecondsMax, headersToKeep, messageOf } from '@backpack/protocol'
 import * as z from 'zod'
-import type { PhotoDetails } from '../transfer/client/photo-details.js'
+import type { PhotoDetails } from '../client/photo-details.js'
 
 const headerPattern = /^([^\s:]+):\s*(\S.*)$/s
 

@@ -2,8 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { constants, type Stats } from 'node:fs'
 import fs from 'node:fs/promises'
-import { encodeNewName } from '../../volume/blob-name.js'
-import { guessContentType } from '../../server/guess-content-type.js'
+import { guessContentType } from '@backpack/protocol'
 import { readSteadyFile } from '../client/read-steady-file.js'
 import { checksumOfBytes } from '../client/checksum-of.js'
 import { ExportList, listPath } from '../export/export-list.js'
@@ -113,7 +112,6 @@ export class DirectorySource implements ImportSource {
       open,
     }
     try {
-      encodeNewName(name)
       if (listed?.facts === undefined) return item
       const checksum = async () => Number.parseInt(await checksumOfBytes(open()), 16)
       const details = await detailsNow(listed.facts, { sizeBytes, modifiedAtMs, checksum })

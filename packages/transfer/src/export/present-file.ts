@@ -1,6 +1,6 @@
 // Decides about a file that is already at the path of a blob.
 import type { BigIntStats } from 'node:fs'
-import type { BlobInfo } from '../../blob/blob-info.js'
+import type { PhotoInfo } from '../photo-info.js'
 import { checksumOfFile } from '../client/checksum-of.js'
 
 /** `older`: replace only what an earlier export may have written. `keep`: replace nothing. `all`: replace everything. */
@@ -17,7 +17,7 @@ const roundingNs = 2_000n
 /** 'same': the file has the blob's bytes. 'replace other': it may have other ones, which the user should know. */
 export async function decideAbout(
   path: string,
-  { stats, info, rule }: { stats: BigIntStats; info: BlobInfo; rule: ReplaceRule },
+  { stats, info, rule }: { stats: BigIntStats; info: PhotoInfo; rule: ReplaceRule },
 ): Promise<Decision> {
   if (rule === 'all' || !stats.isFile()) return 'replace'
   const aheadMs = Number(stats.mtimeNs / nsPerMs) - info.modifiedAtMs

@@ -1,5 +1,12 @@
 // A daemon that a command sends blobs to or gets them from: a store or a coordinator, at a URL.
-import { type BatchRecord, codeOf, type ReceivedRecord, type Secret } from '@backpack/protocol'
+import {
+  type BatchRecord,
+  codeOf,
+  formatVersion,
+  type ReceivedRecord,
+  type Secret,
+  versionOfTime,
+} from '@backpack/protocol'
 import {
   askTogether,
   identifyStore,
@@ -11,7 +18,6 @@ import {
   StoreRequests,
 } from '@backpack/store-client'
 import { Readable } from 'node:stream'
-import { formatVersion, versionOfTime } from '../../volume/blob-version.js'
 
 const identityBytesMax = 4096
 const statsBytesMax = 1024 * 1024
@@ -23,6 +29,8 @@ export interface DaemonOptions {
   readonly connectionsMax: number
   /** The cluster secret. Every request is signed with it. */
   readonly secret: Secret | undefined
+  /** For a server that speaks another protocol. It gets no headers of Backpack. */
+  readonly isForeign?: boolean
 }
 
 export interface DaemonRequest extends Pick<StoreRequest, 'method' | 'checksum' | 'signal'> {
@@ -39,10 +47,12 @@ export interface RequestBody {
 export class Daemon implements AsyncDisposable {
   readonly #url: URL
   readonly #secret: Secret | undefined
+  readonly #isForeign: boolean
   readonly #requests: StoreRequests
   #storeUuid: Promise<string | undefined> | undefined
 
-  constructor(url: URL, { connectionsMax, secret }: DaemonOptions) {
+  constructor(url: URL, { connectionsMax, secret, isForeign = false }: DaemonOptions) {
+    this.#isForeign = isForeign
     this.#url = url
     this.#secret = secret
     this.#requests = new StoreRequests({
@@ -75,6 +85,7 @@ export class Daemon implements AsyncDisposable {
 
   /** The version that an upload of this size says if its sender gives none. */
   versionToSay(sizeBytes: number | undefined): bigint | undefined {
+    if (this.#isForeign) return undefined
     return this.#secret !== undefined || sizeBytes === 0 ? versionOfTime(Date.now()) : undefined
   }
 

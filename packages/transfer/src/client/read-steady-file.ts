@@ -1,7 +1,7 @@
 // Reads a file that somebody else may be writing to. Half of the old and half of the new file must never be stored as one blob.
 import type { PathLike } from 'node:fs'
 import fs from 'node:fs/promises'
-import { StoreError } from '../../errors.js'
+import { TransferError } from '../transfer-error.js'
 
 const readBytes = 256 * 1024
 
@@ -32,8 +32,8 @@ export async function* readSteadyFile(
   }
 }
 
-function changed(): StoreError {
-  return new StoreError(
+function changed(): TransferError {
+  return new TransferError(
     'LENGTH_MISMATCH',
     'The file changed while it was read, so it is not stored; try again when nobody writes to it',
   )

@@ -19,8 +19,8 @@ import {
   type ImportResult,
   type ImportSummary,
   runImport,
-} from '../transfer/import/run-import.js'
-import { formatChecksum } from '../volume/format-checksum.js'
+} from '../import/run-import.js'
+import { formatChecksum } from '@backpack/protocol'
 
 /** Only this many problems are shown one by one. --report writes all of them. */
 const troublesShownMax = 20

@@ -1,7 +1,7 @@
 // A line of the list beside exported files. A photo has one if its file does not say everything: if its name is not the path, if its
 // content type is not the one of its name, or if it has headers or an end. Pure.
-import type { BlobInfo } from '../../blob/blob-info.js'
-import { guessContentType } from '../../server/guess-content-type.js'
+import type { PhotoInfo } from '../photo-info.js'
+import { guessContentType } from '@backpack/protocol'
 import { escapedSegments } from './export-path.js'
 import { factsOf, factsSchema, type ReadFacts } from './photo-facts.js'
 
@@ -20,7 +20,7 @@ export function needsLine({ name, contentType, headers, expiresAtMs }: ReadFacts
 }
 
 /** `escaped` says why the name is not the path. */
-export function listLine(info: BlobInfo, escaped?: string): string {
+export function listLine(info: PhotoInfo, escaped?: string): string {
   const place =
     escaped === undefined ? undefined : { path: escapedSegments(info.name).join('/'), reason: escaped }
   return JSON.stringify({ ...factsOf(info), ...place })

@@ -1,11 +1,13 @@
 // The interface to the source of an import: a directory tree, or the data directory of a 2013 store.
-import type { BlobHeaders } from '../../volume/blob-details.js'
+import type { BlobHeaders } from '@backpack/protocol'
+
+/** A blob up to this size is read once, into memory. */
+export const smallBytesMax = 1024 * 1024
 
 export interface ImportItem {
   readonly kind: 'item'
   /** Where the blob comes from, as a text for people. */
   readonly origin: string
-  /** A valid name. */
   readonly name: string
   readonly sizeBytes: number
   readonly contentType: string | undefined

@@ -1,10 +1,9 @@
 // Imports one blob. If it is already stored, it is left alone. If it is small, it is read only once.
 import { crc32 } from 'node:zlib'
-import { StoreError } from '../../errors.js'
-import { versionOfTime } from '../../volume/blob-version.js'
-import { wholeChecksumBytesMax } from '../../volume/needle-format.js'
+import { hasCode, TransferError } from '../transfer-error.js'
+import { versionOfTime } from '@backpack/protocol'
 import { lacksDetails, type PhotoDetails } from '../client/photo-details.js'
-import type { ImportItem } from './import-source.js'
+import { type ImportItem, smallBytesMax } from './import-source.js'
 import type { ImportTarget, TargetBlob } from './import-target.js'
 
 export interface ImportedBlob {
@@ -27,7 +26,8 @@ export async function importBlob(
   item: ImportItem,
   { target, keep, details, signal }: ImportBlobOptions,
 ): Promise<ImportedBlob> {
-  const small = item.sizeBytes <= wholeChecksumBytesMax ? await readWhole(item) : undefined
+  target.checkName?.(item.name)
+  const small = item.sizeBytes <= smallBytesMax ? await readWhole(item) : undefined
   const present = await target.head(item.name)
   let about = { contentType: item.contentType, ...detailsOf(item, details) }
   if (present?.sizeBytes === item.sizeBytes) {
@@ -62,9 +62,9 @@ export async function importBlob(
   try {
     const stored = await (present === undefined ? putWithItsTime(item, put) : put(undefined))
     if (stored !== checksum)
-      throw new StoreError('BLOB_DAMAGED', 'The stored blob does not have the checksum of its source')
+      throw new TransferError('BLOB_DAMAGED', 'The stored blob does not have the checksum of its source')
   } catch (error) {
-    if (keep && error instanceof StoreError && error.code === 'PRECONDITION_FAILED') {
+    if (keep && hasCode(error, 'PRECONDITION_FAILED')) {
       return { outcome: 'kept', checksum: undefined }
     }
     throw error
@@ -103,7 +103,7 @@ async function putWithItsTime<T>(
   try {
     return await put(versionOfTime(modifiedAtMs))
   } catch (error) {
-    if (!(error instanceof StoreError && error.code === 'VERSION_CONFLICT')) throw error
+    if (!hasCode(error, 'VERSION_CONFLICT')) throw error
     return put(undefined)
   }
 }
@@ -141,7 +141,7 @@ async function readWhole(item: ImportItem): Promise<Buffer> {
     if (sizeBytes > item.sizeBytes) break
   }
   if (sizeBytes !== item.sizeBytes) {
-    throw new StoreError(
+    throw new TransferError(
       'LENGTH_MISMATCH',
       `It had ${item.sizeBytes} bytes when it was found, and now has not`,
     )

@@ -1,4 +1,4 @@
-import type { ScanEntry } from '../../scan.js'
+import type { PhotoEntry } from '../photo-info.js'
 
 /**
  * 'escaped': the blob is not under its own name. 'replaced': there was an older file with other contents. 'left': the file that was
@@ -11,7 +11,7 @@ export interface ExportSink {
   /** How many blobs have something that their files cannot hold. */
   readonly listed?: number
   /** When it resolves, the blob is complete. */
-  write(entry: ScanEntry): Promise<ExportOutcome>
+  write(entry: PhotoEntry): Promise<ExportOutcome>
   /** Removes everything that is incomplete. */
   close(): Promise<void>
 }

@@ -1,14 +1,13 @@
 // Imports into a running daemon.
-import { parseEtag, retryAfterMs, type Secret } from '@backpack/protocol'
+import { checkName, formatVersion, parseEtag, retryAfterMs, type Secret } from '@backpack/protocol'
 import { detailsOfAnswer, type NodeAnswer, readText } from '@backpack/store-client'
 import { setTimeout as delay } from 'node:timers/promises'
-import { errorCatalogue, StoreError, type StoreErrorCode } from '../../errors.js'
+import { TransferError } from '../transfer-error.js'
 import { blobAddress } from '../client/blob-address.js'
 import { checksumOfBytes } from '../client/checksum-of.js'
 import { Daemon, type DaemonRequest, systemErrorOf } from '../client/daemon.js'
 import { droppedText, hasDropped, headersOf } from '../client/photo-details.js'
 import { refusalCode, refusalText } from '../client/refusal-text.js'
-import { formatVersion } from '../../volume/blob-version.js'
 import { ImportBatches } from './import-batches.js'
 import type { ImportTarget, TargetBlob, TargetPut } from './import-target.js'
 
@@ -35,16 +34,20 @@ export interface HttpTargetOptions {
   readonly connectionsMax: number
   /** The cluster secret. Every request is signed with it. */
   readonly secret?: Secret | undefined
+  /** Throws for names that are not to be sent. Default: those that are the store's own. */
+  readonly checkName?: (name: string) => void
 }
 
 export class HttpTarget implements ImportTarget {
+  readonly checkName: (name: string) => void
   readonly #url: URL
   readonly #daemon: Daemon
   readonly #signs: boolean
   readonly #batches: ImportBatches | undefined
 
   /** If `url` has a path, it comes before every name. */
-  constructor(url: URL, { connectionsMax, secret }: HttpTargetOptions) {
+  constructor(url: URL, { connectionsMax, secret, checkName: check = checkName }: HttpTargetOptions) {
+    this.checkName = check
     this.#url = url
     this.#daemon = new Daemon(url, { connectionsMax, secret })
     this.#signs = secret !== undefined
@@ -115,7 +118,7 @@ export class HttpTarget implements ImportTarget {
   }
 
   /** The answer to a HEAD has no text. So this sends the same request as a GET, to learn the reason. */
-  async #whyRefused(name: string, headStatus: number): Promise<StoreError> {
+  async #whyRefused(name: string, headStatus: number): Promise<TransferError> {
     const { status, body } = await this.#send(name, { method: 'GET' })
     if (status === headStatus) return statusError(status, await readText(body, errorBodyBytesMax))
     body.destroy()
@@ -145,25 +148,24 @@ export class HttpTarget implements ImportTarget {
 function checksumOf({ headers }: NodeAnswer): number {
   const checksum = parseEtag(headers['etag'] as string | undefined)?.checksum
   if (checksum === undefined)
-    throw new StoreError('READ_FAILED', 'The answer is not that of a Backpack store: it has no ETag of one')
+    throw new TransferError('READ_FAILED', 'The answer is not that of a Backpack store: it has no ETag of one')
   return Number.parseInt(checksum, 16)
 }
 
 /** Returns the daemon's own error if its answer has a known code, otherwise WRITE_FAILED. */
-function statusError(status: number, body: string): StoreError {
+function statusError(status: number, body: string): TransferError {
   const code = refusalCode(body)
   const text = refusalText(status, body)
   if (code === 'ADDRESS_INVALID')
     return uselessTarget(`This is a coordinator, and an import needs a store. ${text}`)
-  const known = code !== undefined && code in errorCatalogue
-  return new StoreError(known ? (code as StoreErrorCode) : 'WRITE_FAILED', text, { status })
+  return new TransferError(code ?? 'WRITE_FAILED', text, { status })
 }
 
 /** No other blob can be imported into this target either. */
-function uselessTarget(message: string): StoreError {
-  return new StoreError('WRITE_FAILED', message, { useless: true })
+function uselessTarget(message: string): TransferError {
+  return new TransferError('WRITE_FAILED', message, { useless: true })
 }
 
-export function isUselessTarget(error: unknown): error is StoreError {
-  return error instanceof StoreError && error.details['useless'] === true
+export function isUselessTarget(error: unknown): error is TransferError {
+  return error instanceof TransferError && error.details['useless'] === true
 }

@@ -1,7 +1,12 @@
 // What is said of a photo that is sent, besides its content type: its headers and its end.
-import { detailsHeader, expireAfterHeader, expiresAtHeader, headersToKeep } from '@backpack/protocol'
-import type { BlobInfo } from '../../blob/blob-info.js'
-import type { BlobHeaders } from '../../volume/blob-details.js'
+import {
+  type BlobHeaders,
+  detailsHeader,
+  expireAfterHeader,
+  expiresAtHeader,
+  headersToKeep,
+} from '@backpack/protocol'
+import type { PhotoInfo } from '../photo-info.js'
 
 /** `afterMs` counts from the moment at which the store takes the photo. */
 export type PhotoEnd = { readonly atMs: number } | { readonly afterMs: number }
@@ -15,7 +20,7 @@ export const noDetails: PhotoDetails = { headers: {}, end: undefined }
 
 /** Whether a stored photo lacks something of this. What else it has does not matter. Throws HEADERS_INVALID. */
 export function lacksDetails(
-  { headers: present = {}, expiresAtMs }: Pick<BlobInfo, 'headers' | 'expiresAtMs'>,
+  { headers: present = {}, expiresAtMs }: Pick<PhotoInfo, 'headers' | 'expiresAtMs'>,
   { headers, end }: PhotoDetails,
 ): boolean {
   const lacksHeader = Object.entries(headersToKeep(headers) ?? {}).some(

@@ -1,0 +1,3 @@
+import { packageTests } from '../../test-cluster/vitest-package.js'
+
+export default packageTests()
