@@ -150,9 +150,15 @@ importers:
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
+      '@backpack/transfer':
+        specifier: workspace:*
+        version: link:../transfer
       '@smithy/signature-v4':
         specifier: ^5.7.0
         version: 5.7.6
+      '@types/aws4':
+        specifier: ^1.11.6
+        version: 1.11.6
       '@types/bytes':
         specifier: ^3.1.5
         version: 3.1.6
@@ -168,6 +174,9 @@ importers:
       '@types/yargs':
         specifier: ^17.0.0
         version: 17.0.35
+      aws4:
+        specifier: ^1.13.2
+        version: 1.13.2
       bytes:
         specifier: ^3.1.2
         version: 3.1.2
@@ -277,9 +286,15 @@ importers:
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
+      '@types/mime-types':
+        specifier: ^3.0.1
+        version: 3.0.1
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
+      mime-types:
+        specifier: ^3.0.2
+        version: 3.0.2
       typescript:
         specifier: 7.0.2
         version: 7.0.2
@@ -397,15 +412,15 @@ importers:
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
+      '@backpack/transfer':
+        specifier: workspace:*
+        version: link:../transfer
       '@types/bytes':
         specifier: ^3.1.5
         version: 3.1.6
       '@types/cli-progress':
         specifier: ^3.11.6
         version: 3.11.6
-      '@types/mime-types':
-        specifier: ^3.0.1
-        version: 3.0.1
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
@@ -458,6 +473,36 @@ importers:
       undici:
         specifier: ~7.30.0
         version: 7.30.2
+      vitest:
+        specifier: ~4.1.0
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+      zod:
+        specifier: ^4.6.0
+        version: 4.6.7
+
+  packages/transfer:
+    devDependencies:
+      '@backpack/command-line':
+        specifier: workspace:*
+        version: link:../command-line
+      '@backpack/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@backpack/store-client':
+        specifier: workspace:*
+        version: link:../store-client
+      '@backpack/test-cluster':
+        specifier: workspace:*
+        version: link:../../test-cluster
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      fast-check:
+        specifier: ^4.10.0
+        version: 4.10.2
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -1467,6 +1512,9 @@ packages:
   '@tybys/wasm-util@0.10.5':
     resolution: {integrity: sha512-dOGOPxlaNV+G046mZzN+9C0dAcQZeSKcXiVaM0TYy/LM4ttTmgSBDxYfovcYI8Em3+eAbiAYpvWLOv8+ZVRJKA==}
 
+  '@types/aws4@1.11.6':
+    resolution: {integrity: sha512-5CnVUkHNyLGpD9AnOcK66YyP0qvIh6nhJJoeK8zSl5YKikUcUbdB7SlHevUYVqicgeh6j5AJa1qa/h08dSZHoA==}
+
   '@types/bytes@3.1.6':
     resolution: {integrity: sha512-mZP7MVbCf8q2nBMwll27TyVnObEo9lNuXtQ+XU5EBGiFxtm9qfWm0YL4KTMQBwcVlOZB+th51gFIDYFFBiK7IQ==}
 
@@ -1732,6 +1780,9 @@ packages:
 
   avvio@9.3.1:
     resolution: {integrity: sha512-QyTKW61/qlba+cUQBm/sT9X8lri4UdomqSDwCnrnj1IvLVDRRiXRkz4CgBRWB+/cmfC7SK5WQc8T1vSdGvaUcQ==}
+
+  aws4@1.13.2:
+    resolution: {integrity: sha512-lHe62zvbTB5eEABUVi/AwVh0ZKY9rMMDhmm+eeyuuUQbQ3+J+fONVQOZyj+DdrvD4BY33uYniyRJ4UJIaSKAfw==}
 
   base64-js@1.5.1:
     resolution: {integrity: sha512-AKpaYlHn8t4SVbOHCy+b5+KKgvR4vrsD8vbvrbiQJps7fKDTkjkDry6ji0rUJjC0kzbNePLwzxq8iypo41qeWA==}
@@ -3723,6 +3774,10 @@ snapshots:
       tslib: 2.9.1
     optional: true
 
+  '@types/aws4@1.11.6':
+    dependencies:
+      '@types/node': 20.19.43
+
   '@types/bytes@3.1.6': {}
 
   '@types/chai@5.2.3':
@@ -3929,6 +3984,8 @@ snapshots:
     dependencies:
       '@fastify/error': 4.2.1
       fastq: 1.20.3
+
+  aws4@1.13.2: {}
 
   base64-js@1.5.1:
     optional: true

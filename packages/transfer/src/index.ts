@@ -1,13 +1,28 @@
 export { detailsArguments, detailsOf } from './cli/details-arguments.js'
 export { detailsOptions } from './cli/details-options.js'
-export { adviceForTwoFolders, findSource, notAFolder, notePrefix, refuseStore } from './cli/import-advice.js'
-export { importWithReport } from './cli/import-with-report.js'
+export {
+  adviceForTwoFolders,
+  findSource,
+  isStore,
+  notAFolder,
+  notePrefix,
+  refuseStore,
+} from './cli/import-advice.js'
+export { importWithReport, type ReportStyle } from './cli/import-with-report.js'
 export { nameEncodingArgument } from './cli/name-encoding-argument.js'
-export { isInside } from './cli/path-inside.js'
+export { isInside, realPathOf } from './cli/path-inside.js'
 export { treeOptions } from './cli/tree-options.js'
-export { type BlobAddress, blobAddress, defaultUrl, rawAddress, readAddress, showAddress } from './client/blob-address.js'
+export { askPatiently, errorBodyBytesMax } from './client/ask-patiently.js'
+export {
+  type BlobAddress,
+  blobAddress,
+  defaultUrl,
+  rawAddress,
+  readAddress,
+  showAddress,
+} from './client/blob-address.js'
 export { checksumOfBytes, checksumOfFile } from './client/checksum-of.js'
-export { Daemon, systemErrorOf } from './client/daemon.js'
+export { Daemon, type DaemonOptions, type DaemonRequest, systemErrorOf } from './client/daemon.js'
 export { droppedText, hasDropped, headersOf, noDetails, type PhotoDetails } from './client/photo-details.js'
 export { readSteadyFile } from './client/read-steady-file.js'
 export { refusalCode, refusalText } from './client/refusal-text.js'
@@ -21,10 +36,24 @@ export { listName, ownFolder } from './export/own-folder.js'
 export { factsOf, factsSchema, type ReadFacts } from './export/photo-facts.js'
 export type { TargetFiles } from './export/target-disk.js'
 export { DirectorySource } from './import/directory-source.js'
-export { connectionErrors, HttpTarget, isUselessTarget } from './import/http-target.js'
-export type { ImportFinding, ImportItem, ImportRefusal, ImportSource } from './import/import-source.js'
-export type { ImportTarget, TargetBlob, TargetPut } from './import/import-target.js'
+export { connectionErrors, HttpTarget, isUselessTarget, statusError } from './import/http-target.js'
+export {
+  type ImportFinding,
+  type ImportItem,
+  type ImportRefusal,
+  type ImportSource,
+  smallBytesMax,
+} from './import/import-source.js'
+export {
+  goneMeanwhile,
+  type ImportedBlob,
+  type ImportTarget,
+  type ItemTarget,
+  type StoredBlob,
+  type TargetBlob,
+  type TargetPut,
+} from './import/import-target.js'
 export { importConcurrency, type ImportResult, type ImportSummary, runImport } from './import/run-import.js'
 export { showBytes } from './import/show-bytes.js'
-export type { PhotoEntry } from './photo-info.js'
-export { hasCode } from './transfer-error.js'
+export type { PhotoEntry, PhotoInfo } from './photo-info.js'
+export { hasCode, TransferError } from './transfer-error.js'

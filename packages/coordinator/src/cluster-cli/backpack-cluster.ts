@@ -13,6 +13,7 @@ import { clusterOptions } from './commands/shared-options.js'
 import { signCommand } from './commands/sign.js'
 import { statsCommand } from './commands/stats.js'
 import { statusCommand } from './commands/status.js'
+import { exportCommand, importCommand } from './commands/transfer.js'
 import { undeleteCommand } from './commands/undelete.js'
 import { whyCommand } from './commands/why.js'
 
@@ -46,6 +47,8 @@ export const backpackCluster: ProgramOfCommands = {
     statsCommand,
     whyCommand,
     undeleteCommand,
+    importCommand,
+    exportCommand,
     nginxCommand,
   ],
   examples: [

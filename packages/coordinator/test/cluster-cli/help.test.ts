@@ -28,6 +28,8 @@ const commands = [
   'stats',
   'why',
   'undelete',
+  'import',
+  'export',
   'nginx',
 ]
 

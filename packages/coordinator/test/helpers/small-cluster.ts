@@ -38,6 +38,7 @@ export interface ClusterPlan {
 export interface SmallCluster {
   readonly coordinator: Coordinator
   readonly tree: FileTree
+  readonly treeFile: string
   readonly queue: LocalQueue
   readonly nodes: ReadonlyMap<string, StoreNode>
   readonly spoolDirectory: string
@@ -64,7 +65,8 @@ export async function smallCluster(plan: ClusterPlan = {}): Promise<SmallCluster
   } = plan
   const directory = temporaryDirectory()
   const spoolDirectory = temporaryDirectory()
-  const tree = await FileTree.open({ path: join(directory, 'tree.json') })
+  const treeFile = join(directory, 'tree.json')
+  const tree = await FileTree.open({ path: treeFile })
   const queue = await LocalQueue.open({ directory: join(directory, 'queue') })
   onTestFinished(async () => {
     await queue.close()
@@ -101,6 +103,7 @@ export async function smallCluster(plan: ClusterPlan = {}): Promise<SmallCluster
   return {
     coordinator,
     tree,
+    treeFile,
     queue,
     nodes,
     spoolDirectory,

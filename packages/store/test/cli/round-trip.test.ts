@@ -97,3 +97,18 @@ test.each(forms)('everything that was said of photos survives $form', async ({ t
   expect((await backpack(['import', exported, '--url', url])).stdout).toContain('10 there already')
   await expectAll(store)
 })
+
+test.each(forms)('what a store has of buckets survives $form', async ({ target, options }) => {
+  const inBucket = ['cat.jpg', 'zero\0byte', 'a\0/b', 'new\nline\u007f', 'folder/', '../up', 'x'.repeat(1024)]
+  const names = [...inBucket.map((name) => `-/b/photos/${name}`), '-/u/photos/film\0id', '-/p/photos/id/1']
+  const path = temporaryDirectory()
+  const first = await openStore({ path })
+  for (const name of names) await first.put(name, Buffer.from(name))
+  await first.close()
+  const [exported, directory, daemon] = [target(), temporaryDirectory(), await runDaemon()]
+  expect(await backpack(['export', path, exported, ...options])).toMatchObject({ code: 0 })
+  for (const to of [[directory], ['--url', daemon.url]])
+    expect(await backpack(['import', exported, ...to, '--verify'])).toMatchObject({ code: 0 })
+  for (const store of [await openStore({ path: directory, readOnly: true }), daemon.store])
+    for (const name of names) expect((await store.get(name))?.data.toString()).toBe(name)
+})

@@ -43,13 +43,11 @@ export function adviceForTwoFolders(folders: readonly [string, string]): string 
 /** There is no way back once all names begin with `photos` instead of `photos/`. */
 export function notePrefix(prefix = ''): void {
   if (/[\p{L}\p{N}]$/u.test(prefix)) {
-    printNote(
-      `Note: names begin with ${prefix} and no slash. For a folder, add: --prefix ${prefix}/`,
-    )
+    printNote(`Note: names begin with ${prefix} and no slash. For a folder, add: --prefix ${prefix}/`)
   }
 }
 
-async function isStore(folder: string): Promise<boolean> {
+export async function isStore(folder: string): Promise<boolean> {
   const found = await Promise.all(
     ['store.json', 'volumes'].map((name) => fs.stat(join(folder, name)).catch(() => undefined)),
   )

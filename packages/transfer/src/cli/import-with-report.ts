@@ -25,8 +25,31 @@ import { formatChecksum } from '@backpack/protocol'
 /** Only this many problems are shown one by one. --report writes all of them. */
 const troublesShownMax = 20
 
+/** What commands say in different ways. */
+export interface ReportStyle {
+  readonly verb: 'import' | 'export'
+  readonly noun: string
+  /** The option that names the file of the report. */
+  readonly option: string
+  /** Called for every result. Returns its line of the report. */
+  note(result: ImportResult): object
+  json(summary: ImportSummary): object
+  /** Printed below the counts. */
+  lines(summary: ImportSummary): readonly string[]
+}
+
+const storeStyle: ReportStyle = {
+  verb: 'import',
+  noun: 'blob',
+  option: '--report',
+  note: describe,
+  json: (summary) => summary,
+  lines: () => [],
+}
+
 export interface ReportOptions
-  extends Pick<ImportOptions, 'source' | 'target' | 'keep' | 'details' | 'verify' | 'signal'> {
+  extends Pick<ImportOptions, 'source' | 'target' | 'keep' | 'details' | 'verify' | 'parallel' | 'signal'> {
+  readonly style?: ReportStyle
   readonly report: string | undefined
   readonly json: boolean
   readonly quiet: boolean
@@ -34,29 +57,32 @@ export interface ReportOptions
 
 /** Returns the exit code, or undefined if the import was interrupted. Throws the errors of runImport(). */
 export async function importWithReport(options: ReportOptions): Promise<number | undefined> {
-  const { source, json, quiet, signal } = options
+  const { source, json, quiet, signal, style = storeStyle } = options
   const report = options.report === undefined ? undefined : await openReport(options.report)
-  const troubles = new Troubles(!json)
-  const bars = new Bars({ unit: source.unit === 'bytes' ? 'bytes' : undefined, enabled: !json && !quiet })
+  const troubles = new Troubles(!json, style.verb)
+  const bars = new Bars(`${style.verb}ing`, {
+    unit: source.unit === 'bytes' ? 'bytes' : undefined,
+    enabled: !json && !quiet,
+  })
   const done = new AbortController()
-  const measured = source
-    .measure(AbortSignal.any([signal, done.signal]))
-    .then((total) => bars.setTotal(total))
-    .catch(() => undefined)
+  // Only the estimate needs this second walk through the source.
+  const measuring = json || quiet ? undefined : source.measure(AbortSignal.any([signal, done.signal]))
+  const measured = measuring?.then((total) => bars.setTotal(total)).catch(() => undefined)
   try {
     const summary = await runImport({
       ...options,
       onResult(result) {
-        report?.write(`${toJson(describe(result))}\n`)
+        const line = style.note(result)
+        report?.write(`${toJson(line)}\n`)
         troubles.add(result)
       },
       onProgress: (by) => bars.advance(by),
       onVerify: () => bars.next('comparing'),
     })
     bars.stop()
-    troubles.end()
-    if (json) printJson(summary)
-    else printSummary(summary)
+    troubles.end(style.option)
+    if (json) printJson(style.json(summary))
+    else printSummary(summary, style)
     if (summary.interrupted) return undefined
     return summary.counts.failed + summary.mismatched === 0 ? exitCodes.done : exitCodes.failed
   } catch (error) {
@@ -104,9 +130,9 @@ class Bars {
   #bar: Progress
   #total: number | undefined
 
-  constructor(options: { unit: 'bytes' | undefined; enabled: boolean }) {
+  constructor(label: string, options: { unit: 'bytes' | undefined; enabled: boolean }) {
     this.#options = options
-    this.#bar = new Progress({ label: 'importing', ...options })
+    this.#bar = new Progress({ label, ...options })
   }
 
   advance(by: number): void {
@@ -131,18 +157,20 @@ class Bars {
 /** Shows what was not imported. Only the first few problems are shown one by one, and what failed comes before what was skipped. */
 class Troubles {
   readonly #shown: boolean
+  readonly #verb: string
   readonly #others: string[] = []
   #count = 0
   #lines = 0
 
-  constructor(shown: boolean) {
+  constructor(shown: boolean, verb: string) {
+    this.#verb = verb
     this.#shown = shown
   }
 
   add({ origin, outcome, reason }: ImportResult): void {
     if (reason === undefined || !this.#shown) return
     this.#count++
-    const line = `${outcome}: ${showName(origin)}: ${showName(reason)}`
+    const line = `${outcome.replace('import', this.#verb)}: ${showName(origin)}: ${showName(reason)}`
     if (outcome === 'failed') this.#show(line)
     else if (this.#others.length < troublesShownMax) this.#others.push(line)
   }
@@ -153,10 +181,10 @@ class Troubles {
     printNote(line)
   }
 
-  end(): void {
+  end(option: string): void {
     for (const line of this.#others) this.#show(line)
     const more = this.#count - troublesShownMax
-    if (more > 0) printNote(`… and ${formatCount(more)} more; --report <file> writes all of them.`)
+    if (more > 0) printNote(`… and ${formatCount(more)} more; ${option} <file> writes all of them.`)
   }
 }
 
@@ -168,14 +196,17 @@ const phrases: Record<ImportOutcome, string> = {
   failed: 'failed',
 }
 
-function printSummary({ counts, importedBytes, verified, mismatched, interrupted }: ImportSummary): void {
+function printSummary(summary: ImportSummary, style: ReportStyle): void {
+  const { counts, importedBytes, verified, mismatched, interrupted } = summary
+  const done = style.verb === 'import' ? 'Imported' : 'Exported'
   const { imported, ...others } = counts
   const parts = (Object.keys(others) as (keyof typeof others)[])
     .filter((outcome) => others[outcome] > 0)
     .map((outcome) => `${formatCount(others[outcome])} ${phrases[outcome]}`)
-  printLine([`Imported ${countOf(imported, 'blob')} (${formatBytes(importedBytes)})`, ...parts].join(', '))
+  printLine([`${done} ${countOf(imported, style.noun)} (${formatBytes(importedBytes)})`, ...parts].join(', '))
   if (verified !== undefined) {
-    printLine(`Read back ${countOf(verified + mismatched, 'blob')}: ${formatCount(mismatched)} differ.`)
+    printLine(`Read back ${countOf(verified + mismatched, style.noun)}: ${formatCount(mismatched)} differ.`)
   }
+  for (const line of style.lines(summary)) printLine(line)
   if (interrupted) printNote('Interrupted. Run the same command again to go on.')
 }

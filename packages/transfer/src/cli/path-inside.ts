@@ -9,7 +9,7 @@ export async function isInside(path: string, folder: string): Promise<boolean> {
 }
 
 /** If the path does not exist, this resolves the nearest folder above it that does. */
-async function realPathOf(path: string): Promise<string> {
+export async function realPathOf(path: string): Promise<string> {
   try {
     return await realpath(path)
   } catch (error) {

@@ -1,9 +1,11 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
 // or that the disk does not take, gets another path, and links that are already in the target are not followed.
-import { makeDirectory } from '@backpack/protocol'
+import { formatChecksum, makeDirectory } from '@backpack/protocol'
 import { randomUUID } from 'node:crypto'
+import type { BigIntStats } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
+import { checksumOfFile } from '../client/checksum-of.js'
 import type { PhotoEntry, PhotoInfo } from '../photo-info.js'
 import { escapedSegments, exportPathOf } from './export-path.js'
 import { ExportList } from './export-list.js'
@@ -49,6 +51,9 @@ export class DirectorySink implements ExportSink {
   /** It also has the photos of earlier exports to this target, because their files are still there. */
   readonly #list: ExportList
   #listed = 0
+  #parts = 0
+  /** Several blobs may be written at once, but they get their paths one after the other. */
+  #turn: Promise<unknown> = Promise.resolve()
 
   private constructor(target: string, { replace = 'older', files, disk, list }: SinkParts) {
     this.#target = target
@@ -84,11 +89,42 @@ export class DirectorySink implements ExportSink {
     return this.#listed
   }
 
+  /** The file to which an export has written the blob of this name, if one did. */
+  async fileOf(name: string): Promise<{ path: string; stats: BigIntStats } | undefined> {
+    const own = exportPathOf(name, { folds: this.#disk.folds }).segments
+    for (const segments of this.#list.empty ? [own] : [escapedSegments(name), own]) {
+      if (segments === undefined) continue
+      const path = join(this.#target, ...segments)
+      const stats = await this.#disk.find(path).catch(() => undefined)
+      if (typeof stats === 'object' && stats.isFile()) return { path, stats }
+    }
+    return undefined
+  }
+
+  /** Whether an earlier export has written this very blob, with its line in the list. Reads the file. */
+  async has(blob: Pick<PhotoInfo, 'name' | 'sizeBytes' | 'checksum' | 'modifiedAtMs'>): Promise<boolean> {
+    const file = await this.fileOf(blob.name)
+    if (file === undefined || Number(file.stats.size) !== blob.sizeBytes) return false
+    if (Math.round(Number(file.stats.mtimeNs) / 1e6) !== blob.modifiedAtMs) return false
+    return (await checksumOfFile(file.path)) === formatChecksum(blob.checksum)
+  }
+
   async write(entry: PhotoEntry): Promise<ExportOutcome> {
-    const { info } = entry
-    await this.#writePart(entry)
+    const partPath = `${this.#partPath}-${this.#parts++}`
+    try {
+      await this.#writePart(partPath, entry)
+      const settled = this.#turn.then(() => this.#settle(partPath, entry.info))
+      this.#turn = settled.catch(() => undefined)
+      return await settled
+    } catch (error) {
+      await this.#files.rm(partPath, { force: true })
+      throw error
+    }
+  }
+
+  async #settle(partPath: string, info: PhotoInfo): Promise<ExportOutcome> {
     const path = exportPathOf(info.name, { folds: this.#disk.folds })
-    const placed = path.segments === undefined ? path : await this.#place(path.segments, info)
+    const placed = path.segments === undefined ? path : await this.#place(partPath, path.segments, info)
     if ('outcome' in placed) return placed.outcome
     const escaped = escapedSegments(info.name)
     const target = join(this.#target, ...escaped)
@@ -96,28 +132,25 @@ export class DirectorySink implements ExportSink {
     if (blocked !== undefined) throw Object.assign(new Error('it cannot be written'), { path: target })
     // The line comes first, here and in #place(): without it, the file would be imported as another photo.
     await this.#list.add(escaped.join('/'), listLine(info, placed.problem))
-    await this.#files.rename(this.#partPath, target)
+    await this.#files.rename(partPath, target)
     return 'escaped'
   }
 
   /** Writes the blob to a temporary file first, so that an interrupted export leaves no half blob under its name. */
-  async #writePart({ info, data, open }: PhotoEntry): Promise<void> {
-    const file = await this.#files.open(this.#partPath, 'wx')
+  async #writePart(partPath: string, { info, data, open }: PhotoEntry): Promise<void> {
+    const file = await this.#files.open(partPath, 'wx')
     try {
       if (data !== undefined) await file.writeFile(data)
       else for await (const part of open()) await file.writeFile(part)
       const modifiedAt = new Date(info.modifiedAtMs)
       await file.utimes(modifiedAt, modifiedAt)
-    } catch (error) {
+    } finally {
       await file.close()
-      await this.#files.rm(this.#partPath, { force: true })
-      throw error
     }
-    await file.close()
   }
 
   /** Moves the temporary file to its path, or says why it cannot be there. */
-  async #place(segments: readonly string[], info: PhotoInfo): Promise<Placed> {
+  async #place(partPath: string, segments: readonly string[], info: PhotoInfo): Promise<Placed> {
     try {
       const problem = await this.#makeFolders(segments.slice(0, -1))
       if (problem !== undefined) return { problem }
@@ -128,14 +161,14 @@ export class DirectorySink implements ExportSink {
         stats === undefined ? 'replace' : await decideAbout(path, { stats, info, rule: this.#replace })
       if (decision === 'keep both') return { problem: problems.present }
       if (decision === 'leave') {
-        await this.#files.rm(this.#partPath)
+        await this.#files.rm(partPath)
         return { outcome: 'left' }
       }
       await this.#note(info)
-      if (decision === 'same') await this.#files.rm(this.#partPath)
+      if (decision === 'same') await this.#files.rm(partPath)
       else {
         // If there is a link at this path, it is replaced and not followed.
-        await this.#files.rename(this.#partPath, path)
+        await this.#files.rename(partPath, path)
         this.#disk.note(path)
       }
       await this.#forget(info.name)
@@ -183,7 +216,6 @@ export class DirectorySink implements ExportSink {
 
   async close(): Promise<void> {
     await this.#list.close()
-    await this.#files.rm(this.#partPath, { force: true })
     await this.#files.rmdir(join(this.#target, ownFolder)).catch(() => undefined)
   }
 }

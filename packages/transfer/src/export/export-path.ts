@@ -23,6 +23,7 @@ export function exportPathOf(name: string, { folds = false }: { folds?: boolean 
 
 function problemOf(segments: readonly string[]): string | undefined {
   if (segments[0] === ownFolder) return `${ownFolder} is the folder of the export itself`
+  if (segments.some((segment) => segment.includes('\0'))) return 'it has a zero byte'
   if (segments.includes('')) return 'it has an empty path segment'
   if (segments.includes('.') || segments.includes('..')) return 'it has a path segment . or ..'
   if (segments.some((segment) => Buffer.byteLength(segment) > segmentBytesMax)) {

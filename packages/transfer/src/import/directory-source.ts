@@ -15,6 +15,8 @@ import { showBytes } from './show-bytes.js'
 
 /** A file may have been replaced by a link since it was found. */
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
+/** One after the other, files would be found more slowly than they are stored. */
+const lookedAtOnceMax = 64
 const separator = Buffer.from('/')
 const listPathBytes = Buffer.from(listPath)
 const partPath = `${ownFolder}/${partPrefix}`
@@ -156,19 +158,25 @@ async function* walk(
     yield { path, relative, error: error as Error }
     return
   }
-  for (const name of names.sort(Buffer.compare)) {
+  const look = async (name: Buffer): Promise<Found> => {
     const found = {
       path: Buffer.concat([path, separator, name]),
       relative: relative === undefined ? name : Buffer.concat([relative, separator, name]),
     }
-    const stats = await (followLinks ? fs.stat(found.path) : fs.lstat(found.path)).catch(
-      (error: Error) => error,
-    )
-    if (stats instanceof Error) yield { ...found, error: stats }
-    else if (!stats.isDirectory()) yield { ...found, stats }
-    else if (inside.includes(identityOf(stats)))
-      yield { ...found, error: new Error('this link leads to a folder above it') }
-    else yield* walk(found, { followLinks, above: inside })
+    try {
+      return { ...found, stats: await (followLinks ? fs.stat(found.path) : fs.lstat(found.path)) }
+    } catch (error) {
+      return { ...found, error: error as Error }
+    }
+  }
+  names.sort(Buffer.compare)
+  for (let at = 0; at < names.length; at += lookedAtOnceMax) {
+    for (const found of await Promise.all(names.slice(at, at + lookedAtOnceMax).map(look))) {
+      if ('error' in found || !found.stats.isDirectory()) yield found
+      else if (inside.includes(identityOf(found.stats)))
+        yield { ...found, error: new Error('this link leads to a folder above it') }
+      else yield* walk(found, { followLinks, above: inside })
+    }
   }
 }
 

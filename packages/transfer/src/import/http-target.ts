@@ -1,7 +1,7 @@
 // Imports into a running daemon.
-import { checkName, formatVersion, parseEtag, retryAfterMs, type Secret } from '@backpack/protocol'
+import { checkName, formatVersion, parseEtag, type Secret } from '@backpack/protocol'
 import { detailsOfAnswer, type NodeAnswer, readText } from '@backpack/store-client'
-import { setTimeout as delay } from 'node:timers/promises'
+import { askPatiently, errorBodyBytesMax } from '../client/ask-patiently.js'
 import { TransferError } from '../transfer-error.js'
 import { blobAddress } from '../client/blob-address.js'
 import { checksumOfBytes } from '../client/checksum-of.js'
@@ -9,11 +9,8 @@ import { Daemon, type DaemonRequest, systemErrorOf } from '../client/daemon.js'
 import { droppedText, hasDropped, headersOf } from '../client/photo-details.js'
 import { refusalCode, refusalText } from '../client/refusal-text.js'
 import { ImportBatches } from './import-batches.js'
-import type { ImportTarget, TargetBlob, TargetPut } from './import-target.js'
+import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from './import-target.js'
 
-const attemptsMax = 5
-const retryAfterMsMax = 5_000
-const errorBodyBytesMax = 64 * 1024
 /** So the next batch fills while one or two are on their way. */
 const smallAtOnceMax = 128
 /** Errors of the system that mean that the daemon cannot be reached. */
@@ -27,8 +24,6 @@ export const connectionErrors: ReadonlySet<string> = new Set([
   'EAI_AGAIN',
   'ETIMEDOUT',
 ])
-/** The daemon may close a connection just when it is used again. These are the errors for that. */
-const brokenConnection = new Set(['ECONNRESET', 'EPIPE'])
 
 export interface HttpTargetOptions {
   readonly connectionsMax: number
@@ -79,10 +74,10 @@ export class HttpTarget implements ImportTarget {
     }
   }
 
-  put(put: TargetPut): Promise<number> {
+  async put(put: TargetPut): Promise<StoredBlob> {
     const alone = () => this.#putAlone(put)
-    if (this.#batches === undefined) return alone()
-    return this.#batches.put(put, put.version ?? this.#daemon.versionToSay(put.sizeBytes), alone)
+    const version = put.version ?? this.#daemon.versionToSay(put.sizeBytes)
+    return { checksum: await (this.#batches?.put(put, version, alone) ?? alone()) }
   }
 
   async #putAlone(put: TargetPut): Promise<number> {
@@ -125,35 +120,23 @@ export class HttpTarget implements ImportTarget {
     return statusError(headStatus, '')
   }
 
-  /** Sends the request again a few times while the daemon is busy or if a connection breaks. */
-  async #send(name: string, request: Omit<DaemonRequest, 'target'>): Promise<NodeAnswer> {
-    const { target } = blobAddress(this.#url, name)
-    for (let attempt = 1; ; attempt++) {
-      const last = attempt === attemptsMax || request.signal?.aborted === true
-      let waitMs = 0
-      try {
-        const answer = await this.#daemon.ask({ ...request, target })
-        if (answer.status !== 503 || last) return answer
-        waitMs = Math.min(retryAfterMs(answer.headers) ?? 1_000, retryAfterMsMax)
-        await readText(answer.body, errorBodyBytesMax)
-      } catch (thrown) {
-        const error = systemErrorOf(thrown)
-        if (last || !brokenConnection.has((error as NodeJS.ErrnoException).code ?? '')) throw error
-      }
-      await delay(waitMs, undefined, { signal: request.signal })
-    }
+  #send(name: string, request: Omit<DaemonRequest, 'target'>): Promise<NodeAnswer> {
+    return askPatiently(this.#daemon, { ...request, target: blobAddress(this.#url, name).target })
   }
 }
 
 function checksumOf({ headers }: NodeAnswer): number {
   const checksum = parseEtag(headers['etag'] as string | undefined)?.checksum
   if (checksum === undefined)
-    throw new TransferError('READ_FAILED', 'The answer is not that of a Backpack store: it has no ETag of one')
+    throw new TransferError(
+      'READ_FAILED',
+      'The answer is not that of a Backpack store: it has no ETag of one',
+    )
   return Number.parseInt(checksum, 16)
 }
 
-/** Returns the daemon's own error if its answer has a known code, otherwise WRITE_FAILED. */
-function statusError(status: number, body: string): TransferError {
+/** Returns the daemon's own error if its answer has a code, otherwise WRITE_FAILED. */
+export function statusError(status: number, body: string): TransferError {
   const code = refusalCode(body)
   const text = refusalText(status, body)
   if (code === 'ADDRESS_INVALID')

@@ -1,17 +1,11 @@
 // Imports one blob. If it is already stored, it is left alone. If it is small, it is read only once.
+import { createHash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
 import { hasCode, TransferError } from '../transfer-error.js'
 import { versionOfTime } from '@backpack/protocol'
 import { lacksDetails, type PhotoDetails } from '../client/photo-details.js'
 import { type ImportItem, smallBytesMax } from './import-source.js'
-import type { ImportTarget, TargetBlob } from './import-target.js'
-
-export interface ImportedBlob {
-  /** 'kept': another blob has this name, and `keep` was set. */
-  readonly outcome: 'imported' | 'present' | 'kept'
-  /** CRC-32 of the bytes of the source; undefined if they were not read. */
-  readonly checksum: number | undefined
-}
+import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './import-target.js'
 
 export interface ImportBlobOptions {
   readonly target: ImportTarget
@@ -22,22 +16,55 @@ export interface ImportBlobOptions {
 }
 
 /** Throws the errors of source and target. Throws LENGTH_MISMATCH if the source does not have the length that it announced. */
-export async function importBlob(
+export async function importBlob(found: ImportItem, options: ImportBlobOptions): Promise<ImportedBlob> {
+  const { target, keep, signal } = options
+  target.checkName?.(found.name)
+  const present = await target.head(found.name)
+  if (found.load === undefined) return storeBlob(found, present, options)
+  if (present !== undefined) {
+    const { checksum, shardId, sizeBytes } = present
+    if (await isAsListed(found, present, options)) return { outcome: 'present', checksum, shardId }
+    if (keep && sizeBytes !== found.sizeBytes) return { outcome: 'kept', checksum: undefined, shardId }
+  }
+  const item = await found.load(signal)
+  if (item === undefined) return goneMeanwhile
+  return { ...(await storeBlob(item, present, options)), sizeBytes: item.sizeBytes }
+}
+
+/** Saves the download when a run is repeated. A blob that was written again since may have other headers. */
+async function isAsListed(
   item: ImportItem,
+  present: TargetBlob,
+  { target, details, signal }: ImportBlobOptions,
+): Promise<boolean> {
+  const isLater = (present.modifiedAtMs ?? 0) >= (item.modifiedAtMs ?? Infinity)
+  if (!isLater || present.sizeBytes !== item.sizeBytes || lacksDetails(present, details)) return false
+  if (item.md5 === undefined) return item.checksum === present.checksum
+  const md5 = createHash('md5')
+  for await (const bytes of target.read(item.name)) {
+    signal.throwIfAborted()
+    md5.update(bytes)
+  }
+  return md5.digest('hex') === item.md5
+}
+
+async function storeBlob(
+  item: ImportItem,
+  present: TargetBlob | undefined,
   { target, keep, details, signal }: ImportBlobOptions,
 ): Promise<ImportedBlob> {
-  target.checkName?.(item.name)
   const small = item.sizeBytes <= smallBytesMax ? await readWhole(item) : undefined
-  const present = await target.head(item.name)
+  const shardId = present?.shardId
   let about = { contentType: item.contentType, ...detailsOf(item, details) }
   if (present?.sizeBytes === item.sizeBytes) {
-    const checksum = small === undefined ? await checksumOf(item.open(), signal) : crc32(small)
+    const checksum =
+      small === undefined ? (item.checksum ?? (await checksumOf(item.open(), signal))) : crc32(small)
     if (checksum === present.checksum) {
-      if (keep || !lacksDetails(present, about)) return { outcome: 'present', checksum }
+      if (keep || !lacksDetails(present, about)) return { outcome: 'present', checksum, shardId }
       about = addedTo(present, about)
     }
   }
-  if (present !== undefined && keep) return { outcome: 'kept', checksum: undefined }
+  if (present !== undefined && keep) return { outcome: 'kept', checksum: undefined, shardId }
   let checksum = 0
   const put = (version: bigint | undefined) =>
     target.put({
@@ -61,15 +88,15 @@ export async function importBlob(
     })
   try {
     const stored = await (present === undefined ? putWithItsTime(item, put) : put(undefined))
-    if (stored !== checksum)
+    if (stored.checksum !== checksum)
       throw new TransferError('BLOB_DAMAGED', 'The stored blob does not have the checksum of its source')
+    return { outcome: 'imported', checksum, shardId: stored.shardId, reason: item.note }
   } catch (error) {
     if (keep && hasCode(error, 'PRECONDITION_FAILED')) {
       return { outcome: 'kept', checksum: undefined }
     }
     throw error
   }
-  return { outcome: 'imported', checksum }
 }
 
 type About = PhotoDetails & Pick<ImportItem, 'contentType'>
@@ -109,7 +136,7 @@ async function putWithItsTime<T>(
 }
 
 /** Whether the blob that is stored under the item's name has exactly its bytes. Both are read again. */
-export async function verifyBlob(item: ImportItem, target: ImportTarget): Promise<boolean> {
+export async function verifyBlob(item: ImportItem, target: Pick<ImportTarget, 'read'>): Promise<boolean> {
   const stored = target.read(item.name)[Symbol.asyncIterator]()
   let rest: Buffer = Buffer.alloc(0)
   try {

@@ -1,4 +1,4 @@
-// The interface to the source of an import: a directory tree, or the data directory of a 2013 store.
+// The interface to the source of an import: a directory tree, the data directory of a 2013 store, a bucket.
 import type { BlobHeaders } from '@backpack/protocol'
 
 /** A blob up to this size is read once, into memory. */
@@ -18,6 +18,13 @@ export interface ImportItem {
   readonly expiresAtMs?: number | undefined
   /** What the user should know about the blob once it is imported. */
   readonly note?: string | undefined
+  /** CRC-32, if the source says it without being read. */
+  readonly checksum?: number | undefined
+  /** What is probably the MD5 of the bytes, in hex. */
+  readonly md5?: string | undefined
+  readonly version?: bigint | undefined
+  /** For an item from a listing, which has no type, headers and end: asks for the whole of it. Undefined if it is gone. */
+  load?(signal: AbortSignal): Promise<ImportItem | undefined>
   /** Yields all bytes in pieces. It may be called again. */
   open(): AsyncIterable<Buffer>
 }

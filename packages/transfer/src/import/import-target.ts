@@ -1,9 +1,37 @@
-// The interface to the target of an import: a data directory, or a daemon over HTTP.
+// The interface to the target of an import: a data directory, a daemon over HTTP, a bucket.
 import type { PhotoInfo } from '../photo-info.js'
 import type { PhotoDetails } from '../client/photo-details.js'
+import type { ImportItem } from './import-source.js'
 
-/** The checksum is the CRC-32 of the data. */
-export type TargetBlob = Pick<PhotoInfo, 'sizeBytes' | 'checksum' | 'contentType' | 'headers' | 'expiresAtMs'>
+export interface StoredBlob {
+  /** CRC-32 of the data, as the target has computed it. */
+  readonly checksum: number
+  readonly shardId?: string
+}
+
+export interface TargetBlob
+  extends StoredBlob,
+    Pick<PhotoInfo, 'sizeBytes' | 'contentType' | 'headers' | 'expiresAtMs'> {
+  readonly modifiedAtMs?: number
+}
+
+export interface ImportedBlob {
+  /** 'kept': another blob has this name, and `keep` was set. */
+  readonly outcome: 'imported' | 'present' | 'kept' | 'skipped'
+  /** CRC-32 of the bytes of the source; undefined if they were not read. */
+  readonly checksum: number | undefined
+  /** If it may have changed since it was found. */
+  readonly sizeBytes?: number
+  readonly shardId?: string | undefined
+  /** What the user should know. */
+  readonly reason?: string | undefined
+}
+
+export const goneMeanwhile: ImportedBlob = {
+  outcome: 'skipped',
+  checksum: undefined,
+  reason: 'it was deleted meanwhile',
+}
 
 export interface TargetPut extends PhotoDetails {
   readonly name: string
@@ -25,9 +53,13 @@ export interface ImportTarget {
   checkName?(name: string): void
   /** Returns what is stored under a name. Returns undefined if there is nothing or if it was deleted. */
   head(name: string): Promise<TargetBlob | undefined>
-  /** Stores a blob. Returns the checksum that the store computed. */
-  put(put: TargetPut): Promise<number>
+  put(put: TargetPut): Promise<StoredBlob>
   /** Yields the bytes of a blob. Throws READ_FAILED if there is none. */
   read(name: string): AsyncIterable<Buffer>
   close(): Promise<void>
+}
+
+/** A target with its own rules for what is there already. */
+export interface ItemTarget extends Pick<ImportTarget, 'smallAtOnceMax' | 'read' | 'close'> {
+  take(item: ImportItem, signal: AbortSignal): Promise<ImportedBlob>
 }

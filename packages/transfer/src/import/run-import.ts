@@ -1,15 +1,16 @@
 // Imports everything that a source finds, several blobs at a time, and counts the results.
+import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
 import { noDetails, type PhotoDetails } from '../client/photo-details.js'
 import { connectionErrors, isUselessTarget } from './http-target.js'
 import { importBlob, verifyBlob } from './import-blob.js'
 import type { ImportItem, ImportRefusal, ImportSource } from './import-source.js'
-import type { ImportTarget } from './import-target.js'
+import type { ImportTarget, ItemTarget } from './import-target.js'
 import { UnderWay } from './under-way.js'
 
 export const importConcurrency = 16
 
-/** After one of these errors the next blob would fail too. */
+/** After one of these errors, and after a CliError, the next blob would fail too. */
 const fatalCodes = new Set([
   'DISK_FULL',
   'STORE_FAILED',
@@ -19,6 +20,9 @@ const fatalCodes = new Set([
   'SIGNATURE_REQUIRED',
   'SIGNATURE_INVALID',
   'EMFILE',
+  'ENOSPC',
+  'EDQUOT',
+  'EROFS',
 ])
 
 export const importOutcomes = ['imported', 'present', 'kept', 'skipped', 'failed'] as const
@@ -30,6 +34,7 @@ export interface ImportResult {
   readonly name: string | undefined
   readonly sizeBytes: number | undefined
   readonly checksum: number | undefined
+  readonly shardId?: string | undefined
   readonly outcome: ImportOutcome
   readonly reason: string | undefined
 }
@@ -46,7 +51,9 @@ export interface ImportSummary {
 
 export interface ImportOptions {
   readonly source: ImportSource
-  readonly target: ImportTarget
+  readonly target: ImportTarget | ItemTarget
+  /** How many blobs of any size may be under way. */
+  readonly parallel?: number
   /** Keeps a blob that already has the name, whatever it contains. */
   readonly keep: boolean
   /** What is said of every blob. It comes before what the source says. */
@@ -85,14 +92,11 @@ export async function runImport(options: ImportOptions): Promise<ImportSummary> 
         return
       }
       try {
-        const imported = await importBlob(item, { ...options, details: options.details ?? noDetails, signal })
-        note({
-          origin,
-          name,
-          sizeBytes,
-          ...imported,
-          reason: imported.outcome === 'imported' ? item.note : undefined,
-        })
+        const { target, keep, details = noDetails } = options
+        const imported = await ('take' in target
+          ? target.take(item, signal)
+          : importBlob(item, { target, keep, details, signal }))
+        note({ origin, name, sizeBytes, ...imported, reason: imported.reason })
       } catch (error) {
         if (signal.aborted) return
         if (isFatal(error)) throw error
@@ -143,7 +147,7 @@ async function verify(
 
 /** Calls `visit` for every finding, for several items at a time. The first error ends everything. */
 async function forEachItem(
-  { source, signal, onProgress }: ImportOptions,
+  { source, signal, onProgress, parallel = importConcurrency }: ImportOptions,
   visit: {
     /** See ImportTarget. */
     smallAtOnceMax: () => number
@@ -155,7 +159,7 @@ async function forEachItem(
   const stop = AbortSignal.any([signal, failure.signal])
   // Every request under way listens to it.
   setMaxListeners(0, stop)
-  const underWay = new UnderWay(importConcurrency, visit.smallAtOnceMax)
+  const underWay = new UnderWay(parallel, visit.smallAtOnceMax)
   const work = async (item: ImportItem) => {
     try {
       await visit.item(item, stop)
@@ -190,5 +194,7 @@ function hasEnded({ expiresAtMs }: ImportItem, { details }: ImportOptions): bool
 
 function isFatal(error: unknown): boolean {
   const { code = '' } = error as NodeJS.ErrnoException
-  return fatalCodes.has(code) || connectionErrors.has(code) || isUselessTarget(error)
+  return (
+    error instanceof CliError || fatalCodes.has(code) || connectionErrors.has(code) || isUselessTarget(error)
+  )
 }

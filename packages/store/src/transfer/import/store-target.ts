@@ -2,7 +2,7 @@
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { encodeNewName } from '../../volume/blob-name.js'
-import type { ImportTarget, TargetBlob, TargetPut } from '@backpack/transfer'
+import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from '@backpack/transfer'
 
 export class StoreTarget implements ImportTarget {
   readonly #store: Store
@@ -20,7 +20,7 @@ export class StoreTarget implements ImportTarget {
     return this.#store.head(name)
   }
 
-  async put(put: TargetPut): Promise<number> {
+  async put(put: TargetPut): Promise<StoredBlob> {
     const { name, sizeBytes, contentType, headers, end, version, onlyNew, signal, open } = put
     const { checksum } = await this.#store.put(name, open(), {
       sizeBytes,
@@ -31,7 +31,7 @@ export class StoreTarget implements ImportTarget {
       signal,
       ifNoneMatch: onlyNew ? '*' : undefined,
     })
-    return checksum
+    return { checksum }
   }
 
   async *read(name: string): AsyncIterable<Buffer> {

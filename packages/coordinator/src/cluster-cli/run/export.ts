@@ -1,0 +1,79 @@
+import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import {
+  DirectorySink,
+  HttpTarget,
+  type ImportTarget,
+  importWithReport,
+  isInside,
+  isStore,
+  type ItemTarget,
+  realPathOf,
+} from '@backpack/transfer'
+import { resolve } from 'node:path'
+import * as z from 'zod'
+import { clusterAddress } from '../cluster-options.js'
+import { BucketReport } from '../transfer/bucket-report.js'
+import { DirectoryTarget } from '../transfer/directory-target.js'
+import { ListedSource } from '../transfer/listed-source.js'
+import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
+import { S3Photos } from '../transfer/s3-photos.js'
+import { S3Target } from '../transfer/s3-target.js'
+import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
+
+const schema = z.object({ target: pathArgument, replace: z.boolean(), ...transferShape })
+
+type ExportArguments = z.output<typeof schema>
+
+export async function runExport(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const args = parseArguments(schema, given)
+  if (args.keep && args.replace) throw usageError('keep: not with --replace')
+  const side = await otherSideOf(args.target, args)
+  const rename = (name: string) => (side.kind === 'directory' ? name : side.folder + name)
+  const style = new BucketReport('export', args.bucket)
+  return withBucket(args, signal, async (photos) => {
+    const source = new ListedSource(photos, { prefix: args.prefix, rename, signal })
+    const target = await openTarget(side, args, signal)
+    try {
+      return await importWithReport({ ...args, source, target, style, report: args.map, signal })
+    } finally {
+      await target.close()
+    }
+  }).catch((error: unknown) => {
+    throw explainSide(error, side)
+  })
+}
+
+async function openTarget(
+  side: OtherSide,
+  args: ExportArguments,
+  signal: AbortSignal,
+): Promise<ImportTarget | ItemTarget> {
+  const connectionsMax = connectionsFor(args)
+  if (side.kind === 'store') return new HttpTarget(side.url, { connectionsMax, secret: side.secret })
+  if (side.kind === 'directory') {
+    await checkDirectory(side.path, args)
+    const replace = args.keep ? 'keep' : args.replace ? 'all' : 'older'
+    return new DirectoryTarget(await DirectorySink.open(side.path, { replace }), connectionsMax)
+  }
+  const photos = new S3Photos(side.address, { connectionsMax })
+  try {
+    // The answer to a HEAD would not say what is wrong with the bucket or the key.
+    await photos.page({ prefix: side.folder, 'max-keys': '1' }, signal)
+  } catch (error) {
+    await photos.close()
+    throw error
+  }
+  return new S3Target(photos, connectionsMax)
+}
+
+/** Whoever uploads chooses the names, so a photo can have the path of any file below the target. */
+async function checkDirectory(path: string, args: ExportArguments): Promise<void> {
+  const folder = await realPathOf(resolve(path))
+  const cluster = clusterAddress(args)
+  if ((await isStore(folder)) || ('file' in cluster && (await isInside(cluster.file, folder)))) {
+    throw new CliError(`${path} has the data of a store or of the cluster: export to a folder of its own.`)
+  }
+  if (args.map !== undefined && (await isInside(args.map, folder))) {
+    throw new CliError(`${args.map} lies inside ${path}: write the map somewhere else.`)
+  }
+}

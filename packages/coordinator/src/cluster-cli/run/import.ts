@@ -1,0 +1,82 @@
+import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import {
+  detailsArguments,
+  detailsOf,
+  DirectorySource,
+  findSource,
+  type ImportSource,
+  importWithReport,
+  isInside,
+  nameEncodingArgument,
+  notePrefix,
+  refuseStore,
+} from '@backpack/transfer'
+import { stat } from 'node:fs/promises'
+import * as z from 'zod'
+import { clusterAddress } from '../cluster-options.js'
+import { BucketReport } from '../transfer/bucket-report.js'
+import { ListedSource } from '../transfer/listed-source.js'
+import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
+import { S3Photos } from '../transfer/s3-photos.js'
+import { StorePhotos } from '../transfer/store-photos.js'
+import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
+
+const schema = z.object({
+  source: pathArgument,
+  followLinks: z.boolean(),
+  nameEncoding: nameEncodingArgument.optional(),
+  ...detailsArguments,
+  ...transferShape,
+})
+
+type ImportArguments = z.output<typeof schema>
+
+export async function runImport(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const args = parseArguments(schema, given)
+  const side = await otherSideOf(args.source, args)
+  const source = await openSource(side, args, signal)
+  const options = { ...args, source, details: detailsOf(args), report: args.map, signal }
+  const style = new BucketReport('import', args.bucket)
+  notePrefix(args.prefix)
+  try {
+    return await withBucket(args, signal, (target) => importWithReport({ ...options, target, style }))
+  } catch (error) {
+    throw explainSide(error, side)
+  } finally {
+    await source.close()
+  }
+}
+
+async function openSource(
+  side: OtherSide,
+  args: ImportArguments,
+  signal: AbortSignal,
+): Promise<ImportSource> {
+  const { prefix, followLinks, nameEncoding: decodeName } = args
+  if (side.kind === 'directory') {
+    await checkDirectory(side.path, args)
+    return new DirectorySource(side.path, { prefix, followLinks, decodeName })
+  }
+  if (followLinks || decodeName !== undefined)
+    throw usageError('follow-links, name-encoding: only with a directory')
+  const connectionsMax = connectionsFor(args)
+  const service =
+    side.kind === 's3'
+      ? new S3Photos(side.address, { connectionsMax })
+      : new StorePhotos(side.url, { connectionsMax, secret: side.secret })
+  const rename = (name: string) => prefix + name.slice(side.folder.length)
+  return new ListedSource(service, { prefix: side.folder, rename, signal })
+}
+
+async function checkDirectory(path: string, args: ImportArguments): Promise<void> {
+  const folder = await findSource(path)
+  if (!(await stat(folder)).isDirectory()) throw new CliError(`${path}: it is not a directory.`)
+  await refuseStore(path, undefined)
+  const cluster = clusterAddress(args)
+  if ('file' in cluster && (await isInside(cluster.file, folder))) {
+    throw new CliError(`The cluster lies inside ${path}, and would be imported into itself.`)
+  }
+  if (args.map !== undefined && (await isInside(args.map, folder))) {
+    throw new CliError(`${args.map} lies inside ${path}: write the map somewhere else.`)
+  }
+}

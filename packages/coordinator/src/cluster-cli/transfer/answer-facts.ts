@@ -1,0 +1,22 @@
+// Reads what the head of an answer says of a photo, as far as stores and S3 say it in the same way.
+import { parseEtag, parseHttpDate } from '@backpack/protocol'
+import type { NodeAnswer } from '@backpack/store-client'
+import type { WholeFacts } from './listed-source.js'
+
+export function factsOfAnswer(name: string, { headers }: NodeAnswer): WholeFacts {
+  const etag = headers['etag']?.toString()
+  return {
+    name,
+    etag,
+    sizeBytes: Number(headers['content-length']),
+    checksum: checksumIn(etag),
+    contentType: headers['content-type']?.toString(),
+    modifiedAtMs: parseHttpDate(String(headers['last-modified'])),
+  }
+}
+
+/** Undefined if the ETag is not from Backpack. */
+export function checksumIn(etag: string | undefined): number | undefined {
+  const tag = parseEtag(etag)
+  return tag && Number.parseInt(tag.checksum, 16)
+}

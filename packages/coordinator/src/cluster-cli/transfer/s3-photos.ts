@@ -1,0 +1,146 @@
+// A bucket of a service that speaks S3. Requests name the bucket in their path, and are signed with SigV4.
+import { isKeptHeader, type Secret } from '@backpack/protocol'
+import { type NodeAnswer, readText } from '@backpack/store-client'
+import { askPatiently, Daemon, type DaemonRequest, errorBodyBytesMax } from '@backpack/transfer'
+import aws4 from 'aws4'
+import { factsOfAnswer } from './answer-facts.js'
+import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
+import { readS3Page, s3Error, type S3Page } from './s3-answers.js'
+
+const pageBytesMax = 16 * 1024 * 1024
+const busyStatuses = [429, 500, 502, 503, 504]
+/** What S3 says of an object that was stored without a type. The name says more. */
+const noType = 'binary/octet-stream'
+export const checksumHeader = 'x-amz-checksum-crc32'
+
+export interface S3Address {
+  readonly endpoint: URL
+  readonly region: string
+  readonly bucket: string
+  /** Undefined: requests are not signed. */
+  readonly key:
+    | { readonly id: string; readonly secret: Secret; readonly token: Secret | undefined }
+    | undefined
+}
+
+export class S3Photos implements PhotoService {
+  readonly #address: S3Address
+  readonly #daemon: Daemon
+
+  constructor(address: S3Address, { connectionsMax }: { connectionsMax: number }) {
+    this.#address = address
+    this.#daemon = new Daemon(address.endpoint, { connectionsMax, secret: undefined, isForeign: true })
+  }
+
+  async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListedFacts, void, undefined> {
+    let token: string | undefined
+    do {
+      const page = await this.page(
+        token === undefined ? { prefix } : { prefix, 'continuation-token': token },
+        signal,
+      )
+      yield* page.objects
+      token = page.next
+    } while (token !== undefined)
+  }
+
+  async page(query: Readonly<Record<string, string>>, signal: AbortSignal): Promise<S3Page> {
+    const given = Object.entries(query).map(([name, value]) => `&${name}=${encode(value)}`)
+    const target = `?list-type=2&encoding-type=url${given.join('')}`
+    const { status, body } = await this.#send({ method: 'GET', target, signal })
+    const text = await readText(body, pageBytesMax)
+    if (status !== 200) throw await s3Error(status, text)
+    return readS3Page(text)
+  }
+
+  async head(name: string, signal?: AbortSignal): Promise<WholeFacts | undefined> {
+    const found = await this.#ask('HEAD', name, signal)
+    found?.body.resume()
+    return found?.facts
+  }
+
+  get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
+    return this.#ask('GET', name, signal)
+  }
+
+  async put(name: string, request: Omit<DaemonRequest, 'method' | 'target'>): Promise<void> {
+    const { status, body } = await this.#send({ ...request, method: 'PUT', target: pathOf(name) })
+    const text = await readText(body, errorBodyBytesMax)
+    if (status !== 200) throw await s3Error(status, text)
+  }
+
+  close(): Promise<void> {
+    return this.#daemon.close()
+  }
+
+  async #ask(
+    method: 'GET' | 'HEAD',
+    name: string,
+    signal: AbortSignal | undefined,
+  ): Promise<FoundPhoto | undefined> {
+    const headers = { 'x-amz-checksum-mode': 'ENABLED' }
+    const answer = await this.#send({ method, target: pathOf(name), headers, signal })
+    if (answer.status === 200) return { facts: factsOf(name, answer), body: answer.body }
+    const text = await readText(answer.body, errorBodyBytesMax)
+    if (answer.status === 404) return undefined
+    throw await s3Error(answer.status, text)
+  }
+
+  /** The target is what follows the bucket. */
+  #send(request: DaemonRequest): Promise<NodeAnswer> {
+    const { endpoint, bucket } = this.#address
+    const target = `${endpoint.pathname.replace(/\/$/, '')}/${bucket}${request.target}`
+    const headers = { ...request.headers, ...this.#signature({ ...request, target }) }
+    return askPatiently(this.#daemon, { ...request, target, headers }, busyStatuses)
+  }
+
+  #signature({ method, target, headers = {} }: DaemonRequest): Record<string, string> {
+    const { endpoint, region, key } = this.#address
+    if (key === undefined) return {}
+    // Each character of a value is sent as one byte, but aws4 signs the UTF-8 of a text.
+    const texts = Object.entries(headers).map(
+      ([name, value]) => [name, Buffer.from(value, 'latin1').toString()] as const,
+    )
+    const toSign = { ...Object.fromEntries(texts), 'X-Amz-Content-Sha256': 'UNSIGNED-PAYLOAD' }
+    const signed = aws4.sign(
+      { service: 's3', region, method, host: endpoint.host, path: target, headers: toSign },
+      {
+        accessKeyId: key.id,
+        secretAccessKey: key.secret.reveal(),
+        ...(key.token && { sessionToken: key.token.reveal() }),
+      },
+    )
+    const added = Object.entries(signed.headers ?? {}).filter(([name]) => !(name in headers))
+    return Object.fromEntries(added.map(([name, value]) => [name, String(value)]))
+  }
+}
+
+function factsOf(name: string, answer: NodeAnswer): WholeFacts {
+  const facts = factsOfAnswer(name, answer)
+  const kept = Object.entries(answer.headers).filter(([header]) => isKeptHeader(header))
+  const headers = Object.fromEntries(kept.map(([header, value]) => [header, String(value)]))
+  // Some services keep this word of the upload, though the bytes are bare.
+  if (headers['content-encoding'])
+    headers['content-encoding'] = headers['content-encoding'].replace('aws-chunked', '')
+  // The checksum of a list of parts has their number behind it.
+  const said = /^[\w+/]{6}==$/.exec(String(answer.headers[checksumHeader]))?.[0]
+  const isWhole = said !== undefined && answer.headers['x-amz-checksum-type'] !== 'COMPOSITE'
+  const checksum = isWhole ? Buffer.from(said, 'base64').readUInt32BE() : facts.checksum
+  return {
+    ...facts,
+    headers,
+    checksum,
+    contentType: facts.contentType === noType ? undefined : facts.contentType,
+  }
+}
+
+function pathOf(name: string): string {
+  return `/${encode(name).replaceAll('%2F', '/')}`
+}
+
+function encode(text: string): string {
+  return encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
+  )
+}

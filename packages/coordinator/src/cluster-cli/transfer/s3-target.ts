@@ -1,0 +1,82 @@
+// Exports to a service that speaks S3, with one request for each photo.
+import { CliError } from '@backpack/command-line'
+import { formatChecksum } from '@backpack/protocol'
+import {
+  checksumOfBytes,
+  type ImportTarget,
+  type StoredBlob,
+  type TargetBlob,
+  type TargetPut,
+  TransferError,
+} from '@backpack/transfer'
+import { createHash } from 'node:crypto'
+import { crc32 } from 'node:zlib'
+import { readFrom } from './listed-source.js'
+import { checksumHeader, type S3Photos } from './s3-photos.js'
+
+const putBytesMax = 5 * 1024 ** 3
+/** The next photo would be refused, too. */
+const lasting = new Set(['AccessDenied', 'ExpiredToken', 'InvalidAccessKeyId', 'NoSuchBucket'])
+
+export class S3Target implements ImportTarget {
+  readonly smallAtOnceMax: number
+  readonly #photos: S3Photos
+
+  /** Takes over the photos: close() closes them. */
+  constructor(photos: S3Photos, smallAtOnceMax: number) {
+    this.#photos = photos
+    this.smallAtOnceMax = smallAtOnceMax
+  }
+
+  /** Reads the object if the service keeps no CRC-32 of it. */
+  async head(name: string): Promise<TargetBlob | undefined> {
+    const facts = await this.#photos.head(name)
+    if (facts === undefined) return undefined
+    const checksum = facts.checksum ?? Number.parseInt(await checksumOfBytes(this.read(name)), 16)
+    return { ...facts, checksum, modifiedAtMs: facts.modifiedAtMs ?? 0 }
+  }
+
+  /** Every service checks one of the two checksums. They come before the first byte, so a large photo is read twice. */
+  async put({
+    name,
+    sizeBytes,
+    contentType,
+    headers: kept,
+    onlyNew,
+    signal,
+    open,
+  }: TargetPut): Promise<StoredBlob> {
+    if (sizeBytes > putBytesMax) {
+      throw new TransferError('BLOB_TOO_LARGE', 'S3 takes at most 5 GiB at once; copy this one with rclone')
+    }
+    const bytes = open()
+    const md5 = createHash('md5')
+    let checksum = 0
+    for await (const piece of Buffer.isBuffer(bytes) ? [bytes] : bytes) {
+      md5.update(piece)
+      checksum = crc32(piece, checksum)
+    }
+    const headers = {
+      ...kept,
+      ...(contentType !== undefined && { 'content-type': contentType }),
+      ...(onlyNew && { 'if-none-match': '*' }),
+      'content-md5': md5.digest('base64'),
+      [checksumHeader]: Buffer.from(formatChecksum(checksum), 'hex').toString('base64'),
+    }
+    try {
+      await this.#photos.put(name, { headers, body: { sizeBytes, open }, signal })
+    } catch (error) {
+      if (!(error instanceof TransferError && lasting.has(error.code))) throw error
+      throw new CliError(`${error.message} (${error.code})`, { cause: error })
+    }
+    return { checksum }
+  }
+
+  read(name: string): AsyncIterable<Buffer> {
+    return readFrom(this.#photos, name)
+  }
+
+  close(): Promise<void> {
+    return this.#photos.close()
+  }
+}

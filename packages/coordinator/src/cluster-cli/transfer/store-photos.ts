@@ -1,0 +1,106 @@
+// The photos of one store that runs, as the source of an import.
+import { CliError } from '@backpack/command-line'
+import { pathOfName } from '@backpack/protocol'
+import { detailsOfAnswer, readText } from '@backpack/store-client'
+import {
+  askPatiently,
+  Daemon,
+  type DaemonOptions,
+  errorBodyBytesMax,
+  type ImportRefusal,
+  statusError,
+} from '@backpack/transfer'
+import * as z from 'zod'
+import { factsOfAnswer } from './answer-facts.js'
+import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
+
+const pageNames = 1_000
+const pageBytesMax = 16 * 1024 * 1024
+/** Below this a store keeps the photos, uploads and parts of buckets. They make sense only together with those of other stores. */
+const ownPrefix = '-/'
+const behindOwn = `${ownPrefix}\u{10ffff}`
+
+const lineSchema = z.object({
+  name: z.string(),
+  sizeBytes: z.int(),
+  checksum: z.int(),
+  etag: z.string(),
+  modifiedAtMs: z.number(),
+})
+
+export class StorePhotos implements PhotoService {
+  readonly #url: URL
+  readonly #daemon: Daemon
+
+  constructor(url: URL, options: DaemonOptions) {
+    this.#url = url
+    this.#daemon = new Daemon(url, options)
+  }
+
+  async *list(
+    prefix: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<ListedFacts | ImportRefusal, void, undefined> {
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const page: ListedFacts[] = await this.#page({ prefix, after }, signal)
+      const own = page.findIndex(({ name }) => name.startsWith(ownPrefix))
+      if (own === -1) {
+        yield* page
+        after = page[pageNames - 1]?.name
+      } else {
+        yield* page.slice(0, own)
+        const reason = 'what this store has of buckets; read a bucket through s3://'
+        yield { kind: 'refusal', origin: `${ownPrefix}…`, outcome: 'skipped', reason }
+        after = behindOwn
+      }
+    }
+  }
+
+  async head(name: string, signal?: AbortSignal): Promise<WholeFacts | undefined> {
+    const found = await this.#ask('HEAD', name, signal)
+    found?.body.resume()
+    return found?.facts
+  }
+
+  get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
+    return this.#ask('GET', name, signal)
+  }
+
+  close(): Promise<void> {
+    return this.#daemon.close()
+  }
+
+  async #ask(
+    method: 'GET' | 'HEAD',
+    name: string,
+    signal: AbortSignal | undefined,
+  ): Promise<FoundPhoto | undefined> {
+    const answer = await askPatiently(this.#daemon, { method, target: pathOfName(name), signal })
+    const { status, headers, body } = answer
+    if (status === 200)
+      return { facts: { ...factsOfAnswer(name, answer), ...detailsOfAnswer(headers) }, body }
+    const text = await readText(body, errorBodyBytesMax)
+    if (status === 404 || status === 410) return undefined
+    throw statusError(status, text)
+  }
+
+  async #page(query: { prefix: string; after: string }, signal: AbortSignal): Promise<ListedFacts[]> {
+    const given = Object.entries(query).filter(([, value]) => value !== '')
+    const target = `/-/names?${new URLSearchParams([...given, ['limit', String(pageNames)]])}`
+    const { status, body } = await askPatiently(this.#daemon, { method: 'GET', target, signal })
+    const text = await readText(body, pageBytesMax)
+    if (status === 403 || status === 503) throw statusError(status, text)
+    try {
+      if (status !== 200) throw statusError(status, text)
+      return text.split('\n').flatMap((line) => (line === '' ? [] : [lineSchema.parse(JSON.parse(line))]))
+    } catch (cause) {
+      throw new CliError(`${this.#url.origin} does not list names as a store does [HTTP ${status}].`, {
+        advice: [
+          'A bucket of another cluster is read through its S3 listener: s3://<bucket> --s3-endpoint <address>',
+          'For a store of an earlier release or without an index of names: `backpack export` it, and import the files.',
+        ].join('\n'),
+        cause,
+      })
+    }
+  }
+}

@@ -1,0 +1,86 @@
+// An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores. The queue of an embedded
+// cluster belongs to another process. To this coordinator it is a queue that is away: it makes every copy itself, or fails.
+import { readCluster } from '@backpack/cluster-model'
+import {
+  CliError,
+  durationArgument,
+  pathArgument,
+  readClusterSecret,
+  readRedisAccess,
+  redisAccessArguments,
+  showName,
+  wholeNumberArgument,
+} from '@backpack/command-line'
+import { setMaxListeners } from 'node:events'
+import * as z from 'zod'
+import { Coordinator } from '../../coordinator.js'
+import { clusterShape, withCluster } from '../cluster-options.js'
+import { BucketPhotos } from './bucket-photos.js'
+import { otherSideShape } from './other-side.js'
+
+/** Small photos go to the stores together, so more of them must be under way. */
+const smallFactor = 16
+const smallAtOnceMax = 256
+/** Nobody waits for a single photo, and the command itself keeps the stores busy. A slow one is not given up as early as in a daemon. */
+const limits = {
+  connectMs: 10_000,
+  probeAnswerMs: 20_000,
+  statsAnswerMs: 10_000,
+  furtherCopiesMs: 20_000,
+  readSilenceMsMax: 20_000,
+}
+
+export const transferShape = {
+  bucket: z.string().regex(/^[^/]+$/, 'must be the name of a bucket; the order is: from where, to where'),
+  prefix: z.string().default(''),
+  keep: z.boolean(),
+  verify: z.boolean(),
+  map: pathArgument.optional(),
+  parallel: wholeNumberArgument({ min: 1, max: smallAtOnceMax }),
+  wait: durationArgument,
+  spool: pathArgument.optional(),
+  clusterSecretFile: pathArgument.optional(),
+  json: z.boolean(),
+  quiet: z.boolean(),
+  ...otherSideShape,
+  ...redisAccessArguments,
+  ...clusterShape,
+}
+
+export type TransferArguments = z.output<z.ZodObject<typeof transferShape>>
+
+/** To a store or a service on the other side. */
+export function connectionsFor({ parallel }: TransferArguments): number {
+  return 4 * parallel
+}
+
+export async function withBucket<Result>(
+  args: TransferArguments,
+  signal: AbortSignal,
+  work: (photos: BucketPhotos) => Promise<Result>,
+): Promise<Result> {
+  // Every photo under way may listen to it.
+  setMaxListeners(0, signal)
+  const secret = await readClusterSecret(args.clusterSecretFile)
+  const redis = await readRedisAccess(args)
+  return withCluster(args, async (tree) => {
+    if (!(await readCluster(tree)).buckets.has(args.bucket)) {
+      throw new CliError(`There is no bucket ${showName(args.bucket)}.`, {
+        advice: 'A bucket is made with: backpack-cluster bucket add <name>',
+      })
+    }
+    await using coordinator = await Coordinator.open({
+      cluster: tree,
+      redis: { ...redis, password: redis.password?.reveal() },
+      clusterSecret: secret?.revealAll(),
+      spoolDirectory: args.spool,
+      limits,
+    })
+    const options = {
+      smallAtOnceMax: Math.min(smallFactor * args.parallel, smallAtOnceMax),
+      waitMs: args.wait,
+      signal,
+    }
+    return await work(new BucketPhotos(coordinator.bucket(args.bucket), options))
+  })
+}

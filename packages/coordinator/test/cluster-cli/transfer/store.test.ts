@@ -1,0 +1,52 @@
+import { StoreNode } from '@backpack/test-cluster/store-node'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { makeTree, movingCluster } from './moving-cluster.js'
+
+test('a store is imported without what it has of buckets, and exported to again', async () => {
+  const { move, photos } = await movingCluster()
+  const { store, url } = await StoreNode.start()
+  const names = ['+ first?', '-0', ...Array.from({ length: 1_100 }, (_, number) => `${number}.jpg`)]
+  await Promise.all(
+    [...names, '-/b/other/a', '-/u/other/b\0c'].map((name) => store.put(name, Buffer.from(name))),
+  )
+  const said = {
+    contentType: 'video/x-own',
+    headers: { 'cache-control': 'max-age=5' },
+    expiresAtMs: 4_000_000_000_000,
+  }
+  await store.put('films/one', Buffer.alloc(2_000_000, 'film'), said)
+  expect((await move('import', url, 'photos')).counts).toMatchObject({ imported: 1_103, skipped: 1 })
+  expect(await photos.head('films/one')).toMatchObject(said)
+  await store.put('7.jpg', Buffer.from('7.JPG'))
+  expect((await move('import', url, 'photos')).counts).toMatchObject({ imported: 1, present: 1_102 })
+
+  await move('export', 'photos', `${url}/back`, '--prefix', 'films/', '--verify')
+  expect(await store.head('back/films/one')).toMatchObject(said)
+})
+
+test('an export to a store writes into no bucket there', async () => {
+  const { run, photos } = await movingCluster()
+  const other = await StoreNode.start()
+  await photos.put('-/b/other/a', Buffer.from('a'))
+  expect((await run('export', 'photos', other.url)).code).toBe(1)
+  expect(await other.read('-/b/other/a')).toBeUndefined()
+})
+
+test('it says what to do about a store with a secret, a stopped one, and a coordinator', async () => {
+  const { run, move, url } = await movingCluster()
+  const clusterSecret = 'the secret of the old store'
+  const old = await StoreNode.start({ daemon: { clusterSecret } })
+  const refusal = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
+  expect(await run('import', old.url, 'photos')).toMatchObject(refusal('--store-secret-file'))
+  await move(
+    'import',
+    old.url,
+    'photos',
+    '--store-secret-file',
+    join(makeTree({ clusterSecret }), 'clusterSecret'),
+  )
+  await old.stop()
+  expect(await run('import', old.url, 'photos')).toMatchObject(refusal('cannot be reached'))
+  expect(await run('import', url, 'photos')).toMatchObject(refusal('s3://<bucket>'))
+})
