@@ -1,5 +1,5 @@
 // @ts-check
-// `npm run lock`: updates the root package.json and both lockfiles after the dependencies or commands of a package have changed.
+// `npm run lock`: updates the root package.json and the lockfiles after the dependencies or commands of a package have changed.
 // pnpm-lock.yaml is for the workspace, package-lock.json for those who install from the repository.
 
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -9,6 +9,7 @@ import { step } from './console.mjs'
 import { pnpm } from './pnpm.mjs'
 import { runScript } from './prepare.mjs'
 import { deriveRootPackage } from './root-package.mjs'
+import { npmOfS3Clients } from './s3-clients.mjs'
 import { SetupError } from './setup-error.mjs'
 
 const manifestPath = join(workspaceRoot, 'package.json')
@@ -18,6 +19,7 @@ await runScript(async () => {
   writeFileSync(manifestPath, `${JSON.stringify({ ...manifest, ...deriveRootPackage() }, null, 2)}\n`)
   await update('pnpm-lock.yaml', () => pnpm(['install', '--lockfile-only', '--no-frozen-lockfile']))
   await update('package-lock.json', () => run('npm', ['install', '--package-lock-only', '--ignore-scripts']))
+  await update('the lockfile of the S3 clients', () => npmOfS3Clients(['install', '--package-lock-only']))
   return 0
 })
 

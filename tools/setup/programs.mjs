@@ -84,6 +84,21 @@ const catalogue = {
     elsewhere: 'Chromium as /usr/bin/chromium',
     isThere: () => existsSync('/usr/bin/chromium'),
   },
+  rclone: {
+    debian: ['rclone'],
+    elsewhere: 'rclone on PATH',
+    isThere: () => isOnPath('rclone'),
+  },
+  s3cmd: {
+    debian: ['s3cmd'],
+    elsewhere: 's3cmd on PATH',
+    isThere: () => isOnPath('s3cmd'),
+  },
+  restic: {
+    debian: ['restic'],
+    elsewhere: 'restic on PATH',
+    isThere: () => isOnPath('restic'),
+  },
   openssl: {
     debian: ['openssl'],
     elsewhere: 'openssl on PATH',
@@ -104,6 +119,9 @@ export const edgePrograms = ['nginx', "nginx's image filter"]
 
 /** The clients in the tests of the gateway, and the program that makes their certificates. @type {readonly ProgramName[]} */
 export const gatewayPrograms = ['curl', 'wget', 'ffmpeg and ffprobe', 'chromium', 'openssl']
+
+/** The programs of docs/works-with.md. @type {readonly ProgramName[]} */
+export const s3Programs = ['rclone', 's3cmd', 'restic']
 
 /**
  * Installs all missing programs at once. If that is not possible, throws SetupError, which says what to install.

@@ -5,7 +5,14 @@
 import { checkSteps } from '../setup/check-steps.mjs'
 import { buildPackages } from '../setup/build-packages.mjs'
 import { installPackages, runScript } from '../setup/prepare.mjs'
-import { clusterPrograms, edgePrograms, ensurePrograms, gatewayPrograms } from '../setup/programs.mjs'
+import {
+  clusterPrograms,
+  edgePrograms,
+  ensurePrograms,
+  gatewayPrograms,
+  s3Programs,
+} from '../setup/programs.mjs'
+import { installS3Clients, needsS3Clients } from '../setup/s3-clients.mjs'
 import { SetupError } from '../setup/setup-error.mjs'
 import { Tally } from '../setup/tally.mjs'
 import { ensureClient, missingCompilers } from '../setup/zookeeper-client.mjs'
@@ -39,18 +46,25 @@ await runScript(async () => {
   const { title, env, checks = false } = suite
   const { files, name } = chooseForSuite(args, suite.holds)
   const tally = new Tally()
-  await prepare(tally)
+  await prepare(tally, files.some(needsS3Clients))
   const tests = tally.count(title, () => runTests({ title, files, name, env }))
   if (checks && args.length === 0) for (const { title, work } of checkSteps()) await tally.count(title, work)
   await tests
   return tally.finish()
 })
 
-/** The downloads run at the same time, because they wait for the network and not for each other. @param {Tally} tally */
-async function prepare(tally) {
+/**
+ * The downloads run at the same time, because they wait for the network and not for each other.
+ *
+ * @param {Tally} tally
+ * @param {boolean} withS3Clients
+ */
+async function prepare(tally, withS3Clients) {
   const programs = [...clusterPrograms, ...edgePrograms, ...gatewayPrograms, ...(await missingCompilers())]
+  if (withS3Clients) programs.push(...s3Programs)
   const installed = tally.require('Programs', () => ensurePrograms(programs))
   await installPackages()
+  if (withS3Clients) await tally.require('S3 clients', installS3Clients)
   await installed
   await tally.require('ZooKeeper client', ensureClient)
   await tally.require('Build', () => buildPackages())

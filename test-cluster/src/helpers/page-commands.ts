@@ -36,7 +36,7 @@ export interface PageSurroundings {
 /** Resolves with what it printed. Rejects when it fails; then the error has `code`, `stdout` and `stderr`. */
 export async function runAsTyped(command: string, { root, here, env }: PageSurroundings): Promise<string> {
   let text = command
-    .replace(/^npx (backpack\S*) /, (_, name: string) => `'${process.execPath}' '${builtCommand(name)}' `)
+    .replace(/^npx (backpack\S*) /m, (_, name: string) => `'${process.execPath}' '${builtCommand(name)}' `)
     .replaceAll(/(?<= )\/(?=(?:var\/lib|backup|mnt|opt)\/)/g, `${root}/`)
   for (const [typed, meant] of here ?? []) text = text.replaceAll(typed, meant)
   const options = { cwd: root, env: environmentOf({ env }), timeout: commandMsMax }

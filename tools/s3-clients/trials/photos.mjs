@@ -1,0 +1,35 @@
+// What the trials share. They run in a folder that has the files of docs/works-with.md above it.
+import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3'
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { s3 } from '../s3.mjs'
+
+const jpegOf = (sizeBytes) => randomBytes(sizeBytes).fill('ffd8ffe0', 0, 4, 'hex')
+
+export const small = jpegOf(100_000)
+export const large = jpegOf(12_000_000)
+
+export async function assertStored(Key, bytes) {
+  const found = await s3.send(new GetObjectCommand({ Bucket: 'photos', Key }))
+  assert.ok(bytes.equals(await found.Body.transformToByteArray()), `${Key} has other bytes`)
+  return found
+}
+
+export async function assertAnswer(answer, status, bytes) {
+  assert.equal(answer.status, status)
+  assert.ok(bytes.equals(Buffer.from(await answer.arrayBuffer())), 'The answer has other bytes')
+}
+
+export async function assertEmpty() {
+  assert.equal((await s3.send(new ListObjectsV2Command({ Bucket: 'photos' }))).KeyCount, 0)
+}
+
+/** Calls `work` with the address of a server that has this handler. */
+export async function withServer(handler, work) {
+  const server = createServer(handler).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  await work(`http://127.0.0.1:${server.address().port}`)
+  server.close().closeAllConnections()
+}

@@ -1,0 +1,42 @@
+// The JavaScript of docs/works-with.md. What is done with each library is in tools/s3-clients/trials.
+import { openBrowser } from '@backpack/test-cluster/browser'
+import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { Reader } from './reader.js'
+
+const node = `'${process.execPath}'`
+
+test.each(['client-s3', 'lib-storage', 'multer-s3', 'strapi', 'payload', 'tus'])(
+  '%s works',
+  async (trial) => {
+    const reader = await Reader.start()
+    await reader.type(`${node} trials/${trial}.mjs`)
+  },
+)
+
+test('Chromium uploads to a presigned link, once its origin is allowed', async () => {
+  const reader = await Reader.start()
+  const site = createServer((request, response) => {
+    if (request.url !== '/page.mjs') response.setHeader('content-type', 'text/html').end('<input type=file>')
+    else
+      response.setHeader('content-type', 'text/javascript').end(readFileSync(join(reader.home, 'page.mjs')))
+  })
+  const origin = `http://127.0.0.1:${await listenOnFreePort(site)}`
+  reader.here.set('http://localhost:3000', origin)
+  reader.write('sign.mjs', "import { linkFor } from './link.mjs'; console.log(await linkFor('my cat.jpg'))")
+  const link = JSON.stringify((await reader.type(`${node} sign.mjs`)).trim())
+  const page = await (await openBrowser()).newPage()
+  await page.goto(origin)
+  await page.setInputFiles('input', join(reader.home, 'pictures/cat.jpg'))
+  const send = () =>
+    page.evaluate(
+      `import('/page.mjs').then(({ send }) => send(${link}, document.querySelector('input').files[0]))`,
+    )
+  await expect(send()).rejects.toThrow('Failed to fetch')
+  await reader.follow('Uploads from a browser')
+  await expect.poll(send).toMatch(/^"\w+-\w+"$/)
+  await reader.type("npx backpack-cluster export photos out && cmp pictures/cat.jpg 'out/my cat.jpg'")
+})

@@ -1,0 +1,54 @@
+// The programs of docs/works-with.md, and the backup of a bucket in docs/operations.md.
+import { randomBytes } from 'node:crypto'
+import { expect, test } from 'vitest'
+import { Reader } from './reader.js'
+
+test('rclone copies, checks, syncs, moves and purges', async () => {
+  const reader = await Reader.start()
+  await reader.follow('rclone')
+  const rclone = (args: string) => reader.type(`rclone --retries 1 -v ${args} 2>&1`)
+  reader.write('pictures/film.mp4', randomBytes(6_000_000))
+  reader.write('pictures/cat.jpg', randomBytes(20_000))
+  await reader.type('rm pictures/empty')
+  const sync = async () =>
+    (await rclone('sync pictures backpack:photos/2026 --s3-upload-cutoff 5M')).match(
+      /(?<=: )(Copied|Deleted|Updated)/g,
+    )
+  expect((await sync())?.sort()).toEqual(['Copied', 'Copied', 'Deleted'])
+  expect(await sync()).toBeNull()
+  expect(await rclone('check pictures backpack:photos/2026')).toContain('3 matching files')
+  expect(await rclone('move backpack:photos/2026 backpack:photos/old')).toContain('server-side')
+  await rclone('check --download pictures backpack:photos/old')
+  await rclone('purge backpack:photos/old')
+  expect(await reader.type('rclone lsf -R backpack:photos')).toBe('')
+})
+
+test('s3cmd syncs, lists, uploads in parts, moves, downloads and deletes', async () => {
+  const reader = await Reader.start()
+  expect(await reader.follow('s3cmd')).toMatch(/DIR +s3:\/\/photos\/2026\/pets\//)
+  reader.write('pictures/film.mp4', randomBytes(6_000_000))
+  const synced = await reader.type('s3cmd sync --multipart-chunk-size-mb 5 pictures/ s3://photos/2026/')
+  expect(synced.match(/^upload: \S+/gm)).toEqual(["upload: 'pictures/film.mp4'"])
+  await reader.type('s3cmd mv --recursive s3://photos/2026/ s3://photos/old/')
+  await reader.type('mkdir back && s3cmd get --recursive s3://photos/old/ back/ && diff -r pictures back')
+  await reader.type('s3cmd del --recursive s3://photos/old/')
+  expect(await reader.type('s3cmd ls s3://photos')).toBe('')
+})
+
+test('restic backs up into a bucket, checks and restores', async () => {
+  const reader = await Reader.start()
+  reader.write('pictures/film.mp4', randomBytes(3_000_000))
+  expect(await reader.follow('restic')).toContain('no errors were found')
+  await reader.type('diff -r pictures restored/pictures')
+})
+
+test('a bucket comes back from the backup of rclone and restic', async () => {
+  const reader = await Reader.start()
+  await reader.follow('rclone')
+  for (const before of ['=', 'restored'])
+    reader.here.set(`${before}/backup/`, `${before}${reader.home}/backup/`)
+  await reader.follow('Back up a bucket', 'operations.md')
+  await reader.type('rclone purge backpack:photos/2026 && rm -r /backup/bucket')
+  await reader.follow('Restore a bucket', 'operations.md')
+  await reader.type('rclone check --download pictures backpack:photos/2026')
+})
