@@ -19,3 +19,7 @@ lockfileIncludeTarballUrl: false
 
 # The tests of a store need test-cluster, which starts stores.
 ignoreWorkspaceCycles: true
+
+# A test uses the addresses that @nuxt/image makes, and not its own image server.
+ignoredOptionalDependencies:
+  - ipx

@@ -14,6 +14,7 @@ export const entriesOf = {
   'packages/coordinator': {
     index: 'src/index.ts',
     client: 'src/client.ts',
+    'image-child': 'src/images/work/child.ts',
     'cli/main': 'src/cli/main.ts',
   },
   'packages/replicator': { index: 'src/index.ts', 'cli/main': 'src/cli/main.ts' },

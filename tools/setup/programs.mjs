@@ -15,6 +15,7 @@ import { SetupError } from './setup-error.mjs'
  */
 
 const javaFolder = '/usr/share/java'
+const profilesFolder = '/usr/share/color/icc/ghostscript'
 const imageFilter = 'modules/ngx_http_image_filter_module.so'
 
 /** By their names in messages. @satisfies {Record<string, Program>} */
@@ -99,6 +100,12 @@ const catalogue = {
     elsewhere: 'restic on PATH',
     isThere: () => isOnPath('restic'),
   },
+  'ImageMagick, ExifTool and colour profiles': {
+    debian: ['imagemagick', 'libimage-exiftool-perl', 'libgs-common', 'librsvg2-bin'],
+    elsewhere: `ImageMagick as /usr/bin/convert, exiftool and rsvg-convert on PATH, and Ghostscript's profiles in ${profilesFolder}`,
+    isThere: () =>
+      existsSync('/usr/bin/convert') && ['exiftool', 'rsvg-convert'].every(isOnPath) && existsSync(join(profilesFolder, 'a98.icc')),
+  },
   openssl: {
     debian: ['openssl'],
     elsewhere: 'openssl on PATH',
@@ -116,6 +123,9 @@ export const compilerPrograms = ['g++', 'make', 'python3']
 
 /** Needed by the tests of the edge. @type {readonly ProgramName[]} */
 export const edgePrograms = ['nginx', "nginx's image filter"]
+
+/** They make pictures for the tests of the image server, and judge its sizes. @type {readonly ProgramName[]} */
+export const imagePrograms = ['ImageMagick, ExifTool and colour profiles']
 
 /** The clients in the tests of the gateway, and the program that makes their certificates. @type {readonly ProgramName[]} */
 export const gatewayPrograms = ['curl', 'wget', 'ffmpeg and ffprobe', 'chromium', 'openssl']

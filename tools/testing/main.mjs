@@ -10,6 +10,7 @@ import {
   edgePrograms,
   ensurePrograms,
   gatewayPrograms,
+  imagePrograms,
   s3Programs,
 } from '../setup/programs.mjs'
 import { installS3Clients, needsS3Clients } from '../setup/s3-clients.mjs'
@@ -60,7 +61,7 @@ await runScript(async () => {
  * @param {boolean} withS3Clients
  */
 async function prepare(tally, withS3Clients) {
-  const programs = [...clusterPrograms, ...edgePrograms, ...gatewayPrograms, ...(await missingCompilers())]
+  const programs = [...clusterPrograms, ...edgePrograms, ...gatewayPrograms, ...imagePrograms, ...(await missingCompilers())]
   if (withS3Clients) programs.push(...s3Programs)
   const installed = tally.require('Programs', () => ensurePrograms(programs))
   await installPackages()

@@ -47,6 +47,7 @@ export { readClusterSecret, readSecretFile } from './read-cluster-secret.js'
 export { readRedisAccess, redisAccessArguments, type RedisAccessArguments } from './read-redis-access.js'
 export {
   clusterSecretOption,
+  imageOptions,
   jsonOption,
   logLevelOption,
   quietOption,
@@ -54,3 +55,4 @@ export {
   uploadOptions,
 } from './shared-options.js'
 export { uploadArguments, uploadLimitsOf } from './upload-arguments.js'
+export { imageArguments, imageOptionsOf } from './image-arguments.js'

@@ -70,3 +70,14 @@ export function logLevelOption(level: (typeof logLevels)[number]) {
     },
   } as const
 }
+
+export const imageOptions = {
+  presets: {
+    type: 'string',
+    describe: 'Measure uploaded pictures, and make these sizes of them: w=400,thumb',
+  },
+  'images-config': {
+    type: 'string',
+    describe: 'A YAML or JSON file with named sizes and limits for pictures',
+  },
+} as const

@@ -9,7 +9,7 @@ import {
   type ReplicationQueue,
 } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
-import { type BlobHeaders, ClusterError, detailsOfOptions, isReachable } from '@backpack/protocol'
+import { ClusterError, detailsOfOptions, isReachable } from '@backpack/protocol'
 import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import type { AlarmNews } from './alarms/alarm-news.js'
@@ -17,6 +17,8 @@ import type { Bucket } from './bucket/bucket.js'
 import { openBucket } from './bucket/open-bucket.js'
 import { type DeleteReceipt, handleDelete } from './delete/handle-delete.js'
 import { handlePut, type PutReceipt } from './upload/handle-put.js'
+import type { PutBlobOptions } from './upload/put-options.js'
+import type { ImageOptions } from './image-options.js'
 import { handleGet, handleHead, type OpenBlob } from './read/handle-read.js'
 import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './undelete/handle-undelete.js'
 import type { ShardVersions } from './undelete/merge-versions.js'
@@ -31,24 +33,6 @@ import { packageVersion } from './package-version.js'
 import { prepareSpool } from './receive/spool-file.js'
 import { ShardSizes } from './nodes/shard-sizes.js'
 
-export interface PutBlobOptions {
-  /** Stored unchanged. If undefined, the store derives it from the name. */
-  readonly contentType?: string
-  /**
-   * Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`. Whoever reads the photo gets
-   * them with it.
-   */
-  readonly headers?: BlobHeaders
-  /** From then on the photo counts as deleted. Milliseconds since 1970, rounded up to whole seconds. */
-  readonly expiresAtMs?: number
-  /** How many bytes the body must have. Default: any number. */
-  readonly sizeBytes?: number
-  /** To overwrite a blob: the shard that has it. */
-  readonly shardId?: string
-  /** How many nodes get it before the answer. The others get it through the queue. Default: the option `copies` of the coordinator. */
-  readonly copies?: number
-}
-
 export class Coordinator implements AsyncDisposable {
   readonly tree: ClusterTree
   readonly queue: ReplicationQueue
@@ -61,6 +45,7 @@ export class Coordinator implements AsyncDisposable {
   /** Calls of the methods below that are under way. */
   readonly #underWay = new Set<Promise<unknown>>()
   #closing: Promise<void> | undefined
+  #images: Promise<(address: ListenOptions) => Promise<Listening>> | undefined
 
   private constructor(
     tree: ClusterTree,
@@ -91,7 +76,9 @@ export class Coordinator implements AsyncDisposable {
       closers.push(() => sizes.close())
       const parts = makeParts(resolved, { tree, watch, queue, sizes }, closers)
       const signs = resolved.clusterSecret !== undefined
-      return new Coordinator(tree, parts, { gateway, closers, signs })
+      const coordinator = new Coordinator(tree, parts, { gateway, closers, signs })
+      if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
+      return coordinator
     } catch (error) {
       await closeAll(closers)
       throw error
@@ -200,7 +187,24 @@ export class Coordinator implements AsyncDisposable {
   async listenS3(options: ListenOptions): Promise<Listening> {
     this.#assertOpen()
     const { startS3 } = await import('./s3/start-s3.js')
-    const listening = await startS3(this.#parts, options)
+    return this.#keepUnlessClosed(await startS3(this.#parts, options))
+  }
+
+  /** Serves photos in any size, as the option `images` says. Rejects like listenS3(). */
+  async listenImages(options: ListenOptions): Promise<Listening> {
+    this.#assertOpen()
+    const start = await this.#openImages({})
+    return this.#keepUnlessClosed(await start(options))
+  }
+
+  #openImages(options: ImageOptions) {
+    this.#images ??= import('./images/open-images.js').then(({ openImages }) =>
+      openImages(this.#parts, options, this.#closers),
+    )
+    return this.#images
+  }
+
+  async #keepUnlessClosed(listening: Listening): Promise<Listening> {
     if (this.#closing !== undefined) await listening.drain()
     this.#assertOpen()
     return this.#keep(listening, () => listening.drain())

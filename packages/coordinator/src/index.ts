@@ -48,7 +48,9 @@ export type {
   PhotoRange,
   WriteConditions,
 } from './bucket/bucket.js'
-export { Coordinator, type PutBlobOptions } from './coordinator.js'
+export { Coordinator } from './coordinator.js'
+export type { ImageFacts, ImageLimits, ImageOptions } from './image-options.js'
+export type { PutBlobOptions } from './upload/put-options.js'
 export type { GatewayDoor, GatewayListening } from '@backpack/gateway'
 export type { DeleteReceipt } from './delete/handle-delete.js'
 export type { UndeleteReceipt } from './undelete/handle-undelete.js'

@@ -83,6 +83,7 @@ export function makeParts(
     reads,
     signs: clusterSecret !== undefined,
     health,
+    images: {},
     places: new KnownPlaces(limits),
     releaseParts: (owner) => upkeep.release(owner),
     lateNodes: new LateNodes(limits.lateNodeTriedEveryMs),

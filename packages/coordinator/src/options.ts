@@ -12,6 +12,7 @@ import {
 import { existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import * as z from 'zod'
+import type { ImageOptions } from './image-options.js'
 import {
   type CoordinatorLimits,
   coordinatorLimits,
@@ -51,6 +52,8 @@ export interface CoordinatorOptions {
   freeSpaceLimits?: (() => FreeSpaceLimits) | undefined
   /** The time between two rounds that ask the nodes for statistics, in ms. Called before each round. */
   statsEveryMs?: (() => number) | undefined
+  /** For listenImages(), and for what is done with uploaded pictures. */
+  images?: ImageOptions | undefined
   limits?: Partial<CoordinatorLimits> | undefined
 }
 
@@ -70,6 +73,7 @@ const optionsSchema = z.strictObject({
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),
   statsEveryMs: z.custom<() => number>(isFunction).optional(),
+  images: z.custom<ImageOptions>(isObject).optional(),
   limits: z
     .custom<Partial<CoordinatorLimits>>(isObject)
     .default({})

@@ -1,6 +1,8 @@
 // The parts of a coordinator that its flows use. make-parts.ts puts them together.
 import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient, StoreRequests } from '@backpack/store-client'
+import type { Readable } from 'node:stream'
+import type { ImageFacts } from './image-options.js'
 import type { AlarmWatch } from './alarms/alarm-watch.js'
 import type { InFlight } from './receive/in-flight.js'
 import type { CoordinatorLimits, FreeSpaceLimits } from './limits.js'
@@ -11,7 +13,7 @@ import type { SharedDraw } from './nodes/shared-draw.js'
 import type { NodeHealth } from './nodes/node-health.js'
 import type { KnownPlaces } from './nodes/known-places.js'
 import type { LateNodes } from './nodes/late-nodes.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { BlobDetails, DaemonLog } from '@backpack/protocol'
 import type { QueueLink } from './queue/queue-link.js'
 import type { ReadRepair } from './queue/read-repair.js'
 import type { ServedCounts } from './served-counts.js'
@@ -26,7 +28,23 @@ export interface PartsOwner {
   readonly uploadId: string
 }
 
+export interface UploadedImage {
+  readonly body: Buffer | (() => Readable | Promise<Readable>)
+  readonly sizeBytes: number
+  readonly contentType: string | undefined
+  readonly details: BlobDetails | undefined
+}
+
+export interface UploadWatcher {
+  /** The details have the facts added. Undefined if it is no picture, or was not measured. Never rejects. */
+  describe(upload: UploadedImage): Promise<{ image: ImageFacts; details: BlobDetails } | undefined>
+  /** With the name that stores have. */
+  stored(address: { readonly name: string; readonly shardId: string }, image: ImageFacts | undefined): void
+}
+
 export interface CoordinatorParts {
+  /** There is a watcher if the options want something of uploaded pictures. */
+  readonly images: { watcher?: UploadWatcher }
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly nodes: NodeClient

@@ -78,6 +78,8 @@ export interface StoredUpload {
   readonly etag: string
   /** The nodes that have a copy now. */
   readonly nodes: readonly ServerNode[]
+  /** What the coordinator has measured of a picture. */
+  readonly image?: object | undefined
   /** Less than that of the request if it was a form. */
   readonly sizeBytes: number
 }

@@ -1,5 +1,6 @@
-export { accessDenied } from './access/check-access.js'
+export { accessDenied, checkAccess, isPersonal, mayAccess } from './access/check-access.js'
 export { checkPlainAccess, checkPlainRead, mayWritePlainly, plainRights } from './access/plain-access.js'
+export { readCredentials } from './access/read-credentials.js'
 export { withoutSignature } from './access/without-signature.js'
 export {
   type Fetched,
@@ -12,5 +13,6 @@ export {
 export { type LinkRequest, signLink } from './client/sign-link.js'
 export { isOverlapping, parseListenAddress } from './config/listen-address.js'
 export { LiveConfig } from './config/live-config.js'
+export { parseConfigText, readConfigText } from './config/read-config-file.js'
 export type { GatewayBody, GatewayCoordinator, GatewayUpload } from './gateway-parts.js'
 export { type GatewayDoor, type GatewayListening, startGateway } from './start-gateway.js'

@@ -53,6 +53,12 @@ export const clusterErrorCatalogue = {
   UPLOAD_UNKNOWN: { status: 404 },
   PART_INVALID: { status: 400 },
   PART_TOO_SMALL: { status: 400 },
+  // images
+  SIZE_INVALID: { status: 400 },
+  SIZE_REFUSED: { status: 403 },
+  IMAGE_UNSUPPORTED: { status: 415 },
+  IMAGE_TOO_LARGE: { status: 422 },
+  IMAGE_FAILED: { status: 503, retryAfterSeconds: 5 },
   // access and the gateway
   ACCESS_DENIED: { status: 403 },
   NOTHING_FITS: { status: 503, retryAfterSeconds: 5 },

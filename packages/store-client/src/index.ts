@@ -10,6 +10,7 @@ export {
   blobOf,
   checksumOfEtag,
   drain,
+  readBytes,
   readLate,
   readText,
   refusalOf,

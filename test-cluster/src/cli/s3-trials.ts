@@ -5,11 +5,16 @@ import { photoPath } from './describe-cluster.js'
 
 const bucket = 'photos'
 
-/** Makes an open bucket over all shards. Resolves with commands to paste when every coordinator serves it. */
+/** Makes an open bucket over all shards, and starts an image server. Resolves with commands to paste when every coordinator serves it. */
 export async function prepareS3Trials(cluster: TestCluster): Promise<string[]> {
   await cluster.admin('bucket', 'add', bucket)
   const urls = [...cluster.s3Urls.values()].map((url) => `${url}/${bucket}`)
   for (const url of urls)
     await until(async () => (await fetch(url, { method: 'HEAD' })).ok, `${url} is served`)
-  return [`curl -T ${photoPath} ${urls[0]}/fish.jpg`, `curl -I ${urls.at(-1)}/fish.jpg`]
+  const images = await cluster.addImageServer()
+  return [
+    `curl -T ${photoPath} ${urls[0]}/fish.jpg`,
+    `curl -I ${urls.at(-1)}/fish.jpg`,
+    `curl -I '${images.url}/${bucket}/fish.jpg?w=100'`,
+  ]
 }

@@ -102,6 +102,14 @@ export class ClusterParts {
     await this.#begin(replicator, serverId)
   }
 
+  async startImageServer(root: string): Promise<Daemon> {
+    const port = await freePort()
+    const args = [this.ensemble.connectString, root, '127.0.0.1', String(port)]
+    const daemon = this.#daemon('image server', port, 'backpack-images', args, [`${urlOf(port)}/-/ready`])
+    await this.#begin(daemon, 1)
+    return daemon
+  }
+
   /** Kills everything and removes its files. A process that was being started meanwhile ends with the next call. */
   async close(): Promise<void> {
     this.#closed = true

@@ -216,6 +216,10 @@ export class TestCluster implements AsyncDisposable {
     return id
   }
 
+  addImageServer(): Promise<Daemon> {
+    return this.#parts.startImageServer(this.root)
+  }
+
   /** Starts another replicator on a server and returns its id. */
   async addReplicator(serverId: number): Promise<number> {
     const id = this.#parts.replicators.size + 1

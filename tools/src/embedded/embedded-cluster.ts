@@ -9,7 +9,13 @@ import {
   LocalQueue,
   readCluster,
 } from '@backpack/cluster-model'
-import { type AlarmNews, Coordinator, type Listening } from '@backpack/coordinator'
+import {
+  type AlarmNews,
+  Coordinator,
+  type ImageOptions,
+  type Listening,
+  type ListenOptions,
+} from '@backpack/coordinator'
 import { Replicator } from '@backpack/replicator'
 import { closeToOthers, privateDirectoryMode, type Secret } from '@backpack/protocol'
 import { type Daemon, startDaemon, Store } from '@backpack/store'
@@ -26,6 +32,9 @@ export interface EmbeddedOptions {
   readonly port: number
   /** The port for S3. 0 picks a free one. Default: the one after `port`, or a free one if that is in use. */
   readonly s3Port?: number | undefined
+  /** The same for sizes of photos, two after `port`. */
+  readonly imagesPort?: number | undefined
+  readonly images?: ImageOptions | undefined
   /** The first store's port. The second store takes the next one. 0 picks free ones. Stores listen only on 127.0.0.1. */
   readonly storePort: number
   /** The size of the shard in bytes. Undefined: half of the disk's free space when the shard is made. */
@@ -42,6 +51,7 @@ export interface EmbeddedCluster {
   /** Where the coordinator listens, with a slash at the end. */
   readonly url: string
   readonly s3Url: string
+  readonly imagesUrl: string
   /** The buckets that had no access list at the start. */
   readonly openBuckets: readonly string[]
   readonly storeUrls: readonly string[]
@@ -89,6 +99,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
       cluster: tree,
       queue,
       spoolDirectory,
+      images: options.images,
       log,
       ...secret,
     })
@@ -97,12 +108,19 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
     closers.push(() => replicator.close())
     const listening = await coordinator.listen({ host, port })
     closers.push(() => listening.drain())
-    const s3 = await listenS3(coordinator, options)
+    const s3 = await listenBeside(options, { wanted: options.s3Port, after: 1 }, (at) =>
+      coordinator.listenS3(at),
+    )
     closers.push(() => s3.drain())
+    const images = await listenBeside(options, { wanted: options.imagesPort, after: 2 }, (at) =>
+      coordinator.listenImages(at),
+    )
+    closers.push(() => images.drain())
     const buckets = [...coordinator.snapshot.buckets.values()]
     return {
       url: listening.url,
       s3Url: s3.url,
+      imagesUrl: images.url,
       openBuckets: buckets.filter(({ access }) => access === 'open').map(({ name }) => name),
       storeUrls: stores.map(({ url }) => url),
       queuedAtStart,
@@ -115,16 +133,18 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
   }
 }
 
-async function listenS3(
-  coordinator: Coordinator,
-  { host, port, s3Port }: EmbeddedOptions,
+/** Opens the `wanted` port, or else the one that is so many after the coordinator's. */
+async function listenBeside(
+  { host, port }: EmbeddedOptions,
+  { wanted, after }: { wanted: number | undefined; after: number },
+  listen: (address: ListenOptions) => Promise<Listening>,
 ): Promise<Listening> {
   try {
-    return await coordinator.listenS3({ host, port: s3Port ?? (port === 0 ? 0 : port + 1) })
+    return await listen({ host, port: wanted ?? (port === 0 ? 0 : port + after) })
   } catch (error) {
     // A port that nobody has asked for must not keep the cluster from starting.
-    if (s3Port !== undefined) throw error
-    return coordinator.listenS3({ host, port: 0 })
+    if (wanted !== undefined) throw error
+    return listen({ host, port: 0 })
   }
 }
 

@@ -4,6 +4,9 @@ import {
   CliError,
   clusterSecretOption,
   exitCodes,
+  imageArguments,
+  imageOptions,
+  imageOptionsOf,
   listenPortArgument,
   parseArguments,
   pathArgument,
@@ -26,6 +29,8 @@ const schema = z.object({
   host: z.string().min(1),
   port: listenPortArgument,
   s3Port: listenPortArgument.optional(),
+  imagesPort: listenPortArgument.optional(),
+  ...imageArguments,
   storePort: listenPortArgument,
   capacity: sizeArgument.optional(),
   durability: z.enum(['sync', 'os']),
@@ -56,6 +61,11 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
               describe: "The coordinator's port; 0 picks a free one",
             },
             's3-port': { type: 'string', describe: 'The port for S3; default: the one after --port, 12002' },
+            'images-port': {
+              type: 'string',
+              describe: 'The port for sizes; default: two after --port, 12003',
+            },
+            ...imageOptions,
             'store-port': {
               type: 'string',
               default: '12011',
@@ -113,6 +123,7 @@ async function serve(
     clusterSecret,
     log,
     onFatal,
+    images: imageOptionsOf(settings),
     ...settings,
   })
   announce(cluster, { directory, host: settings.host })
@@ -154,7 +165,7 @@ function refuseSingleStore(directory: string): void {
 }
 
 function announce(
-  { url, s3Url, openBuckets, storeUrls, queuedAtStart }: EmbeddedCluster,
+  { url, s3Url, imagesUrl, openBuckets, storeUrls, queuedAtStart }: EmbeddedCluster,
   { directory, host }: { directory: string; host: string },
 ): void {
   const everywhere = host === '0.0.0.0' || host === '::'
@@ -169,6 +180,8 @@ function announce(
     const photo = `${nearOf(s3Url)}${openBuckets[0]}/cat.jpg`
     printNote(`By name alone: curl -T cat.jpg ${photo} && curl -o copy.jpg ${photo}`)
   }
+  const picture = openBuckets.length > 0 ? `${openBuckets[0]}/cat.jpg` : '1:cat.jpg'
+  printNote(`In any size: ${nearOf(imagesUrl)}${picture}?w=400`)
   printNote(`See how it is: ${near}-/ui`)
   printNote('Ctrl-C stops it.')
 }

@@ -1,6 +1,7 @@
 // What programs can do with a bucket: photos that have a name, and no shard id. open-bucket.ts leads to the code of each call.
 import type { BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
+import type { ImageFacts } from '../image-options.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>
@@ -17,6 +18,8 @@ export interface ListedPhoto {
   readonly modifiedAtMs: number
   /** Where it is now. No call needs it. */
   readonly shardId: string
+  /** Only in the result of an upload that was measured. */
+  readonly image?: ImageFacts
 }
 
 export interface Photo extends ListedPhoto {

@@ -50,7 +50,8 @@ function likelyPlace(scope: BucketScope, name: string): WantedNeedle | undefined
   return { shard, name, versionMin: known?.version }
 }
 
-async function findLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
+/** By the name that stores have. Throws NODES_AWAY. */
+export async function findLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
   const likely = likelyPlace(scope, name)
   if (likely?.versionMin !== undefined) {
     const { newest } = await findIn(scope.parts, [likely.shard], name)
@@ -102,7 +103,7 @@ async function openRange(
 }
 
 /** Throws RANGE_INVALID. */
-function rangeIn({ sizeBytes }: Photo, range: PhotoRange): NonNullable<OpenPhoto['range']> {
+export function rangeIn({ sizeBytes }: Photo, range: PhotoRange): NonNullable<OpenPhoto['range']> {
   const last = sizeBytes - 1
   const [start, end] =
     'last' in range

@@ -8,7 +8,7 @@ import { withQuotes } from './conditions.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
-import { listPrefix, type PartList, readJson } from './part-list.js'
+import { listPrefix, type PartList, readJson, readParts } from './part-list.js'
 import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
 import { closeUpload, recordNameOf, requireOpen, uploadUnknown } from './upload-records.js'
 import { type NeedleToWrite, writeNeedle } from './write-needle.js'
@@ -67,10 +67,15 @@ export async function completeUpload(
     name: folderOfUpload(scope.bucketName, uploadId) + listPrefix + listId,
     body: listBytes,
   })
+  const pointer = { uploadId, listId, ...whole }
+  const { sizeBytes } = whole
+  const said = { headers: { ...kept.headers, ...pointerHeader(pointer) }, expiresAtMs: kept.expiresAtMs }
+  const { watcher } = scope.parts.images
+  const body = () => readParts(scope, pointer, { start: 0, end: sizeBytes - 1 })
+  const described = await watcher?.describe({ body, sizeBytes, contentType: kept.contentType, details: said })
   // If it is aborted from now on, the photo is there long before anybody looks for parts to remove.
   await requireOpen(scope, upload)
-  const headers = { ...kept.headers, ...pointerHeader({ uploadId, listId, ...whole }) }
-  const details = { headers, expiresAtMs: kept.expiresAtMs }
+  const details = described?.details ?? said
   const photo = await putPhoto(
     scope,
     { name, body: nothing, contentType: kept.contentType, details },
@@ -79,7 +84,9 @@ export async function completeUpload(
   await closeUpload(scope, upload).catch((error: unknown) => {
     if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
   })
-  return photo
+  if (described === undefined) return photo
+  watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image)
+  return { ...photo, image: described.image }
 }
 
 /** For a client that has missed the first answer. */

@@ -15,7 +15,7 @@ export interface NeedleToWrite extends BodyOptions {
   readonly body: BucketBody
   readonly contentType?: string | undefined
   readonly details?: BlobDetails | undefined
-  /** Default: nobody has used the name before. */
+  /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
 }
 
@@ -33,6 +33,7 @@ export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<
   return handlePut(scope.parts, {
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: undefined, version: undefined },
+    isInternal: needle.predecessor === undefined,
     client: needle.client,
     receive: receiverOf(scope, needle),
     announcedBytes: needle.sizeBytes,

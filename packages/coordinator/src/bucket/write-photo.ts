@@ -61,7 +61,8 @@ export async function putPhoto(
     releaseParts(scope, photo.name, before)
     await dropOlder(scope, name, receipt)
     const blob = details === undefined ? receipt : { ...receipt, headers: details.headers }
-    return listedPhotoOf(photo.name, receipt.shardId, blob)
+    const stored = listedPhotoOf(photo.name, receipt.shardId, blob)
+    return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
   } finally {
     if (lock !== undefined) await lock.release()
   }

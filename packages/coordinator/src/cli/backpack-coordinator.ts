@@ -1,6 +1,7 @@
 // The command line of `backpack-coordinator`: the arguments of 2013, and options for newer features.
 import {
   clusterSecretOption,
+  imageOptions,
   logLevelOption,
   type ProgramOfArguments,
   redisAccessOptions,
@@ -59,6 +60,7 @@ export const backpackCoordinator: ProgramOfArguments = {
     },
     config: { type: 'string', describe: 'Serve the gateway too, as this YAML or JSON file says' },
     s3: { type: 'string', describe: 'Serve the buckets to clients of S3 too, at this host:port' },
+    ...imageOptions,
     ...uploadOptions,
     ...clusterSecretOption,
     ...redisAccessOptions,

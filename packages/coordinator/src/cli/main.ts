@@ -2,6 +2,7 @@
 import { runCommandOf2013, runProgram } from '@backpack/command-line'
 import { backpackCluster } from '../cluster-cli/backpack-cluster.js'
 import { backpackCoordinator } from './backpack-coordinator.js'
+import { backpackImages } from './backpack-images.js'
 import { commandsOf2013 } from './commands-2013.js'
 
 /** Runs one of the admin commands, `backpack-coordinator-<name>`, with `argv` (as process.argv) and sets the exit code. */
@@ -22,4 +23,9 @@ export function runDaemon(argv: readonly string[], version: string): Promise<voi
 /** Runs `backpack-cluster` with `argv` (as process.argv) and sets the exit code. */
 export function runBackpackCluster(argv: readonly string[], version: string): Promise<void> {
   return runProgram(backpackCluster, { args: argv.slice(2), version })
+}
+
+/** Runs `backpack-images` with `argv` (as process.argv) and sets the exit code. */
+export function runImageServer(argv: readonly string[], version: string): Promise<void> {
+  return runProgram(backpackImages, { args: argv.slice(2), version })
 }

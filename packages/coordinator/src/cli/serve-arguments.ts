@@ -1,5 +1,6 @@
 // The arguments and options of `backpack-coordinator`.
 import {
+  imageArguments,
   listenPortArgument,
   logLevelArgument,
   pathArgument,
@@ -40,6 +41,7 @@ export const serveSchema = z.object({
   spoolReserveBytes: sizeArgument.optional(),
   config: z.string().min(1, 'must be a file').optional(),
   s3: addressArgument.optional(),
+  ...imageArguments,
   ...uploadArguments,
   clusterSecretFile: pathArgument.optional(),
   ...redisAccessArguments,

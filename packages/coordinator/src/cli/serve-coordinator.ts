@@ -3,6 +3,7 @@ import {
   CliError,
   clusterError,
   type DaemonLife,
+  imageOptionsOf,
   listenError,
   printLine,
   printNote,
@@ -41,6 +42,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
         copies,
         log,
         redis: { ...redis, password: redis.password?.reveal() },
+        images: imageOptionsOf(settings),
         limits: uploadLimitsOf(settings),
         ...(clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.revealAll() }),
         ...(spool === undefined ? {} : { spoolDirectory: spool }),
@@ -70,7 +72,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
   return runDaemon(life, signal)
 }
 
-async function open(options: Parameters<typeof Coordinator.open>[0]): Promise<Coordinator> {
+export async function open(options: Parameters<typeof Coordinator.open>[0]): Promise<Coordinator> {
   try {
     return await Coordinator.open(options)
   } catch (cause) {
@@ -79,7 +81,7 @@ async function open(options: Parameters<typeof Coordinator.open>[0]): Promise<Co
   }
 }
 
-async function listen(
+export async function listen(
   address: ListenOptions,
   start: (address: ListenOptions) => Promise<Listening>,
 ): Promise<Listening> {

@@ -64,12 +64,12 @@ export async function servePut(
 }
 
 /** The answer to an upload that was taken. */
-export function answerOf({ shardId, version, etag, copies }: PutReceipt) {
+export function answerOf({ shardId, version, etag, copies, image }: PutReceipt) {
   const headers = {
     [shardHeader]: shardId,
     [versionHeader]: version,
     ETag: etag,
     [copiesHeader]: String(copies),
   }
-  return { status: 200, value: { shard_id: shardId }, headers } satisfies JsonAnswer
+  return { status: 200, value: { shard_id: shardId, image }, headers } satisfies JsonAnswer
 }

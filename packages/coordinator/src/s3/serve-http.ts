@@ -4,18 +4,19 @@ import { announcedBytes } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import type { CoordinatorParts } from '../parts.js'
-import { answerRequest, logBrokenAnswer } from './answer-request.js'
-import type { RequestBody, RequestHeaders } from './wire/messages.js'
+import { logBrokenAnswer } from './answer-request.js'
+import type { RequestBody, RequestHeaders, S3Answer, S3Request } from './wire/messages.js'
 
-/** Never rejects. */
+/** Rejects only if `answerOf` does. */
 export async function serveHttp(
   parts: CoordinatorParts,
-  request: IncomingMessage,
   response: ServerResponse,
+  answerOf: (request: S3Request) => Promise<S3Answer>,
 ): Promise<void> {
+  const request = response.req
   const { method = '', url: target = '' } = request
   const client = clientOfAddress(request.socket.remoteAddress)
-  const answer = await answerRequest(parts, {
+  const answer = await answerOf({
     method,
     target,
     client,

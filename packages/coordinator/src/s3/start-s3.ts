@@ -2,6 +2,7 @@
 import { makeServer, type RefusalForm, RequestRules } from '@backpack/http-server'
 import { type Listening, type ListenOptions, openPort } from '../http/open-port.js'
 import type { CoordinatorParts } from '../parts.js'
+import { answerRequest } from './answer-request.js'
 import { S3Lane } from './s3-lane.js'
 import { serveHttp } from './serve-http.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
@@ -30,7 +31,11 @@ export function startS3(
   let isDraining = false
   const server = makeServer((request, response) => {
     if (isDraining) response.setHeader('Connection', 'close')
-    rules.admit(request, response, () => void serveHttp(parts, request, response))
+    rules.admit(
+      request,
+      response,
+      () => void serveHttp(parts, response, (sent) => answerRequest(parts, sent)),
+    )
   }, parts.limits)
   rules.watch(server)
   const lane = fastLane ? new S3Lane(parts, { server, rules }).connections : undefined

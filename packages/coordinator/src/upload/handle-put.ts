@@ -11,6 +11,7 @@ import {
 } from '@backpack/protocol'
 import { checkMayWrite, chooseShard, type Predecessor } from '../placement/choose-shard.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
+import type { ImageFacts } from '../image-options.js'
 import type { CoordinatorParts } from '../parts.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import { type UploadEnd, UploadMoved } from '../receive/upload-counters.js'
@@ -22,6 +23,8 @@ export interface PutRequest {
   readonly name: string
   /** Only for a bucket, which has checked the name and put its namespace before it. It may change until the body has come. */
   readonly predecessor?: Predecessor | undefined
+  /** For what a bucket keeps beside its photos, such as their parts. */
+  readonly isInternal?: boolean | undefined
   /** Who uploads, for the limits that clients share. Default: this process. */
   readonly client?: string | undefined
   /** Called once, after the upload was admitted. */
@@ -52,6 +55,8 @@ export interface PutReceipt {
   /** The nodes that have a copy now. */
   readonly nodes: readonly ServerNode[]
   readonly sizeBytes: number
+  /** Only if the option `images` has uploads measured, and this is a picture. */
+  readonly image?: ImageFacts
 }
 
 /**
@@ -74,14 +79,20 @@ export async function handlePut(parts: CoordinatorParts, request: PutRequest): P
     if (request.predecessor === undefined) checkName(request.name)
     checkMayWrite(parts, request)
     await checkRoom(parts, request)
-    // The signature of a request needs the whole body.
-    received = await request.receive(parts.signs ? undefined : onArriving)
-    const receipt = await storeSomewhere(parts, request, { received, early: early.upload })
+    const watcher = request.isInternal === true ? undefined : parts.images.watcher
+    // The signature of a request needs the whole body, and so do the facts of a picture.
+    received = await request.receive(parts.signs || watcher !== undefined ? undefined : onArriving)
+    const { body, sizeBytes, contentType = request.contentType } = received
+    const described =
+      watcher && (await watcher.describe({ body, sizeBytes, contentType, details: request.details }))
+    const whole = described === undefined ? request : { ...request, details: described.details }
+    const receipt = await storeSomewhere(parts, whole, { received, early: early.upload })
+    watcher?.stored({ name: request.name, shardId: receipt.shardId }, described?.image)
     uploads.end(client, 'uploaded', {
       sizeBytes: received.sizeBytes,
       tookMs: performance.now() - startedAtMs,
     })
-    return receipt
+    return described === undefined ? receipt : { ...receipt, image: described.image }
   } catch (error) {
     uploads.end(client, endOf(error), { sizeBytes: 0, tookMs: performance.now() - startedAtMs })
     throw error

@@ -78,7 +78,7 @@ export async function storeUpload(
   const access = parts.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
   const showsAddresses = isSignedByUser(access, request.credentials)
   const found = lookupResultOf(key, answers, { showsAddresses })
-  return reply.send({ bucket: stored.shardId, key, reply: found, ...choice.fields() })
+  return reply.send({ bucket: stored.shardId, key, reply: found, image: stored.image, ...choice.fields() })
 }
 
 function isForm({ method, headers }: IncomingMessage): boolean {

@@ -32,7 +32,8 @@ test('a shard is not compared again and again if a store does not take what came
   const nodes = await startNodes(2)
   const { start, openTree } = await begin(nodes)
   const client = openClient()
-  const refusing: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete'> = {
+  const refusing: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'> = {
+    lookUp: (...given) => client.lookUp(...given),
     getStream: (...given) => client.getStream(...given),
     getJson: (...given) => client.getJson(...given),
     delete: (...given) => client.delete(...given),

@@ -1,6 +1,6 @@
 // The ordered index of a store's names, as the store sees it. The work is done by a worker, from the index logs. See
 // docs/formats/names.md.
-import { messageOf, type SpaceGuard } from '@backpack/protocol'
+import { findBuiltFile, messageOf, type SpaceGuard } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'
@@ -15,7 +15,6 @@ import type { FollowedVolume } from './log-follower.js'
 import { disown, identityPath, namesDirectory } from './name-folder.js'
 import type { NamesStatus } from './name-keeper.js'
 import { NamesThread } from './names-thread.js'
-import { findWorkerFile } from './worker-file.js'
 
 /** So many listings may wait. */
 const listingsMax = 64
@@ -165,7 +164,7 @@ export class NameIndex implements NameLists {
   async #begin(): Promise<void> {
     const { options, uuid, volumes } = this.#parts
     if (this.#missing !== undefined || this.#closed) return
-    const file = findWorkerFile(import.meta.url)
+    const file = findBuiltFile('names-worker.js', import.meta.url)
     if (file === undefined) this.#missing = 'the file of its thread is missing'
     // A store without one has a full disk, and gets it at the next start.
     if (uuid === undefined) this.#missing = 'the store has no UUID yet'

@@ -27,10 +27,24 @@ const diskBytesPerKeyByte = 160
 const keysBytesMin = 8 * 2 ** 20
 const keysBytesMax = 4 * 2 ** 30
 
+/** Browsers spell their Accept in many ways, and only three answers differ. An original is the same for all. */
+const acceptMap = block(
+  'map $is_args$http_accept $backpack_accept',
+  'default "";',
+  '"~^[?](?=.*image/avif(?! *; *q=0[.0]*(?:,|$))).*image/webp(?! *; *q=0[.0]*(?:,|$))" "image/avif,image/webp";',
+  '"~^[?].*image/webp(?! *; *q=0[.0]*(?:,|$))" "image/webp";',
+)
+
 export function cacheTier(options: NginxOptions): TierText {
-  const { resizers, storage, cacheDirectory, cacheSizeBytes, cacheValidSeconds, sizes } = options
+  const { resizers, storage, images = [], cacheDirectory, cacheSizeBytes, cacheValidSeconds, sizes } = options
   const resized = resizers.length > 0
-  const behind = resized ? resizers : storage
+  const ofImages = images.length > 0
+  const behind = ofImages ? images : resized ? resizers : storage
+  const forImages = (...lines: string[]) => (ofImages ? lines : [])
+  const imageHeaders = forImages(
+    'proxy_set_header Accept $backpack_accept;',
+    'proxy_set_header Origin $http_origin;',
+  )
   const target = resized ? '$backpack_target' : '$request_uri'
   // A resizer that works on a large picture keeps everybody waiting. Who wants originals need not pass by it.
   const apart = resized && storage.length > 0
@@ -40,6 +54,8 @@ export function cacheTier(options: NginxOptions): TierText {
       ...upstream({
         name: 'backpack-behind',
         servers: serversOf(behind, 'the resizers or the storage edges'),
+        // So that two of them do not make the same size.
+        ...(ofImages && { balance: 'hash $uri consistent' }),
         keepalive,
       }),
       ...(apart
@@ -50,12 +66,13 @@ export function cacheTier(options: NginxOptions): TierText {
       ...(apart
         ? block('map $backpack_original $backpack_group', '"" backpack-storage;', 'default backpack-behind;')
         : []),
+      ...forImages(...acceptMap),
       '# Signed links: those of gateways, in any spelling, and those that gateways make for stores.',
       ...block(
         'map $request_uri $backpack_signed',
         'default "";',
         '"~[?]expires=[0-9]+&signature=[0-9a-f]+$" 1;',
-        '"~^/[A-Za-z0-9_-]+:" "";',
+        ofImages ? '"~[?&]X-Amz-Signature=" 1;' : '"~^/[A-Za-z0-9_-]+:" "";',
         '"~[?&][^=&]*(?:signature|%)" 1;',
       ),
       '',
@@ -64,7 +81,9 @@ export function cacheTier(options: NginxOptions): TierText {
         `keys_zone=backpack:${keysBytes(cacheSizeBytes)} max_size=${cacheSizeBytes} inactive=${inactiveDays}d;`,
       ].join(' '),
       'proxy_cache backpack;',
-      `proxy_cache_key ${target};`,
+      ofImages
+        ? 'proxy_cache_key "$request_uri $backpack_accept $http_origin";'
+        : `proxy_cache_key ${target};`,
       ...block(
         'map $upstream_http_cache_control $backpack_uncached',
         'default "";',
@@ -72,7 +91,7 @@ export function cacheTier(options: NginxOptions): TierText {
       ),
       'proxy_no_cache $backpack_uncached;',
       '# How long browsers may keep a photo is not how long it is kept here. If it has an end, X-Accel-Expires says that.',
-      'proxy_ignore_headers Cache-Control Expires;',
+      `proxy_ignore_headers Cache-Control Expires${ofImages ? ' Vary' : ''};`,
       ...saidControl,
       // The time until the end was right when the photo was fetched. From then on browsers ask each time.
       ...block(
@@ -89,13 +108,17 @@ export function cacheTier(options: NginxOptions): TierText {
       'proxy_cache_lock on;',
       `proxy_cache_lock_age ${lockSeconds}s;`,
       `proxy_cache_lock_timeout ${lockSeconds}s;`,
-      'proxy_cache_use_stale error timeout updating http_500 http_502 http_503 http_504;',
+      // No size may outlive its photo by more than the time above.
+      ...(ofImages
+        ? []
+        : ['proxy_cache_use_stale error timeout updating http_500 http_502 http_503 http_504;']),
       'add_header X-Backpack-Cache $upstream_cache_status always;',
       '',
       'proxy_next_upstream error timeout;',
       `proxy_next_upstream_tries ${triesMax};`,
       // Range and conditional headers are not passed on. nginx fetches whole responses and applies these headers itself.
       ...requestHeaders(hostHeader),
+      ...imageHeaders,
     ],
     server: [
       // Their answers are never cached. At the lock of the cache they would wait for one another, up to 10 s.
@@ -106,6 +129,7 @@ export function cacheTier(options: NginxOptions): TierText {
         'internal;',
         'proxy_cache off;',
         requestHeaders(hostHeader, ...conditionalHeaders, ...rangeHeaders),
+        imageHeaders,
         `proxy_pass http://${group}$request_uri;`,
       ),
     ],

@@ -29,7 +29,7 @@ export function frontendTier({ caches }: NginxOptions): TierText {
       'proxy_next_upstream error timeout;',
       `proxy_next_upstream_tries ${triesMax};`,
       'proxy_max_temp_file_size 0;',
-      ...requestHeaders(hostHeader, ...conditionalHeaders, ...rangeHeaders),
+      ...requestHeaders(hostHeader, 'Accept', 'Origin', ...conditionalHeaders, ...rangeHeaders),
     ],
     server: block('location /', 'proxy_pass http://backpack-caches$request_uri;'),
   }

@@ -31,6 +31,7 @@ export const nginxShape = {
   serverName: listOf(serverNameArgument),
   caches: listOf(addressArgument),
   resizers: listOf(addressArgument),
+  images: listOf(addressArgument),
   storage: listOf(addressArgument),
   cacheSize: capacityArgument,
   cacheValidSeconds: wholeNumberArgument({ min: 1, max: validSecondsMax }),
@@ -52,9 +53,9 @@ const schema = z.object(nginxShape)
 export type NginxArguments = z.output<typeof schema>
 
 /** The address options that each tier accepts. It needs at least one of them. */
-const behind: Readonly<Record<NginxTier, readonly ('caches' | 'resizers' | 'storage')[]>> = {
+const behind: Readonly<Record<NginxTier, readonly ('caches' | 'resizers' | 'storage' | 'images')[]>> = {
   frontend: ['caches'],
-  cache: ['resizers', 'storage'],
+  cache: ['resizers', 'storage', 'images'],
   resizer: ['storage'],
   storage: [],
 }
@@ -69,6 +70,7 @@ export function toNginxOptions(args: NginxArguments): NginxOptions {
     serverNames: serverName,
     caches,
     resizers,
+    images: args.images,
     storage,
     cacheDirectory: args.cacheDir ?? (workDir === undefined ? systemCache : join(workDir, 'cache')),
     cacheSizeBytes: args.cacheSize,
@@ -88,11 +90,13 @@ function refuseContradictions(args: NginxArguments): void {
     const options = wanted.map((option) => `--${option}`).join(' or ')
     problems.push(`The tier ${tier} needs ${options} host:port,host:port.`)
   }
-  for (const option of ['caches', 'resizers', 'storage'] as const) {
+  for (const option of ['caches', 'resizers', 'storage', 'images'] as const) {
     if (args[option].length > 0 && !wanted.includes(option)) {
       problems.push(`The tier ${tier} has no use for --${option}.`)
     }
   }
+  if (args.images.length > 0 && args.resizers.length + args.storage.length > 0)
+    problems.push('Image servers serve originals, too: give --images without --resizers and --storage.')
   if (watch && output === undefined) problems.push('--watch needs --output, the file to keep up to date.')
   if (watch && tier !== 'storage') {
     problems.push('Only the tier storage is made from the model: there is nothing to --watch for the others.')

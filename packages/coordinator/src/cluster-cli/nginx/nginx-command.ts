@@ -28,6 +28,11 @@ const options = {
     describe: 'Host names to serve, a,b; other hosts get 421',
   },
   caches: { type: 'string', group: tierGroup, describe: 'For the frontend: host:port,host:port' },
+  images: {
+    type: 'string',
+    group: tierGroup,
+    describe: 'For the cache, instead of resizers and storage: image servers, host:port,…',
+  },
   resizers: { type: 'string', group: tierGroup, describe: 'For the cache: host:port,…' },
   storage: { type: 'string', group: tierGroup, describe: 'Storage edges, for the resizer and the cache' },
   sizes: {

@@ -21,6 +21,8 @@ export interface NginxOptions {
    */
   readonly caches: readonly Address[]
   readonly resizers: readonly Address[]
+  /** Image servers, which take the place of resizers and storage edges. */
+  readonly images?: readonly Address[]
   readonly storage: readonly Address[]
   readonly cacheDirectory: string
   readonly cacheSizeBytes: number

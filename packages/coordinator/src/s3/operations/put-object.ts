@@ -1,6 +1,7 @@
 // PutObject, and what an object keeps of the headers of its upload.
 import { detailsOfUpload, isKeptHeader } from '@backpack/protocol'
 import type { PhotoOptions } from '../../bucket/bucket.js'
+import { headersOfFacts } from '../../image-options.js'
 import type { RequestHeaders, S3Answer } from '../wire/messages.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'
@@ -21,8 +22,8 @@ export async function putObject(call: Call): Promise<S3Answer> {
     sizeBytes,
     client: request.client,
   }
-  const { etag } = await bucketOf(call).put(target.key, receive, options)
-  return { status: 200, headers: Object.assign({ ETag: etag }, verified) }
+  const { etag, image } = await bucketOf(call).put(target.key, receive, options)
+  return { status: 200, headers: Object.assign({ ETag: etag }, verified, image && headersOfFacts(image)) }
 }
 
 /** Throws HEADERS_INVALID. */

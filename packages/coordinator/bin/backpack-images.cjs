@@ -1,0 +1,4 @@
+#!/usr/bin/env node
+'use strict'
+
+require('../dist/launch.cjs').launch((cli, version) => cli.runImageServer(process.argv, version))

@@ -1,0 +1,49 @@
+// Runs `backpack-images`: a coordinator that has no other listener than the one for pictures.
+import {
+  type DaemonLife,
+  parseArguments,
+  printLine,
+  printNote,
+  readClusterSecret,
+  readRedisAccess,
+  runDaemon,
+  untilCluster,
+} from '@backpack/command-line'
+import { isReachable } from '@backpack/protocol'
+import { pino } from 'pino'
+import type { Coordinator } from '../coordinator.js'
+import { serveSchema } from './serve-arguments.js'
+import { listen, open } from './serve-coordinator.js'
+
+/** Runs the daemon until `signal` is aborted, and returns its exit code. */
+export async function runServeImages(given: unknown, signal: AbortSignal): Promise<number> {
+  const args = parseArguments(serveSchema, given)
+  const { zkServers, zkRoot, listenHost: host, listenPort: port, config: configFile } = args
+  const clusterSecret = await readClusterSecret(args.clusterSecretFile)
+  const redis = await readRedisAccess(args)
+  const log = pino({ level: args.logLevel })
+  const life: DaemonLife<Coordinator> = {
+    log,
+    finishing: 'answering the requests under way',
+    open: () =>
+      open({
+        cluster: { zookeeper: zkServers, root: zkRoot },
+        redis: { ...redis, password: redis.password?.reveal() },
+        clusterSecret: clusterSecret?.revealAll(),
+        images: { configFile },
+        log,
+      }),
+    async serve(coordinator) {
+      const { url } = await listen({ host, port }, (address) => coordinator.listenImages(address))
+      await untilCluster(coordinator, args, signal)
+      if (signal.aborted) return
+      printLine(`image server is ready!\nListening to ${url}`)
+      if (isReachable(host) && configFile === undefined)
+        printNote(
+          `Warning: whoever reaches ${host} can have any size made. List the widths of your site in --config.`,
+        )
+    },
+    close: (coordinator) => coordinator.close(),
+  }
+  return runDaemon(life, signal)
+}

@@ -1,0 +1,76 @@
+// Finds out which photo an address means, and whether its sender may read it. Who may have an original may have its sizes, so a signed
+// link holds with a size added. One that was signed with a size holds for that size alone.
+import type { ShardAccess } from '@backpack/cluster-model'
+import { checkAccess, isPersonal, mayAccess, readCredentials } from '@backpack/gateway'
+import { checkName, ClusterError } from '@backpack/protocol'
+import type { IncomingMessage } from 'node:http'
+import { bucketOf, storedNameOf } from '../../bucket/bucket-scope.js'
+import type { CoordinatorParts } from '../../parts.js'
+import { shardToRead } from '../../read/shard-to-read.js'
+import { readClaim } from '../../s3/access/read-claim.js'
+import { may } from '../../s3/access/rights.js'
+import { Signature } from '../../s3/access/signature.js'
+import type { S3Request } from '../../s3/wire/messages.js'
+import type { Target } from '../../s3/wire/target.js'
+import type { OriginalAddress } from '../original.js'
+import { sizeParameters } from '../size.js'
+
+export interface ImageRequest extends S3Request {
+  readonly raw: IncomingMessage
+}
+
+export interface Reading extends OriginalAddress {
+  /** Whether others may get another answer. */
+  readonly isPersonal: boolean
+}
+
+/** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, the errors of names, and those of a malformed signature of S3. */
+export function checkReader(parts: CoordinatorParts, request: ImageRequest, target: Target): Reading {
+  const { access, name, shardId } = addressOf(parts, target)
+  const bare = target.parameters.filter(
+    ([each]) => !sizeParameters.has(each) && each !== 'size' && each !== 's',
+  )
+  const signable = [target.parameters.filter(([each]) => each !== 's'), bare]
+  const isOfS3 =
+    target.query.has('X-Amz-Signature') || request.headers.get('authorization')?.startsWith('AWS4') === true
+  const claim = isOfS3 && shardId === undefined ? readClaim(request.headers, target, Date.now()) : undefined
+  if (
+    claim &&
+    signable.some((parameters) =>
+      may(access, new Signature(claim, request, { ...target, parameters }), 'read'),
+    )
+  )
+    return { name, isPersonal: true }
+  const askerOf = (query: Target['parameters']) => {
+    const credentials = readCredentials(request.raw, {
+      path: target.path,
+      query: query.length === 0 ? undefined : query,
+    })
+    return { credentials, right: 'read' } as const
+  }
+  const asker = askerOf(bare)
+  if (!signable.some((query) => mayAccess(access, askerOf(query)))) checkAccess(access, asker)
+  return { name, shardId, isPersonal: isPersonal(asker.credentials) }
+}
+
+/** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
+function addressOf(
+  parts: CoordinatorParts,
+  { path, bucket, key }: Target,
+): OriginalAddress & { access: ShardAccess } {
+  const isBucket = parts.watch.snapshot.buckets.has(bucket)
+  const [, shardId, name = ''] = isBucket
+    ? []
+    : (/^\/([^/:]+):(.*)$/s.exec(path) ?? /^\/get\/([^/]+)\/(.*)$/s.exec(path) ?? [])
+  if (shardId === undefined) {
+    if (key === '')
+      throw new ClusterError('BLOB_MISSING', 'The address of a photo is /<bucket>/<name> or /<shard>:<name>')
+    const scope = { parts, bucketName: bucket }
+    return { access: bucketOf(scope).access, name: storedNameOf(scope, key) }
+  }
+  checkName(name)
+  const shard = shardToRead(parts, shardId)
+  if (shard === undefined)
+    throw new ClusterError('BLOB_MISSING', `There is no shard ${JSON.stringify(shardId)}`)
+  return { access: shard.access, name, shardId }
+}

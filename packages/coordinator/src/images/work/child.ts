@@ -1,0 +1,47 @@
+// A child process that works on one picture at a time. Whatever a picture does to a decoder, it does to no daemon.
+import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
+import type { Job, JobEnd } from './jobs.js'
+
+const lookEveryMs = 10
+/** Stores keep no larger sizes. */
+const madeBytesMax = 16 * 1024 ** 2
+
+const say = (end: JobEnd) => process.send?.(end)
+
+process.on('message', (job: Job) => void work(job).then(say))
+// exit() would wait for the decoder.
+process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
+// Ctrl-C and systemd signal all processes, but the daemon still answers its requests.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
+
+async function work(job: Job): Promise<JobEnd> {
+  const { memoryBytesMax } = job.limits
+  // sharp works in other threads, so this one is free to watch.
+  const watch = setInterval(() => {
+    if (process.memoryUsage.rss() <= memoryBytesMax) return
+    say({
+      code: 'IMAGE_TOO_LARGE',
+      message: `The picture needs more than ${memoryBytesMax} bytes of memory`,
+      isSpent: true,
+    })
+  }, lookEveryMs)
+  try {
+    const { render } = await import('./render.js').catch((error: unknown) => {
+      throw new ClusterError('NOT_CONFIGURED', `Sizes need sharp: npm install sharp (${firstLineOf(error)})`)
+    })
+    const result = await render(job)
+    if (!('data' in result) || result.data.length <= madeBytesMax) return { result }
+    return { code: 'IMAGE_TOO_LARGE', message: `This size would have more than ${madeBytesMax} bytes` }
+  } catch (error) {
+    const code = codeOf(error)
+    if (code !== undefined) return { code, message: messageOf(error) }
+    const message = `This is no whole JPEG, PNG, GIF, WebP, AVIF, TIFF or SVG (${firstLineOf(error)})`
+    return { code: 'IMAGE_UNSUPPORTED', message }
+  } finally {
+    clearInterval(watch)
+  }
+}
+
+function firstLineOf(error: unknown): string {
+  return messageOf(error).split('\n', 1).join('').slice(0, 200)
+}

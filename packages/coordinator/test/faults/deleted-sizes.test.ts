@@ -1,0 +1,60 @@
+// Photos are deleted while their sizes are asked for.
+import { signLink } from '@backpack/gateway'
+import { KeptSizes, StoreRequests } from '@backpack/store-client'
+import { faultCount } from '@backpack/test-cluster/fault-count'
+import { send } from '@backpack/test-cluster/http-request'
+import { setTimeout } from 'node:timers/promises'
+import { expect, onTestFinished, test } from 'vitest'
+import { keyOf, parseSizeText } from '../../src/images/size.js'
+import { startTier } from '../cluster-cli/nginx/start-tier.js'
+import { jpegOf, smallImages } from '../images/small-images.js'
+
+const cacheValidSeconds = 2
+const atOnce = 5
+
+test('no node or tier serves a size of a deleted photo, except the cache for its time', async () => {
+  const count = faultCount('photos deleted while their sizes are asked for', { short: 30, full: 1_000 })
+  const { coordinator, photos, nodes, get, images } = await smallImages()
+  const cache = await startTier({
+    tier: 'cache',
+    images: [{ host: '127.0.0.1', port: images.port }],
+    cacheValidSeconds,
+  })
+  const cached = (target: string) => send(cache.port, 'GET', target)
+  const requests = new StoreRequests({ connectionsPerNodeMax: 8, connectMs: 30_000, silenceMsMax: 30_000 })
+  onTestFinished(() => requests.close())
+  const kept = new KeptSizes(requests)
+  const photo = await jpegOf(120, 80)
+  const paths: string[] = []
+  const live = async (number: number) => {
+    const inBucket = number % 2 === 0
+    const key = String(number)
+    const [path, name, gone] = inBucket
+      ? [`/photos/${key}`, `-/b/photos/${key}`, 404]
+      : [`/1:${key}`, key, 410]
+    const link = signLink({ method: 'GET', path, user: 'any', token: 'any', expiresAtSeconds: 2 ** 32 })
+    const { version } = await (inBucket ? photos : coordinator).put(key, photo)
+    const holders = async (size: string) => {
+      const address = { name, version, key: keyOf(parseSizeText(size)) }
+      return (await Promise.all([...nodes.values()].map((node) => kept.get(node, address)))).filter(Boolean)
+        .length
+    }
+    for (const target of [`${path}?w=10`, `${link}&w=10`]) expect((await cached(target)).status).toBe(200)
+    expect(await holders('w=10')).toBe(2)
+    const meanwhile = Promise.all([get(`${path}?w=20`), cached(`${path}?w=30`)])
+    await setTimeout(number % 23)
+    await (inBucket ? photos.delete(key) : coordinator.delete('1', key))
+    const after = await Promise.all([get(`${path}?w=10`), get(`${path}?w=20`), cached(`${link}&w=10`)])
+    expect(after.map(({ status }) => status)).toEqual([gone, gone, gone])
+    for (const { status } of await meanwhile) expect([200, gone]).toContain(status)
+    expect(await Promise.all(['w=10', 'w=20', 'w=30'].map(holders))).toEqual([0, 0, 0])
+    paths.push(path)
+  }
+  for (let first = 0; first < count; first += atOnce)
+    await Promise.all(Array.from({ length: atOnce }, (_, at) => live(first + at)))
+  // This time is what is promised.
+  await setTimeout(cacheValidSeconds * 1000)
+  for (const path of paths)
+    for (const size of ['w=10', 'w=30'])
+      expect([404, 410]).toContain((await cached(`${path}?${size}`)).status)
+})

@@ -1,0 +1,122 @@
+import { allowUser, importBuckets } from '@backpack/cluster-model'
+import { signLink } from '@backpack/gateway'
+import { Secret, signedText, signText } from '@backpack/protocol'
+import { until } from '@backpack/test-cluster/until'
+import sharp from 'sharp'
+import { expect, test } from 'vitest'
+import { prepare, tokenOf } from '../s3/signing.js'
+import { jpegOf, shown, smallImages } from './small-images.js'
+
+/** It takes minutes to draw. */
+const slowDrawing = Buffer.from(
+  `<svg xmlns="http://www.w3.org/2000/svg" width="2000" height="2000"><filter id="f"><feTurbulence baseFrequency=".1" numOctaves="9"/></filter>${'<rect width="2000" height="2000" filter="url(#f)"/>'.repeat(100)}</svg>`,
+)
+
+test('access lists and signed links hold for sizes as for originals', async () => {
+  const { coordinator, photos, tree, get } = await smallImages()
+  await coordinator.put('a', await jpegOf(400, 200))
+  await photos.put('a', await jpegOf(400, 200))
+  const paths = ['/1:a', '/get/1/a', '/photos/a']
+  for (const path of paths) expect(await shown(get(`${path}?w=10`))).toBe('jpeg 10x5')
+  const [user, token] = ['reader', tokenOf('reader')]
+  await importBuckets(tree, {
+    file: { buckets: { 1: { groups: [11, 12], acl: [{ user, token, flags: 0 }] } } },
+    update: false,
+  })
+  await allowUser(tree, { name: 'photos', user, token: new Secret(token), flags: 0 })
+  await until(() => coordinator.snapshot.buckets.get('photos')?.access !== 'open', 'the lists are known')
+  const expiresAtSeconds = Math.floor(Date.now() / 1000) + 3_600
+  for (const path of paths) {
+    const link = { method: 'GET', path, user, token, expiresAtSeconds }
+    const answer = await get(`${signLink(link)}&w=10`)
+    expect([await shown(answer), answer.headers['cache-control']]).toEqual(['jpeg 10x5', 'private, no-store'])
+    const query = new URLSearchParams({ w: '10', user, expires: String(expiresAtSeconds) })
+    const forOneSize = `${path}?${query.toString()}&signature=${signText(new Secret(token), signedText({ method: 'GET', path, query }))}`
+    expect(await shown(get(forOneSize))).toBe('jpeg 10x5')
+    const refused = [
+      ...[
+        path,
+        `${path}?w=10`,
+        `${signLink({ ...link, token: 'wrong' })}&w=10`,
+        `${signLink({ ...link, expiresAtSeconds: 1 })}&w=10`,
+      ],
+      ...['', 'w=400&', 'w=&w=10&', 'w=10&dpr=5&'].map((other) => forOneSize.replace('w=10&', other)),
+    ]
+    for (const target of refused) expect(await shown(get(target)), target).toBe('403 ACCESS_DENIED')
+  }
+  for (const [given, result] of [
+    [token, 'jpeg 10x5'],
+    ['wrong', '403 ACCESS_DENIED'],
+  ] as const) {
+    const { target, headers } = await prepare('GET', '/photos/a', { user, token: given, expiresIn: 600 })
+    expect(await shown(get(`${target}&w=10`, headers))).toBe(result)
+  }
+})
+
+test('what is no picture is refused, or served as it is', async () => {
+  const cut = (await jpegOf(800, 800)).subarray(0, 1_500)
+  const files = {
+    'a.pdf': Buffer.from('%PDF-1.4'),
+    'film.mp4': Buffer.alloc(20_000),
+    'empty.jpg': Buffer.alloc(0),
+    'cut.jpg': cut,
+  }
+  for (const unresizable of ['refuse', 'original'] as const) {
+    const { photos, get } = await smallImages({ unresizable, limits: { originalBytesMax: 10_000 } })
+    for (const [name, data] of Object.entries(files)) {
+      await photos.put(name, data)
+      const answer = await get(`/photos/${name}?w=10`)
+      if (unresizable === 'refuse') expect(await shown(answer), name).toBe('415 IMAGE_UNSUPPORTED')
+      else expect(answer.body.equals(data), name).toBe(true)
+    }
+  }
+})
+
+test('bytes, pixels, frames and memory have limits, and the next picture is made all the same', async () => {
+  const limits = {
+    originalBytesMax: 100_000,
+    originalPixelsMax: 70_000_000,
+    framesMax: 2,
+    memoryBytesMax: 200 * 1024 ** 2,
+  }
+  const { photos, get } = await smallImages({ limits })
+  // Only their headers say that they are large.
+  const claiming = async (side: number) => {
+    const data = await sharp(await jpegOf(64, 64))
+      .jpeg({ progressive: true, chromaSubsampling: '4:4:4' })
+      .toBuffer()
+    const at = data.indexOf(Buffer.of(0xff, 0xc2))
+    for (const offset of [5, 7]) data.writeUInt16BE(side, at + offset)
+    return data
+  }
+  const files = {
+    '100001 bytes': Buffer.alloc(100_001),
+    '60000 x 60000 pixels': await claiming(60_000),
+    'of memory': await claiming(8_000),
+  }
+  for (const [reason, data] of Object.entries(files)) {
+    await photos.put('a.jpg', data)
+    const { status, body } = await get('/photos/a.jpg?w=10')
+    expect(`${status} ${String(body)}`).toMatch(new RegExp(`^422 .*${reason}`))
+  }
+  const frames = await Promise.all(['red', 'lime', 'blue'].map((colour) => jpegOf(20, 20, colour)))
+  await photos.put(
+    'a.gif',
+    await sharp(frames, { join: { animated: true } })
+      .gif()
+      .toBuffer(),
+  )
+  expect(await shown(get('/photos/a.gif?w=10'))).toBe('png 10x10')
+})
+
+test('work that takes too long is ended, and past the queue the answer is 503', async () => {
+  const { photos, get } = await smallImages({ limits: { workMs: 2_000, waitingMax: 1 } })
+  await photos.put('slow.svg', slowDrawing)
+  const answers = await Promise.all(
+    [1, 2, 3, 4, 5, 6].map((more) => get(`/photos/slow.svg?w=${1_990 + more}`)),
+  )
+  expect(new Set(await Promise.all(answers.map(shown)))).toEqual(
+    new Set(['503 IMAGE_FAILED', '503 COORDINATOR_BUSY']),
+  )
+  for (const { headers } of answers) expect(Number(headers['retry-after'])).toBeGreaterThan(0)
+})

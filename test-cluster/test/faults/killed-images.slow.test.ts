@@ -1,0 +1,69 @@
+// Stores, the image server and its child processes are killed while sizes are made. Each size has one right answer, byte for byte.
+import { readFileSync } from 'node:fs'
+import { expect, onTestFinished, test } from 'vitest'
+import { photoPath } from '../../src/cli/describe-cluster.js'
+import { TestCluster } from '../../src/cluster/test-cluster.js'
+import { faultCount } from '../../src/helpers/fault-count.js'
+import { send } from '../../src/helpers/http-request.js'
+import { printedRandom } from '../../src/helpers/seeded-random.js'
+import { until } from '../../src/helpers/until.js'
+import { passed } from '../helpers/at-once.js'
+
+const sizes = ['w=100', 'w=300&fm=webp', 'w=500&fit=clip&fm=png']
+
+test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () => {
+  const kills = faultCount('kills while sizes are made', { short: 4, full: 60 })
+  const random = printedRandom('kills of images')
+  const cluster = await TestCluster.start()
+  onTestFinished(() => cluster.close())
+  const server = await cluster.addImageServer()
+  const body = readFileSync(photoPath)
+  const upload = async (name: string) =>
+    (await send(cluster.coordinator(1).port, 'PUT', `/${name}`, { body, headers: { 'X-Backpack-Shard': '1' } })).status === 200
+  const ask = (name: string, size: string) =>
+    send(server.port, 'GET', `/1:${name}?${size}`).catch(() => undefined)
+  await until(() => upload('first'), 'a photo is stored')
+  const right = await Promise.all(sizes.map((size) => ask('first', size)))
+  expect(right.map((answer) => answer?.status)).toEqual([200, 200, 200])
+  const [names, wrong]: [string[], string[]] = [[], []]
+  let served = 0
+  const look = async (name: string) => {
+    const answers = await Promise.all(sizes.map((size) => ask(name, size)))
+    for (const [at, answer] of answers.entries()) {
+      if (answer === undefined || answer.status === 503) continue
+      if (answer.status === 200 && answer.body.equals(right[at]!.body)) served++
+      // A node that has just come back may be the only one that is known to be up, and still lack the photo.
+      else if (answer.status !== 404) wrong.push(`${name}?${sizes[at]}: ${answer.status}`)
+    }
+    return answers.every((answer) => answer?.status === 200)
+  }
+  let isOver = false
+  const load = (async () => {
+    for (let number = 0; !isOver; number++) {
+      if (!(await upload(String(number)))) continue
+      names.push(String(number))
+      if (!(await look(String(number)))) await passed(300)
+    }
+  })()
+  const daemons = [server, ...(cluster.shards.get('1') ?? []).map((id) => cluster.store(id))]
+  try {
+    for (let kill = 0; kill < kills; kill++) {
+      const before = served
+      await until(() => served > before + sizes.length, 'sizes are made')
+      await passed(random.between(0, 100))
+      const daemon = daemons[kill % (daemons.length + 1)]
+      if (daemon !== undefined) await daemon.restart()
+      else for (const pid of childrenOf(server.pid)) process.kill(pid, 'SIGKILL')
+    }
+  } finally {
+    isOver = true
+    await load
+  }
+  for (const name of names) await until(() => look(name), `all sizes of ${name} are served`)
+  console.log(`${names.length} photos, ${served} sizes served`)
+  expect(wrong).toEqual([])
+})
+
+function childrenOf(pid: number): number[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').split(' ').filter(Boolean).map(Number)
+}
