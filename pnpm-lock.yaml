@@ -119,6 +119,9 @@ importers:
       sax:
         specifier: ^1.8.1
         version: 1.8.1
+      thumbhash:
+        specifier: ^0.1.1
+        version: 0.1.1
       undici:
         specifier: ~7.30.0
         version: 7.30.2

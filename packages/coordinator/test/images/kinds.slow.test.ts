@@ -37,7 +37,7 @@ test('all kinds look as they do with ImageMagick, and Chromium shows them', {
     await photos.put(name, readFileSync(join(cwd, name)))
     const animated = name.startsWith('animated')
     const read = `-background none ${name.startsWith('108') ? '-define jpeg:size=1500x1125' : ''} "$F${animated ? '' : '[0]'}"`
-    const upright = `${/gif$|^animated/.test(name) ? '-coalesce' : ''} -auto-orient +repage -profile ${profiles}/srgb.icc`
+    const upright = `${/gif$|^animated/.test(name) ? '-coalesce' : ''} -auto-orient +repage -black-point-compensation -profile ${profiles}/srgb.icc`
     const theirs = await shell(
       `convert ${read} ${upright} -filter Lanczos -resize '${width}x>' -append -strip PNG32:-`,
       name,
@@ -84,7 +84,7 @@ test('all kinds look as they do with ImageMagick, and Chromium shows them', {
     const seen =
       "Object.fromEntries([...document.images].map((each) => [each.alt, each.naturalWidth + 'x' + each.naturalHeight]))"
     expect(await page.evaluate(seen)).toEqual(sides)
-    const folder = process.env['BACKPACK_SCREENSHOTS']
+    const folder = process.env['SCREENSHOTS']
     if (folder !== undefined)
       await page.screenshot({ path: join(folder, `kinds-${viewport.width}.png`), fullPage: true })
   }

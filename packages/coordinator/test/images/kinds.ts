@@ -43,7 +43,7 @@ export const kinds: Readonly<Record<string, string>> = {
     'ffmpeg -v error -i photo.png -vf scale=12000:9000:flags=neighbor -pix_fmt yuvj420p -q:v 5 $F',
   'motion-photo.jpg': `${photo()} && ffmpeg -v error -i photo.png -c:v mpeg4 film.mp4 && cat film.mp4 >> $F`,
   'two-in-one.jpg': `${photo()} && convert photo.png -negate jpg:- >> $F`,
-  'panorama.jpg': photo('-resize 4000x500!'),
+  'panorama.jpg': photo('-resize 4000x1000!'),
   'odd-sides.jpg': photo('-resize 333x777!'),
   'smaller.jpg': photo('-resize 90x'),
   'png-by-another-name.jpg': photo('', 'PNG:'),
