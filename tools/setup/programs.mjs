@@ -104,7 +104,9 @@ const catalogue = {
     debian: ['imagemagick', 'libimage-exiftool-perl', 'libgs-common', 'librsvg2-bin'],
     elsewhere: `ImageMagick as /usr/bin/convert, exiftool and rsvg-convert on PATH, and Ghostscript's profiles in ${profilesFolder}`,
     isThere: () =>
-      existsSync('/usr/bin/convert') && ['exiftool', 'rsvg-convert'].every(isOnPath) && existsSync(join(profilesFolder, 'a98.icc')),
+      existsSync('/usr/bin/convert') &&
+      ['exiftool', 'rsvg-convert'].every(isOnPath) &&
+      existsSync(join(profilesFolder, 'a98.icc')),
   },
   openssl: {
     debian: ['openssl'],

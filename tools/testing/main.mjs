@@ -61,7 +61,13 @@ await runScript(async () => {
  * @param {boolean} withS3Clients
  */
 async function prepare(tally, withS3Clients) {
-  const programs = [...clusterPrograms, ...edgePrograms, ...gatewayPrograms, ...imagePrograms, ...(await missingCompilers())]
+  const programs = [
+    ...clusterPrograms,
+    ...edgePrograms,
+    ...gatewayPrograms,
+    ...imagePrograms,
+    ...(await missingCompilers()),
+  ]
   if (withS3Clients) programs.push(...s3Programs)
   const installed = tally.require('Programs', () => ensurePrograms(programs))
   await installPackages()

@@ -19,7 +19,12 @@ test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () =
   const server = await cluster.addImageServer()
   const body = readFileSync(photoPath)
   const upload = async (name: string) =>
-    (await send(cluster.coordinator(1).port, 'PUT', `/${name}`, { body, headers: { 'X-Backpack-Shard': '1' } })).status === 200
+    (
+      await send(cluster.coordinator(1).port, 'PUT', `/${name}`, {
+        body,
+        headers: { 'X-Backpack-Shard': '1' },
+      })
+    ).status === 200
   const ask = (name: string, size: string) =>
     send(server.port, 'GET', `/1:${name}?${size}`).catch(() => undefined)
   await until(() => upload('first'), 'a photo is stored')

@@ -33,7 +33,10 @@ test('a photo is found by its name alone, with all that was said of it', async (
 test.each([undefined, 'the secret of this cluster'])(
   'any name and size is stored (secret: %s)',
   async (clusterSecret) => {
-    const { photos } = await bucketCluster({ options: { clusterSecret }, daemonOptions: clusterSecret === undefined ? {} : { clusterSecret } })
+    const { photos } = await bucketCluster({
+      options: { clusterSecret },
+      daemonOptions: clusterSecret === undefined ? {} : { clusterSecret },
+    })
     const names = [
       'stats',
       '-/x',
