@@ -12,16 +12,18 @@ const root = '/bench'
 const readyMs = 30_000
 const commandMs = 30_000
 const drainMs = 120_000
-const pollMs = 100
+const storedMs = 300_000
+const pollMs = 50
 const workspace = fileURLToPath(new URL('../../../', import.meta.url))
 
 /**
  * Starts everything but the coordinator, and describes it in ZooKeeper. The shards are writable.
  * @param {{ work: string, shards: Readonly<Record<string, readonly number[]>>, durability?: 'sync' | 'os',
- *   withReplicator?: boolean }} settings
- *   `shards`: the stores of each one, counted from 1. `durability`: of every store.
+ *   withReplicator?: boolean, checkout?: string }} settings
+ *   `shards`: the stores of each one, counted from 1. `durability`: of every store. `checkout`: whose programs run, by default
+ *   those of this one.
  */
-export async function startBase({ work, shards, durability = 'sync', withReplicator = true }) {
+export async function startBase({ work, shards, durability = 'sync', withReplicator = true, checkout }) {
   const stops = []
   const zookeeper = await ZooKeeperEnsemble.start()
   stops.push(() => zookeeper.close())
@@ -29,25 +31,28 @@ export async function startBase({ work, shards, durability = 'sync', withReplica
   stops.push(...redises.map((redis) => () => redis.close()))
   const stores = []
   for (const id of Object.values(shards).flat().sort())
-    stores.push(await startBackpack({ data: join(work, `store-${id}`), durability }))
+    stores.push(await startBackpack({ data: join(work, `store-${id}`), durability, root: checkout }))
   stops.push(...stores.map((store) => () => store.stop()))
-  await describeCluster(zookeeper, { redises, stores, shards })
+  await describeCluster(zookeeper, { redises, stores, shards, checkout })
+  const pids = [...zookeeper.ids.map((id) => zookeeper.pidOf(id)), ...redises.map(({ pid }) => pid)]
   if (withReplicator) {
-    const replicator = await startReplicator(zookeeper)
+    const replicator = await startReplicator(zookeeper, [], checkout)
+    pids.push(replicator.pid)
     stops.push(() => replicator.stop())
   }
   return {
     zookeeper,
     stores,
+    pids: [...pids, ...stores.flatMap((store) => store.pids)],
     async stop() {
       for (const stop of stops.reverse()) await stop()
     },
   }
 }
 
-async function describeCluster(zookeeper, { redises, stores, shards }) {
+async function describeCluster(zookeeper, { redises, stores, shards, checkout }) {
   const command = (name, ...args) => {
-    const bin = binOf('packages/coordinator', `backpack-coordinator-${name}`)
+    const bin = binOf('packages/coordinator', `backpack-coordinator-${name}`, checkout)
     const whole = [bin, zookeeper.connectString, root, ...args]
     return runProgram(process.execPath, whole, { timeoutMs: commandMs })
   }
@@ -67,10 +72,10 @@ export async function administer(zookeeper, ...args) {
   return runProgram(process.execPath, whole, { timeoutMs: commandMs })
 }
 
-/** @param {{ args?: readonly string[] }} [settings] `args` follow the four of 2013 */
-export async function startCoordinator(zookeeper, { args = [] } = {}) {
+/** @param {{ args?: readonly string[], checkout?: string }} [settings] `args` follow the four of 2013 */
+export async function startCoordinator(zookeeper, { args = [], checkout } = {}) {
   const port = await freePort()
-  const bin = binOf('packages/coordinator', 'backpack-coordinator')
+  const bin = binOf('packages/coordinator', 'backpack-coordinator', checkout)
   const whole = [bin, zookeeper.connectString, root, '127.0.0.1', String(port), ...args]
   const server = startServer(process.execPath, whole)
   await waitUntilReady(server, async () => (await probe(port, '-/ready')).status === 200, {
@@ -81,8 +86,8 @@ export async function startCoordinator(zookeeper, { args = [] } = {}) {
 }
 
 /** @param {readonly string[]} [options] of its command line */
-export async function startReplicator(zookeeper, options = []) {
-  const bin = binOf('packages/replicator', 'backpack-replicator')
+export async function startReplicator(zookeeper, options = [], checkout = workspace) {
+  const bin = binOf('packages/replicator', 'backpack-replicator', checkout)
   const server = startServer(process.execPath, [bin, zookeeper.connectString, root, ...options])
   await waitUntilReady(server, async () => server.output().includes('Replicator started!'), {
     timeoutMs: readyMs,
@@ -92,7 +97,7 @@ export async function startReplicator(zookeeper, options = []) {
 }
 
 /** What a coordinator reports of the queue. */
-export async function queueFigures(port) {
+async function queueFigures(port) {
   const { body } = await probe(port, '-/cluster')
   return JSON.parse(body.toString()).queue.figures
 }
@@ -107,6 +112,20 @@ export async function untilDrained(port) {
   return performance.now() - startedMs
 }
 
-function binOf(folder, bin) {
-  return join(workspace, folder, 'bin', `${bin}.cjs`)
+/** How many photos a store has taken since its start. */
+export async function storedCount(port) {
+  const { body } = await probe(port, '-/stats')
+  return JSON.parse(body.toString()).puts.count
+}
+
+export async function untilStored(port, count) {
+  const endsMs = performance.now() + storedMs
+  while ((await storedCount(port)) < count) {
+    if (performance.now() > endsMs) throw new Error(`the node did not get ${count} photos in time`)
+    await delay(pollMs)
+  }
+}
+
+function binOf(folder, bin, checkout = workspace) {
+  return join(checkout, folder, 'bin', `${bin}.cjs`)
 }

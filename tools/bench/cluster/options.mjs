@@ -1,5 +1,6 @@
 // The arguments of `npm run bench:cluster -- …` and `npm run bench:gateway -- …`.
 import { parseArgs } from 'node:util'
+import { wholeNumber } from '../store/options.mjs'
 
 const numbers = {
   blobs: { default: '20000', min: 1_000, max: 900_000 },
@@ -8,9 +9,16 @@ const numbers = {
   connections: { default: '32', min: 1, max: 512 },
 }
 
-/** @param {string} name of the script */
-export function usageOf(name) {
-  return `Usage: npm run ${name} -- [options]
+/**
+ * @typedef {object} OwnOptions the options that only one benchmark has
+ * @property {string} usage lines for the help
+ * @property {object} options as parseArgs() takes them
+ * @property {(values: object) => object} parse throws TypeError
+ */
+
+/** @param {{ name: string, own?: OwnOptions }} bench */
+export function usageOf({ name, own }) {
+  return `Usage: npm run ${name} -- [options]${own?.usage ?? ''}
   --blobs N         blobs that are read, 20 KB each (20000)
   --runs N          rounds; a figure is the median over them (5)
   --seconds N       length of one run (8)
@@ -19,7 +27,7 @@ export function usageOf(name) {
 }
 
 /** Throws TypeError with a message for the user. */
-export function parseOptions(args) {
+export function parseOptions(args, own) {
   const options = Object.fromEntries(
     Object.entries(numbers).map(([name, { default: fallback }]) => [
       name,
@@ -31,16 +39,12 @@ export function parseOptions(args) {
     strict: true,
     options: {
       ...options,
+      ...own?.options,
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
-  const parsed = { json: values.json, help: values.help }
-  for (const [name, { min, max }] of Object.entries(numbers)) {
-    const number = Number(values[name])
-    if (!Number.isInteger(number) || number < min || number > max)
-      throw new TypeError(`--${name}: a whole number from ${min} to ${max} is needed, not ${values[name]}`)
-    parsed[name] = number
-  }
+  const parsed = { json: values.json, help: values.help, ...own?.parse(values) }
+  for (const [name, range] of Object.entries(numbers)) parsed[name] = wholeNumber(values, name, range)
   return parsed
 }

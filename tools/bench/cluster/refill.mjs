@@ -1,38 +1,36 @@
 // The row of a node that lost its disk: a replicator fills it again from the other node of its shard. This has a cluster of its own,
 // because the replicator must start when only one of the stores is full.
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { blobBody, blobBytes, blobName } from '../store/blobs.mjs'
-import { HttpConnection, probe } from '../store/load/http-client.mjs'
+import { HttpConnection } from '../store/load/http-client.mjs'
 import { spotCheck } from '../store/load/fill.mjs'
 import { medianOf } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
 import { readCpu } from '../store/measure/process-cpu.mjs'
 import { single } from '../store/report/row.mjs'
-import { startBase, startReplicator } from './daemons.mjs'
+import { startBase, startReplicator, untilStored } from './daemons.mjs'
 
-const photos = 50_000
 const runsMax = 3
 const connections = 32
-const limitMs = 300_000
-const pollMs = 50
 /** Comparisons leave out what is younger than five minutes. */
 const ageMs = 3_600_000
 const goals = { perSecond: { least: 15_000 }, cpuUs: { most: 133 } }
 
-export async function measureRefill({ work, pool, say, runs }) {
-  say('\n• A node is filled again')
+export async function measureRefill({ work, pool, say, runs, refill: photos }) {
+  const folder = join(work, 'refill')
   const measured = []
   for (let run = 0; run < Math.min(runs, runsMax); run++) {
     const base = await startBase({
-      work: join(work, `refill-${run}`),
+      work: folder,
       shards: { 1: [1, 2] },
       withReplicator: false,
     })
     try {
-      measured.push(await refill(base, pool))
+      measured.push(await refill(base, pool, photos))
     } finally {
       await base.stop()
+      rmSync(folder, { recursive: true })
     }
     const { perSecond, cpuUs, parts } = measured.at(-1)
     say(`  ${perSecond.toFixed(0)} photos/s, ${cpuUs.toFixed(0)} µs CPU each (${parts})`)
@@ -40,14 +38,14 @@ export async function measureRefill({ work, pool, say, runs }) {
   const row = (work, unit, field) =>
     single({ key: 'refill', work, unit, value: medianOf(measured, field), goal: goals[field] })
   return [
-    row('a node refilled: photos/s', 'per s', 'perSecond'),
+    row(`a node refilled with ${photos} photos`, 'per s', 'perSecond'),
     row('a node refilled: CPU of both stores and the replicator', 'µs CPU', 'cpuUs'),
   ]
 }
 
-async function refill({ zookeeper, stores }, pool) {
+async function refill({ zookeeper, stores }, pool, photos) {
   const [full, empty] = stores
-  await fillOld(full.port, pool)
+  await fillOld(full.port, pool, photos)
   syncDisks()
   const replicator = await startReplicator(zookeeper, ['--repair-every', '1s'])
   try {
@@ -71,7 +69,7 @@ async function refill({ zookeeper, stores }, pool) {
   }
 }
 
-async function fillOld(port, pool) {
+async function fillOld(port, pool, photos) {
   const firstMs = Date.now() - ageMs
   let next = 0
   const work = async () => {
@@ -88,14 +86,4 @@ async function fillOld(port, pool) {
     connection.close()
   }
   await Promise.all(Array.from({ length: connections }, work))
-}
-
-async function untilStored(port, count) {
-  const endsMs = performance.now() + limitMs
-  for (;;) {
-    const { body } = await probe(port, '-/stats')
-    if (JSON.parse(body.toString()).puts.count >= count) return
-    if (performance.now() > endsMs) throw new Error(`the node did not get ${count} photos in time`)
-    await delay(pollMs)
-  }
 }

@@ -13,8 +13,8 @@ import { parseOptions, usageOf } from './options.mjs'
 
 /**
  * Sets the exit code.
- * @param {{ name: string, footnote: string,
- *   startSystem: (where: { work: string, say: (text: string) => void }) => Promise<object>,
+ * @param {{ name: string, footnote: string, own?: import('./options.mjs').OwnOptions,
+ *   startSystem?: (where: { work: string, say: (text: string) => void }) => Promise<object>,
  *   measure: (context: object) => Promise<object[]> }} bench `name`: of its script in package.json
  */
 export async function runBench(bench) {
@@ -28,18 +28,20 @@ export async function runBench(bench) {
   }
 }
 
-async function run({ name, footnote, startSystem, measure }, args) {
-  const options = readOptions(name, args)
+async function run(bench, args) {
+  const { footnote, startSystem, measure } = bench
+  const options = readOptions(bench, args)
   if (options.help) {
-    process.stdout.write(`${usageOf(name)}\n`)
+    process.stdout.write(`${usageOf(bench)}\n`)
     return 0
   }
   const say = (text) => (options.json ? process.stderr : process.stdout).write(`${text}\n`)
   await ensurePrograms(['wrk', 'redis-server'], say)
   const work = mkdtempSync(join(tmpdir(), 'backpack-bench-'))
-  const system = await startSystem({ work, say })
+  const system = await startSystem?.({ work, say })
   const end = async () => {
-    await system.stop()
+    await system?.stop()
+    killChildren()
     rmSync(work, { recursive: true, force: true })
   }
   for (const signal of ['SIGINT', 'SIGTERM'])
@@ -56,10 +58,10 @@ async function run({ name, footnote, startSystem, measure }, args) {
   }
 }
 
-function readOptions(name, args) {
+function readOptions(bench, args) {
   try {
-    return parseOptions(args)
+    return parseOptions(args, bench.own)
   } catch (error) {
-    throw new SetupError(error.message, usageOf(name), { cause: error })
+    throw new SetupError(error.message, usageOf(bench), { cause: error })
   }
 }

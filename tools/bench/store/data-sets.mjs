@@ -1,7 +1,10 @@
 // Fills each system with the same blobs: once per work folder, and again only when a fill was cut short.
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { blobBytes } from './blobs.mjs'
+import { buildEngineParts } from './engine/build-parts.mjs'
+import { writeIndexDirectory } from './engine/index-directory.mjs'
 import { fillOverHttp, spotCheck } from './load/fill.mjs'
 import { syncDisks } from './measure/memory.mjs'
 import { startBackpack } from './servers/backpack.mjs'
@@ -40,6 +43,14 @@ export async function originalDirectory(context) {
     await server.stop()
   })
   return { ...settings, data }
+}
+
+/** A store of `count` blobs with index logs, but without their data. Each `kind` has its own. Returns its directory. */
+export function indexDirectory(context, count, kind = 'index') {
+  return prepareOnce({ ...context, blobs: count }, kind, async (directory) => {
+    const parts = createRequire(import.meta.url)(await buildEngineParts(context.work))
+    writeIndexDirectory({ parts, directory, count })
+  })
 }
 
 async function fillAndStop({ pool, blobs }, server) {

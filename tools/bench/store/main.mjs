@@ -39,7 +39,13 @@ async function main(args) {
   endOnSignals(() => removeWorkFolder(work, options.directory))
   try {
     const facts = { ...machineFacts(work), loadAverage: loadAverage() }
-    const settings = { blobs: options.blobs, blobBytes, runs: options.runs, seconds: options.seconds }
+    const settings = {
+      blobs: options.blobs,
+      blobBytes,
+      names: options.names,
+      runs: options.runs,
+      seconds: options.seconds,
+    }
     say(
       Object.entries({ ...facts, ...settings })
         .map(([name, value]) => `${name}: ${value}`)

@@ -7,7 +7,11 @@ import { workspaceRoot } from '../../../setup/commands.mjs'
 const entryPath = fileURLToPath(new URL('engine-parts.ts', import.meta.url))
 
 /** The built package, as its users import it. */
-export const distPath = join(workspaceRoot, 'packages', 'store', 'dist', 'index.js')
+export const distPath = distPathIn(workspaceRoot)
+
+export function distPathIn(checkout) {
+  return join(checkout, 'packages', 'store', 'dist', 'index.js')
+}
 
 /** Returns the path of the bundle (CommonJS) in `work`. */
 export async function buildEngineParts(work) {

@@ -41,12 +41,21 @@ function writeVolume({ parts, directory, volumeId, first, count }) {
       dataLength: blobBytes,
     })
     if (endBytes + lengthBytes > volumeBytesMax) break
+    // Field by field: V8 makes slow objects of spreads.
     const record = parts.encodeRecord(
       {
-        ...{ name, offsetBytes: endBytes, lengthBytes, dataLength: blobBytes, dataChecksum: number },
+        name,
+        offsetBytes: endBytes,
+        lengthBytes,
+        dataLength: blobBytes,
+        dataChecksum: number,
         version: (BigInt(Date.now()) << 16n) | BigInt(storeId),
-        ...{ tombstone: false, damage: false, kind: 0 },
-        ...{ contentTypeLength: 0, endSeconds: 0, detailsChecksum: 0 },
+        tombstone: false,
+        damage: false,
+        kind: 0,
+        contentTypeLength: 0,
+        endSeconds: 0,
+        detailsChecksum: 0,
       },
       superblock.format,
     )

@@ -79,21 +79,21 @@ export class LargePhotos {
   }
 
   /** Makes the requests for sendLarge(). Each connection has a body of its own. */
-  puts({ port, first = 0, count }) {
+  puts({ port, first = 0, count, answerBytes = 0 }) {
     const bodies = new Map()
     let number = first
     return (connection) => {
       if (number >= first + count) return undefined
       const body = this.body(number, bodies.get(connection))
       bodies.set(connection, body)
-      return { parts: [putRequestHead(port, blobName(number++), body.length), body], bodyBytes: 0 }
+      return { parts: [putRequestHead(port, blobName(number++), body.length), body], bodyBytes: answerBytes }
     }
   }
 
   /** GETs of photos 0 … count − 1 in turn, as long as `goOn` says so. */
-  gets({ port, count, goOn }) {
+  gets({ port, count, goOn, prefix = '' }) {
     const requests = Array.from({ length: count }, (_, number) => ({
-      parts: [getRequest(port, blobName(number))],
+      parts: [getRequest(port, prefix + blobName(number))],
       bodyBytes: this.#body.length,
     }))
     let sent = 0

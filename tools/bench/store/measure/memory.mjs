@@ -16,6 +16,11 @@ export function readMemInfo(field) {
   return Number(match[1]) * 1024
 }
 
+/** The memory of a process. Of pages that it shares with others, only its part counts. */
+export function readPssBytes(pid) {
+  return Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'latin1'))[1]) * 1024
+}
+
 /** How many bytes of files the kernel caches, and how many of them are locked. */
 export function readPageCache() {
   return { cachedBytes: readMemInfo('Cached'), lockedBytes: readMemInfo('Mlocked') }

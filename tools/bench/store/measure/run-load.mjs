@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { runWrk, wrkFaultReason } from '../load/wrk.mjs'
 import { readDiskStats } from './disk.mjs'
-import { evictionReason, readPageCache } from './memory.mjs'
+import { evictionReason, readPageCache, syncDisks } from './memory.mjs'
 import { readCpu, readDeviceBytes, readMachineBusyUs } from './process-cpu.mjs'
 
 const attemptsMax = 4
@@ -13,7 +13,8 @@ const settleMs = 1_200
  * Runs `prepare` and then the load. Repeats both when the run is void, up to four runs in all.
  * @param {{ server: { port: number, pids: number[], label: string }, load: object, folder: string,
  *   say: (text: string) => void, bytesPerAnswerMin?: number, hot?: 'locked' | 'cached' | undefined,
- *   prepare?: (attempt: number) => Promise<object | void> }} options `prepare` may return changes to the load; `hot`
+ *   prepare?: (attempt: number) => Promise<object | void>, finish?: (requests: number) => Promise<void> }} options `prepare` may
+ *   return changes to the load; `finish` waits for work that follows the answers, and its time counts; `hot`
  *   makes a run void that was not served from memory
  * @returns the run's figures, with `voids`: the reasons of the attempts that were thrown away
  */
@@ -29,12 +30,25 @@ export async function measureLoad({ server, load, say, prepare = async () => {},
   throw new Error(`${server.label}: ${attemptsMax} runs in a row were void (${voids.join('; ')})`)
 }
 
-async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot }) {
+/** The CPU time of a server for each request of a load other than wrk. `load` returns how many it has sent. */
+export async function measureCpu({ pids }, load) {
+  syncDisks()
+  const before = readCpu(pids)
+  const requests = await load()
+  await delay(settleMs)
+  return { requests, cpuUs: (readCpu(pids).totalUs - before.totalUs) / requests }
+}
+
+async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot, finish }) {
   const cacheBefore = readPageCache()
   const diskBefore = readDiskStats(folder)
   const ownBytesBefore = readDeviceBytes(server.pids)
   const before = { cpu: readCpu(server.pids), busyUs: readMachineBusyUs(), atMs: performance.now() }
   const result = await runWrk({ port: server.port, ...load })
+  const answeredAtMs = performance.now()
+  const fault = wrkFaultReason(result, { bytesPerAnswerMin })
+  if (fault === undefined) await finish?.(result.requests)
+  const seconds = result.seconds + (performance.now() - answeredAtMs) / 1000
   const wallUs = (performance.now() - before.atMs) * 1000
   const busyUs = readMachineBusyUs() - before.busyUs
   const diskAfter = readDiskStats(folder)
@@ -43,7 +57,7 @@ async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot }) {
   await delay(settleMs)
   const cpu = readCpu(server.pids)
   const totalUs = cpu.totalUs - before.cpu.totalUs
-  const { requests, seconds } = result
+  const { requests } = result
   const known = diskBefore !== undefined && diskAfter !== undefined
   const deviceReads = known ? (diskAfter.reads - diskBefore.reads) / requests : undefined
   const run = {
@@ -60,5 +74,5 @@ async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot }) {
     deviceBytes: known ? (diskAfter.readBytes - diskBefore.readBytes) / requests : undefined,
   }
   const evicted = hot && evictionReason(cacheBefore, cacheAfter, { locked: hot === 'locked', deviceReads })
-  return { run, reason: wrkFaultReason(result, { bytesPerAnswerMin }) ?? evicted }
+  return { run, reason: fault ?? evicted }
 }

@@ -27,6 +27,7 @@ import { medianOf, medianRatio } from '../measure/interleave.mjs'
  * @property {string} work a folder on a real disk
  * @property {Buffer[]} pool bodies
  * @property {number} blobs
+ * @property {number} names
  * @property {number} runs
  * @property {number} seconds per run
  * @property {string} [earlier] a checkout of an earlier release

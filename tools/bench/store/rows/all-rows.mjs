@@ -5,7 +5,8 @@ import { earlierRow } from './earlier.mjs'
 import { hotRows } from './hot-get.mjs'
 import { largeRows } from './large.mjs'
 import { mixedRow } from './mixed-get.mjs'
-import { openRow } from './open-store.mjs'
+import { namesRows } from './names.mjs'
+import { openRows } from './open-store.mjs'
 import { putRows } from './put.mjs'
 import { redisRow } from './redis-memory.mjs'
 import { scanRow } from './scan-store.mjs'
@@ -20,7 +21,8 @@ export const rows = [
   ...largeRows,
   compactRow,
   earlierRow,
-  openRow,
+  ...namesRows,
+  ...openRows,
   scanRow,
   tableRow,
   redisRow,

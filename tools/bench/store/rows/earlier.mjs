@@ -4,16 +4,12 @@ import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fillOverHttp, readOverHttp, spotCheck } from '../load/fill.mjs'
 import { interleave } from '../measure/interleave.mjs'
-import { syncDisks } from '../measure/memory.mjs'
-import { readCpu } from '../measure/process-cpu.mjs'
+import { measureCpu } from '../measure/run-load.mjs'
 import { compare } from '../report/row.mjs'
 import { startBackpack } from '../servers/backpack.mjs'
-import { setTimeout as delay } from 'node:timers/promises'
 
 const blobsMax = 15_000
 const readsEach = 4
-/** A server may write its index after the last answer. */
-const settleMs = 1_200
 
 /** @type {import('../report/row.mjs').Row} */
 export const earlierRow = { key: 'earlier', programs: [], measure: measureAgainstEarlier }
@@ -43,15 +39,12 @@ async function measureProcess({ work, pool, blobs }, root) {
   rmSync(data, { recursive: true, force: true })
   mkdirSync(data)
   const server = await startBackpack({ data, durability: 'os', root })
-  const { port, pids } = server
+  const { port } = server
   const count = Math.min(blobs, blobsMax)
   const numbers = Array.from({ length: count }, (_, number) => number)
   const cpuUsOf = async (requests, load) => {
-    syncDisks()
-    const before = readCpu(pids)
-    await load()
-    await delay(settleMs)
-    return (readCpu(pids).totalUs - before.totalUs) / requests
+    const { cpuUs } = await measureCpu(server, () => load().then(() => requests))
+    return cpuUs
   }
   const fill = () => fillOverHttp({ port, pool, count })
   const read = async (times) => {

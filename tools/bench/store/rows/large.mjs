@@ -3,12 +3,11 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { blobName } from '../blobs.mjs'
 import { LargePhotos, sendLarge } from '../load/large-load.mjs'
 import { interleave, medianOf } from '../measure/interleave.mjs'
 import { syncDisks } from '../measure/memory.mjs'
-import { readCpu } from '../measure/process-cpu.mjs'
+import { measureCpu } from '../measure/run-load.mjs'
 import { compare } from '../report/row.mjs'
 import { startBackpack } from '../servers/backpack.mjs'
 import { startBare } from '../servers/bare.mjs'
@@ -25,8 +24,6 @@ const hotBytes = 80_000_000
 /** So many are stored in each run, and a tenth of them before it, to warm the server. */
 const putBytes = 200_000_000
 const checks = 5
-/** A server may write its index after the last answer. */
-const settleMs = 1_200
 
 /** @type {import('../report/row.mjs').Row[]} */
 export const largeRows = [
@@ -141,12 +138,8 @@ async function measurePuts({ folder, pool, runs, say }, { label, photoBytes }) {
   return linesFor('large-put', work, { ours, bare, nginx }, 'nginx with WebDAV, which syncs nothing')
 }
 
-async function cpuOf(server, next) {
-  syncDisks()
-  const before = readCpu(server.pids)
-  const requests = await sendLarge({ port: server.port, connections, next })
-  await delay(settleMs)
-  return { requests, cpuUs: (readCpu(server.pids).totalUs - before.totalUs) / requests }
+function cpuOf(server, next) {
+  return measureCpu(server, () => sendLarge({ port: server.port, connections, next }))
 }
 
 function linesFor(key, work, { ours, bare, nginx }, nginxLabel) {

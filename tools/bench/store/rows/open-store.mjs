@@ -1,67 +1,69 @@
 // Opens a store of five million blobs. Their locations are rebuilt from the index logs alone.
-import { existsSync, rmSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildEngineParts, distPath } from '../engine/build-parts.mjs'
-import { writeIndexDirectory } from '../engine/index-directory.mjs'
-import { median } from '../measure/interleave.mjs'
-import { dropCaches, syncDisks } from '../measure/memory.mjs'
-import { single } from '../report/row.mjs'
+import { indexDirectory } from '../data-sets.mjs'
+import { distPath, distPathIn } from '../engine/build-parts.mjs'
+import { interleave, medianOf } from '../measure/interleave.mjs'
+import { dropCaches } from '../measure/memory.mjs'
+import { compare, single } from '../report/row.mjs'
 import { runProgram } from '../servers/child.mjs'
 
 const blobCount = 5_000_000
 const openTimeoutMs = 300_000
 const workerPath = fileURLToPath(new URL('../engine/open-worker.mjs', import.meta.url))
 
-/** @type {import('../report/row.mjs').Row} */
-export const openRow = { key: 'open', programs: [], measure: measureOpen }
+/** @type {import('../report/row.mjs').Row[]} */
+export const openRows = [
+  { key: 'open', programs: [], measure: measureWarm },
+  { key: 'open-cold', programs: [], measure: measureCold },
+]
 
-async function measureOpen(context) {
-  const directory = await prepareDirectory(context)
-  const warm = []
-  const cold = []
-  for (let round = 0; round < context.runs; round++) {
-    dropCaches([directory])
-    cold.push(await openOnce(directory))
-    warm.push(await openOnce(directory))
-  }
-  const seconds = (runs) => median(runs.map((run) => run.seconds))
-  const mebibytes = Math.round(Math.max(...cold.map((run) => run.maxRssBytes)) / 2 ** 20)
+async function measureWarm(context) {
+  const { earlier } = context
+  const contenders = [{ key: 'ours', modulePath: distPath }]
+  if (earlier !== undefined) contenders.push({ key: 'earlier', modulePath: distPathIn(earlier) })
+  const directory = await indexDirectory(context, blobCount)
+  const runs = await interleave({
+    contenders,
+    rounds: context.runs + 1,
+    measure: ({ modulePath }) => openOnce(directory, modulePath),
+  })
+  // The first round brings the logs into memory.
+  const [ours, theirs] = contenders.map(({ key }) => runs.get(key).slice(1))
+  const alone = lineOf('open', 'logs in memory', ours)
+  if (theirs === undefined) return [alone]
+  const both = { ours, theirs, against: 'the earlier release' }
   return [
-    single({
-      key: 'open',
-      work: 'open 5 M blobs from index logs, caches dropped',
-      unit: 's',
-      value: seconds(cold),
-      goal: { most: 4 },
-      notes: [`${median(cold.map((run) => run.cpuSeconds)).toFixed(1)} s CPU, ${mebibytes} MiB at most`],
-    }),
-    single({
-      key: 'open',
-      work: 'the same, logs in memory',
-      unit: 's',
-      value: seconds(warm),
-      goal: { most: 4 },
-    }),
+    alone,
+    compare({ key: 'open', work: 'the same', unit: 's', field: 'seconds', goal: { most: 0.5 } }, both),
+    compare({ key: 'open', work: 'the same, whole process', unit: 's CPU', field: 'cpuSeconds' }, both),
   ]
 }
 
-async function prepareDirectory({ work, say }) {
-  const directory = join(work, `index-${blobCount}`)
-  if (existsSync(`${directory}.complete`)) return directory
-  say(`• Writing index logs of ${blobCount} blobs`)
-  rmSync(directory, { recursive: true, force: true })
-  const parts = createRequire(import.meta.url)(await buildEngineParts(work))
-  writeIndexDirectory({ parts, directory, count: blobCount })
+async function measureCold(context) {
+  const directory = await indexDirectory(context, blobCount)
   await openOnce(directory)
-  syncDisks()
-  writeFileSync(`${directory}.complete`, '')
-  return directory
+  const runs = []
+  for (let round = 0; round < context.runs; round++) {
+    dropCaches([directory])
+    runs.push(await openOnce(directory))
+  }
+  return [lineOf('open-cold', 'caches dropped', runs)]
 }
 
-async function openOnce(directory) {
-  const args = [workerPath, distPath, directory]
+function lineOf(key, state, runs) {
+  const mebibytes = Math.round(Math.max(...runs.map((run) => run.maxRssBytes)) / 2 ** 20)
+  return single({
+    key,
+    work: `open 5 M blobs from index logs, ${state}`,
+    unit: 's',
+    value: medianOf(runs, 'seconds'),
+    goal: { most: 4 },
+    notes: [`${medianOf(runs, 'cpuSeconds').toFixed(1)} s CPU, ${mebibytes} MiB at most`],
+  })
+}
+
+async function openOnce(directory, modulePath = distPath) {
+  const args = [workerPath, modulePath, directory]
   const run = JSON.parse(await runProgram(process.execPath, args, { timeoutMs: openTimeoutMs }))
   if (run.names !== blobCount || run.adopted !== 0)
     throw new Error(`opened with ${run.names} names, ${run.adopted} of them not from the index logs`)

@@ -5,15 +5,21 @@ import { fileURLToPath } from 'node:url'
 import { probe } from '../load/http-client.mjs'
 import { freePort, startServer, waitUntilReady } from './child.mjs'
 
-const readyTimeoutMs = 120_000
+const readyTimeoutMs = 600_000
 const workspaceRoot = fileURLToPath(new URL('../../../..', import.meta.url))
 
 /**
  * Starts the daemon on `data`, which is created when missing.
- * @param {{ data: string, durability?: 'sync' | 'os', batchBlobsMax?: number, root?: string }} settings `root` is a built
- *   checkout, by default this one
+ * @param {{ data: string, durability?: 'sync' | 'os', batchBlobsMax?: number, options?: string[], root?: string }} settings
+ *   `root` is a built checkout, by default this one
  */
-export async function startBackpack({ data, durability = 'sync', batchBlobsMax, root = workspaceRoot }) {
+export async function startBackpack({
+  data,
+  durability = 'sync',
+  batchBlobsMax,
+  options = [],
+  root = workspaceRoot,
+}) {
   const binPath = join(root, 'packages', 'store', 'bin', 'backpack.cjs')
   if (!existsSync(binPath)) throw new Error(`${binPath} is missing`)
   const port = await freePort()
@@ -27,6 +33,7 @@ export async function startBackpack({ data, durability = 'sync', batchBlobsMax, 
     'warn',
     '--durability',
     durability,
+    ...options,
   ]
   if (batchBlobsMax !== undefined) args.push('--batch-blobs-max', String(batchBlobsMax))
   const server = startServer(process.execPath, args)
