@@ -1,4 +1,5 @@
-// Takes plain uploads of the fast lane. Their bodies are read to the memory from which they are sent.
+// Takes plain uploads of the fast lane. Their bodies are read to the memory from which they are sent. A large one that comes slowly
+// moves to node:http, which sends it on while it arrives.
 import {
   clientOfAddress,
   endAndLinger,
@@ -7,7 +8,7 @@ import {
   type LaneRequest,
 } from '@backpack/http-server'
 import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
-import { reasonFields } from '@backpack/protocol'
+import { reasonFields, ReusedBuffers } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { asIn2013 } from '../placement/placement-errors.js'
 import { formatChecksum, type ReceivedBody } from '../receive/receive-upload.js'
@@ -26,6 +27,7 @@ interface Upload extends UploadHeaders {
   /** The request, or room for it if its body is still coming. */
   readonly request: Buffer
   readonly bodyStart: number
+  readonly isLarge: boolean
   /** Undefined if everything was there at once. */
   readonly arriving: LaneBody | undefined
   /** Frees the memory. */
@@ -36,6 +38,8 @@ const isOpen = ({ access }: Shard) => access === 'open'
 
 export class LaneUploads {
   readonly #parts: FastLaneParts
+  /** For large bodies. A small one may still wait in a batch for a late node after its answer. */
+  readonly #buffers = new ReusedBuffers({ freeMax: 16 })
   #seen: ClusterSnapshot | undefined
   #allOpen = false
 
@@ -45,7 +49,7 @@ export class LaneUploads {
 
   /** `bytes` begin with the request that was parsed last. Returns false if node:http must answer. */
   take(connection: LaneConnection, request: LaneRequest<UploadHeaders>, bytes: Buffer): boolean {
-    const { receiver, rules, connections } = this.#parts
+    const { receiver, rules, connections, limits } = this.#parts
     const { bodyBytes, bodyStart, missingBytes, own } = request
     const name = plainName(request.nameText())
     const { socket, reading } = connection
@@ -54,20 +58,26 @@ export class LaneUploads {
     const client = clientOfAddress(socket.remoteAddress)
     const release = receiver.tryHold(client, bodyBytes)
     if (release === undefined) return false
-    const whole = Buffer.allocUnsafeSlow(bodyStart + bodyBytes)
+    const isLarge = bodyBytes > limits.memoryBodyBytesMax
+    const wholeBytes = bodyStart + bodyBytes
+    const whole = isLarge ? this.#buffers.take(wholeBytes) : Buffer.allocUnsafeSlow(wholeBytes)
     whole.set(bytes)
     // Field by field, here and below: V8 makes slow objects of spreads.
     const upload: Upload = {
       name,
       client,
       bodyStart,
+      isLarge,
       release,
       copies: own.copies,
       shardId: own.shardId,
       target: request.targetText(bytes),
       contentType: request.contentType === '' ? undefined : request.contentType,
       request: whole,
-      arriving: missingBytes > 0 ? this.#receive(connection, whole, bytes.length) : undefined,
+      arriving:
+        missingBytes > 0
+          ? this.#receive(connection, whole, { receivedBytes: bytes.length, isLarge })
+          : undefined,
     }
     if (missingBytes === 0) connections.begin(connection)
     rules.takeTurn(
@@ -87,14 +97,18 @@ export class LaneUploads {
     return this.#allOpen && (shardId === undefined || snapshot.shards.has(shardId))
   }
 
-  #receive(connection: LaneConnection, request: Buffer, receivedBytes: number): LaneBody {
+  #receive(
+    connection: LaneConnection,
+    request: Buffer,
+    { receivedBytes, isLarge }: { receivedBytes: number; isLarge: boolean },
+  ): LaneBody {
     const { socket, reading } = connection
     const body = new LaneBody({
       ...{ request, receivedBytes },
       readInto: reading.readInto ?? (() => undefined),
       bodies: this.#parts.receiver.bodies,
       onPart: () => undefined,
-      untilMs: Number.POSITIVE_INFINITY,
+      untilMs: isLarge ? Date.now() + this.#parts.limits.quickBodyMs : Number.POSITIVE_INFINITY,
     })
     connection.busy = true
     connection.body = body
@@ -119,6 +133,8 @@ export class LaneUploads {
         mayUse: isOpen,
       })
       answer = answerOf(receipt)
+      // Each node has taken all of it, or its connection is closed.
+      if (upload.isLarge) this.#buffers.giveBack(upload.request)
     } catch (thrown) {
       // The connection may have closed, or gone to node:http.
       if (connection.body !== arriving || socket.destroyed) return

@@ -101,10 +101,13 @@ export class UploadReceiver {
 
   /**
    * Reserves memory for a body that somebody else reads. Returns a function that frees it, or undefined if the body must go through
-   * receiveRequest().
+   * receiveRequest(). Large bodies leave half of the memory to small ones.
    */
   tryHold(client: string, sizeBytes: number): (() => void) | undefined {
-    return this.#takeMemory(client, sizeBytes) ? this.#releaserOf(client, sizeBytes, undefined) : undefined
+    const { memoryBodyBytesMax, quickBodyBytesMax, bodyMemoryBytesMax } = this.#limits
+    const isPlenty = 2 * (this.#memory.total + sizeBytes) <= bodyMemoryBytesMax
+    if (sizeBytes > memoryBodyBytesMax && (sizeBytes > quickBodyBytesMax || !isPlenty)) return undefined
+    return this.#memory.take(client, sizeBytes) ? this.#releaserOf(client, sizeBytes, undefined) : undefined
   }
 
   /** Uses bytes without copying them; there may be none. Throws like receiveRequest(), and what `source` throws. */

@@ -177,3 +177,29 @@ test('beyond the limit a photo is received before it is sent', async () => {
   expect((await endOf(second)).statusCode).toBe(200)
   expect((await cluster.coordinator.head('1', 'second'))?.sizeBytes).toBe(body.length)
 })
+
+test('quick photos stay in memory, as long as half of it is left for small ones', async () => {
+  const cluster = await smallCluster({
+    limits: { quickBodyMs: 600_000, bodyMemoryBytesMax: 4 * body.length },
+  })
+  const uploads = ['/a', '/b', '/c'].map((path) => beginUpload(cluster.port, path))
+  await untilMetric(cluster, `body_memory_bytes ${2 * body.length}`)
+  await untilMetric(cluster, 'spool_files 1')
+  for (const upload of uploads) expect((await endOf(upload)).headers['x-backpack-copies']).toBe('2')
+  await untilMetric(cluster, 'body_memory_bytes 0')
+})
+
+test('photos that use the same memory one after the other keep their own bytes', async () => {
+  const cluster = await smallCluster({ limits: { quickBodyMs: 600_000, furtherCopiesMs: 600_000 } })
+  const sendSome = async (first: number) => {
+    for (let number = first; number < first + 4; number++) {
+      const photo = Buffer.alloc(2_000_000 - number, number)
+      const upload = httpRequest(`${cluster.url}/${number}`, { method: 'PUT' }).end(photo)
+      const [answer] = (await once(upload, 'response')) as [IncomingMessage]
+      answer.resume()
+      for (const node of cluster.nodes.values())
+        expect((await node.read(String(number)))?.equals(photo)).toBe(true)
+    }
+  }
+  await Promise.all([10, 20, 30].map(sendSome))
+})

@@ -42,7 +42,7 @@ export interface LaneUploadsParts {
 
 export class LaneUploads {
   readonly #parts: LaneUploadsParts
-  readonly #buffers = new ReusedBuffers({ freeBytesMax: 8 * 1024 * 1024, freeMax: 32 })
+  readonly #buffers = new ReusedBuffers({ freeMax: 32 })
 
   constructor(parts: LaneUploadsParts) {
     this.#parts = parts
