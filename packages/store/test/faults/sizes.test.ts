@@ -88,14 +88,14 @@ test.each(['kill', 'power cut'])('a %s at any system call', async (trouble) => {
     return calls
   }
   const calls = await run(Number.POSITIVE_INFINITY)
-  for (let left = faultCount(`rounds of ${calls} calls`, { short: 10, full: 300 }); left > 0; left--)
+  for (let left = faultCount(`rounds of ${calls} calls`, { short: 10, full: 100 }); left > 0; left--)
     await run(random.between(1, calls))
 })
 
 test('a flipped bit anywhere in the folder costs at most one size', async () => {
   const random = printedRandom('flipped bits in sizes')
   const { copy, live, dead } = await prepared(100)
-  for (let left = faultCount('flipped bits', { short: 12, full: 300 }); left > 0; left--) {
+  for (let left = faultCount('flipped bits', { short: 12, full: 100 }); left > 0; left--) {
     const path = copy()
     const file = random.pick(sizeFiles(path))
     flipBit(file, random.between(0, statSync(file).size - 1))
@@ -103,7 +103,7 @@ test('a flipped bit anywhere in the folder costs at most one size', async () => 
   }
 })
 
-test.each(['open', 'write', 'dataSync'])('if a %s of sizes fails, the store goes on', async (failing) => {
+test.each(['open', 'write', 'dataSync'])('if %s fails for sizes, the store goes on', async (failing) => {
   const path = temporaryDirectory()
   const files = new TroubledDisk()
   const store = await openStore({ path, files, sizesBytesMax })

@@ -99,10 +99,9 @@ test('the commands show old sizes, erase them and give back their space', async 
   await store.close()
   const old = await backpack(['erased', path, '0.jpg'])
   expect(old.stdout).toMatch(/sizes\/2 .*OLD BYTES\nOld bytes are left in 2 places/)
-  expect(await backpack(['erased', path, '2.jpg'])).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining('a size of the present blob'),
-  })
+  const present = await backpack(['erased', path, '2.jpg'])
+  expect(present.code).toBe(0)
+  expect(present.stdout).toContain('a size of the present blob')
   expect((await backpack(['compact', path, '--dry-run'])).stdout).toContain('of kept sizes would come back')
   const { url } = await startServe(path, ['--erase-after', '1s', '--sizes-bytes-max', '1gb'])
   for (const name of ['0.jpg', '1.jpg'])
