@@ -102,7 +102,8 @@ export function measureLarge(context) {
     const next = photos.gets({ port, prefix, count, goOn: (sent) => sent < count * readsEach })
     return measureCpu(server, () => sendLarge({ port, connections, next }))
   }
-  return withSystem(context, async ({ proxy: _, ...servers }) => {
+  return withSystem(context, async ({ ours, earlier, direct }) => {
+    const servers = earlier === undefined ? { ours, direct } : { ours, earlier, direct }
     const puts = await measureEach(servers, context.runs, put)
     const gets = await measureEach(servers, context.runs, get)
     const line = { key: 'large', ...cpu }
