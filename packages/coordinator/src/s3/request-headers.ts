@@ -34,14 +34,15 @@ const unimplemented: ReadonlySet<string> = new Set([
 ])
 
 /** S3 has rules of its own for these. */
-const judgedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5', 'content-type'])
+const judgedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
 
 /** Throws S3Error if a change asks for something that nobody here understands. */
 export function checkWriteHeaders({ method, headers }: S3Request): void {
   for (const [name, value] of headers) {
     if (unimplemented.has(name))
       throw new S3Error('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
-    const fault = judgedLater.has(name) ? undefined : faultOfWriteHeader(method, name, value)
+    // The type in a POST becomes that of an object, too, and stores take no form as one.
+    const fault = judgedLater.has(name) ? undefined : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
     if (fault !== undefined) throw new S3Error('InvalidRequest', fault.error)
   }
 }

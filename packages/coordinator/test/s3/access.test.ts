@@ -37,7 +37,7 @@ test.each<[string, Sent, Record<keyof typeof buckets, string>]>([
   ['a wrong token', { token: 'wrong' }, { open: 'rlw', private: '', public: '', inbox: '' }],
   ['a stranger', { user: 'sam' }, { open: 'rlw', private: '', public: '', inbox: '' }],
 ])('what %s may read, list, write and manage', async (_who, sent, rights) => {
-  const { ask, outcome } = await smallS3({ buckets })
+  const { ask, outcome } = await smallS3({ lists: true, buckets })
   for (const [bucket, allowed] of Object.entries(rights)) {
     for (const [right, lines] of Object.entries(needs)) {
       for (const line of lines.map((each) => each.replace(' ', ` /${bucket}`)))
@@ -49,7 +49,7 @@ test.each<[string, Sent, Record<keyof typeof buckets, string>]>([
 })
 
 test('anybody makes and deletes buckets while the cluster has no access list', async () => {
-  const { outcome } = await smallS3({ buckets: {} })
+  const { outcome } = await smallS3({ lists: true, buckets: {} })
   expect(await outcome('GET /')).toBe('200')
   expect(await outcome('PUT /No_Name')).toBe('400 InvalidBucketName')
   expect((await Promise.all([outcome('PUT /new'), outcome('PUT /new')])).sort()).toEqual([
@@ -63,7 +63,7 @@ test('anybody makes and deletes buckets while the cluster has no access list', a
 })
 
 test('writers make buckets for themselves until there are admins', async () => {
-  const { ask, outcome, tree, coordinator } = await smallS3({
+  const { ask, outcome, tree, coordinator } = await smallS3({ lists: true,
     buckets: { photos: { wendy: 2, otto: 2, rita: 0 } },
   })
   for (const sent of [anonymous, { user: 'rita' }, { token: 'wrong' }])

@@ -7,7 +7,7 @@ test.each([
   ['list-type=2', 'continuation-token', 'NextContinuationToken'],
   ['versions', 'key-marker', 'NextKeyMarker'],
 ])('the pages of ?%s have each key and folder once, in the order of bytes', async (kind, parameter, next) => {
-  const { ask } = await smallS3({ nodesPerShard: [1, 1] })
+  const { ask } = await smallS3({ lists: true, nodesPerShard: [1, 1] })
   for (const key of ['😀', '\uff5e', 'b/1', 'b/2', 'a +', 'b0']) await ask(`PUT /photos/${encodePath(key)}`)
   const found: string[] = []
   for (let after: string | undefined = ''; after !== undefined; ) {
@@ -22,7 +22,7 @@ test.each([
 })
 
 test('the parameters of a listing', async () => {
-  const { ask, outcome } = await smallS3()
+  const { ask, outcome } = await smallS3({ lists: true })
   for (const key of ['a/1', 'a/2', 'b']) await ask(`PUT /photos/${key}`, { body: 'meow' })
   const { all, text } = await ask(
     'GET /photos/?list-type=2&prefix=a/&start-after=a/1&max-keys=5000&delimiter=',

@@ -4,7 +4,7 @@ import { crc32Of } from './signing.js'
 import { smallS3 } from './small-s3.js'
 
 async function begun() {
-  const s3 = await smallS3({ nodesPerShard: [1, 1] })
+  const s3 = await smallS3({ lists: true, nodesPerShard: [1, 1] })
   const [id] = (await s3.ask('POST /photos/film?uploads', { headers: { 'x-amz-meta-a': 'b' } })).all(
     'UploadId',
   )
@@ -82,4 +82,10 @@ test('the checksum of the whole may be that of the checksums of its parts', asyn
   const { part, complete } = await begun()
   const headers = { 'x-amz-checksum-crc32': `${crc32Of(Buffer.from(crc32Of('one'), 'base64'))}-1` }
   expect((await complete(await part(1, 'one'), headers)).outcome).toBe('200')
+})
+
+test('uploads end with their bucket', async () => {
+  const { outcome, ask } = await smallS3({ buckets: { photos: {} }, lists: true })
+  for (const line of ['POST /photos/film?uploads', 'DELETE /photos', 'PUT /photos']) expect(await outcome(line)).toMatch(/^20/)
+  expect(['IsTruncated', 'Key'].flatMap((await ask('GET /photos?uploads')).all)).toEqual(['false'])
 })

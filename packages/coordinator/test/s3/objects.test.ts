@@ -10,7 +10,7 @@ const buckets = { photos: { wendy: 2, '*': 1 }, others: { otto: 2 } }
 
 describe.each([true, false])('with fast lane: %s', (fastLane) => {
   test('any key is stored', async () => {
-    const { ask, outcome } = await smallS3({ fastLane })
+    const { ask, outcome } = await smallS3({ lists: true, fastLane })
     const keys = [
       'stats',
       '-/x',
@@ -99,7 +99,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
 })
 
 test('caches keep only what is for everybody, and an uploaded page runs no scripts', async () => {
-  const { ask, outcome } = await smallS3({ buckets })
+  const { ask, outcome } = await smallS3({ lists: true, buckets })
   await ask('PUT /photos/a.jpg', { body })
   const open = await ask('GET /photos/a.jpg?fbclid=1&sale=50%&location=here', anonymous)
   expect(open.headers).toMatchObject({
@@ -157,7 +157,7 @@ test('a copy keeps or replaces the metadata, and needs the right to read its sou
 })
 
 test('several objects are deleted at once', async () => {
-  const { ask } = await smallS3()
+  const { ask } = await smallS3({ lists: true })
   for (const key of ['a%26', '%20b', 'c']) await ask(`PUT /photos/${key}`)
   const remove = (objects: string[], more = '') =>
     ask('POST /photos?delete', {

@@ -10,6 +10,8 @@ export interface S3Plan extends ClusterPlan {
   /** The flags of the users of each bucket. Default: `photos`, which wendy may write. */
   readonly buckets?: Readonly<Record<string, Readonly<Record<string, number>>>>
   readonly fastLane?: boolean
+  /** Waits for the indexes of names. On a busy machine a store takes longer to start one than a coordinator waits. */
+  readonly lists?: boolean
 }
 
 export interface Sent extends Asked {
@@ -18,9 +20,9 @@ export interface Sent extends Asked {
 }
 
 export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = true, ...plan }: S3Plan = {}) {
-  // On a busy machine a store takes long to start its index of names.
-  const limits = { nameIndexMs: 60_000, ...plan.limits }
-  const cluster = await smallCluster({ nodesPerShard: [1], ...plan, limits })
+  const cluster = await smallCluster({ nodesPerShard: [1], ...plan })
+  for (const { store } of plan.lists ? cluster.nodes.values() : [])
+    await until(() => store.list().then(Boolean, () => false), 'the store can list')
   const { coordinator, tree } = cluster
   for (const [name, users] of Object.entries(buckets)) {
     const acl = Object.entries(users).map(([user, flags]) => ({

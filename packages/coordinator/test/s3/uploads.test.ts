@@ -100,6 +100,7 @@ const faults: Record<string, [string, Sent]> = {
     { framing: 'unsigned', headers: { 'x-amz-decoded-content-length': '2000000000' } },
   ],
   metadata: ['400 MetadataTooLarge', { headers: { 'x-amz-meta-a': 'a'.repeat(9_000) } }],
+  form: ['400 InvalidRequest', { headers: { 'content-type': 'multipart/form-data; boundary=a' } }],
   piece: ['400 InvalidRequest', { headers: { 'content-range': 'bytes 0-3/8' } }],
   append: ['501 NotImplemented', { headers: { 'x-amz-write-offset-bytes': '4' } }],
 }

@@ -74,7 +74,20 @@ export async function deleteBucket(call: Call): Promise<S3Answer> {
   const { photos, next } = await bucketOf(call).list({ limit: 1 })
   if (photos.length > 0 || next !== undefined)
     throw new S3Error('BucketNotEmpty', 'The bucket you tried to delete is not empty', { BucketName: name })
+  await abortUploads(call)
   await removeBucket(call.parts.tree, { name })
   await untilSeen(call, (bucket) => bucket === undefined)
   return { status: 204, headers: {} }
+}
+
+/** Otherwise the next owner of the name could complete them and read their parts. */
+async function abortUploads(call: Call): Promise<void> {
+  const { uploads } = bucketOf(call)
+  const page = await uploads.list()
+  for (const upload of page.uploads) {
+    await uploads.abort(upload).catch((error: unknown) => {
+      if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
+    })
+  }
+  if (page.next !== undefined) throw new S3Error('SlowDown', 'The bucket has more uploads to abort: try again')
 }
