@@ -42,7 +42,9 @@ export function checkWriteHeaders({ method, headers }: S3Request): void {
     if (unimplemented.has(name))
       throw new S3Error('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
     // The type in a POST becomes that of an object, too, and stores take no form as one.
-    const fault = judgedLater.has(name) ? undefined : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
+    const fault = judgedLater.has(name)
+      ? undefined
+      : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
     if (fault !== undefined) throw new S3Error('InvalidRequest', fault.error)
   }
 }

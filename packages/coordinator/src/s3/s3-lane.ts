@@ -7,6 +7,8 @@ import {
   LaneConnections,
   type RequestRules,
 } from '@backpack/http-server'
+import { ReusedBuffers } from '@backpack/protocol'
+import { WholeBody } from '@backpack/store-client'
 import type { Server } from 'node:http'
 import { Readable } from 'node:stream'
 import { LaneAnswers } from '../http/lane-answers.js'
@@ -25,6 +27,7 @@ export class S3Lane {
   readonly #parts: CoordinatorParts
   readonly #rules: RequestRules
   readonly #answers: LaneAnswers
+  readonly #memory = new ReusedBuffers({ freeBytesMax: 1024 * 1024 })
 
   constructor(parts: CoordinatorParts, { server, rules }: { server: Server; rules: RequestRules }) {
     this.#parts = parts
@@ -113,7 +116,8 @@ export class S3Lane {
     const { socket } = connection
     const { body } = answer
     try {
-      if (body instanceof Readable) await this.#stream(connection, answer, body)
+      if (body instanceof Readable && !(body instanceof WholeBody))
+        await this.#stream(connection, answer, body)
       else if (!socket.destroyed) this.#send(connection, answer, body)
     } catch (error) {
       if (!socket.destroyed) logBrokenAnswer(this.#parts, request, error)
@@ -122,13 +126,19 @@ export class S3Lane {
     this.connections.finish(connection, undefined)
   }
 
-  #headOf({ status, headers }: S3Answer): Buffer {
-    return Buffer.from(this.#answers.head(status, headers, this.connections.isDraining), 'latin1')
-  }
-
-  #send(connection: LaneConnection, answer: S3Answer, body: Buffer | undefined): void {
-    if (body === undefined) this.connections.write(connection, this.#headOf(answer))
-    else this.connections.writeBoth(connection, this.#headOf(answer), body)
+  /** Head and body go out in one piece. */
+  #send(
+    connection: LaneConnection,
+    { status, headers }: S3Answer,
+    body: Buffer | WholeBody | undefined,
+  ): void {
+    const head = this.#answers.head(status, headers, this.connections.isDraining)
+    const bytes = this.#memory.take(head.length + (body?.length ?? 0))
+    bytes.write(head, 'latin1')
+    if (body instanceof WholeBody) body.moveTo(bytes, head.length)
+    else body?.copy(bytes, head.length)
+    this.connections.write(connection, bytes)
+    if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
   }
 
   async #stream(connection: LaneConnection, answer: S3Answer, body: Readable): Promise<void> {

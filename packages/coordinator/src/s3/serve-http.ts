@@ -1,6 +1,7 @@
 // Carries a request and its answer through node:http.
 import { clientOfAddress, endUnread, expectsContinue } from '@backpack/http-server'
 import { announcedBytes } from '@backpack/protocol'
+import { WholeBody } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import type { CoordinatorParts } from '../parts.js'
@@ -23,7 +24,8 @@ export async function serveHttp(
     headers: headersOf(request),
     body: bodyOf(parts, response, client),
   })
-  const { status, headers, body } = answer
+  const { status, headers } = answer
+  const body = answer.body instanceof WholeBody ? answer.body.copyOut() : answer.body
   const stream = body instanceof Readable ? body : undefined
   const fail = (error: unknown) => {
     if (!response.destroyed) logBrokenAnswer(parts, { method, target }, error)

@@ -63,7 +63,8 @@ test('anybody makes and deletes buckets while the cluster has no access list', a
 })
 
 test('writers make buckets for themselves until there are admins', async () => {
-  const { ask, outcome, tree, coordinator } = await smallS3({ lists: true,
+  const { ask, outcome, tree, coordinator } = await smallS3({
+    lists: true,
     buckets: { photos: { wendy: 2, otto: 2, rita: 0 } },
   })
   for (const sent of [anonymous, { user: 'rita' }, { token: 'wrong' }])

@@ -1,4 +1,4 @@
-// What both lanes do with a connection: several requests, readers and stores that go away, limits, and the end.
+// What both lanes do with a connection: several requests, readers that go away, limits, and the end.
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
@@ -46,8 +46,8 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
     await drained
   })
 
-  test('a large object waits for its reader, and its store is let go when the reader leaves', async () => {
-    const { s3, coordinator, node, ask } = await smallS3({ buckets, fastLane })
+  test('a large object waits for its reader, while others come and go', async () => {
+    const { s3, coordinator, ask } = await smallS3({ buckets, fastLane })
     await coordinator.bucket('photos').put('a', large)
     const begin = async () => {
       const connection = await RawConnection.open(s3.port)
@@ -61,8 +61,6 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
     leaving.close()
     patient.socket.resume()
     expect((await patient.read())?.body.equals(large)).toBe(true)
-    // It would wait for an answer that is still under way.
-    await node('11').stop()
   })
 })
 

@@ -86,6 +86,7 @@ test('the checksum of the whole may be that of the checksums of its parts', asyn
 
 test('uploads end with their bucket', async () => {
   const { outcome, ask } = await smallS3({ buckets: { photos: {} }, lists: true })
-  for (const line of ['POST /photos/film?uploads', 'DELETE /photos', 'PUT /photos']) expect(await outcome(line)).toMatch(/^20/)
+  for (const line of ['POST /photos/film?uploads', 'DELETE /photos', 'PUT /photos'])
+    expect(await outcome(line)).toMatch(/^20/)
   expect(['IsTruncated', 'Key'].flatMap((await ask('GET /photos?uploads')).all)).toEqual(['false'])
 })

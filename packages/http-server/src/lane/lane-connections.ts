@@ -80,24 +80,10 @@ export class LaneConnections {
 
   /** Writes an answer. `onTaken` is called when the kernel has it, or the client is gone. */
   write(connection: LaneConnection, answer: Buffer, onTaken?: () => void): void {
-    connection.socket.write(answer, onTaken)
-    this.#noteWritten(connection)
-  }
-
-  /** Writes an answer from two places with one system call. */
-  writeBoth(connection: LaneConnection, head: Buffer, body: Buffer): void {
-    const { socket } = connection
-    socket.cork()
-    socket.write(head)
-    socket.write(body)
-    socket.uncork()
-    this.#noteWritten(connection)
-  }
-
-  #noteWritten(connection: LaneConnection): void {
     const { socket } = connection
     connection.sinceMs = this.#nowMs
     connection.requests++
+    socket.write(answer, onTaken)
     // A slow client may go on as long as it reads at all. node:net watches that with this timeout.
     if (socket.writableLength > 0) socket.setTimeout(this.#parts.limits.stalledMs)
   }

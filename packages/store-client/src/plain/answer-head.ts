@@ -29,19 +29,34 @@ export function endOfHead(bytes: Buffer): number | undefined {
 
 /** `bytes` are a whole head. Returns undefined if only a whole HTTP client understands the answer. */
 export function readAnswerHead(bytes: Buffer): AnswerHead | undefined {
-  const [first = '', ...lines] = bytes.toString('latin1', 0, bytes.length - headEnd.length).split('\r\n')
-  const status = Number(statusLine.exec(first)?.[1] ?? 0)
+  const lines = bytes.toString('latin1', 0, bytes.length - headEnd.length).split('\r\n')
+  const status = Number(statusLine.exec(lines[0] ?? '')?.[1] ?? 0)
   if (status === 0 || status === 304) return undefined
   const headers: Record<string, string> = {}
-  for (const line of lines) {
-    const [, given, value] = headerLine.exec(line) ?? []
-    if (given === undefined || value === undefined) return undefined
-    const name = given.toLowerCase()
-    if (name in headers) return undefined
-    headers[name] = value
+  for (let at = 1; at < lines.length; at++) {
+    const header = readLine(lines[at] as string, at)
+    if (header === undefined || headers[header.name] !== undefined) return undefined
+    headers[header.name] = header.value
   }
   const sizeText = headers['content-length'] ?? (status === 204 ? '0' : '')
   if (!length.test(sizeText) || headers['transfer-encoding'] !== undefined) return undefined
   const connection = headers['connection']?.toLowerCase() ?? 'keep-alive'
   return { bytes, status, headers, sizeBytes: Number(sizeText), closes: connection !== 'keep-alive' }
+}
+
+interface HeaderLine {
+  readonly line: string
+  readonly name: string
+  readonly value: string
+}
+
+/** By their place in the head. Most lines are the same as in the answer before. */
+const lastLines: HeaderLine[] = []
+
+function readLine(line: string, at: number): HeaderLine | undefined {
+  const last = lastLines[at]
+  if (last?.line === line) return last
+  const match = headerLine.exec(line)
+  if (match === null) return undefined
+  return (lastLines[at] = { line, name: (match[1] as string).toLowerCase(), value: match[2] as string })
 }

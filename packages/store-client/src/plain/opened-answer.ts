@@ -1,22 +1,41 @@
 // Takes an answer from a plain connection for somebody who wants its body as a stream.
+import { ReusedBuffers } from '@backpack/protocol'
 import { Readable } from 'node:stream'
 import type { AnswerHead } from './answer-head.js'
 import type { AnswerPart, AnswerTaker, NodeLine } from './node-line.js'
 
 /** A larger body is passed on as it comes. About as much waits in a stream anyway. */
 const wholeBytesMax = 128 * 1024
+const memory = new ReusedBuffers({ freeBytesMax: 2 * 1024 * 1024, freeMax: 16 })
 
-/** A body that is in memory already. Whoever takes `bytes` saves the cost of the stream, and need not end it. */
+/** A body that is in memory already. Whoever calls moveTo() saves the cost of the stream, and need not end it. */
 export class WholeBody extends Readable {
-  readonly bytes: Buffer
+  readonly #bytes: Buffer
 
   constructor(bytes: Buffer) {
     super()
-    this.bytes = bytes
+    this.#bytes = bytes
+  }
+
+  get length(): number {
+    return this.#bytes.length
+  }
+
+  /** Call it once, instead of reading. */
+  moveTo(target: Buffer, at: number): void {
+    target.set(this.#bytes, at)
+    memory.giveBack(this.#bytes)
+  }
+
+  /** The same for a caller that keeps the bytes. It must not find other photos in the memory around them. */
+  copyOut(): Buffer {
+    const own = Buffer.allocUnsafeSlow(this.length)
+    this.moveTo(own, 0)
+    return own
   }
 
   override _read(): void {
-    this.push(this.bytes)
+    this.push(this.copyOut())
     this.push(null)
   }
 }
@@ -43,7 +62,7 @@ export class AnswerOpener implements AnswerTaker {
 
   onHead({ status, headers, sizeBytes }: AnswerHead, line: NodeLine): Buffer | undefined {
     if (sizeBytes <= wholeBytesMax) {
-      const bytes = Buffer.allocUnsafe(sizeBytes)
+      const bytes = memory.take(sizeBytes)
       this.#whole = { status, headers, body: new WholeBody(bytes) }
       return bytes
     }
@@ -64,8 +83,8 @@ export class AnswerOpener implements AnswerTaker {
     return undefined
   }
 
-  onPart({ memory, start, end }: AnswerPart): boolean {
-    return this.#stream?.push(Buffer.from(memory.subarray(start, end))) ?? true
+  onPart(part: AnswerPart): boolean {
+    return this.#stream?.push(Buffer.from(part.memory.subarray(part.start, part.end))) ?? true
   }
 
   onEnd(): void {

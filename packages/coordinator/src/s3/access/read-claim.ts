@@ -33,10 +33,11 @@ function claimOfHeader(authorization: string, headers: RequestHeaders, nowMs: nu
     throw new S3Error('InvalidArgument', `Authorization must begin with ${algorithm}`)
   const code = 'AuthorizationHeaderMalformed'
   const credential = /[ ,]Credential=([^,]+)/.exec(authorization)?.[1]
-  const signedHeaders = /[ ,]SignedHeaders=([^, ]+)/.exec(authorization)?.[1]?.split(';')
+  const names = /[ ,]SignedHeaders=([^, ]+)/.exec(authorization)?.[1]
   const signature = /[ ,]Signature=([^, ]+)/.exec(authorization)?.[1]
-  if (credential === undefined || signedHeaders === undefined || signature === undefined)
+  if (credential === undefined || names === undefined || signature === undefined)
     throw new S3Error(code, 'Authorization needs Credential, SignedHeaders and Signature')
+  const signedHeaders = splitNames(names)
   const time = compactTime(headers.get('x-amz-date') ?? headers.get('date') ?? '')
   const timeMs = parseTime(time)
   if (timeMs === undefined)
@@ -80,7 +81,7 @@ function claimOfLink(query: Target['query'], headers: RequestHeaders, nowMs: num
   if (!/^\d+$/.test(seconds) || Number(seconds) > linkSecondsMax)
     throw new S3Error(code, `X-Amz-Expires must be 0 to ${linkSecondsMax} seconds`)
   const { user, scope } = splitCredential(required('X-Amz-Credential'), time, code)
-  const signedHeaders = required('X-Amz-SignedHeaders').split(';')
+  const signedHeaders = splitNames(required('X-Amz-SignedHeaders'))
   const signature = required('X-Amz-Signature')
   if (nowMs >= timeMs + Number(seconds) * 1000) throw new S3Error('AccessDenied', 'Request has expired')
   if (timeMs - nowMs > skewMsMax) throw new S3Error('AccessDenied', 'Request is not valid yet')
@@ -103,9 +104,6 @@ function splitCredential(credential: string, time: string, code: S3Code): { user
 
 /** Otherwise whoever has a link for an upload could add x-amz-copy-source, and copy what its signer may read. */
 function refuseUnsigned(headers: RequestHeaders, { signedHeaders }: Claim): void {
-  // Every name puts a header into the signed text. Repeated names would make megabytes of it.
-  if (new Set(signedHeaders).size < signedHeaders.length)
-    throw new S3Error('InvalidArgument', 'SignedHeaders names a header twice')
   for (const name of headers.keys()) {
     if (!/^(?:host$|x-backpack-|x-amz-(?!content-sha256$))/.test(name) || signedHeaders.includes(name))
       continue
@@ -124,8 +122,25 @@ function compactTime(text: string): string {
   return timeMs === undefined ? '' : new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '')
 }
 
-function parseTime(time: string): number | undefined {
+const parseTime = keepingLast((time) => {
   if (!timePattern.test(time)) return undefined
   const timeMs = Date.parse(time.replace(timePattern, '$1-$2-$3T$4:$5:$6Z'))
   return timeMs >= 0 ? timeMs : undefined
+})
+
+const splitNames = keepingLast((text): readonly string[] => {
+  const names = text.split(';')
+  // Every name puts a header into the signed text. Repeated names would make megabytes of it.
+  if (new Set(names).size < names.length)
+    throw new S3Error('InvalidArgument', 'SignedHeaders names a header twice')
+  return names
+})
+
+/** Under load most requests say the same as the one before. */
+function keepingLast<Result>(read: (text: string) => Result): (text: string) => Result {
+  let last: { readonly text: string; readonly result: Result } | undefined
+  return (text) => {
+    if (last?.text !== text) last = { text, result: read(text) }
+    return last.result
+  }
 }

@@ -89,5 +89,6 @@ async function abortUploads(call: Call): Promise<void> {
       if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
     })
   }
-  if (page.next !== undefined) throw new S3Error('SlowDown', 'The bucket has more uploads to abort: try again')
+  if (page.next !== undefined)
+    throw new S3Error('SlowDown', 'The bucket has more uploads to abort: try again')
 }

@@ -1,6 +1,5 @@
 // GetObject and HeadObject.
 import { ClusterError } from '@backpack/protocol'
-import { WholeBody } from '@backpack/store-client'
 import type { OpenPhoto, Photo, PhotoRange } from '../../bucket/bucket.js'
 import { crc32Header, crc32InBase64 } from '../body/checksums.js'
 import type { AnswerHeaders, S3Answer } from '../wire/messages.js'
@@ -65,7 +64,7 @@ function answerOf(
   return {
     status: 200,
     headers,
-    body: body instanceof WholeBody ? body.bytes : body,
+    body,
     sizeBytes: photo.sizeBytes,
   }
 }
