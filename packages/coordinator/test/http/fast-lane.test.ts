@@ -31,7 +31,8 @@ function comparable({ status, headers, body }: RawResponse) {
       ? name
       : `${name}: ${status === 200 && name === 'X-Backpack-Version' ? '' : value.replace(/^"[0-9a-f]{16}-(?=[0-9a-f]{8}"$)/, '"')}`,
   )
-  return { status, lines, body: body.toString('latin1') }
+  // The two lanes of a store have their headers in different orders, and either may have answered.
+  return { status, lines: lines.sort(), body: body.toString('latin1') }
 }
 
 /** Sends one entry, and a plain read behind it to see whether the connection lives on. */
