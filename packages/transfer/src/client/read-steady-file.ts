@@ -1,9 +1,11 @@
 // Reads a file that somebody else may be writing to. Half of the old and half of the new file must never be stored as one blob.
-import type { PathLike } from 'node:fs'
+import { type BigIntStats, closeSync, fstatSync, openSync, type PathLike, readSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { TransferError } from '../transfer-error.js'
+import { DiskPace } from './disk-pace.js'
 
 const readBytes = 256 * 1024
+const pace = new DiskPace()
 
 /**
  * Yields the `sizeBytes` that the file had when it was found. Before it ends, it throws LENGTH_MISMATCH if the file has another size
@@ -13,6 +15,11 @@ export async function* readSteadyFile(
   path: PathLike,
   { sizeBytes, flags }: { sizeBytes: number; flags?: number },
 ): AsyncGenerator<Buffer, void, undefined> {
+  const whole = sizeBytes <= readBytes ? pace.ifQuick(() => readAtOnce(path, sizeBytes, flags)) : undefined
+  if (whole !== undefined) {
+    if (sizeBytes > 0) yield whole
+    return
+  }
   const file = await fs.open(path, flags)
   try {
     const before = await file.stat({ bigint: true })
@@ -25,11 +32,27 @@ export async function* readSteadyFile(
       leftBytes -= bytesRead
       yield buffer.subarray(0, bytesRead)
     }
-    const after = await file.stat({ bigint: true })
-    if (after.size !== before.size || after.mtimeNs !== before.mtimeNs) throw changed()
+    if (!isSame(before, await file.stat({ bigint: true }))) throw changed()
   } finally {
     await file.close()
   }
+}
+
+/** Undefined unless one read gives all of the file, and it has not changed. The slow way then finds out why. */
+function readAtOnce(path: PathLike, sizeBytes: number, flags: number | undefined): Buffer | undefined {
+  const file = openSync(path, flags ?? 'r')
+  try {
+    const before = fstatSync(file, { bigint: true })
+    const buffer = Buffer.allocUnsafe(sizeBytes)
+    const isWhole = Number(before.size) === sizeBytes && readSync(file, buffer, 0, sizeBytes, 0) === sizeBytes
+    return isWhole && isSame(before, fstatSync(file, { bigint: true })) ? buffer : undefined
+  } finally {
+    closeSync(file)
+  }
+}
+
+function isSame(before: BigIntStats, after: BigIntStats): boolean {
+  return after.size === before.size && after.mtimeNs === before.mtimeNs
 }
 
 function changed(): TransferError {

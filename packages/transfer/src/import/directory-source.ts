@@ -1,10 +1,11 @@
 // Finds the files of a directory tree. For the system, paths are bytes. So they stay bytes here until they become names.
 import { isUtf8 } from 'node:buffer'
-import { constants, type Stats } from 'node:fs'
+import { constants, lstatSync, type Stats, statSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { guessContentType } from '@backpack/protocol'
 import { readSteadyFile } from '../client/read-steady-file.js'
 import { checksumOfBytes } from '../client/checksum-of.js'
+import { DiskPace } from '../client/disk-pace.js'
 import { ExportList, listPath } from '../export/export-list.js'
 import type { ListedPhoto } from '../export/listed-photo.js'
 import { ownFolder, partPrefix } from '../export/own-folder.js'
@@ -17,6 +18,7 @@ import { showBytes } from './show-bytes.js'
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
 /** One after the other, files would be found more slowly than they are stored. */
 const lookedAtOnceMax = 64
+const pace = new DiskPace()
 const separator = Buffer.from('/')
 const listPathBytes = Buffer.from(listPath)
 const partPath = `${ownFolder}/${partPrefix}`
@@ -164,7 +166,9 @@ async function* walk(
       relative: relative === undefined ? name : Buffer.concat([relative, separator, name]),
     }
     try {
-      return { ...found, stats: await (followLinks ? fs.stat(found.path) : fs.lstat(found.path)) }
+      const quick = pace.ifQuick(() => (followLinks ? statSync(found.path) : lstatSync(found.path)))
+      const stats = quick ?? (await (followLinks ? fs.stat(found.path) : fs.lstat(found.path)))
+      return { path: found.path, relative: found.relative, stats }
     } catch (error) {
       return { ...found, error: error as Error }
     }
