@@ -50,7 +50,7 @@ export class S3Lane {
     const { readInto } = connection.reading
     if (this.connections.isDraining || socket.writableLength > 0 || readInto === undefined) return false
     const head = readLaneHead(bytes, limits)
-    if (head === undefined) return false
+    if (head === undefined || head.bodyBytes > limits.memoryBodyBytesMax) return false
     if (head.bodyBytes === 0) {
       this.#begin(connection, head, nothing)
       return true

@@ -59,7 +59,11 @@ function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
   return headers
 }
 
-function bodyOf({ receiver }: CoordinatorParts, response: ServerResponse, client: string): RequestBody {
+function bodyOf(
+  { receiver, limits }: CoordinatorParts,
+  response: ServerResponse,
+  client: string,
+): RequestBody {
   const request = response.req
   const begin = () => {
     // In S3 it is about the body without its frames, so the reader of bodies must not check it.
@@ -69,8 +73,10 @@ function bodyOf({ receiver }: CoordinatorParts, response: ServerResponse, client
   return {
     hold() {
       const sizeBytes = announcedBytes(request.headers)
-      const release = sizeBytes === undefined ? undefined : receiver.tryHold(client, sizeBytes)
-      if (sizeBytes === undefined || release === undefined) return undefined
+      // A larger one is hashed as it comes, so that it keeps nobody waiting.
+      if (sizeBytes === undefined || sizeBytes > limits.memoryBodyBytesMax) return undefined
+      const release = receiver.tryHold(client, sizeBytes)
+      if (release === undefined) return undefined
       begin()
       return receiver.bodies.collect(request, sizeBytes).then(
         (bytes) => ({ bytes, release }),
