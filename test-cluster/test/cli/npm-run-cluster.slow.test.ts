@@ -45,7 +45,7 @@ describe('npm run cluster', () => {
       /^ +npx backpack-cluster status --zookeeper 127\.0\.0\.1:\d+ --root \/backpack$/m,
     )
     const ports = new Set([...cluster.stdout.matchAll(/127\.0\.0\.1:(\d+)/g)].map(([, port]) => Number(port)))
-    expect(ports.size).toBe(15)
+    expect(ports.size).toBe(16)
     const [photo = ''] = /http:\S+\/photos\/fish\.jpg/.exec(cluster.stdout) ?? []
     expect((await fetch(photo, { method: 'PUT', body: 'fish' })).status).toBe(200)
     for (const port of ports) expect(await isListening(port)).toBe(true)
