@@ -2,6 +2,7 @@
 // through an earlier release. It also fills an empty store again, and watches a cluster at rest. All daemons are real.
 import { resolve } from 'node:path'
 import { chosenRows, wholeNumber } from '../store/options.mjs'
+import { measureBuckets } from './buckets.mjs'
 import { measureRefill } from './refill.mjs'
 import { measureRest } from './rest.mjs'
 import { measureGets, measureLarge, measurePuts } from './rows.mjs'
@@ -16,6 +17,7 @@ const rows = {
   large: measureLarge,
   refill: measureRefill,
   rest: measureRest,
+  buckets: measureBuckets,
 }
 const rowKeys = Object.keys(rows)
 

@@ -67,7 +67,7 @@ export async function askShards<Said>(
 }
 
 async function findAway(
-  { alarms }: CoordinatorParts,
+  { alarms, health, limits }: CoordinatorParts,
   shards: readonly Shard[],
   answers: readonly NodeSaid<unknown>[],
 ): Promise<Shard[]> {
@@ -76,7 +76,9 @@ async function findAway(
   for (const shard of shards) {
     const nodes = shard.nodes.filter(({ id }) => answered.has(id))
     if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
-    const incomplete = await Promise.all(nodes.map(({ id }) => alarms.isIncomplete(id)))
+    // One that has just come back may still wait for its copies.
+    const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.knownPlaceMs))
+    const incomplete = await Promise.all(steady.map(({ id }) => alarms.isIncomplete(id)))
     if (incomplete.every(Boolean)) away.push(shard)
   }
   return away

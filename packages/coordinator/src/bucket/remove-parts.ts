@@ -1,12 +1,15 @@
-// Removes the parts of an upload that no photo has. A mistake here would cost a photo, so nothing goes while any node is silent.
+// Removes the parts of an upload that no photo has. A mistake here would cost a photo, so nothing goes while any node is silent or incomplete.
 import { msOfVersion } from '@backpack/protocol'
-import { type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
+import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
 import { type Finding, findName, isLive } from './find-name.js'
 import { listNames, walkNames } from './list-names.js'
 import { listPrefix, readPartList } from './part-list.js'
 import { folderOfUpload, pointerIn } from './photo-of.js'
 import { recordNameOf } from './upload-records.js'
 import { deleteNeedle, dropOlder } from './write-needle.js'
+
+/** In lifetimes of an upload. */
+const youngAge = 7
 
 /**
  * The name of the photo may be left out if the upload is too old to be open. Returns false if it is too early. Throws NODES_AWAY and what
@@ -18,8 +21,10 @@ export async function removeUnusedParts(
 ): Promise<boolean> {
   const prefix = folderOfUpload(scope.bucketName, uploadId)
   const name = given ?? (await nameInList(scope, uploadId))
-  const used = name === undefined ? new Set<string>() : await usedIds(scope, { uploadId, name })
-  if (used === undefined) return false
+  const used = name === undefined ? noneIfYoung(scope, uploadId) : await usedIds(scope, { uploadId, name })
+  const nodes = bucketOf(scope).shards.flatMap((shard) => shard.nodes)
+  const incomplete = await Promise.all(nodes.map(({ id }) => scope.parts.alarms.isIncomplete(id)))
+  if (used === undefined || incomplete.includes(true)) return false
   // The lists come last in this order, so after a kill they still tell whose parts are left.
   for await (const line of walkNames(scope, { prefix })) {
     if (line.blob === undefined || used.has(line.name.slice(prefix.length))) continue
@@ -27,6 +32,14 @@ export async function removeUnusedParts(
     await dropOlder(scope, line.name, { shardId: line.shard.id, version })
   }
   return true
+}
+
+/**
+ * For parts of whose photo there is no trace. If they are old, earlier sweeps must have found one: it may be in a shard that is being
+ * restored from a backup.
+ */
+function noneIfYoung({ parts: { limits } }: BucketScope, uploadId: string): Set<string> | undefined {
+  return Date.now() - msOfVersion(uploadId) < youngAge * limits.partUploadMs ? new Set() : undefined
 }
 
 /** Undefined if the upload was never completed. */
@@ -45,7 +58,8 @@ async function usedIds(
   const closedAtMs = record === undefined ? 0 : msOfVersion(record.version)
   if (isLive(record) || Date.now() - closedAtMs < scope.parts.limits.partsGraceMs) return undefined
   const { newest } = await findSurely(scope, storedNameOf(scope, upload.name))
-  const pointer = newest?.blob && pointerIn(newest.blob)
+  if (newest === undefined) return noneIfYoung(scope, upload.uploadId)
+  const pointer = newest.blob && pointerIn(newest.blob)
   if (pointer?.uploadId !== upload.uploadId) return new Set()
   const { parts } = await readPartList(scope, pointer)
   return new Set([listPrefix + pointer.listId, ...parts.map(({ id }) => id)])

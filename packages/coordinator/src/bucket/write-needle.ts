@@ -80,7 +80,7 @@ export async function dropOlder(
   losers.delete(winner.shard)
   const [path, version] = [pathOfName(name), versionBefore(winner.version)]
   const drop = async (shard: Shard) => {
-    const asked = away.includes(shard) ? [] : shard.nodes.filter(parts.isUp)
+    const asked = shard === own || holders.includes(shard) ? shard.nodes.filter(parts.isUp) : []
     const results = await Promise.all(asked.map((node) => deleteAt(parts, node, path, version)))
     const left = shard.nodes.filter((node) => results[asked.indexOf(node)] === undefined)
     if (left.length > 0)

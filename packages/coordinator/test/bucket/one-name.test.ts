@@ -151,6 +151,8 @@ test('one node that is away stops nothing, and is not believed when it is back',
   for (const name of numbers(8)) expect(await photos.get(`old/${name}`)).toBeUndefined()
   expect((await listAll(photos)).names).toEqual(['new/a'])
   expect((await listAll(photos, { delimiter: '/' })).prefixes).toEqual(['new/'])
+  await stop('12')
+  await expect(photos.delete('new/a')).rejects.toMatchObject({ code: 'NODES_AWAY' })
 })
 
 test('of writes with the same condition exactly one succeeds, through any coordinator', async () => {

@@ -103,14 +103,16 @@ test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', 
   const cluster = await bucketCluster({ nodesPerShard: [1], limits })
   const { photos, nodes } = cluster
   await photos.list()
+  // Its photo may be in a shard that is being restored.
+  await nodes.get('11')!.store.put(`-/p/photos/${'0'.repeat(32)}/00001.0`, Buffer.from('aged'))
   for (const name of ['kept', 'unnoticed']) {
     const { upload, parts } = await uploadOf(photos, name, [name])
     await photos.uploads.complete(upload, parts)
   }
   await uploadOf(photos, 'kept', ['abandoned'])
-  await until(async () => (await storedParts(cluster)) === 'kept list list unnoticed', 'the upload is gone')
+  await until(async () => (await storedParts(cluster)) === 'aged kept list list unnoticed', 'the upload is gone')
   await nodes.get('11')!.store.delete('-/b/photos/unnoticed')
-  await until(async () => (await storedParts(cluster)) === 'kept list', 'the other parts are gone')
+  await until(async () => (await storedParts(cluster)) === 'aged kept list', 'the other parts are gone')
   expect(await textOf(photos, 'kept')).toBe('kept')
 })
 
