@@ -44,6 +44,7 @@ export interface MergedPage {
 }
 
 const askAgainMs = 200
+const silentMs = 1_000
 
 /** `limit` is for each node. Throws NODES_AWAY and NOT_CONFIGURED. */
 export async function readMergedPage(
@@ -87,6 +88,7 @@ async function askPages(
   const ask = async (node: ServerNode) => text(await nodes.getStream(node, `/-/names?${query.toString()}`))
   const deadlineMs = performance.now() + limits.nameIndexMs
   while (true) {
+    const askedAtMs = performance.now()
     const asked = await askShards(scope.parts, bucketOf(scope).shards, ask)
     const { cause, away, answers } = asked
     const code = away.length === 0 ? undefined : detailOf(cause, 'code')
@@ -94,7 +96,9 @@ async function askPages(
       const message = `Shard ${away[0]?.id} cannot list names. ${String(detailOf(cause, 'said'))}`
       throw new ClusterError('NOT_CONFIGURED', message, { cause })
     }
-    if (code !== 'NAME_INDEX_BEHIND' || performance.now() > deadlineMs) {
+    // A busy store can be silent for a while when it starts its index.
+    const wasSilent = away.length > 0 && performance.now() - askedAtMs > silentMs
+    if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent) || performance.now() > deadlineMs) {
       if (needs === 'every shard') requireEveryShard(asked)
       if (needs === 'every node') requireEveryNode(asked)
       return answers

@@ -110,7 +110,10 @@ test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', 
     await photos.uploads.complete(upload, parts)
   }
   await uploadOf(photos, 'kept', ['abandoned'])
-  await until(async () => (await storedParts(cluster)) === 'aged kept list list unnoticed', 'the upload is gone')
+  await until(
+    async () => (await storedParts(cluster)) === 'aged kept list list unnoticed',
+    'the upload is gone',
+  )
   await nodes.get('11')!.store.delete('-/b/photos/unnoticed')
   await until(async () => (await storedParts(cluster)) === 'aged kept list', 'the other parts are gone')
   expect(await textOf(photos, 'kept')).toBe('kept')
