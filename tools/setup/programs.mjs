@@ -108,6 +108,11 @@ const catalogue = {
       ['exiftool', 'rsvg-convert'].every(isOnPath) &&
       existsSync(join(profilesFolder, 'a98.icc')),
   },
+  rsync: {
+    debian: ['rsync'],
+    elsewhere: 'rsync',
+    isThere: () => isOnPath('rsync'),
+  },
   openssl: {
     debian: ['openssl'],
     elsewhere: 'openssl on PATH',
@@ -128,6 +133,9 @@ export const edgePrograms = ['nginx', "nginx's image filter"]
 
 /** They make pictures for the tests of the image server, and judge its sizes. @type {readonly ProgramName[]} */
 export const imagePrograms = ['ImageMagick, ExifTool and colour profiles']
+
+/** Needed by the commands on the pages about operations. @type {readonly ProgramName[]} */
+export const operationsPrograms = ['rsync']
 
 /** The clients in the tests of the gateway, and the program that makes their certificates. @type {readonly ProgramName[]} */
 export const gatewayPrograms = ['curl', 'wget', 'ffmpeg and ffprobe', 'chromium', 'openssl']

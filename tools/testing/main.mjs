@@ -10,6 +10,7 @@ import {
   edgePrograms,
   ensurePrograms,
   gatewayPrograms,
+  operationsPrograms,
   imagePrograms,
   s3Programs,
 } from '../setup/programs.mjs'
@@ -65,6 +66,7 @@ async function prepare(tally, withS3Clients) {
     ...clusterPrograms,
     ...edgePrograms,
     ...gatewayPrograms,
+    ...operationsPrograms,
     ...imagePrograms,
     ...(await missingCompilers()),
   ]
