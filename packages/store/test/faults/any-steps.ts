@@ -1,6 +1,7 @@
 // One store that takes a sequence of steps, some of which end it or trouble its disk, and a model of what it must answer.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { checkDirectory } from '../../src/check/check-directory.js'
@@ -68,6 +69,9 @@ export interface Upkeep
   readonly compactGraceMs: number
   readonly standalone: boolean
 }
+
+/** Of the event loop. Enough for an upload to overtake. */
+const slowWriteTurns = 40
 
 export class AnySteps {
   readonly #base: string
@@ -159,9 +163,7 @@ export class AnySteps {
 
   async #compact({ garbageRatioMin, meanwhile }: Omit<Compact, 'kind'>): Promise<void> {
     const store = this.#store as Store
-    const changing = Promise.all(meanwhile.map((change) => this.#change(change)))
-    // It is awaited after the compaction.
-    changing.catch(() => undefined)
+    const endChanges = this.#changeMeanwhile(meanwhile)
     try {
       const { volumes } = await store.compact({ garbageRatioMin })
       const left = volumes.find(({ outcome }) => outcome !== 'removed')
@@ -171,7 +173,34 @@ export class AnySteps {
       const isBusy = error instanceof StoreError && error.code === 'STORE_BUSY'
       if (!this.#process.killed && !this.#failed && !this.#troubled && !isBusy) throw error
     } finally {
-      await changing
+      await endChanges()
+    }
+  }
+
+  /**
+   * Half of the changes begin at once. The others come at the worst moment: when their photo is being written, and that write is slow.
+   * Returns a function that begins the rest and waits for all.
+   */
+  #changeMeanwhile(changes: readonly Change[]): () => Promise<void> {
+    const waiting = new Set(changes)
+    const changing: Promise<void>[] = []
+    const begin = (change: Change) => {
+      waiting.delete(change)
+      const changed = this.#change(change)
+      // It is awaited in the end.
+      changed.catch(() => undefined)
+      changing.push(changed)
+    }
+    for (const change of changes.slice(0, changes.length >> 1)) begin(change)
+    this.#disk.beforeWrite = async (bytes) => {
+      const met = [...waiting].filter(({ name }) => bytes.includes(name))
+      for (const change of met) begin(change)
+      if (met.length > 0) for (let turn = 0; turn < slowWriteTurns; turn++) await setImmediate()
+    }
+    return async () => {
+      this.#disk.beforeWrite = undefined
+      for (const change of waiting) begin(change)
+      await Promise.all(changing)
     }
   }
 

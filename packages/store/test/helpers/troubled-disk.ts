@@ -12,6 +12,8 @@ export class TroubledDisk implements DiskFiles {
   freeBytes: number | undefined
   /** How many of so many bytes one write call takes. */
   shorten: (lengthBytes: number) => number = (lengthBytes) => lengthBytes
+  /** A write waits for it. */
+  beforeWrite: ((bytes: Buffer) => Promise<void>) | undefined
   /** Whether the operation on this file or directory fails with EIO. */
   fails: (
     operation: 'open' | 'read' | 'write' | 'dataSync' | 'truncate' | 'rename' | 'remove' | 'syncDirectory',
@@ -78,6 +80,7 @@ class TroubledFile implements DiskFile {
   async write(buffers: readonly Buffer[], position: number): Promise<number> {
     this.#disk.check('write', this.#path)
     const bytes = Buffer.concat(buffers)
+    if (this.#disk.beforeWrite !== undefined) await this.#disk.beforeWrite(bytes)
     // No system tears so few bytes, which are in one sector.
     const isWhole = bytes.length <= wholeBytes
     const wanted = isWhole ? bytes.length : Math.min(this.#disk.shorten(bytes.length), bytes.length)
