@@ -11,6 +11,8 @@ import { contentsOf, startNodes } from '../repair/store-nodes.js'
 
 const limitMs = fullFaults ? 1_800_000 : 120_000
 const superblockBytes = 64
+/** Statistics look up every damaged photo. Asking often would keep the store from its work. */
+const patiently = { timeout: limitMs, interval: fullFaults ? 1_000 : 100 }
 
 test.each(['readers', 'one pass of the scrub'])(
   'bits that flip are found by %s and repaired from the other node',
@@ -63,7 +65,7 @@ test.each(['readers', 'one pass of the scrub'])(
     const { damagesNoted } = damaged.store.lineage.report()
 
     start(await openTree())
-    await expect.poll(damagedCount, { timeout: limitMs }).toBe(0)
+    await expect.poll(damagedCount, patiently).toBe(0)
     expect(damaged.store.lineage.report().damagesNoted, 'nothing was found later').toBe(damagesNoted)
     const expected = await contentsOf(sound.store)
     expect(await contentsOf(damaged.store)).toEqual(expected)
@@ -89,6 +91,6 @@ async function expectNoWrongByte(
 /** Returns when the first pass of the scrub after this time began. */
 async function untilPassBegins({ store }: StoreNode, afterMs: number): Promise<number> {
   const startedAtMs = async () => (await store.stats()).scrub?.startedAtMs ?? 0
-  await expect.poll(startedAtMs, { timeout: limitMs }).toBeGreaterThan(afterMs)
+  await expect.poll(startedAtMs, patiently).toBeGreaterThan(afterMs)
   return startedAtMs()
 }
