@@ -6,12 +6,8 @@ import type { DeleteResult, PutResult } from './blob/blob-writer.js'
 import type { CompactOptions, CompactResult } from './compact/compactor.js'
 import { DownloadMemory } from './blob/download-memory.js'
 import type { DigestBucket } from './digest/digest-sums.js'
-import {
-  type DigestEntry,
-  type DigestListOptions,
-  type DigestOptions,
-  StoreDigests,
-} from './digest/store-digests.js'
+import type { DigestEntry, DigestListOptions, DigestOptions } from './digest/store-digests.js'
+import { StoreDigests } from './digest/store-digests.js'
 import type { Tombstones } from './digest/tombstones.js'
 import { guardSpace, type SpaceGuard } from './disk/space-guard.js'
 import { StoreError } from './errors.js'
@@ -26,6 +22,7 @@ import type { DeleteOptions, PutOptions } from './blob/put-rules.js'
 import { checkChecksum, checkVersion, encodePut } from './blob/put-rules.js'
 import type { RecoveryReport } from './recovery/recover-volume.js'
 import { type ScanEntry, type ScanOptions, scanStore } from './scan.js'
+import type { Sizes } from './sizes/sizes.js'
 import { StoreSizes } from './sizes/store-sizes.js'
 import { collectStats, OperationStats, type StoreStats } from './stats.js'
 import { StoreState } from './store-state.js'
@@ -51,7 +48,7 @@ export class Store implements AsyncDisposable {
   readonly tombstones: Tombstones
   readonly lineage: Lineage
   readonly names: NameLists
-  readonly sizes: StoreSizes
+  readonly sizes: Sizes
   deletes = 0
   readonly #parts: StoreParts
   readonly #finder: BlobFinder
@@ -78,11 +75,12 @@ export class Store implements AsyncDisposable {
     this.downloads = new DownloadMemory(options.downloadMemoryBytesMax)
     this.#space = guardSpace({ space: () => this.sizes.space() }, options.path, options)
     this.bodies = new BodyReceiver(options, this.#space)
-    this.sizes = new StoreSizes({ ...parts, finder: this.#finder, state: this.#state, store: this })
+    const sizes = new StoreSizes({ ...parts, finder: this.#finder, state: this.#state, store: this })
+    this.sizes = sizes
     const requireWritable = () => this.#state.requireWritable()
     const [{ budget }, { hours }] = [this.bodies, this.digests]
     const shared = { finder: this.#finder, space: this.#space, budget, puts: this.puts, requireWritable }
-    this.#writers = new StoreWriters({ ...parts, ...shared, hours, sizes: this.sizes, onFatal })
+    this.#writers = new StoreWriters({ ...parts, ...shared, hours, sizes, onFatal })
     this.batches = this.#writers.batches
     this.names = this.#writers.names
   }

@@ -2,7 +2,7 @@
 import { AnswerCounts, MetricsRegistry } from '@backpack/http-server'
 import type { LastCompaction } from '../compact/counted-compactor.js'
 import type { ScrubStats } from '../scrub/scrubber.js'
-import type { SizesStats } from '../sizes/store-sizes.js'
+import type { SizesStats } from '../sizes/sizes.js'
 import type { VolumeStats } from '../stats.js'
 import type { Store } from '../store.js'
 

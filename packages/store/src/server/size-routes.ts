@@ -3,7 +3,7 @@ import { type BodyReader, clientOfAddress, endUnread } from '@backpack/http-serv
 import { type DaemonLog, sizesTarget, uncached } from '@backpack/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { StoreError } from '../errors.js'
-import type { SizeAddress } from '../sizes/store-sizes.js'
+import type { SizeAddress } from '../sizes/sizes.js'
 import type { Store } from '../store.js'
 import { refusalOf, sendCode } from './answer-codes.js'
 import {

@@ -8,7 +8,7 @@ import { toBlobInfo } from '../blob/blob-info.js'
 import type { DownloadMemory } from '../blob/download-memory.js'
 import type { HotReader } from '../blob/hot-reader.js'
 import type { BodyReceiver, BodySource } from '../blob/incoming/body-receiver.js'
-import { checkChecksum, encodeContentType, type PutOptions } from '../blob/put-rules.js'
+import { checkChecksum, encodeContentType } from '../blob/put-rules.js'
 import type { CompactOptions } from '../compact/compactor.js'
 import { writeError } from '../disk/disk-errors.js'
 import { StoreError } from '../errors.js'
@@ -23,31 +23,7 @@ import { sizeLimits } from './size-limits.js'
 import { sizeDetails, whileOpen } from './size-needles.js'
 import { SizeRing } from './size-ring.js'
 import { SizeSweeper } from './size-sweeper.js'
-
-export interface SizeAddress {
-  /** The name and the version are those of the original. */
-  readonly name: string
-  readonly version: bigint
-  /** Tells the sizes of one photo apart: 1 to 64 of `a-z0-9_.-`. */
-  readonly key: string
-}
-
-export type PutSizeOptions = Pick<PutOptions, 'contentType' | 'sizeBytes' | 'checksum' | 'client'>
-
-export interface SizesStats {
-  /** With those whose originals are gone, until their volume is compacted. */
-  readonly count: number
-  readonly diskBytes: number
-  readonly bytesMax: number
-  readonly memoryBytes: number
-  /** This and the rest count since the store was opened. */
-  readonly hits: number
-  readonly misses: number
-  readonly stored: number
-  /** To make room for photos or newer sizes. */
-  readonly dropped: number
-  readonly damagedReads: number
-}
+import type { PutSizeOptions, SizeAddress, Sizes, SizesStats } from './sizes.js'
 
 export interface SizesParts extends StoreParts {
   readonly finder: BlobFinder
@@ -59,7 +35,7 @@ export interface SizesParts extends StoreParts {
   }
 }
 
-export class StoreSizes {
+export class StoreSizes implements Sizes {
   readonly #parts: SizesParts
   readonly #counts = { hits: 0, misses: 0, stored: 0, damagedReads: 0 }
   /** Both are undefined until there is a size. */

@@ -8,6 +8,7 @@
 //   u32 needle length / 8, u32 end in seconds since 1970 (0: none), u32 details checksum (0: none), name. Packed, no padding.
 // The log of a volume of format 1 begins with "BPINDEX1". Its records have nothing between the flags and the name, and the data
 //   length of a damaged part is its length / 8.
+import { bucketOfName } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { kindShift, needleAlignBytes, needleKinds, needleLength1 } from './needle-format.js'
 import type { Superblock, VolumeFormat } from './superblock.js'
@@ -40,9 +41,11 @@ export interface IndexRecord {
   readonly name: Buffer
 }
 
-/** Whether only a newer release can serve the needle. This one writes no other kinds than blobs. */
+/** Whether only a newer release can serve the needle. This one writes no other kinds than blobs, and zero bytes only in the names of buckets. */
 export function needsNewerRelease(record: IndexRecord): boolean {
-  return !isErased(record) && record.kind !== needleKinds.blob
+  const { kind, name } = record
+  const isMarked = name.includes(0) && bucketOfName(name.toString('utf8')) === undefined
+  return !isErased(record) && (kind !== needleKinds.blob || isMarked)
 }
 
 /** Whether the needle had to be forgotten. It counts less than any other. Its data length is 0, or what is still to be overwritten. */

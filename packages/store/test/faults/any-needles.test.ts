@@ -30,6 +30,7 @@ class Round {
   readonly #random: SeededRandom
   readonly #path: string
   readonly #model = new Map<string, Newest>()
+  readonly #inNamespaces = new Set<string>()
   #forged = 0
   #store: Store | undefined
 
@@ -63,7 +64,7 @@ class Round {
     const kept = report.volumes.reduce((sum, { newerNeedles }) => sum + newerNeedles, 0)
     const current = [...this.#model.values()].filter(({ kind }) => kind === 'newer release').length
     expect(kept).toBeLessThanOrEqual(this.#forged)
-    expect(kept).toBeGreaterThanOrEqual(current)
+    expect(kept).toBeGreaterThanOrEqual(current + this.#inNamespaces.size)
   }
 
   async #open(): Promise<void> {
@@ -122,12 +123,18 @@ class Round {
     const present = this.#model.get(name)
     const wins = present === undefined || random.chance(0.7)
     const version = wins ? (present?.version ?? BigInt(Date.now()) << 16n) + 65_536n : 1n
-    const how = random.pick([{ kind: random.between(1, 62) }, { details: '!sealed: yes\r\n' }])
+    const how = random.pick([
+      { kind: random.between(1, 62) },
+      { details: '!sealed: yes\r\n' },
+      { namespace: 'x' },
+    ])
+    const stored = how.namespace === undefined ? name : `${how.namespace}\0${name}`
     const data = random.bytes(random.between(0, 300))
     const details = Buffer.from(how.details ?? '')
-    appendNeedle(volume, data, { name: Buffer.from(name), details, kind: how.kind ?? 0, version })
+    appendNeedle(volume, data, { name: Buffer.from(stored), details, kind: how.kind ?? 0, version })
     this.#forged++
-    if (wins) this.#model.set(name, { kind: 'newer release', version })
+    if (how.namespace !== undefined) this.#inNamespaces.add(stored)
+    else if (wins) this.#model.set(name, { kind: 'newer release', version })
   }
 
   async #expectModel(): Promise<void> {
@@ -157,7 +164,7 @@ class Round {
     let inDigest = 0
     for await (const { live: sum, tombstones } of store.digest({ beforeMs: 2 ** 41 }))
       inDigest += sum.count + tombstones.count
-    expect(inDigest).toBe(this.#model.size)
+    expect(inDigest).toBe(this.#model.size + this.#inNamespaces.size)
   }
 }
 

@@ -274,7 +274,7 @@ test.each<[ListOptions, string]>([
   [{ limit: 0 }, 'limit'],
   [{ limit: 10_001 }, 'limit'],
   [{ delimiter: '' }, 'delimiter'],
-  [{ prefix: 'x'.repeat(1_025) }, 'prefix'],
+  [{ prefix: 'x'.repeat(1_153) }, 'prefix'],
 ])('%j is refused', async (options, why) => {
   const error = await thrownBy((await openStore()).list(options))
   expect(error.code).toBe('INVALID_OPTIONS')
