@@ -50,7 +50,7 @@ test('a task deletes only what another shard of the bucket has replaced', async 
     ),
   )
   await cluster.queue.push(tasks)
-  await cluster.replicate()
+  await cluster.replicate({ limits: { attemptsMax: 2, attemptsWithoutSource: 2, compareMs: 30_000 } })
   await until(async () => {
     const { due, delayed, leased } = await cluster.queue.figures()
     return due + delayed + leased === 0

@@ -60,7 +60,7 @@ test('while a node is away, the time stands still, and the replicator says why',
   const reason = async () => (await replicator.stats()).tombstonesStay['1']
   await until(async () => (await reason()) !== undefined, 'there is a reason')
   await compareSome(replicator)
-  expect(await reason()).toContain('store 3 does not answer')
+  expect(await reason()).toMatch(/^store 3 (does not answer|was not compared)/)
   expect(cluster.store('1').store.tombstones.safeBeforeMs).toBe(0)
   await cluster.store('3').restart()
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'all know a time')

@@ -124,7 +124,8 @@ class Round {
     const wins = present === undefined || random.chance(0.7)
     const version = wins ? (present?.version ?? BigInt(Date.now()) << 16n) + 65_536n : 1n
     const how = random.pick([
-      { kind: random.between(1, 62) },
+      // Kind 1 is an erased needle, which this release knows.
+      { kind: random.between(2, 62) },
       { details: '!sealed: yes\r\n' },
       { namespace: 'x' },
     ])
