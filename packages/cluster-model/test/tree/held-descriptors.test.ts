@@ -8,7 +8,10 @@ test('the number of a lost socket is taken each time, and no more numbers with e
   onTestFinished(() => descriptors.release())
   let socket = fs.openSync('/dev/null', 'r')
   onTestFinished(() => fs.closeSync(socket))
-  const most = socket + 10
+  // Earlier tests of this process may have left gaps between the free numbers.
+  const next = Array.from({ length: 10 }, () => fs.openSync('/dev/null', 'r'))
+  for (const descriptor of next) fs.closeSync(descriptor)
+  const most = Math.max(...next)
   for (let losses = 0; losses < 1_000; losses++) {
     descriptors.note()
     fs.closeSync(socket)

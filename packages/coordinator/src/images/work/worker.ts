@@ -35,7 +35,7 @@ export class Worker {
     clearTimeout(this.#timer)
     this.#child?.kill('SIGKILL')
     this.#child = undefined
-    this.#onEnd?.({ code: 'IMAGE_FAILED', message: `The picture was not made: ${reason}` })
+    this.#onEnd?.(new ClusterError('IMAGE_FAILED', `The picture was not made: ${reason}`))
   }
 
   #start(): ChildProcess {
