@@ -1,4 +1,5 @@
 // Large files, slow clients, too many of them, and a node that takes connections and never says a word.
+import { once } from 'node:events'
 import { request } from 'node:http'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { Readable } from 'node:stream'
@@ -102,6 +103,8 @@ describe('a coordinator under load', () => {
     for (let client = 0; client < connections; client++) {
       const socket = open('GET /stats HTTP/1.1\r\nHost: x\r\n\r\n')
       socket.on('data', (data) => answers.push(data.toString()))
+      // A connection that has said nothing for a second gives way unanswered. So the first ones must not wait until all are open.
+      if (client % 50 === 49) await once(socket, 'connect')
     }
     await until(() => answers.length >= connections, 'every connection was answered', limitMs)
     const refused = answers.filter((answer) => answer.startsWith('HTTP/1.1 503'))
