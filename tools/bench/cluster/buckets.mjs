@@ -18,7 +18,7 @@ import { interleave, medianOf } from '../store/measure/interleave.mjs'
 import { single } from '../store/report/row.mjs'
 
 const shardCounts = [1, 8, 64]
-const photosPerRun = 1_000
+const photosPerRun = 320
 const works = {
   put: 'PUT',
   first: 'first GET',
