@@ -63,6 +63,7 @@ export class Progress {
       this.failures.push(...event.failures.map((failure) => ({ file, ...failure })))
     } else {
       this.finished = true
+      for (const file of this.#running) this.failures.push({ file, reason: 'Its process died.' })
       this.failures.push(...event.errors.map((reason) => ({ reason })))
     }
   }

@@ -46,10 +46,13 @@ test('a picture that needs more memory than a worker may take gets 415, and the 
   await putOn(node, '/cat.jpg', readFileSync(photo))
   const storage = await startTier({}, snapshotOf({ 1: [node] }))
   const resizer = await startTier({ tier: 'resizer', storage: [storage.address] })
+  const limit = (pid: string) => execFileSync('prlimit', [`--data=${mebibytes * 2 ** 20}`, '--pid', pid])
+  // For the workers that the master has not started yet.
+  limit(String(resizer.pid))
   const workers = readFileSync(`/proc/${resizer.pid}/task/${resizer.pid}/children`, 'latin1')
     .trim()
     .split(' ')
-  for (const pid of workers) execFileSync('prlimit', [`--data=${mebibytes * 2 ** 20}`, '--pid', pid])
+  for (const pid of workers) limit(pid)
   for (let round = 0; round < 5; round++) {
     expect((await ask(resizer.port, '/1:huge.png?w=100')).status).toBe(415)
     expect(imageSize((await ask(resizer.port, '/1:cat.jpg?w=100')).body).width).toBe(100)
