@@ -1,9 +1,11 @@
+// The programs that a package runs in child processes.
+import { type ChildProcess, fork } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /**
- * Finds the code of a thread or child process, which is in `dist` of its package. The module that asks may be anywhere in there, or beside it when tests
+ * Finds the code of a child process, which is in `dist` of its package. The module that asks may be anywhere in there, or beside it when tests
  * run the source. Returns undefined if somebody bundled the package into his own program.
  */
 export function findBuiltFile(fileName: string, moduleUrl: string): string | undefined {
@@ -13,4 +15,17 @@ export function findBuiltFile(fileName: string, moduleUrl: string): string | und
     if (found !== undefined) return found
   }
   return undefined
+}
+
+/** Starts a child that talks only through messages, and gets none of this process's secrets. */
+export function forkWorker(file: string, args: readonly string[] = []): ChildProcess {
+  const needed = Object.entries(process.env).filter(([name]) =>
+    /^(?:PATH|HOME|TMPDIR|NODE_OPTIONS|NODE_PATH|LD_\w+|FONTCONFIG_\w+)$/.test(name),
+  )
+  return fork(file, args, {
+    env: { ...Object.fromEntries(needed), MALLOC_ARENA_MAX: '2' },
+    execArgv: [],
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+  })
 }

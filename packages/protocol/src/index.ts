@@ -7,7 +7,7 @@ export {
   namespaceOf,
   storedNameBytesMax,
 } from './bucket-names.js'
-export { findBuiltFile } from './built-file.js'
+export { findBuiltFile, forkWorker } from './built-file.js'
 export { combineChecksums } from './combine-checksums.js'
 export {
   addressOfTarget,

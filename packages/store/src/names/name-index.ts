@@ -14,14 +14,15 @@ import { type ListEntry, type ListOptions, type NameLists, pageQueryOf, parseLin
 import type { FollowedVolume } from './log-follower.js'
 import { disown, identityPath, namesDirectory } from './name-folder.js'
 import type { NamesStatus } from './name-keeper.js'
-import { NamesThread } from './names-thread.js'
+import { NamesWorker } from './names-worker.js'
 
 /** So many listings may wait. */
 const listingsMax = 64
 /** Compaction waits so long until the index has read a volume that is about to go. */
 const releaseMsMax = 30_000
 const listingTriesMax = 20
-const restartMs = 10_000
+/** A worker that has ended starts again after a pause, which is longer if it has just done so. */
+const restartMs = { first: 1_000, again: 10_000 }
 const statusMsMax = 1_000
 
 export interface NameIndexParts extends Pick<StoreParts, 'options' | 'uuid' | 'volumes'> {
@@ -38,7 +39,7 @@ export class NameIndex implements NameLists {
   /** Why there is no index. */
   #missing: string | undefined
   #starting: Promise<void> | undefined
-  #thread: NamesThread | undefined
+  #worker: NamesWorker | undefined
   /** The length of each index log that the worker knows. */
   readonly #told = new Map<number, number>()
   /** The volumes that were copied here. */
@@ -46,6 +47,7 @@ export class NameIndex implements NameLists {
   readonly #closing = new AbortController()
   /** On the clock of performance.now(). */
   #releasedAtMs = Number.NEGATIVE_INFINITY
+  #endedAtMs = Number.NEGATIVE_INFINITY
   #hasNews = false
   #telling: Promise<void> | undefined
   #removing: Promise<void> = Promise.resolve()
@@ -69,15 +71,15 @@ export class NameIndex implements NameLists {
     const query = pageQueryOf(options)
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     await this.#start()
-    const thread = this.#thread
-    if (thread === undefined) throw this.#refusal()
-    if (thread.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings wait')
+    const worker = this.#worker
+    if (worker === undefined) throw this.#refusal()
+    if (worker.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings wait')
     try {
       for (let tries = 0; tries < listingTriesMax; tries++) {
         const startedAtMs = performance.now()
         await flushIndexLogs(this.#parts)
         void this.#follow()
-        const { lines } = await thread.ask({ kind: 'list', query })
+        const { lines } = await worker.ask({ kind: 'list', query })
         if (lines === undefined) break
         // A needle that was erased or moved meanwhile keeps no older one out, and the index may not have its successor yet.
         if (this.#releasedAtMs >= startedAtMs) continue
@@ -94,10 +96,10 @@ export class NameIndex implements NameLists {
   }
 
   async stats(): Promise<NameIndexStats> {
-    const thread = this.#thread
+    const worker = this.#worker
     // Whoever looks after the store must get an answer, also if LevelDB does not.
-    if (thread !== undefined)
-      return Promise.race([this.#follow(), setTimeout(statusMsMax, thread.status, { ref: false })])
+    if (worker !== undefined)
+      return Promise.race([this.#follow(), setTimeout(statusMsMax, worker.status, { ref: false })])
     if (this.#missing === undefined && this.#starting !== undefined) return { state: 'making', progress: 0 }
     return { state: 'off', reason: this.#missing ?? 'it begins with the first listing' }
   }
@@ -118,9 +120,9 @@ export class NameIndex implements NameLists {
 
   /** Call it before a volume is removed. Then the index needs no record of it any more. */
   async release(volume: Volume): Promise<void> {
-    const thread = this.#thread
+    const worker = this.#worker
     // The next start sees that the volume is missing.
-    if (thread === undefined) return
+    if (worker === undefined) return
     this.#releasedAtMs = performance.now()
     const volumeId = volume.id
     const isRead = new AbortController()
@@ -132,14 +134,14 @@ export class NameIndex implements NameLists {
         throw new Error('this takes too long')
       })
       late.catch(() => undefined)
-      await Promise.race([thread.ask({ kind: 'release', volumeId }), late])
+      await Promise.race([worker.ask({ kind: 'release', volumeId }), late])
     } catch (err) {
       this.#parts.options.log.warn(
         { err, volumeId },
         'the name index has not read a volume, and is made anew',
       )
       await disown(this.#path).catch(() => undefined)
-      await thread.ask({ kind: 'startAgain', volumeId }).catch(() => undefined)
+      await worker.ask({ kind: 'startAgain', volumeId }).catch(() => undefined)
     } finally {
       isRead.abort()
     }
@@ -151,11 +153,11 @@ export class NameIndex implements NameLists {
     this.#closing.abort()
     await this.#removing
     await this.#starting
-    await this.#thread?.close()
-    this.#thread = undefined
+    await this.#worker?.close()
+    this.#worker = undefined
   }
 
-  /** Never rejects. If there is no thread then, `#missing` may say why. */
+  /** Never rejects. If there is no worker then, `#missing` may say why. */
   #start(): Promise<void> {
     this.#starting ??= this.#begin().catch((err: unknown) => this.#end(messageOf(err)))
     return this.#starting
@@ -165,31 +167,37 @@ export class NameIndex implements NameLists {
     const { options, uuid, volumes } = this.#parts
     if (this.#missing !== undefined || this.#closed) return
     const file = findBuiltFile('names-worker.js', import.meta.url)
-    if (file === undefined) this.#missing = 'the file of its thread is missing'
+    if (file === undefined) this.#missing = 'the file of its worker is missing'
     // A store without one has a full disk, and gets it at the next start.
     if (uuid === undefined) this.#missing = 'the store has no UUID yet'
     if (file === undefined || uuid === undefined) return
+    await this.#removing
     this.#copies = copiedVolumes(await lookAtVolumeFiles(volumes.directory), volumes.all())
     if (this.#closed) return
     this.#told.clear()
     const orders = { path: this.#path, volumesPath: volumes.directory, uuid }
-    this.#thread = new NamesThread(file, orders, {
+    this.#worker = new NamesWorker(file, orders, {
       onNote: ({ reason, missing }) => {
         if (missing) this.#missing = reason
         const what = missing ? 'there is no name index, so listings are refused' : 'the name index is behind'
         options.log.warn({ reason }, what)
       },
-      onEnd: (reason) => this.#end(reason),
+      onEnd: (reason, isDamaged) => {
+        if (isDamaged) this.#removing = disown(this.#path).catch(() => undefined)
+        this.#end(reason)
+      },
     })
     void this.#follow()
   }
 
   #end(reason: string): void {
-    this.#thread = undefined
+    this.#worker = undefined
     if (this.#missing !== undefined || this.#closed) return
     this.#parts.options.log.warn({ reason }, 'the name index has stopped, and starts again')
     const ended = { ref: false, signal: this.#closing.signal }
-    setTimeout(restartMs, undefined, ended).then(
+    const isAgain = performance.now() - this.#endedAtMs < 2 * restartMs.again
+    this.#endedAtMs = performance.now()
+    setTimeout(isAgain ? restartMs.again : restartMs.first, undefined, ended).then(
       () => {
         this.#starting = undefined
         return this.#start()
@@ -200,8 +208,8 @@ export class NameIndex implements NameLists {
 
   /** Tells the worker which index logs have grown. Never rejects. */
   async #follow(): Promise<NamesStatus> {
-    const thread = this.#thread
-    if (thread === undefined) return { state: 'behind', progress: 0 }
+    const worker = this.#worker
+    if (worker === undefined) return { state: 'behind', progress: 0 }
     const grown: FollowedVolume[] = []
     for (const { id, index, file } of this.#parts.volumes.all()) {
       const { sizeBytes: logBytes } = index
@@ -211,15 +219,15 @@ export class NameIndex implements NameLists {
       grown.push({ id, identity, logBytes, endBytes: file.committedBytes })
     }
     const isShort = this.#parts.space.availableBytes <= 0
-    const answered = thread.ask({ kind: 'follow', volumes: grown, isShort })
-    return answered.then(({ status }) => status).catch(() => thread.status)
+    const answered = worker.ask({ kind: 'follow', volumes: grown, isShort })
+    return answered.then(({ status }) => status).catch(() => worker.status)
   }
 
   #refusal(cause?: unknown): StoreError {
     if (this.#missing !== undefined) {
       return new StoreError('NAME_INDEX_OFF', `This store has no index of its names: ${this.#missing}`)
     }
-    const { progress = 0, reason = cause && messageOf(cause) } = this.#thread?.status ?? {}
+    const { progress = 0, reason = cause && messageOf(cause) } = this.#worker?.status ?? {}
     const why = reason === undefined ? `${Math.floor(progress * 100)} % is done` : String(reason)
     return new StoreError('NAME_INDEX_BEHIND', `The index of names is not complete: ${why}`, {
       cause,

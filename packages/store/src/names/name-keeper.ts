@@ -4,7 +4,6 @@ import { type FollowedVolume, LogFollower } from './log-follower.js'
 import { disown, isDamage, type NameFolder, openNames } from './name-folder.js'
 import { type PageQuery, readPage } from './name-page.js'
 import type { NameTable } from './name-table.js'
-import { RunCount } from './run-count.js'
 
 /** A listing waits for so much of the index logs, which takes about a second. When more is missing, it is refused. */
 const waitedBytesMax = 8 * 1024 * 1024
@@ -57,7 +56,6 @@ export class NameKeeper {
   #failure: { readonly reason: string; readonly atMs: number } | undefined
   #damagedAtMs = Number.NEGATIVE_INFINITY
   #timer: NodeJS.Timeout | undefined
-  #runs: RunCount | undefined
   #closed = false
 
   constructor(parts: KeeperParts) {
@@ -122,7 +120,6 @@ export class NameKeeper {
     this.#call()
     await this.#working
     await this.#leave()
-    this.#runs?.clear()
   }
 
   #reach(volumeIds: readonly number[], { leaving = false } = {}): Promise<void> {
@@ -188,10 +185,6 @@ export class NameKeeper {
   }
 
   async #start(): Promise<OpenIndex> {
-    if (this.#runs === undefined) {
-      this.#runs = new RunCount(this.#parts.path)
-      if (this.#runs.isSuspect) await disown(this.#parts.path)
-    }
     const table = await openNames(this.#parts.Level, this.#parts, [...this.#volumes.values()])
     return { table, follower: new LogFollower(table, this.#parts.volumesPath) }
   }

@@ -1,20 +1,25 @@
-// The thread of the name index. LevelDB sometimes takes a second for one write, which must not hold up requests.
+// The process of the name index. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
+// may hold up the store.
 import { messageOf } from '@backpack/protocol'
-import { parentPort, workerData } from 'node:worker_threads'
 import type { NamesAnswer, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
 import { NameKeeper } from './name-keeper.js'
 
-const port = parentPort as NonNullable<typeof parentPort>
-const note = (message: NamesNote) => port.postMessage(message)
+const orders = JSON.parse(process.argv[2] as string) as WorkerOrders
+/** Without waiting for LevelDB, whose lock the next store needs. */
+const end = () => process.kill(process.pid, 'SIGKILL')
+
+function tell(message: NamesAnswer | NamesNote, onSent: () => void = () => undefined): void {
+  process.send?.(message, undefined, undefined, onSent)
+}
 
 async function start(): Promise<void> {
   // The package is optional: some platforms have no binary of it.
   const { ClassicLevel } = await import('classic-level')
-  const onFailure = (reason: string) => note({ reason, missing: false })
-  const keeper = new NameKeeper({ ...(workerData as WorkerOrders), Level: ClassicLevel, onFailure })
-  port.on('message', (message: NamesRequest & { readonly id: number }) => {
+  const onFailure = (reason: string) => tell({ reason, missing: false })
+  const keeper = new NameKeeper({ ...orders, Level: ClassicLevel, onFailure })
+  process.on('message', (message: NamesRequest & { readonly id: number }) => {
     const answer = (about: Pick<NamesAnswer, 'lines' | 'error'>) =>
-      port.postMessage({ ...about, id: message.id, status: keeper.status } satisfies NamesAnswer)
+      tell({ ...about, id: message.id, status: keeper.status })
     obey(keeper, message).then(
       (lines) => answer({ lines }),
       (error: unknown) => answer({ error: messageOf(error) }),
@@ -41,4 +46,8 @@ async function obey(keeper: NameKeeper, request: NamesRequest): Promise<string |
   }
 }
 
-start().catch((error: unknown) => note({ reason: messageOf(error), missing: true }))
+// Terminals and systemd send these to the store and its children at once. The store ends this process when it is done.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined)
+process.on('disconnect', end)
+if (!process.connected) end()
+start().catch((error: unknown) => tell({ reason: messageOf(error), missing: true }, end))

@@ -24,6 +24,18 @@ async function namesIn(store: Store, options: ListOptions = {}): Promise<string[
   }
 }
 
+/** The processes that keep the index of this store. */
+function workersOf(path: string): number[] {
+  const isWorker = (pid: string) => {
+    try {
+      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(join(path, 'names'))
+    } catch {
+      return false
+    }
+  }
+  return readdirSync('/proc').filter(isWorker).map(Number)
+}
+
 function inOrder(names: Iterable<string>): string[] {
   return [...names].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
 }
@@ -130,6 +142,7 @@ test('after a kill, each acknowledged photo is listed, and no other one twice', 
     if (round === 1) expect((await fetch(`${url}/-/names?limit=10`)).status).toBe(200)
     await daemon.kill()
     await Promise.all(uploads)
+    await until(() => workersOf(path).length === 0, 'the worker has ended with its store')
   }
   const listed = await namesIn(await openStore(options))
   expect(listed).toEqual(inOrder(new Set(listed)))
@@ -184,20 +197,22 @@ describe('an index that is not right is made anew:', () => {
     expect(await namesIn(store)).toEqual(names)
   })
 
-  test('the process ended three times in a row while it was open', async () => {
+  test.each([
+    ['SIGABRT', false],
+    ['SIGKILL', true],
+  ])('only if LevelDB ended its process, and the store serves on: %s', async (signal, isKept) => {
     const { path, names } = await indexedStore()
     const old = join(namesPath(path), 'level', 'old')
     writeFileSync(old, '')
-    const runs = join(namesPath(path), 'runs')
-    for (const ends of ['2', '3']) {
-      writeFileSync(runs, ends)
-      const store = await openStore({ path })
-      expect(await namesIn(store)).toEqual(names)
-      expect(readFileSync(runs, 'utf8')).toBe(ends === '2' ? '3' : '1')
-      expect(existsSync(old)).toBe(ends === '2')
-      await store.close()
-      expect(existsSync(runs)).toBe(false)
-    }
+    const store = await openStore({ path })
+    await store.list()
+    process.kill(workersOf(path)[0] as number, signal)
+    await store.put('later', photo)
+    await until(async () => (await namesIn(store)).length > names.length, 'all are listed')
+    expect(await namesIn(store)).toEqual(['later', ...names])
+    expect(existsSync(old)).toBe(isKept)
+    await store.close()
+    expect(workersOf(path)).toEqual([])
   })
 
   test('the store was put back from a copy', async () => {

@@ -1,6 +1,6 @@
 // One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
-import { ClusterError, findBuiltFile } from '@backpack/protocol'
-import { type ChildProcess, fork } from 'node:child_process'
+import { ClusterError, findBuiltFile, forkWorker } from '@backpack/protocol'
+import type { ChildProcess } from 'node:child_process'
 import type { ImageFacts } from '../../image-options.js'
 import type { Job, JobEnd, Picture } from './jobs.js'
 
@@ -45,17 +45,7 @@ export class Worker {
         'NOT_CONFIGURED',
         'Sizes need image-child.js: do not bundle @backpack/coordinator',
       )
-    // It gets none of the daemon's secrets.
-    const needed = Object.entries(process.env).filter(([name]) =>
-      /^(?:PATH|HOME|TMPDIR|NODE_OPTIONS|NODE_PATH|LD_\w+|FONTCONFIG_\w+)$/.test(name),
-    )
-    const env = { ...Object.fromEntries(needed), MALLOC_ARENA_MAX: '2' }
-    const child = fork(file, {
-      env,
-      execArgv: [],
-      serialization: 'advanced',
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-    })
+    const child = forkWorker(file)
     const isCurrent = () => this.#child === child
     child.on('message', (end: JobEnd) => isCurrent() && this.#onEnd?.(end))
     child.on('error', ({ message }) => isCurrent() && this.stop(message))

@@ -1,19 +1,23 @@
 // The worker of the name index, as the store sees it.
+import { forkWorker } from '@backpack/protocol'
+import type { ChildProcess } from 'node:child_process'
 import { setTimeout } from 'node:timers/promises'
-import { Worker } from 'node:worker_threads'
 import type { NamesAnswer, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
 import type { NamesStatus } from './name-keeper.js'
 
 const closeMsMax = 10_000
+/** How LevelDB ends its process when a table is damaged, or the disk cannot read one. */
+const damageSignals = new Set(['SIGABRT', 'SIGBUS', 'SIGSEGV', 'SIGFPE', 'SIGILL', 'SIGTRAP'])
 
-export interface ThreadEvents {
+export interface WorkerEvents {
   onNote(note: NamesNote): void
   /** It has ended by itself, and answers nothing any more. */
-  onEnd(reason: string): void
+  onEnd(reason: string, isDamaged: boolean): void
 }
 
-export class NamesThread {
-  readonly #worker: Worker
+export class NamesWorker {
+  readonly #child: ChildProcess
+  readonly #ended: Promise<void>
   readonly #asked = new Map<
     number,
     { resolve: (answer: NamesAnswer) => void; reject: (error: Error) => void }
@@ -24,22 +28,26 @@ export class NamesThread {
   #end: Error | undefined
   status: NamesStatus = { state: 'making', progress: 0 }
 
-  constructor(file: string, orders: WorkerOrders, events: ThreadEvents) {
-    this.#worker = new Worker(file, { workerData: orders, execArgv: [], name: 'names' })
-    this.#worker.unref()
-    let reason = 'its thread has ended'
-    this.#worker.on('message', (message: NamesAnswer | NamesNote) => {
+  constructor(file: string, orders: WorkerOrders, events: WorkerEvents) {
+    const child = forkWorker(file, [JSON.stringify(orders)])
+    this.#child = child
+    child.on('message', (message: NamesAnswer | NamesNote) => {
       if ('id' in message) this.#take(message)
       else events.onNote(message)
     })
-    this.#worker.on('error', (error) => {
-      reason = error.message
+    this.#keepAlive()
+    let failure: Error | undefined
+    child.on('error', (error) => {
+      failure = error
     })
-    this.#worker.on('exit', () => {
-      this.#end = new Error(reason)
-      for (const { reject } of this.#asked.values()) reject(this.#end)
-      this.#asked.clear()
-      if (!this.#isEnding) events.onEnd(reason)
+    this.#ended = new Promise((resolve) => {
+      child.on('close', (code, signal) => {
+        this.#end = failure ?? new Error(`its process ended with ${signal ?? code}`)
+        for (const { reject } of this.#asked.values()) reject(this.#end)
+        this.#asked.clear()
+        if (!this.#isEnding) events.onEnd(this.#end.message, damageSignals.has(signal ?? ''))
+        resolve()
+      })
     })
   }
 
@@ -49,8 +57,9 @@ export class NamesThread {
     const id = ++this.#lastId
     return new Promise((resolve, reject) => {
       this.#asked.set(id, { resolve, reject })
-      this.#worker.ref()
-      this.#worker.postMessage({ ...request, id })
+      this.#keepAlive()
+      // If it cannot be sent, the worker is ending, and that rejects all.
+      if (this.#child.connected) this.#child.send({ ...request, id }, () => undefined)
     })
   }
 
@@ -64,14 +73,21 @@ export class NamesThread {
     const closed = this.ask({ kind: 'close' }).catch(() => undefined)
     // What is left undone is done after the next start.
     await Promise.race([closed, setTimeout(closeMsMax, undefined, { ref: false })])
-    await this.#worker.terminate()
+    this.#child.kill('SIGKILL')
+    await this.#ended
+  }
+
+  #keepAlive(): void {
+    const change = this.#isEnding || this.#asked.size > 0 ? 'ref' : 'unref'
+    this.#child[change]()
+    this.#child.channel?.[change]()
   }
 
   #take(answer: NamesAnswer): void {
     this.status = answer.status
     const asked = this.#asked.get(answer.id)
     this.#asked.delete(answer.id)
-    if (this.#asked.size === 0) this.#worker.unref()
+    this.#keepAlive()
     if (answer.error === undefined) asked?.resolve(answer)
     else asked?.reject(new Error(answer.error))
   }

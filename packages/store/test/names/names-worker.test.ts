@@ -1,0 +1,37 @@
+// Whoever waits for the worker of the name index learns that it has ended.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import type { NamesNote } from '../../src/names/messages.js'
+import { NamesWorker } from '../../src/names/names-worker.js'
+
+function startWorker(code: string) {
+  const file = join(temporaryDirectory(), 'worker.mjs')
+  writeFileSync(file, code)
+  const notes: NamesNote[] = []
+  const orders = { path: '', volumesPath: '', uuid: '' }
+  let end: (reason: string) => void
+  const ended = new Promise<string>((resolve) => {
+    end = resolve
+  })
+  const worker = new NamesWorker(file, orders, {
+    onNote: (note) => notes.push(note),
+    onEnd: (reason) => end(reason),
+  })
+  return { worker, notes, ended }
+}
+
+test('when the worker fails, what was asked and what is asked later is refused', async () => {
+  const { worker, ended } = startWorker("process.on('message', () => { throw new Error('broken') })")
+  await expect(worker.ask({ kind: 'release', volumeId: 1 })).rejects.toThrow('ended with 1')
+  expect(await ended).toBe('its process ended with 1')
+  await expect(worker.ask({ kind: 'release', volumeId: 1 })).rejects.toThrow('ended with 1')
+  await worker.close()
+})
+
+test('a platform without LevelDB is noted before the worker ends', async () => {
+  const { notes, ended } = startWorker("process.send({ reason: 'no binary', missing: true })")
+  await ended
+  expect(notes).toEqual([{ reason: 'no binary', missing: true }])
+})
