@@ -17,10 +17,8 @@ import {
   toWhere,
 } from './table-segments.js'
 
-/**
- * This many records are collected and then placed segment by segment. In any other order, each record would miss the CPU caches.
- */
-const gatheredMax = 2 ** 20
+/** This many records are collected for a segment, and then placed together. One by one, each would miss the CPU caches. */
+const gatheredMax = 4_096
 /** About this many names are compared in one pass over the logs. A store with many overwrites needs several passes. */
 const competingMax = 2 ** 20
 
@@ -37,11 +35,12 @@ export class TableLoad {
   readonly #hash: NameHash
   readonly #segments: TableSegments
   readonly #source: LocationSource
-  readonly #segmentOf: Uint8Array
-  /** Three words for each record, as in a slot of the table. */
+  /** How many records can wait for one segment. */
+  readonly #room: number
+  /** The records that wait, segment by segment. Three words for each, as in a slot of the table. */
   readonly #words: Uint32Array
-  readonly #order: Uint32Array
-  #gathered = 0
+  /** How many wait for each segment. */
+  readonly #gathered = new Uint16Array(segmentCount)
   /** For each segment, the fingerprints that came more than once. */
   readonly #contested = Array.from({ length: segmentCount }, () => new Set<number>())
   readonly #contestedPlaces = new ContestedPlaces()
@@ -56,17 +55,15 @@ export class TableLoad {
     this.#hash = hash
     this.#segments = segments
     this.#source = source
-    const gathered = Math.min(gatheredMax, source.recordCount + 1)
-    this.#segmentOf = new Uint8Array(gathered)
-    this.#words = new Uint32Array(gathered * 3)
-    this.#order = new Uint32Array(gathered)
+    this.#room = Math.min(gatheredMax, Math.ceil((source.recordCount + 1) / segmentCount))
+    this.#words = new Uint32Array(segmentCount * this.#room * 3)
   }
 
   async run(): Promise<void> {
     const source = this.#source
     this.#segments.expect(source.recordCount)
     await source.forEach((cursor) => this.#gather(cursor))
-    this.#place()
+    for (const [index, count] of this.#gathered.entries()) if (count > 0) this.#place(index)
     this.#segments.endExpecting()
     for (let from = 0; from < segmentCount; ) {
       const to = this.#competingUntil(from)
@@ -95,35 +92,23 @@ export class TableLoad {
   #gather(cursor: IndexCursor): void {
     const { nameStart } = cursor
     this.#hash.hash(cursor.bytes, nameStart, cursor.nameEnd)
-    const at = this.#gathered++
-    this.#segmentOf[at] = this.#hash.high >>> segmentShift
-    this.#words[at * 3] = this.#hash.low
-    this.#words[at * 3 + 1] = toPlace(cursor)
-    this.#words[at * 3 + 2] = toWhere(cursor)
-    if (this.#gathered === this.#order.length) this.#place()
+    const index = this.#hash.high >>> segmentShift
+    const count = (this.#gathered[index] as number)++
+    const at = (index * this.#room + count) * 3
+    this.#words[at] = this.#hash.low
+    this.#words[at + 1] = toPlace(cursor)
+    this.#words[at + 2] = toWhere(cursor)
+    if (count + 1 === this.#room) this.#place(index)
   }
 
-  /** Places the collected records segment by segment. Within a segment they keep the order in which they came. */
-  #place(): void {
-    const ends = new Uint32Array(segmentCount + 1)
-    for (let at = 0; at < this.#gathered; at++) (ends[(this.#segmentOf[at] as number) + 1] as number)++
-    for (let index = 0; index < segmentCount; index++) (ends[index + 1] as number) += ends[index] as number
-    const next = ends.slice()
-    for (let at = 0; at < this.#gathered; at++)
-      this.#order[(next[this.#segmentOf[at] as number] as number)++] = at
-    for (let index = 0; index < segmentCount; index++) {
-      const start = ends[index] as number
-      const end = ends[index + 1] as number
-      if (end > start) this.#placeIn(index, this.#order.subarray(start, end))
-    }
-    this.#gathered = 0
-  }
-
-  #placeIn(index: number, records: Uint32Array): void {
-    const segment = this.#segments.withRoom(index, records.length)
+  /** Places the records that wait for a segment, in the order in which they came. */
+  #place(index: number): void {
+    const count = this.#gathered[index] as number
+    this.#gathered[index] = 0
+    const segment = this.#segments.withRoom(index, count)
     const { words } = segment
-    for (let number = 0; number < records.length; number++) {
-      const record = records[number] as number
+    const first = index * this.#room
+    for (let record = first; record < first + count; record++) {
       const fingerprint = this.#words[record * 3] as number
       const at = slotOf(segment, fingerprint)
       if ((words[at + 2] as number) !== 0) {

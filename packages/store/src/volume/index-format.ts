@@ -162,10 +162,13 @@ export class IndexCursor {
   at = 0
   volumeId = 0
   #headerBytes = recordBytes2
+  /** Of the same bytes. It reads numbers several times as fast as a Buffer. */
+  #view: DataView = new DataView(this.bytes.buffer)
 
   /** Moves over the records of a piece and calls `visit` for each. Returns where the last one ends. */
   visitAll({ format, bytes, start, count }: IndexPiece, visit: (cursor: IndexCursor) => void): number {
     this.bytes = bytes
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     this.#headerBytes = format === 1 ? recordBytes1 : recordBytes2
     let next = start
     for (let record = 0; record < count; record++) {
@@ -181,30 +184,30 @@ export class IndexCursor {
   }
 
   get nameEnd(): number {
-    return this.at + this.#headerBytes + this.bytes.readUInt16LE(this.at + 20)
+    return this.at + this.#headerBytes + this.#view.getUint16(this.at + 20, true)
   }
 
   get offsetBytes(): number {
-    return this.bytes.readUInt32LE(this.at + 8) * needleAlignBytes
+    return this.#view.getUint32(this.at + 8, true) * needleAlignBytes
   }
 
   get tombstone(): boolean {
-    return (this.bytes.readUInt8(this.at + 23) & flagTombstone) !== 0
+    return (this.#view.getUint8(this.at + 23) & flagTombstone) !== 0
   }
 
   get damage(): boolean {
-    return (this.bytes.readUInt8(this.at + 23) & flagDamage) !== 0
+    return (this.#view.getUint8(this.at + 23) & flagDamage) !== 0
   }
 
   get kind(): number {
-    return this.bytes.readUInt8(this.at + 23) >>> kindShift
+    return this.#view.getUint8(this.at + 23) >>> kindShift
   }
 
   get lengthBytes(): number {
-    if (this.#headerBytes === recordBytes2) return this.bytes.readUInt32LE(this.at + 24) * needleAlignBytes
+    if (this.#headerBytes === recordBytes2) return this.#view.getUint32(this.at + 24, true) * needleAlignBytes
     if (this.damage) return this.dataLength * needleAlignBytes
     return needleLength1({
-      nameLength: this.bytes.readUInt16LE(this.at + 20),
+      nameLength: this.#view.getUint16(this.at + 20, true),
       contentTypeLength: this.#contentTypeLength,
       dataLength: this.dataLength,
     })
@@ -212,16 +215,16 @@ export class IndexCursor {
 
   /** The time part of the version, ms since 1970. */
   get versionMs(): number {
-    return this.bytes.readUInt32LE(this.at + 4) * 0x1_0000 + this.bytes.readUInt16LE(this.at + 2)
+    return this.#view.getUint32(this.at + 4, true) * 0x1_0000 + this.#view.getUint16(this.at + 2, true)
   }
 
   /** The version as formatVersion() writes it. */
   get versionHex(): string {
-    const high = this.bytes
-      .readUInt32LE(this.at + 4)
+    const high = this.#view
+      .getUint32(this.at + 4, true)
       .toString(16)
       .padStart(8, '0')
-    return high + this.bytes.readUInt32LE(this.at).toString(16).padStart(8, '0')
+    return high + this.#view.getUint32(this.at, true).toString(16).padStart(8, '0')
   }
 
   /** Copies the version to `target`: eight bytes, little-endian. */
@@ -231,24 +234,24 @@ export class IndexCursor {
 
   /** Of damage in format 1, the length of the damaged part. */
   get dataLength(): number {
-    return this.bytes.readUInt32LE(this.at + 12)
+    return this.#view.getUint32(this.at + 12, true)
   }
 
   get #contentTypeLength(): number {
-    return this.bytes.readUInt8(this.at + 22)
+    return this.#view.getUint8(this.at + 22)
   }
 
   get dataChecksum(): number {
-    return this.bytes.readUInt32LE(this.at + 16)
+    return this.#view.getUint32(this.at + 16, true)
   }
 
   /** Seconds since 1970; 0 if the blob does not end. */
   get endSeconds(): number {
-    return this.#headerBytes === recordBytes2 ? this.bytes.readUInt32LE(this.at + 28) : 0
+    return this.#headerBytes === recordBytes2 ? this.#view.getUint32(this.at + 28, true) : 0
   }
 
   get detailsChecksum(): number {
-    return this.#headerBytes === recordBytes2 ? this.bytes.readUInt32LE(this.at + 32) : 0
+    return this.#headerBytes === recordBytes2 ? this.#view.getUint32(this.at + 32, true) : 0
   }
 
   record(): IndexRecord {

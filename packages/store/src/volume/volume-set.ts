@@ -157,11 +157,11 @@ export class VolumeSet {
 
   /** Calls `visit` for every needle that the index logs list, except those that were erased, in order of volume and offset. */
   async forEachRecord(visit: (cursor: IndexCursor) => void, places?: SomePlaces): Promise<void> {
+    const visitNeedle = (cursor: IndexCursor) => {
+      if (!cursor.damage && !isErased(cursor)) visit(cursor)
+    }
     for (const { id, index } of this.all()) {
       const isWanted = places && ((from: number, to: number) => places.mayBeIn(id, from, to))
-      const visitNeedle = (cursor: IndexCursor) => {
-        if (!cursor.damage && !isErased(cursor)) visit(cursor)
-      }
       await index.forEach(visitNeedle, id, isWanted)
     }
   }
