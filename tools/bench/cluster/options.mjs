@@ -23,6 +23,7 @@ export function usageOf({ name, own }) {
   --runs N          rounds; a figure is the median over them (5)
   --seconds N       length of one run (8)
   --connections N   of the load generator (32)
+  --profile         print where the CPU time of each run went; needs perf, and slows the runs
   --json            print JSON with every run instead of the table`
 }
 
@@ -40,11 +41,12 @@ export function parseOptions(args, own) {
     options: {
       ...options,
       ...own?.options,
+      profile: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
-  const parsed = { json: values.json, help: values.help, ...own?.parse(values) }
+  const parsed = { profile: values.profile, json: values.json, help: values.help, ...own?.parse(values) }
   for (const [name, range] of Object.entries(numbers)) parsed[name] = wholeNumber(values, name, range)
   return parsed
 }

@@ -8,6 +8,7 @@ import { spotCheck } from '../store/load/fill.mjs'
 import { medianOf } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
 import { readCpu } from '../store/measure/process-cpu.mjs'
+import { startProfile } from '../store/measure/profile.mjs'
 import { single } from '../store/report/row.mjs'
 import { startBase, startReplicator, untilStored } from './daemons.mjs'
 
@@ -51,12 +52,14 @@ async function refill({ zookeeper, stores }, pool, photos) {
   try {
     const processes = { source: full.pids, target: empty.pids, replicator: [replicator.pid] }
     const cpuNow = () => Object.values(processes).map((pids) => readCpu(pids).totalUs)
+    const endProfile = await startProfile(Object.values(processes).flat())
     const before = cpuNow()
     await untilStored(empty.port, 1)
     const startedMs = performance.now()
     await untilStored(empty.port, photos)
     const seconds = (performance.now() - startedMs) / 1000
     const each = cpuNow().map((us, at) => (us - before[at]) / photos)
+    await endProfile()
     await spotCheck({ port: empty.port, pool, count: photos })
     const parts = Object.keys(processes).map((name, at) => `${name} ${each[at].toFixed(0)}`)
     return {

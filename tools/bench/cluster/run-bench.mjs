@@ -7,6 +7,7 @@ import { SetupError } from '../../setup/setup-error.mjs'
 import { blobBytes, makeBodyPool } from '../store/blobs.mjs'
 import { loadAverage, machineFacts } from '../store/measure/machine-facts.mjs'
 import { ensurePrograms } from '../store/programs.mjs'
+import { switchOnProfiles } from '../store/measure/profile.mjs'
 import { formatTable } from '../store/report/table.mjs'
 import { killChildren } from '../store/servers/child.mjs'
 import { parseOptions, usageOf } from './options.mjs'
@@ -35,6 +36,7 @@ async function run(bench, args) {
     process.stdout.write(`${usageOf(bench)}\n`)
     return 0
   }
+  if (options.profile) switchOnProfiles()
   const say = (text) => (options.json ? process.stderr : process.stdout).write(`${text}\n`)
   await ensurePrograms(['wrk', 'redis-server'], say)
   const work = mkdtempSync(join(tmpdir(), 'backpack-bench-'))

@@ -7,6 +7,7 @@ import { sayError } from '../../setup/console.mjs'
 import { SetupError } from '../../setup/setup-error.mjs'
 import { blobBytes, makeBodyPool } from './blobs.mjs'
 import { fileSystemType, loadAverage, machineFacts } from './measure/machine-facts.mjs'
+import { switchOnProfiles } from './measure/profile.mjs'
 import { parseOptions, usage } from './options.mjs'
 import { ensurePrograms } from './programs.mjs'
 import { formatTable } from './report/table.mjs'
@@ -32,6 +33,7 @@ async function main(args) {
     process.stdout.write(`${usage.replace('{rows}', rowKeys.join(','))}\n`)
     return 0
   }
+  if (options.profile) switchOnProfiles()
   const say = (text) => (options.json ? process.stderr : process.stdout).write(`${text}\n`)
   const chosen = rows.filter(({ key }) => options.only.includes(key))
   await ensurePrograms([...new Set(chosen.flatMap(({ programs }) => programs))], say)

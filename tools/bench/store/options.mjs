@@ -10,6 +10,7 @@ export const usage = `Usage: npm run bench:store -- [options]
   --seconds N       length of one run (8)
   --directory DIR   work here and keep the data for the next time (a temporary directory, removed at the end)
   --earlier DIR     compare the rows earlier and open with the store in this checkout, which must be built
+  --profile         print where the CPU time of each run went; needs perf, and slows the runs
   --json            print JSON with every run instead of the table`
 
 const defaults = { blobs: '200000', names: '20000000', runs: '5', seconds: '8' }
@@ -27,6 +28,7 @@ export function parseOptions(args, rowKeys) {
       seconds: { type: 'string', default: defaults.seconds },
       directory: { type: 'string' },
       earlier: { type: 'string' },
+      profile: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -39,6 +41,7 @@ export function parseOptions(args, rowKeys) {
     seconds: wholeNumber(values, 'seconds', { min: 1, max: 60 }),
     directory: values.directory,
     earlier: values.earlier === undefined ? undefined : resolve(values.earlier),
+    profile: values.profile,
     json: values.json,
     help: values.help,
   }

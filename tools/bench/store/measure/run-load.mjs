@@ -4,6 +4,7 @@ import { runWrk, wrkFaultReason } from '../load/wrk.mjs'
 import { readDiskStats } from './disk.mjs'
 import { evictionReason, readPageCache, syncDisks } from './memory.mjs'
 import { readCpu, readDeviceBytes, readMachineBusyUs } from './process-cpu.mjs'
+import { startProfile } from './profile.mjs'
 
 const attemptsMax = 4
 /** A server may write its index after the last answer. So its CPU is read this long after the load has ended. */
@@ -33,13 +34,16 @@ export async function measureLoad({ server, load, say, prepare = async () => {},
 /** The CPU time of a server for each request of a load other than wrk. `load` returns how many it has sent. */
 export async function measureCpu({ pids }, load) {
   syncDisks()
+  const endProfile = await startProfile(pids)
   const before = readCpu(pids)
   const requests = await load()
   await delay(settleMs)
+  await endProfile()
   return { requests, cpuUs: (readCpu(pids).totalUs - before.totalUs) / requests }
 }
 
 async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot, finish }) {
+  const endProfile = await startProfile(server.pids)
   const cacheBefore = readPageCache()
   const diskBefore = readDiskStats(folder)
   const ownBytesBefore = readDeviceBytes(server.pids)
@@ -56,6 +60,7 @@ async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot, finis
   const ownBytes = readDeviceBytes(server.pids) - ownBytesBefore
   await delay(settleMs)
   const cpu = readCpu(server.pids)
+  await endProfile()
   const totalUs = cpu.totalUs - before.cpu.totalUs
   const { requests } = result
   const known = diskBefore !== undefined && diskAfter !== undefined

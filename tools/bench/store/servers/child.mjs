@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { processTree } from '../measure/process-cpu.mjs'
+import { profileFlags } from '../measure/profile.mjs'
 
 const stopWaitMs = 20_000
 const outputMaxBytes = 1_000_000
@@ -13,7 +14,7 @@ const running = new Set()
  * `quiet` drops stdout, for a server that logs every request.
  */
 export function startServer(command, args, { env, cwd, quiet = false } = {}) {
-  const child = spawn(command, args, {
+  const child = spawn(command, command === process.execPath ? [...profileFlags(), ...args] : args, {
     cwd,
     env: { ...process.env, ...env },
     stdio: ['ignore', quiet ? 'ignore' : 'pipe', 'pipe'],
