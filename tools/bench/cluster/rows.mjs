@@ -64,7 +64,7 @@ export async function measureGets(context) {
     })
   const runs = await withSystem(context, async (servers) => {
     // Both nodes must have the photos. Otherwise reads would ask twice, and have copies made.
-    for (const cluster of [servers.ours, servers.earlier].filter(Boolean)) {
+    for (const cluster of [servers.ours, servers.earlier, servers.direct].filter(Boolean)) {
       const untilCopied = await watchCopies(cluster)
       await fillOverHttp({ port: cluster.port, pool, count })
       await untilCopied(count)

@@ -1,10 +1,11 @@
-// The measured system: one shard of two stores, coordinator and replicator, ZooKeeper, and two Redis servers. The first store
-// also has a bare proxy in front of it. With --earlier, a second cluster runs the programs of that checkout.
+// The measured system: one shard of two stores, coordinator and replicator, ZooKeeper, and two Redis servers. Another store
+// is alone, behind a bare proxy. With --earlier, a second cluster runs the programs of that checkout.
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { probe } from '../store/load/http-client.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
+import { startBackpack } from '../store/servers/backpack.mjs'
 import { freePort, startServer, waitUntilReady } from '../store/servers/child.mjs'
 import { startBase, startCoordinator, storedCount, untilStored } from './daemons.mjs'
 
@@ -29,7 +30,9 @@ export async function withSystem({ work, earlier }, use) {
   }
   try {
     const ours = await startCluster('ours')
-    const [store] = ours.stores
+    // Not one of the cluster: the replicator would copy what it gets, while the cluster is measured.
+    const store = await startBackpack({ data: join(folder, 'direct') })
+    started.push(store)
     const proxy = await startProxy(store)
     started.push(proxy)
     return await use({

@@ -15,7 +15,7 @@ const attachMs = 500
 /** The first that fits `library function` counts. */
 const parts = {
   kernel: /^\[kernel/,
-  'CRC-32': / crc32/,
+  'CRC-32': /crc32/,
   compiler: /compiler::|baseline::/,
   'garbage collector': /Scaveng|Marking|MarkCompact|Sweep|Evacuat|Heap::/,
   JavaScript: /^\[JIT\]| Builtins_/,

@@ -26,12 +26,12 @@ async function measureAgainstEarlier(context) {
     measure: ({ root }) => measureProcess(context, root),
   })
   const [ours, theirs] = [runs.get('ours'), runs.get('earlier')]
-  const line = (work, field) =>
+  const line = (work, field, most = 1.03) =>
     compare(
-      { key: 'earlier', work: `${work}, CPU per request`, unit: 'µs CPU', field, goal: { most: 1.03 } },
+      { key: 'earlier', work: `${work}, CPU per request`, unit: 'µs CPU', field, goal: { most } },
       { ours, theirs, against: 'the earlier release', notes: ['a new process for each run'] },
     )
-  return [line('PUT', 'putUs'), line('PUT over another blob', 'overwriteUs'), line('hot GET', 'getUs')]
+  return [line('PUT', 'putUs', 0.8), line('PUT over another blob', 'overwriteUs'), line('hot GET', 'getUs')]
 }
 
 async function measureProcess({ work, pool, blobs }, root) {
