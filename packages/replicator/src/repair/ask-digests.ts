@@ -44,13 +44,15 @@ export async function readDigest(
   take: (digest: BucketDigest) => void,
 ): Promise<void> {
   const body = await open(query, node, digestTarget(query))
-  for await (const line of linesOf(body, node)) take(parse(bucketLineSchema, line, node))
+  for await (const lines of linesOf(body, node))
+    for (const line of lines) take(parse(bucketLineSchema, line, node))
 }
 
 /** Throws as readDigest(), and NODE_REFUSED if the store is of an earlier release. */
 export async function readTotal(query: DigestQuery, node: ServerNode): Promise<DigestTotal> {
   const body = await open(query, node, `${digestTarget(query)}&total=1`)
-  for await (const line of linesOf(body, node)) return parse(totalLineSchema, line, node)
+  for await (const [line] of linesOf(body, node))
+    if (line !== undefined) return parse(totalLineSchema, line, node)
   throw damaged(node, 'no total')
 }
 
@@ -72,22 +74,37 @@ export interface ListingLimits {
 export async function readListing(
   query: DigestQuery,
   node: ServerNode,
-  { from, to, part, parts, needlesMax, bytesMax }: Slice & ListingLimits,
+  slice: Slice & ListingLimits,
 ): Promise<Listing | 'long'> {
+  for await (const { listing, isLast } of readPages(query, node, slice)) return isLast ? listing : 'long'
+  return 'long'
+}
+
+/** Like readListing(), in pages that end after `bytesMax`. The node waits until the next one is wanted, but not for ever. */
+export async function* readPages(
+  query: DigestQuery,
+  node: ServerNode,
+  { from, to, part, parts, needlesMax, bytesMax }: Slice & ListingLimits,
+): AsyncGenerator<{ listing: Listing; isLast: boolean }, void, undefined> {
   const target =
     `/-/digest/${formatBucket(from)}?before=${query.beforeMs}&to=${formatBucket(to)}` +
     `&part=${part}&parts=${parts}`
-  const listing = new Map<string, ListedNeedle>()
-  const body = await open(query, node, target)
-  let bytes = 0
-  for await (const line of linesOf(body, node)) {
-    bytes += line.length
-    if (bytes > bytesMax) return 'long'
-    const needle = readPlainEntry(line) ?? parse(entryLineSchema, line, node)
-    listing.set(needle.name, needle)
-    if (listing.size > needlesMax) throw damaged(node, `more than ${needlesMax} names in ${target}`)
+  let listing = new Map<string, ListedNeedle>()
+  let [bytes, needles] = [0, 0]
+  for await (const lines of linesOf(await open(query, node, target), node)) {
+    for (const line of lines) {
+      const needle = readPlainEntry(line) ?? parse(entryLineSchema, line, node)
+      listing.set(needle.name, needle)
+      bytes += line.length
+      if (bytes > bytesMax) {
+        yield { listing, isLast: false }
+        listing = new Map()
+        bytes = 0
+      }
+      if (++needles > needlesMax) throw damaged(node, `more than ${needlesMax} names in ${target}`)
+    }
   }
-  return listing
+  yield { listing, isLast: true }
 }
 
 /** Whether the node may have versions in this bucket or a later one. Never rejects. */
@@ -117,16 +134,16 @@ async function open({ nodes, signal }: DigestQuery, node: ServerNode, target: st
   }
 }
 
-/** The lines without their line feeds. Empty lines are skipped: a store sends them while it is busy reading. */
-async function* linesOf(body: Readable, node: ServerNode): AsyncGenerator<string, void, undefined> {
+/** The lines as they come, without their line feeds. Empty lines are skipped: a store sends them while it is busy reading. */
+async function* linesOf(body: Readable, node: ServerNode): AsyncGenerator<string[], void, undefined> {
   let rest: Buffer = Buffer.alloc(0)
   for await (const piece of body as AsyncIterable<Buffer>) {
     const bytes = rest.length === 0 ? piece : Buffer.concat([rest, piece])
-    let at = 0
-    for (let end = bytes.indexOf(10); end >= 0; end = bytes.indexOf(10, at)) {
-      if (end > at) yield bytes.toString('utf8', at, end)
-      at = end + 1
-    }
+    const at = bytes.lastIndexOf(10) + 1
+    yield bytes
+      .toString('utf8', 0, at)
+      .split('\n')
+      .filter((line) => line !== '')
     rest = bytes.subarray(at)
     if (rest.length > lineBytesMax) throw damaged(node, 'a line without an end')
   }

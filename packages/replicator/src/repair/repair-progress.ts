@@ -53,7 +53,11 @@ export class RepairProgress {
   }
 
   /** Call this for each slice, before anything is copied. */
-  listed({ names }: Slice, tasks: readonly Task[], listings: ReadonlyMap<string, Listing>): void {
+  listed(
+    { names }: Pick<Slice, 'names'>,
+    tasks: readonly Task[],
+    listings: ReadonlyMap<string, Listing>,
+  ): void {
     this.#namesListed += names
     this.#found += tasks.length
     for (const task of tasks) {

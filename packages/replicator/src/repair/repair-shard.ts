@@ -1,64 +1,26 @@
 // Makes the nodes of one shard equal: read all digests, find the buckets that differ, list their names slice by slice, copy.
-import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
-import type { NodeClient } from '@backpack/store-client'
+import type { ServerNode, Task } from '@backpack/cluster-model'
 import { messageOf, msOfVersion } from '@backpack/protocol'
-import { type DigestQuery, type ListingLimits, mayHaveFrom, readDigest, readListing } from './ask-digests.js'
+import {
+  type DigestQuery,
+  type ListingLimits,
+  mayHaveFrom,
+  readDigest,
+  readListing,
+  readPages,
+} from './ask-digests.js'
 import { DigestComparison } from './compare-digests.js'
 import { compareTotals } from './compare-totals.js'
 import { compareNames, type Listing } from './compare-names.js'
 import { bucketAfter, type BucketNumber, versionMsEnd } from './digest-lines.js'
+import { type MissingHour, MissingHours, withoutHours } from './missing-hours.js'
 import { planSlices, type Slice } from './plan-slices.js'
-import type { RepairProgress } from './repair-progress.js'
+import { type RepairLimits, repairLimits, type RepairOptions } from './repair-options.js'
 import type { RepairReport } from './repair-report.js'
-import { type CopyTask, type CopyTogether, RepairTasks } from './repair-tasks.js'
-import type { ShardTombstones } from './shard-tombstones.js'
-
-export const repairLimits = {
-  /**
-   * How many names are listed at once. A store looks through its index logs for each slice, and reads photos fastest that stand side by
-   * side. With three nodes that takes 50 MB for names of 50 bytes.
-   */
-  sliceNamesMax: 80_000,
-  /** If the names of a node take more, slices get an eighth of the names. With the longest names that takes 75 MB. */
-  sliceBytesMax: 8 * 1024 * 1024,
-  /** How many copies run at once. */
-  tasksAtOnce: 8,
-  /** After this many failed copies in a row, a node is left out of the rest. */
-  failuresMax: 20,
-} as const
+import { type CopyTask, RepairTasks } from './repair-tasks.js'
 
 /** A node may list this many times more names than expected, because copies arrive meanwhile. */
 const listedTimesMax = 4
-
-export type RepairLimits = { readonly [Limit in keyof typeof repairLimits]: number }
-
-export interface RepairOptions {
-  readonly shard: Pick<Shard, 'id' | 'nodes'>
-  readonly nodes: Pick<NodeClient, 'getStream'>
-  /**
-   * In ms since 1970. Versions from this time until now are not compared, because they may still be on their way. Versions from a
-   * clock that ran ahead are compared, except those of the present hour.
-   */
-  readonly beforeMs: number
-  readonly copyTask: CopyTask
-  readonly copyTogether?: CopyTogether | undefined
-  /** False for a node of an earlier release, which gets nothing that has headers or an end. Default: all nodes keep them. */
-  readonly keepsDetails?: ((node: ServerNode) => Promise<boolean>) | undefined
-  /** Default: no node has dropped any. */
-  readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined
-  /** Nodes that came back from a backup, and how to delete a photo there. Default: there are none. */
-  readonly putBack?: { readonly nodeIds: ReadonlySet<string>; readonly forget: CopyTask } | undefined
-  /** Only these nodes get what they lack. Default: all nodes do. */
-  readonly mended?: ReadonlySet<string> | undefined
-  /** Finds the differences, but copies nothing. */
-  readonly dryRun?: boolean | undefined
-  /** Is told what is found. */
-  readonly progress?: RepairProgress | undefined
-  readonly signal: AbortSignal
-  /** Called before each slice. False ends the repair. */
-  readonly mayGoOn?: () => boolean
-  readonly limits?: Partial<RepairLimits>
-}
 
 /** Never rejects because of a node. When the signal aborts, it ends early with an incomplete report. */
 export async function repairShard(options: RepairOptions): Promise<RepairReport> {
@@ -72,6 +34,8 @@ class ShardRepair {
   readonly #unreachable = new Map<string, string>()
   /** Deletes of photos that only nodes have that came back from a backup. */
   readonly #forgotten = new WeakSet<Task>()
+  /** Of the last comparison. */
+  #missingHours: readonly MissingHour[] = []
   #differing = 0
   #compared = 0
   #revived = 0
@@ -113,7 +77,7 @@ class ShardRepair {
 
   /** Compares the buckets from `from` on. False when the repair ended early. */
   async #repair(beforeMs: number, from: BucketNumber): Promise<boolean> {
-    const { nodes, signal, progress, mended, dryRun } = this.#options
+    const { nodes, signal, progress } = this.#options
     const query = { nodes, beforeMs, signal }
     const comparison = await this.#compareWithoutDropped(query, from)
     if (comparison === undefined) return !this.#stopped()
@@ -123,26 +87,51 @@ class ShardRepair {
       if (differs) this.#differing++
     }
     let { sliceNamesMax: namesMax, sliceBytesMax: bytesMax } = this.#limits
-    let slices = [...planSlices(comparison.buckets(), namesMax)]
-    progress?.planned(slices)
+    progress?.planned([...planSlices(comparison.buckets(), namesMax)])
+    const filled: MissingHour[] = []
+    for (const hour of this.#missingHours) if (await this.#fill(query, hour)) filled.push(hour)
+    const plan = (first = 0) => [...planSlices(withoutHours(comparison.buckets(), filled), namesMax, first)]
+    let slices = plan()
     for (let slice = slices.shift(); slice !== undefined; slice = slices.shift()) {
       if (this.#stopped()) return false
       const listings = await this.#list(query, slice, { needlesMax: namesMax * listedTimesMax, bytesMax })
       if (listings === 'long') {
         namesMax = Math.ceil(namesMax / 8)
         bytesMax = Number.POSITIVE_INFINITY
-        slices = [...planSlices(comparison.buckets(), namesMax, slice.from)]
+        slices = plan(slice.from)
         continue
       }
       if (listings.size < 2) return false
-      const found = compareNames(this.#options.shard.id, listings, await this.#droppersIn(listings))
-      const tasks = [...this.#withoutRevived(found)].filter(
-        ({ to }) => mended === undefined || mended.has(to),
-      )
-      progress?.listed(slice, tasks, listings)
-      if (dryRun !== true) await this.#tasks.run(tasks)
+      await this.#mend(slice, listings)
     }
     return !this.#stopped()
+  }
+
+  async #mend(slice: Pick<Slice, 'names'>, listings: ReadonlyMap<string, Listing>): Promise<void> {
+    const { shard, progress, mended, dryRun } = this.#options
+    const found = compareNames(shard.id, listings, await this.#droppersIn(listings))
+    const tasks = [...this.#withoutRevived(found)].filter(({ to }) => mended === undefined || mended.has(to))
+    progress?.listed(slice, tasks, listings)
+    if (dryRun !== true) await this.#tasks.run(tasks)
+  }
+
+  /** Copies an hour in the order of the volumes. Returns false if it did not get to the end: then slices do the rest. */
+  async #fill(query: DigestQuery, hour: MissingHour): Promise<boolean> {
+    const nodes = this.#reachable()
+    const source = nodes.find(({ id }) => hour.holders.includes(id))
+    if (source === undefined || this.#stopped()) return false
+    const limits = { needlesMax: hour.names * listedTimesMax, bytesMax: this.#limits.pageBytesMax }
+    try {
+      for await (const { listing } of readPages(query, source, { ...hour, ...limits })) {
+        if (this.#stopped() || this.#reachable().length < nodes.length) return false
+        const listingOf = (id: string): Listing => (hour.holders.includes(id) ? listing : new Map())
+        await this.#mend({ names: listing.size }, new Map(nodes.map(({ id }) => [id, listingOf(id)])))
+      }
+      return true
+    } catch {
+      // A store ends a listing that waits for long, as it does while large photos are copied. Other errors come again in the slices.
+      return false
+    }
   }
 
   #stopped(): boolean {
@@ -165,6 +154,8 @@ class ShardRepair {
   /** Undefined when fewer than two nodes can be compared. */
   async #compare(query: DigestQuery, from: BucketNumber): Promise<DigestComparison | undefined> {
     let comparison = new DigestComparison()
+    const hours = new MissingHours()
+    this.#missingHours = []
     const equalBuckets = from === 0 ? await compareTotals(query, this.#reachable()) : undefined
     if (equalBuckets !== undefined) {
       comparison.equalBuckets = equalBuckets
@@ -176,6 +167,7 @@ class ShardRepair {
         if (compared > 0) comparison.begin()
         await readDigest(query, node, (digest) => {
           if (digest.bucket < from) return
+          hours.add(node.id, digest)
           if (compared === 0) comparison.keep(digest)
           else comparison.compare(digest)
         })
@@ -186,6 +178,8 @@ class ShardRepair {
         if (compared === 0) comparison = new DigestComparison()
       }
     }
+    const nodeIds = this.#reachable().map(({ id }) => id)
+    this.#missingHours = hours.find(nodeIds, this.#limits.sliceNamesMax)
     return compared > 1 ? comparison : undefined
   }
 

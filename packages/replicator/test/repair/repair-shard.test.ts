@@ -4,11 +4,14 @@ import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { open } from 'node:fs/promises'
 import { createServer, type RequestListener } from 'node:http'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError } from '@backpack/protocol'
-import { repairShard, type RepairOptions } from '../../src/repair/repair-shard.js'
+import type { RepairOptions } from '../../src/repair/repair-options.js'
+import { repairShard } from '../../src/repair/repair-shard.js'
 import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from './store-nodes.js'
 
 const oddNames = [
@@ -196,9 +199,50 @@ test('much that differs is listed in slices, a large bucket in parts', async () 
     await putOn(nodes.slice(0, 1), `one hour ${number}`, 'x', version)
     await putOn(nodes.slice(0, 1), `many hours ${number}`, 'x', hoursAgo(10 + number))
   }
+  await putOn(nodes, 'on both', 'x', version)
   const { repair } = setUp(nodes)
   expect(await repair({ limits: { sliceNamesMax: 5 } })).toMatchObject({ copied: 400, complete: true })
   await expectEqual(nodes)
+})
+
+describe('a crowded hour of which a node has nothing', () => {
+  const names = Array.from({ length: 100 }, (_, number) => `n${number}`)
+  const limits = { sliceNamesMax: 20, pageBytesMax: 1_000 }
+  const version = hoursAgo(5)
+  const crowded = async () => {
+    const nodes = await startNodes(3)
+    for (const name of names) await putOn(nodes.slice(1), name, 'x', version)
+    return { nodes, ...setUp(nodes) }
+  }
+
+  test('is copied in the order of the volumes, and a dry run copies nothing', async () => {
+    const { nodes, repair, tasks } = await crowded()
+    expect(await repair({ limits, dryRun: true })).toMatchObject({ copied: 0, complete: true })
+    expect(await repair({ limits })).toMatchObject({ copied: 100, complete: true })
+    expect(tasks.map(({ path }) => path)).toEqual(names.map((name) => `/${name}`))
+    await expectEqual(nodes)
+  })
+
+  test('is compared name by name if the others differ, too', async () => {
+    const { nodes, repair } = await crowded()
+    await putOn(nodes.slice(1, 2), 'one', 'x', version)
+    await putOn(nodes.slice(2), 'other', 'x', version)
+    expect(await repair({ limits })).toMatchObject({ copied: 104, complete: true })
+    await expectEqual(nodes)
+  })
+
+  test('is finished in slices if its listing breaks off', async () => {
+    const { nodes, repair } = await crowded()
+    const client = openClient()
+    let listings = 0
+    const getStream: typeof client.getStream = async (node, path, signal) => {
+      const body = await client.getStream(node, path, signal)
+      if (!path.startsWith('/-/digest/') || listings++ > 0) return body
+      return Readable.from([(await buffer(body)).subarray(0, 3_001)])
+    }
+    expect(await repair({ limits, nodes: { getStream } })).toMatchObject({ copied: 100, complete: true })
+    await expectEqual(nodes)
+  })
 })
 
 test('a node that makes a digest for somebody else is asked again', async () => {

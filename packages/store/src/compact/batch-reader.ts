@@ -1,5 +1,6 @@
 // Reads the needles that are going to be moved, many at once. A read of its own for each would cost more than all the rest of a move, and
 // every request that comes meanwhile would wait for that.
+import { ReusedBuffers } from '@backpack/protocol'
 import { readFully } from '../disk/whole-io.js'
 import { StoreError } from '../errors.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
@@ -9,8 +10,8 @@ import type { Volume } from '../volume/volume.js'
 const readBytesMax = 512 * 1024
 /** Rather than leave out so few bytes, they are read, too. */
 const gapBytesMax = 64 * 1024
-/** Three requests for many photos at once need so many. */
-const buffersKeptMax = 16
+/** Three requests for many photos at once need so much, also if the photos are scattered. */
+const keptBuffers = { freeBytesMax: 16 * 1024 * 1024, freeMax: 300 }
 
 /** Bytes that stay as they are until release() is called. */
 export interface HeldBytes {
@@ -38,7 +39,7 @@ export class BatchReader {
   #wanted: Wanted[] = []
   #isReading = false
   /** They are used again, because the garbage collector would otherwise run all the time. */
-  readonly #buffers: Buffer[] = []
+  readonly #buffers = new ReusedBuffers(keptBuffers)
 
   /** Returns what the volume has at this place. The end may be missing. Throws STORE_CLOSED and the errors of the disk. */
   read(volume: Volume, entry: NeedleLocation): Promise<HeldBytes> {
@@ -81,22 +82,15 @@ export class BatchReader {
   async readNeighbours({ file }: Volume, neighbours: readonly Located[]): Promise<HeldNeighbours> {
     const startBytes = (neighbours[0] as Located).entry.offsetBytes
     const lengthBytes = endOf(neighbours.at(-1) as Located) - startBytes
-    const buffer = this.#bufferOf(lengthBytes)
-    const release = () => {
-      if (buffer.length === readBytesMax && this.#buffers.length < buffersKeptMax) this.#buffers.push(buffer)
-    }
+    const buffer = this.#buffers.take(lengthBytes)
+    const release = () => this.#buffers.giveBack(buffer)
     if (!file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
     try {
-      const readBytes = await readFully(file.file, buffer.subarray(0, lengthBytes), startBytes)
+      const readBytes = await readFully(file.file, buffer, startBytes)
       return { startBytes, bytes: buffer.subarray(0, readBytes), release }
     } finally {
       file.release()
     }
-  }
-
-  #bufferOf(lengthBytes: number): Buffer {
-    if (lengthBytes > readBytesMax) return Buffer.allocUnsafeSlow(lengthBytes)
-    return this.#buffers.pop() ?? Buffer.allocUnsafeSlow(readBytesMax)
   }
 }
 

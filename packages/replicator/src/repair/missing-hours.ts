@@ -1,0 +1,58 @@
+// Finds hours with very many names of which some nodes have none, as after an import and a lost disk. Slices would divide such an hour by
+// the hashes of the names, so each would read here and there in all its volumes. But there is nothing to compare: one listing can be
+// copied while it comes. Pure.
+import type { ComparedBucket } from './compare-digests.js'
+import { type BucketDigest, slotsPerHour } from './digest-lines.js'
+import type { Slice } from './plan-slices.js'
+
+export interface MissingHour extends Slice {
+  /** The nodes that have the hour, all with the same content. */
+  readonly holders: readonly string[]
+}
+
+interface HourOfNode {
+  names: number
+  /** Of the digests of its buckets. */
+  sum: bigint
+}
+
+export class MissingHours {
+  /** By node and hour. */
+  readonly #nodes = new Map<string, Map<number, HourOfNode>>()
+
+  add(nodeId: string, { bucket, live, tombstones }: BucketDigest): void {
+    const hours = this.#nodes.get(nodeId) ?? new Map<number, HourOfNode>()
+    this.#nodes.set(nodeId, hours)
+    const hour = Math.floor(bucket / slotsPerHour)
+    const seen = hours.get(hour) ?? { names: 0, sum: 0n }
+    hours.set(hour, seen)
+    seen.names += live.count + tombstones.count
+    seen.sum += BigInt(`0x${live.sum}${tombstones.sum}`)
+  }
+
+  /** Those with more than `namesMax` names. The digests of these nodes must have been added whole. */
+  find(nodeIds: readonly string[], namesMax: number): MissingHour[] {
+    const found = new Map<number, MissingHour>()
+    for (const nodeId of nodeIds) {
+      for (const [hour, { names, sum }] of this.#nodes.get(nodeId) ?? []) {
+        if (names <= namesMax) continue
+        const sumOf = (id: string) => this.#nodes.get(id)?.get(hour)?.sum
+        const holders = nodeIds.filter((id) => sumOf(id) !== undefined)
+        if (holders.length === nodeIds.length || holders.some((id) => sumOf(id) !== sum)) continue
+        const from = hour * slotsPerHour
+        found.set(hour, { from, to: from + slotsPerHour - 1, part: 0, parts: 1, names, holders })
+      }
+    }
+    return [...found.values()]
+  }
+}
+
+/** The buckets, of which those in these hours do not differ. */
+export function* withoutHours(
+  buckets: Iterable<ComparedBucket>,
+  hours: readonly MissingHour[],
+): Generator<ComparedBucket, void, undefined> {
+  const starts = new Set(hours.map(({ from }) => from))
+  for (const each of buckets)
+    yield starts.has(each.bucket - (each.bucket % slotsPerHour)) ? { ...each, differs: false } : each
+}
