@@ -1,7 +1,7 @@
 // Many photos in one body, as daemons send them to each other. Requests and answers have the same form; docs/formats/batch.md
 // describes every byte. All heads come first, so that their checksum, with the checksums of the data in them, covers everything.
 import { isUtf8 } from 'node:buffer'
-import { crc32 } from 'node:zlib'
+import { crc32 } from './crc32.js'
 import type { ReusedBuffers } from './reused-buffers.js'
 
 export const batchTarget = '/-/blobs'

@@ -7,6 +7,7 @@ export {
   namespaceOf,
   storedNameBytesMax,
 } from './bucket-names.js'
+export { crc32 } from './crc32.js'
 export { findBuiltFile, forkWorker } from './built-file.js'
 export { combineChecksums } from './combine-checksums.js'
 export {

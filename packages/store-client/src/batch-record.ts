@@ -2,12 +2,12 @@
 import {
   type BatchRecord,
   type BlobDetails,
+  crc32,
   headerLines,
   headersToKeep,
   nameOfPath,
   versionPattern,
 } from '@backpack/protocol'
-import { crc32 } from 'node:zlib'
 import type { PutNodeOptions } from './node-client.js'
 
 /** With larger ones, a request of their own hardly costs anything. */

@@ -1,6 +1,5 @@
 // Leaves the sizes that were made of a photo with a node that has it, and fetches them again. A node may drop a size at any time.
-import { keptSizeBytesMax, pathOfName, sizesTarget } from '@backpack/protocol'
-import { crc32 } from 'node:zlib'
+import { crc32, keptSizeBytesMax, pathOfName, sizesTarget } from '@backpack/protocol'
 import { blobOf, checksumOfEtag, drain, readBytes, refusalOf } from './node-answers.js'
 import type { StoreNode } from './node-client.js'
 import type { NodeAnswer } from './node-exchange.js'

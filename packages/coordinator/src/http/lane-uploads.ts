@@ -8,8 +8,7 @@ import {
   type LaneRequest,
 } from '@backpack/http-server'
 import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
-import { reasonFields, ReusedBuffers } from '@backpack/protocol'
-import { crc32 } from 'node:zlib'
+import { crc32, reasonFields, ReusedBuffers } from '@backpack/protocol'
 import { asIn2013 } from '../placement/placement-errors.js'
 import { formatChecksum, type ReceivedBody } from '../receive/receive-upload.js'
 import { handlePut } from '../upload/handle-put.js'

@@ -1,9 +1,8 @@
 // The bytes of a blob on their way from one node to another. The length, and the checksum in the source's ETag, are checked
 // before the target gets the last piece. So a blob that was damaged on the way is stored nowhere.
 import type { NodeBlob } from '@backpack/store-client'
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, crc32 } from '@backpack/protocol'
 import { Readable } from 'node:stream'
-import { crc32 } from 'node:zlib'
 import type { BandwidthLimit } from './bandwidth-limit.js'
 
 const etagChecksum = /-([0-9a-f]{8})"$/

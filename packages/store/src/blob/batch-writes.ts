@@ -1,6 +1,6 @@
 // Stores photos that came together in one body. Each of them meets the rules of a put of its own. They reach the volume together, so
 // one write and one sync serve them all.
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import type { BlobWriter, PutListener } from './blob-writer.js'
 import type { MemoryBudget } from './incoming/memory-budget.js'
@@ -30,7 +30,7 @@ export class BatchWrites {
   }
 
   /** Like hold(), but returns undefined if there is nothing free at once. */
-  tryHold(bytes: number, client: string): (() => void) | undefined {
+  tryHold(bytes: number, client: string | undefined): (() => void) | undefined {
     const { budget } = this.#parts
     return budget.tryTake(bytes, client) ? () => budget.release(bytes, client) : undefined
   }
@@ -39,6 +39,15 @@ export class BatchWrites {
   async begin(): Promise<void> {
     this.#parts.requireWritable()
     await this.#parts.space.refresh()
+  }
+
+  /** Like tryHold() and begin() for one photo. Returns undefined if either would have to wait. */
+  tryBegin(bytes: number): (() => void) | undefined {
+    const looking = this.#parts.space.refresh()
+    if (looking === undefined) return this.tryHold(bytes, undefined)
+    // Whoever waits for it learns of the error.
+    looking.catch(noop)
+    return undefined
   }
 
   /**

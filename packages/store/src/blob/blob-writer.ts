@@ -31,8 +31,10 @@ export interface DeleteResult {
   readonly version: bigint | undefined
 }
 
+export type Stored = Pick<PutResult, 'created' | 'version' | 'checksum'>
+
 /** Hears either of an error, or of what was stored. It must not throw: others of the same write hear of theirs after it. */
-export type PutListener = (error: unknown, result: Pick<PutResult, 'created' | 'version'> | undefined) => void
+export type PutListener = (error: unknown, result: Stored | undefined) => void
 
 class Deletion implements DeleteResult {
   readonly outcome: DeleteResult['outcome']
@@ -152,7 +154,7 @@ export class BlobWriter {
     }
     const stored = () => {
       this.#locks.release(name)
-      onPut(undefined, { created: true, version })
+      onPut(undefined, { created: true, version, checksum: body.dataChecksum })
     }
     try {
       checkPreconditions(undefined, options)

@@ -1,5 +1,5 @@
 // Reads large recent blobs on the calling thread, chunk by chunk, into memory that the caller gives. See hot-reader.ts.
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 import type { DiskFile } from '../disk/disk-files.js'
 import type { TableKeyMap } from '../key-map/table-key-map.js'
 import type { TableEntry } from '../key-map/table-segments.js'

@@ -16,7 +16,7 @@ import type { Volume } from '../volume/volume.js'
 import type { VolumeFile } from '../volume/volume-file.js'
 
 const copyBytes = 1024 * 1024
-const smallBytesMax = 32 * 1024
+const smallBytesMax = 8 * 1024
 const togetherBytesMax = 1024 * 1024
 
 /** The data stands where it belongs already, behind the last needle of this volume and the place of its own header. */

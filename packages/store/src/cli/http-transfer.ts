@@ -1,10 +1,9 @@
 // Transfers one blob to or from a daemon over HTTP, and compares it with the checksum in the ETag.
 import { CliError } from '@backpack/command-line'
-import { type BlobDetails, codeOf, parseEtag } from '@backpack/protocol'
+import { type BlobDetails, codeOf, crc32, parseEtag } from '@backpack/protocol'
 import { detailsOfAnswer, type NodeAnswer, readText } from '@backpack/store-client'
 import { pipeline as pipe, type Readable, Transform, type Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { crc32 } from 'node:zlib'
 import {
   type BlobAddress,
   type Daemon,

@@ -8,6 +8,8 @@ import {
   type LaneConnection,
 } from '@backpack/http-server'
 import { type DaemonLog, ReusedBuffers, SealCheck } from '@backpack/protocol'
+import { formatEtag } from '../blob/blob-info.js'
+import type { PutListener, Stored } from '../blob/blob-writer.js'
 import { BodySums } from '../blob/incoming/body-sums.js'
 import { heldMsMax, SummedBody } from '../blob/incoming/receive-body.js'
 import { heldBytesMax } from '../options.js'
@@ -66,11 +68,30 @@ export class LaneUploads {
       if (!fitsSeal(bytes.subarray(bodyStart), permit.seal)) return false
       const whole = this.#copy(bytes)
       this.#parts.begin(connection)
-      const stored = this.#parts.store.put(name, whole.subarray(bodyStart), put)
+      const stored = this.#putSmall(name, whole.subarray(bodyStart), put)
       void this.#answer(connection, { name, request: whole, stored })
       return true
     }
     return this.#receive(connection, request, { name, bytes, seal: permit.seal, put })
+  }
+
+  /** The way of the photos of a batch, which waits for less than Store.put(). */
+  #putSmall(name: string, data: Buffer, options: PutOptions): Promise<Stored> {
+    const { store } = this.#parts
+    const release = store.batches.writes.tryBegin(data.length)
+    if (release === undefined) return store.put(name, data, options)
+    return new Promise((resolve, reject) => {
+      const onPut: PutListener = (error, result) => {
+        release()
+        if (result === undefined) reject(error)
+        else resolve(result)
+      }
+      try {
+        store.batches.writes.put(name, data, options, onPut)
+      } catch (error) {
+        onPut(error, undefined)
+      }
+    })
   }
 
   /** Returns memory that begins with `bytes`. */
@@ -121,15 +142,15 @@ export class LaneUploads {
 
   async #answer(
     connection: LaneConnection,
-    { name, request, stored }: { name: string; request: Buffer; stored: ReturnType<Store['put']> },
+    { name, request, stored }: { name: string; request: Buffer; stored: Promise<Stored> },
   ): Promise<void> {
     const { response, write, finish } = this.#parts
     const { body, socket } = connection
     let answer: Answer | undefined
     try {
-      const { etag, created } = await stored
+      const { version, checksum, created } = await stored
       // If exactly this needle was already stored, node:http answers. It finds the needle there again.
-      if (created) answer = { status: 201, answer: response.created(etag) }
+      if (created) answer = { status: 201, answer: response.created(formatEtag(version, checksum)) }
     } catch (error) {
       // The connection may have gone to node:http, or closed.
       if (connection.body !== body || socket.destroyed) return

@@ -1,7 +1,7 @@
 // Sends the data of a blob as fast as the client reads. While the client does not, a small piece waits for it here, or more if
 // there is memory. The rest is read from the disk again when the client goes on.
 import type { ServerResponse } from 'node:http'
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 import type { BlobHandle } from '../blob/blob-handle.js'
 import type { DownloadMemory } from '../blob/download-memory.js'
 import type { ByteRange } from '../volume/needle-reader.js'

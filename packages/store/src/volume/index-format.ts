@@ -8,8 +8,7 @@
 //   u32 needle length / 8, u32 end in seconds since 1970 (0: none), u32 details checksum (0: none), name. Packed, no padding.
 // The log of a volume of format 1 begins with "BPINDEX1". Its records have nothing between the flags and the name, and the data
 //   length of a damaged part is its length / 8.
-import { bucketOfName } from '@backpack/protocol'
-import { crc32 } from 'node:zlib'
+import { bucketOfName, crc32 } from '@backpack/protocol'
 import { kindShift, needleAlignBytes, needleKinds, needleLength1 } from './needle-format.js'
 import type { Superblock, VolumeFormat } from './superblock.js'
 

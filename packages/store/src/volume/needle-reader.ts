@@ -1,5 +1,5 @@
 // Reads needles and verifies them. No byte leaves the store before its checksum was compared.
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 import { readFully } from '../disk/whole-io.js'
 import { storedNameBytesMax } from './blob-name.js'
 import { readAnyHeader } from './erased-needle.js'

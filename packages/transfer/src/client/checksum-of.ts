@@ -1,6 +1,6 @@
 // The CRC-32 of what is to be sent. A signature needs it before the first byte is sent.
 import { createReadStream } from 'node:fs'
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 
 /** CRC-32 of a file, eight hex digits. */
 export function checksumOfFile(path: string): Promise<string> {

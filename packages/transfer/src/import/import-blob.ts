@@ -1,8 +1,7 @@
 // Imports one blob. If it is already stored, it is left alone. If it is small, it is read only once.
 import { createHash } from 'node:crypto'
-import { crc32 } from 'node:zlib'
 import { hasCode, TransferError } from '../transfer-error.js'
-import { versionOfTime } from '@backpack/protocol'
+import { crc32, versionOfTime } from '@backpack/protocol'
 import { lacksDetails, type PhotoDetails } from '../client/photo-details.js'
 import { type ImportItem, smallBytesMax } from './import-source.js'
 import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './import-target.js'

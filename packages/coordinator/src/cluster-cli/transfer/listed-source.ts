@@ -8,7 +8,7 @@ import {
   TransferError,
 } from '@backpack/transfer'
 import type { Readable } from 'node:stream'
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 
 export interface ListedFacts
   extends Pick<ImportItem, 'name' | 'sizeBytes' | 'modifiedAtMs' | 'checksum' | 'md5' | 'version'> {

@@ -1,6 +1,6 @@
 // Exports to a service that speaks S3, with one request for each photo.
 import { CliError } from '@backpack/command-line'
-import { formatChecksum } from '@backpack/protocol'
+import { crc32, formatChecksum } from '@backpack/protocol'
 import {
   checksumOfBytes,
   type ImportTarget,
@@ -10,7 +10,6 @@ import {
   TransferError,
 } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
-import { crc32 } from 'node:zlib'
 import { readFrom } from './listed-source.js'
 import { checksumHeader, type S3Photos } from './s3-photos.js'
 

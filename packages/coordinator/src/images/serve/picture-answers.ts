@@ -1,7 +1,6 @@
 // The answers that have a size or an original: their headers, conditions and ranges.
-import { documentPolicyFor, documentPolicyHeader, keptUntil, uncached } from '@backpack/protocol'
+import { crc32, documentPolicyFor, documentPolicyHeader, keptUntil, uncached } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
-import { crc32 } from 'node:zlib'
 import type { Photo } from '../../bucket/bucket.js'
 import { rangeIn } from '../../bucket/read-photo.js'
 import { formatChecksum } from '../../receive/receive-upload.js'

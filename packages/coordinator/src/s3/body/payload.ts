@@ -1,6 +1,6 @@
 // The body of a request, without its frames, and checked against everything that the headers and trailers say about it.
 import { createHash } from 'node:crypto'
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 import {
   formatChecksum,
   type ReceivedBody,

@@ -1,8 +1,7 @@
 // Computes the checksums of a body while it arrives: one for each chunk, and from those the one for everything. So each byte is looked at
 // only once.
-import { crc32 } from 'node:zlib'
 import { chunkBytes, chunkCount } from '../../volume/needle-format.js'
-import { combineChecksums } from '@backpack/protocol'
+import { combineChecksums, crc32 } from '@backpack/protocol'
 
 export interface Sums {
   readonly dataLength: number

@@ -1,7 +1,7 @@
 // Reads the file that `export --format ndjson` writes. A line can be larger than memory. So only the facts of a blob are parsed, and
 // its data is read from its place in the file when it is needed.
 import fs from 'node:fs/promises'
-import { crc32 } from 'node:zlib'
+import { crc32 } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 import { encodeNewName } from '../../volume/blob-name.js'
 import {
