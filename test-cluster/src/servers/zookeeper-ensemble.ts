@@ -139,7 +139,7 @@ export class ZooKeeperEnsemble {
     writeFileSync(join(dataDirectory, 'myid'), String(id))
     writeFileSync(configPath, this.#describe(member, dataDirectory))
     // Perf data is off, because a killed server would leave its file in the system's directory for temporary files.
-    const flags = ['-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData']
+    const flags = ['-Xms8m', '-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData']
     const args = [...flags, '-cp', jars.join(':')]
     const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
     const server = new ServerProcess('java', [...args, main, configPath], { logPath: this.#logPathOf(id) })

@@ -17,6 +17,7 @@ const kinds = {
   stores: /backpack\.cjs/,
   coordinators: /backpack-coordinator/,
   replicators: /backpack-replicator/,
+  'image servers': /backpack-images/,
   ZooKeeper: /^[^\0]*java\0/,
   Redis: /^[^\0]*redis-server/,
 }
@@ -58,7 +59,8 @@ async function watch(cluster) {
   const parts = await Promise.all(
     Object.entries(kinds).map(async ([kind, pattern]) => {
       const pids = daemons.filter((pid) => pattern.test(readFileSync(`/proc/${pid}/cmdline`, 'latin1')))
-      if (pids.length === 0) throw new Error(`the cluster has no ${kind}`)
+      // Earlier releases have no image server.
+      if (pids.length === 0 && kind !== 'image servers') throw new Error(`the cluster has no ${kind}`)
       const beforeUs = readCpu(pids).totalUs
       await delay(watchedMs)
       const percent = (100 * (readCpu(pids).totalUs - beforeUs)) / (watchedMs * 1000)
