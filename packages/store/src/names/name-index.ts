@@ -42,6 +42,8 @@ export class NameIndex implements NameLists {
   #worker: NamesWorker | undefined
   /** The length of each index log that the worker knows. */
   readonly #told = new Map<number, number>()
+  /** Those that are about to be removed. A worker that starts now must not look for them. */
+  readonly #released = new WeakSet<Volume>()
   /** The volumes that were copied here. */
   #copies: Readonly<Record<string, string>> = {}
   readonly #closing = new AbortController()
@@ -121,15 +123,18 @@ export class NameIndex implements NameLists {
   /** Call it before a volume is removed. Then the index needs no record of it any more. */
   async release(volume: Volume): Promise<void> {
     const worker = this.#worker
-    // The next start sees that the volume is missing.
-    if (worker === undefined) return
+    if (worker === undefined) {
+      // The next worker sees that the volume is missing.
+      this.#released.add(volume)
+      return
+    }
     this.#releasedAtMs = performance.now()
     const volumeId = volume.id
     const isRead = new AbortController()
     try {
       await volume.index.flush(volume.file.syncedBytes)
       void this.#follow()
-      this.#told.set(volumeId, Number.POSITIVE_INFINITY)
+      this.#released.add(volume)
       const late = setTimeout(releaseMsMax, undefined, isRead).then(() => {
         throw new Error('this takes too long')
       })
@@ -211,7 +216,9 @@ export class NameIndex implements NameLists {
     const worker = this.#worker
     if (worker === undefined) return { state: 'behind', progress: 0 }
     const grown: FollowedVolume[] = []
-    for (const { id, index, file } of this.#parts.volumes.all()) {
+    for (const volume of this.#parts.volumes.all()) {
+      if (this.#released.has(volume)) continue
+      const { id, index, file } = volume
       const { sizeBytes: logBytes } = index
       if ((this.#told.get(id) ?? 0) >= logBytes) continue
       this.#told.set(id, logBytes)

@@ -1,11 +1,13 @@
 // The worker of the name index, as the store sees it.
 import { forkWorker } from '@backpack/protocol'
 import type { ChildProcess } from 'node:child_process'
-import { setTimeout } from 'node:timers/promises'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { NamesAnswer, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
 import type { NamesStatus } from './name-keeper.js'
 
 const closeMsMax = 10_000
+/** A worker that takes longer is stuck, and is ended. */
+const answerMsMax = 60_000
 /** How LevelDB ends its process when a table is damaged, or the disk cannot read one. */
 const damageSignals = new Set(['SIGABRT', 'SIGBUS', 'SIGSEGV', 'SIGFPE', 'SIGILL', 'SIGTRAP'])
 
@@ -36,13 +38,12 @@ export class NamesWorker {
       else events.onNote(message)
     })
     this.#keepAlive()
-    let failure: Error | undefined
     child.on('error', (error) => {
-      failure = error
+      this.#end ??= error
     })
     this.#ended = new Promise((resolve) => {
       child.on('close', (code, signal) => {
-        this.#end = failure ?? new Error(`its process ended with ${signal ?? code}`)
+        this.#end ??= new Error(`its process ended with ${signal ?? code}`)
         for (const { reject } of this.#asked.values()) reject(this.#end)
         this.#asked.clear()
         if (!this.#isEnding) events.onEnd(this.#end.message, damageSignals.has(signal ?? ''))
@@ -55,12 +56,16 @@ export class NamesWorker {
   ask(request: NamesRequest): Promise<NamesAnswer> {
     if (this.#end !== undefined) return Promise.reject(this.#end)
     const id = ++this.#lastId
-    return new Promise((resolve, reject) => {
+    const late = setTimeout(() => {
+      this.#end ??= new Error(`it did not answer within ${answerMsMax} ms`)
+      this.#child.kill('SIGKILL')
+    }, answerMsMax)
+    return new Promise<NamesAnswer>((resolve, reject) => {
       this.#asked.set(id, { resolve, reject })
       this.#keepAlive()
       // If it cannot be sent, the worker is ending, and that rejects all.
       if (this.#child.connected) this.#child.send({ ...request, id }, () => undefined)
-    })
+    }).finally(() => clearTimeout(late))
   }
 
   get waiting(): number {
@@ -72,7 +77,7 @@ export class NamesWorker {
     this.#isEnding = true
     const closed = this.ask({ kind: 'close' }).catch(() => undefined)
     // What is left undone is done after the next start.
-    await Promise.race([closed, setTimeout(closeMsMax, undefined, { ref: false })])
+    await Promise.race([closed, delay(closeMsMax, undefined, { ref: false })])
     this.#child.kill('SIGKILL')
     await this.#ended
   }

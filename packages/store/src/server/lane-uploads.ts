@@ -83,7 +83,7 @@ export class LaneUploads {
     return new Promise((resolve, reject) => {
       const onPut: PutListener = (error, result) => {
         release()
-        if (result === undefined) reject(error as Error)
+        if (result === undefined) reject(error instanceof Error ? error : new Error(String(error)))
         else resolve(result)
       }
       try {

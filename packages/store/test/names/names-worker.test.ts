@@ -1,7 +1,7 @@
 // Whoever waits for the worker of the name index learns that it has ended.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { NamesNote } from '../../src/names/messages.js'
 import { NamesWorker } from '../../src/names/names-worker.js'
@@ -34,4 +34,14 @@ test('a platform without LevelDB is noted before the worker ends', async () => {
   const { notes, ended } = startWorker("process.send({ reason: 'no binary', missing: true })")
   await ended
   expect(notes).toEqual([{ reason: 'no binary', missing: true }])
+})
+
+test('a worker that does not answer is ended', async () => {
+  const { worker, ended } = startWorker("process.on('message', () => {})")
+  vi.useFakeTimers({ toFake: ['setTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const asked = worker.ask({ kind: 'release', volumeId: 1 })
+  vi.runAllTimers()
+  await expect(asked).rejects.toThrow('did not answer')
+  expect(await ended).toContain('did not answer')
 })
