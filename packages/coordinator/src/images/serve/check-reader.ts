@@ -1,5 +1,5 @@
 // Finds out which photo an address means, and whether its sender may read it. Who may have an original may have its sizes, so a signed
-// link holds with a size added. One that was signed with a size holds for that size alone.
+// link holds with a size added. A size may also have been signed with it.
 import type { ShardAccess } from '@backpack/cluster-model'
 import { checkAccess, isPersonal, mayAccess, readCredentials } from '@backpack/gateway'
 import { checkName, ClusterError } from '@backpack/protocol'

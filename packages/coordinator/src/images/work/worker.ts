@@ -24,6 +24,11 @@ export class Worker {
       if (child.connected) child.send(job)
     })
     clearTimeout(this.#timer)
+    if ('isSpent' in end && this.#jobs > 0 && this.#child === child) {
+      // The memory may be that of earlier pictures.
+      this.stop()
+      return this.run(job)
+    }
     if ('isSpent' in end || ++this.#jobs >= jobsMax) this.stop()
     else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
     if ('result' in end) return end.result
