@@ -2,7 +2,7 @@
 import { takeLock, type TreeLock, treePaths } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { hash, randomUUID } from 'node:crypto'
-import type { BucketScope } from './bucket-scope.js'
+import { type BucketScope, requireEveryShard } from './bucket-scope.js'
 import type { WriteConditions } from './bucket.js'
 import { type Finding, liveIn } from './find-name.js'
 import { listedPhotoOf } from './photo-of.js'
@@ -22,6 +22,9 @@ export async function lockName({ parts: { tree, limits } }: BucketScope, name: s
 /** Throws PRECONDITION_FAILED (details.exists) and NODES_AWAY. */
 export function checkConditions(finding: Finding, { ifMatch, ifNoneMatch }: WriteConditions): void {
   const live = liveIn(finding)
+  // The node that has answered for this shard may have missed a change.
+  if (live !== undefined && hasConditions({ ifMatch, ifNoneMatch }) && finding.away.includes(live.shard))
+    requireEveryShard(finding)
   const etag = live && listedPhotoOf('', live.shard.id, live.blob).etag
   const exists = etag !== undefined
   if (ifMatch !== undefined && !isAmong(etag, ifMatch))

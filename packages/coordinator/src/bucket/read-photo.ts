@@ -1,7 +1,7 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where all shards say that it is.
 import type { Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { bucketOf, type BucketScope, storedNameOf } from './bucket-scope.js'
+import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
 import { findIn, findName, isLive, liveIn, type LiveNeedle } from './find-name.js'
 import { readParts } from './part-list.js'
@@ -57,8 +57,11 @@ export async function findLive(scope: BucketScope, name: string): Promise<LiveNe
     const { newest } = await findIn(scope.parts, [likely.shard], name)
     if (isLive(newest) && newest.version >= likely.versionMin) return newest
   }
+  const versionMin = scope.parts.places.get(name)?.version ?? ''
   const finding = await findName(scope, name)
   const { newest, away } = finding
+  // What has replaced it is on a node that does not answer.
+  if (isLive(newest) && newest.version < versionMin) requireEveryNode(finding)
   if (newest !== undefined && away.length === 0)
     scope.parts.places.note(name, newest.shard.id, newest.version)
   return liveIn(finding)

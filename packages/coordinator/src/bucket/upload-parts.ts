@@ -8,7 +8,7 @@ import { withQuotes } from './conditions.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
-import { listPrefix, type PartList, readJson, readParts } from './part-list.js'
+import { listPrefix, type PartList, readJson, readPartList, readParts } from './part-list.js'
 import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
 import { closeUpload, recordNameOf, requireOpen, uploadUnknown } from './upload-records.js'
 import { type NeedleToWrite, writeNeedle } from './write-needle.js'
@@ -53,7 +53,15 @@ export async function completeUpload(
 ): Promise<ListedPhoto> {
   const { name, uploadId } = upload
   const kept = (await readJson(scope, recordNameOf(scope, upload))) as PhotoOptions | undefined
-  if (kept === undefined) return completedBefore(scope, upload)
+  const before = await completedBefore(scope, upload, { wanted, ...options }).catch((error: unknown) => {
+    // Like other uploads, an open one goes on while a shard is away.
+    if (kept === undefined || codeOf(error) !== 'NODES_AWAY') throw error
+  })
+  if (before !== undefined) {
+    if (kept !== undefined) await closeIfOpen(scope, upload)
+    return before
+  }
+  if (kept === undefined) throw uploadUnknown()
   const parts = await findParts(scope, upload, wanted)
   const whole = sumUp(parts, options)
   const list: PartList = {
@@ -81,19 +89,33 @@ export async function completeUpload(
     { name, body: nothing, contentType: kept.contentType, details },
     options,
   )
-  await closeUpload(scope, upload).catch((error: unknown) => {
-    if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
-  })
+  await closeIfOpen(scope, upload)
   if (described === undefined) return photo
   watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image)
   return { ...photo, image: described.image }
 }
 
-/** For a client that has missed the first answer. */
-async function completedBefore(scope: BucketScope, { name, uploadId }: UploadAddress): Promise<ListedPhoto> {
-  const live = liveIn(await findName(scope, storedNameOf(scope, name)))
-  if (live === undefined || pointerIn(live.blob)?.uploadId !== uploadId) throw uploadUnknown()
-  return listedPhotoOf(name, live.shard.id, live.blob)
+/** For a client that has missed the first answer. Undefined unless the photo is made of just these parts. */
+async function completedBefore(
+  scope: BucketScope,
+  upload: UploadAddress,
+  { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
+): Promise<ListedPhoto | undefined> {
+  const live = liveIn(await findName(scope, storedNameOf(scope, upload.name)))
+  const pointer = live && pointerIn(live.blob)
+  if (live === undefined || pointer?.uploadId !== upload.uploadId) return undefined
+  const parts = await findParts(scope, upload, wanted)
+  const stored = (await readPartList(scope, pointer)).parts
+  if (stored.map(({ id }) => id).join() !== parts.map(({ name }) => name).join()) return undefined
+  // Throws if another checksum is expected now.
+  sumUp(parts, options)
+  return listedPhotoOf(upload.name, live.shard.id, live.blob)
+}
+
+async function closeIfOpen(scope: BucketScope, upload: UploadAddress): Promise<void> {
+  await closeUpload(scope, upload).catch((error: unknown) => {
+    if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
+  })
 }
 
 /** A shard that is away matters only if a part is not found without it. */

@@ -1,11 +1,11 @@
 // An upload to a bucket, step by step: find the name → store the photo, there if possible → remove what other shards have. And a delete.
 import type { TreeLock } from '@backpack/cluster-model'
-import { type BlobDetails, ClusterError, detailsOfOptions } from '@backpack/protocol'
+import { type BlobDetails, ClusterError, detailsOfOptions, formatVersion } from '@backpack/protocol'
 import type { Predecessor } from '../placement/choose-shard.js'
-import { type BucketScope, storedNameOf } from './bucket-scope.js'
+import { bucketOf, type BucketScope, storedNameOf } from './bucket-scope.js'
 import type { ListedPhoto, PhotoOptions, WriteConditions } from './bucket.js'
 import { checkConditions, hasConditions, lockName } from './conditions.js'
-import { type Finding, findName, liveIn } from './find-name.js'
+import { type Finding, findName, liveIn, type Needle } from './find-name.js'
 import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
 import { deleteNeedle, dropOlder, type NeedleToWrite, receiverOf, writeNeedle } from './write-needle.js'
 
@@ -82,14 +82,25 @@ export async function deletePhoto(
     const { newest, answers, isComplete } = finding
     // A delete that failed half-way may have left the photo on some nodes.
     const isLeft = !isComplete || answers.some(({ said }) => said.outcome === 'found')
-    if (newest === undefined || !isLeft) return false
-    const version = await deleteNeedle(scope, name, newest)
+    const place = newest ?? silentPlace(scope, finding)
+    if (place === undefined || !isLeft) return false
+    const version = await deleteNeedle(scope, name, place)
     releaseParts(scope, photoName, finding)
-    await dropOlder(scope, name, { shardId: newest.shard.id, version })
+    await dropOlder(scope, name, { shardId: place.shard.id, version })
     return liveIn(finding) !== undefined
   } finally {
     await lock?.release()
   }
+}
+
+/** A node that has not answered may have the only copy. A tombstone in its shard outranks that. */
+function silentPlace(
+  scope: BucketScope,
+  { answers }: Finding,
+): Pick<Needle, 'shard' | 'version'> | undefined {
+  const answered = new Set(answers.map(({ node }) => node.id))
+  const shard = bucketOf(scope).shards.find(({ nodes }) => nodes.some(({ id }) => !answered.has(id)))
+  return shard && { shard, version: formatVersion(0n) }
 }
 
 function releaseParts({ parts, bucketName }: BucketScope, name: string, { newest }: Finding): void {

@@ -152,7 +152,21 @@ test('one node that is away stops nothing, and is not believed when it is back',
   expect((await listAll(photos)).names).toEqual(['new/a'])
   expect((await listAll(photos, { delimiter: '/' })).prefixes).toEqual(['new/'])
   await stop('12')
-  await expect(photos.delete('new/a')).rejects.toMatchObject({ code: 'NODES_AWAY' })
+  const away = { code: 'NODES_AWAY' }
+  await expect(photos.delete('new/a')).rejects.toMatchObject(away)
+  await expect(photos.get('old/0')).rejects.toMatchObject(away)
+  await expect(photos.put('old/1', bytes('x'), { ifMatch: '*' })).rejects.toMatchObject(away)
+})
+
+test('a delete holds for a photo whose only copy is on a node that is away', async () => {
+  const { photos, another, stop, restart } = await bucketCluster({ nodesPerShard: [2] })
+  await stop('11')
+  await photos.put('a', bytes('a'))
+  await restart('11')
+  await stop('12')
+  await (await another()).delete('a')
+  await restart('12')
+  expect(await (await another()).head('a')).toBeUndefined()
 })
 
 test('of writes with the same condition exactly one succeeds, through any coordinator', async () => {

@@ -1,3 +1,4 @@
+import { namespaceOf } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
@@ -30,6 +31,9 @@ test('parts in any shards are one photo, whose bytes are stored once', async () 
   expect((await photos.list()).photos).toEqual([])
   const photo = await photos.uploads.complete(upload, parts, { checksum: '3610a686' })
   expect(await photos.uploads.complete(upload, parts)).toEqual(photo)
+  await expect(photos.uploads.complete(upload, parts.slice(1))).rejects.toMatchObject({
+    code: 'UPLOAD_UNKNOWN',
+  })
   expect(await photos.head('a')).toEqual({
     ...photo,
     sizeBytes: 5,
@@ -44,6 +48,18 @@ test('parts in any shards are one photo, whose bytes are stored once', async () 
   }
   expect(await storedParts(cluster)).toBe(' he l list lo')
   await expect(photos.uploads.abort(upload)).rejects.toMatchObject({ code: 'UPLOAD_UNKNOWN' })
+})
+
+test('a completion that did not get to close its upload can be repeated, with its condition', async () => {
+  const { photos, nodes } = await bucketCluster({ nodesPerShard: [1] })
+  const { store } = nodes.get('11')!
+  const { upload, parts } = await uploadOf(photos, 'a', ['x', 'y'])
+  const recordName = `${namespaceOf('photos', 'upload')}a\u0001${upload.uploadId}`
+  const record = await store.get(recordName)
+  const photo = await photos.uploads.complete(upload, parts, { ifNoneMatch: '*' })
+  await store.put(recordName, record!.data)
+  expect(await photos.uploads.complete(upload, parts, { ifNoneMatch: '*' })).toEqual(photo)
+  expect((await photos.uploads.list()).uploads).toEqual([])
 })
 
 test('wrong parts make no photo', async () => {

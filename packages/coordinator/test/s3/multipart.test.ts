@@ -90,3 +90,10 @@ test('uploads end with their bucket', async () => {
     expect(await outcome(line)).toMatch(/^20/)
   expect(['IsTruncated', 'Key'].flatMap((await ask('GET /photos?uploads')).all)).toEqual(['false'])
 })
+
+test('parts go with their bucket', async () => {
+  const { outcome, part, complete, nodes } = await begun()
+  expect((await complete(await part(1, 'one'))).outcome).toBe('200')
+  expect([await outcome('DELETE /photos/film'), await outcome('DELETE /photos')]).toEqual(['204', '204'])
+  for (const { store } of nodes.values()) expect(await store.list()).toEqual([])
+})

@@ -117,6 +117,7 @@ test('caches keep only what is for everybody, and an uploaded page runs no scrip
     'content-security-policy': documentPolicy,
   })
   expect(await outcome(asPage, anonymous)).toBe('400 InvalidRequest')
+  expect(await outcome(asPage, { user: '*', token: 'any', expiresIn: 60 })).toBe('400 InvalidRequest')
   expect(await outcome(`${asPage}%0d%0aa:b`)).toBe('400 InvalidArgument')
   expect((await ask('GET /a.jpg', { headers: { host: 'photos.localhost:12002' } })).text).toBe(body)
 })

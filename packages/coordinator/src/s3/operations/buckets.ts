@@ -1,6 +1,8 @@
 // ListBuckets, CreateBucket and DeleteBucket.
 import { aclFlags, addBucket, type NamedBucket, readCluster, removeBucket } from '@backpack/cluster-model'
-import { bucketNameRule, codeOf, isBucketName } from '@backpack/protocol'
+import { bucketNameRule, codeOf, isBucketName, namespaceOf } from '@backpack/protocol'
+import { listNames } from '../../bucket/list-names.js'
+import { deleteNeedle } from '../../bucket/write-needle.js'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../access/rights.js'
 import type { S3Answer } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
@@ -9,6 +11,10 @@ import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
 import { owner } from './fixed-answers.js'
 import { untilSeen } from './until-seen.js'
+
+/** So many parts of objects that are gone are deleted with their bucket. */
+const leftPartsMax = 10_000
+const deletesAtOnce = 32
 
 /** Has the buckets that the sender may list. */
 export function listBuckets({ parts, signature, target: { query } }: Call): S3Answer {
@@ -71,11 +77,32 @@ function taken({ signature }: Call, { name, access }: NamedBucket): S3Error {
 
 export async function deleteBucket(call: Call): Promise<S3Answer> {
   const name = call.target.bucket
-  const { photos, next } = await bucketOf(call).list({ limit: 1 })
-  if (photos.length > 0 || next !== undefined)
-    throw new S3Error('BucketNotEmpty', 'The bucket you tried to delete is not empty', { BucketName: name })
+  const scope = { parts: call.parts, bucketName: name }
+  // What only a silent node has would belong to the next owner of the name.
+  const list = (kind: 'photo' | 'part', count: number) =>
+    listNames(scope, { prefix: namespaceOf(name, kind), needs: 'every node' }, count)
+  const requireEmpty = async () => {
+    if ((await list('photo', 1)).length > 0)
+      throw new S3Error('BucketNotEmpty', 'The bucket you tried to delete is not empty', { BucketName: name })
+  }
+  await requireEmpty()
   await abortUploads(call)
+  const left = await list('part', leftPartsMax + 1)
+  if (left.length > leftPartsMax)
+    throw new S3Error('SlowDown', 'The parts of deleted objects are being removed: try again in some minutes')
+  // An upload may have ended meanwhile.
+  await requireEmpty()
   await removeBucket(call.parts.tree, { name })
+  // Nothing looks after the parts of a bucket that is gone. Before, an upload might still have needed them.
+  while (left.length > 0) {
+    const some = left.splice(0, deletesAtOnce)
+    await Promise.all(
+      some.map(
+        async ({ name: part, shard, blob }) =>
+          blob && deleteNeedle(scope, part, { shard, version: blob.version }),
+      ),
+    )
+  }
   await untilSeen(call, (bucket) => bucket === undefined)
   return { status: 204, headers: {} }
 }

@@ -10,9 +10,10 @@ import {
   uncached,
 } from '@backpack/protocol'
 import type { Photo } from '../../bucket/bucket.js'
+import { verifiedIn } from '../access/rights.js'
 import { type AnswerHeaders, asHeaderValue } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
-import type { Call } from './call.js'
+import { allowedBucket, type Call } from './call.js'
 
 const standard = [
   'Cache-Control',
@@ -26,18 +27,23 @@ const spellings = new Map(standard.map((name) => [name.toLowerCase(), name]))
 const overriding = new Map(standard.map((name) => [`response-${name.toLowerCase()}`, name]))
 
 /** What the `response-…` parameters ask for. Throws S3Error. */
-export function overridesOf({ target, signature }: Call): AnswerHeaders | undefined {
+export function overridesOf(call: Call): AnswerHeaders | undefined {
   let overrides: AnswerHeaders | undefined
-  for (const [parameter, value] of target.query) {
+  for (const [parameter, value] of call.target.query) {
     const name = overriding.get(parameter)
     if (name === undefined) continue
-    if (signature === undefined)
-      throw new S3Error('InvalidRequest', `Only a signed request may have ${parameter}`)
+    if (!isSigned(call)) throw new S3Error('InvalidRequest', `Only a signed request may have ${parameter}`)
     if (/[\0-\x08\n-\x1f\x7f]/.test(value))
       throw new S3Error('InvalidArgument', `${parameter} has characters that no header can have`)
     overrides = { ...overrides, [name]: asHeaderValue(value) }
   }
   return overrides
+}
+
+/** A public bucket can be read with a signature that proves nothing. */
+function isSigned(call: Call): boolean {
+  const { access } = allowedBucket(call)
+  return (access === 'open' ? call.signature : verifiedIn(access, call.signature)) !== undefined
 }
 
 export function objectHeaders(call: Call, photo: Photo, overrides: AnswerHeaders | undefined): AnswerHeaders {
