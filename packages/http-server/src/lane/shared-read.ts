@@ -18,7 +18,7 @@ export interface SharedRead {
   readonly socket: Socket
   /**
    * Reads what comes next into `place`, until this is called again. Undefined stands for the shared buffer. The method is missing if this
-   * Node does not allow it.
+   * Node does not allow it. A place of less than 64 KiB must reach to the end of the request.
    */
   readonly readInto: ((place: Buffer | undefined) => void) | undefined
   /**
@@ -80,7 +80,7 @@ class OwnReading implements SharedRead {
     const onread = {
       /** node:net asks for it before the first read and after each one. */
       buffer: () => this.#target,
-      callback: (length: number, buffer: Buffer) => this.#onBytes(buffer.subarray(0, length)),
+      callback: (length: number, buffer: Buffer) => this.#onBytes(buffer.subarray(0, length), buffer),
     }
     this.socket = new OwnSocket({ handle, allowHalfOpen: true, onread }, () => this.#mayEnd())
   }
@@ -112,14 +112,24 @@ class OwnReading implements SharedRead {
   }
 
   /** Returns false if nothing more may be read now. */
-  #onBytes(bytes: Buffer): boolean {
+  #onBytes(bytes: Buffer, memory: Buffer): boolean {
     if (this.#isOrdinary) return this.socket.push(Buffer.from(bytes))
     if (this.#isHolding) {
       this.#kept = Buffer.from(bytes)
       return false
     }
+    if (memory !== this.#target && this.#target !== shared) return this.#moveToPlace(bytes)
     this.#handlers.onBytes(bytes)
     return true
+  }
+
+  /** node:net knows nothing of a place that was named between two reads, as for a request that was kept. */
+  #moveToPlace(bytes: Buffer): boolean {
+    const place = this.#target
+    const movedBytes = bytes.copy(place)
+    if (movedBytes < bytes.length) this.#kept = Buffer.from(bytes.subarray(movedBytes))
+    this.#handlers.onBytes(place.subarray(0, movedBytes))
+    return this.#kept === undefined
   }
 
   #useKept(): void {
