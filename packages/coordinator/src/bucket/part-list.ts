@@ -70,5 +70,5 @@ export async function readParts(
 }
 
 function partMissing(): ClusterError {
-  return new ClusterError('NODES_AWAY', 'No node has a part of the photo')
+  return new ClusterError('NODES_AWAY', 'No node has a part of the photo', { damaged: true })
 }

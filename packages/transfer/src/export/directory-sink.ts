@@ -11,8 +11,8 @@ import { escapedSegments, exportPathOf } from './export-path.js'
 import { ExportList } from './export-list.js'
 import type { ExportOutcome, ExportSink } from './export-sink.js'
 import { listLine, needsLine } from './listed-photo.js'
-import { ownFolder, partPrefix } from './own-folder.js'
-import { decideAbout, type ReplaceRule } from './present-file.js'
+import { ownFolder, partPrefix, replacedFolder } from './own-folder.js'
+import { decideAbout, mayBeForeign, type ReplaceRule } from './present-file.js'
 import { TargetDisk, type TargetFiles } from './target-disk.js'
 
 const partMsMax = 86_400_000
@@ -42,6 +42,7 @@ type Placed = { readonly outcome: ExportOutcome } | { readonly problem: string }
 
 export class DirectorySink implements ExportSink {
   readonly #target: string
+  readonly #runId = randomUUID()
   readonly #partPath: string
   readonly #files: TargetFiles
   readonly #disk: TargetDisk
@@ -60,7 +61,7 @@ export class DirectorySink implements ExportSink {
     this.#files = files
     this.#disk = disk
     this.#replace = replace
-    this.#partPath = join(target, ownFolder, partPrefix + randomUUID())
+    this.#partPath = join(target, ownFolder, partPrefix + this.#runId)
     this.#list = list
   }
 
@@ -130,6 +131,10 @@ export class DirectorySink implements ExportSink {
     const target = join(this.#target, ...escaped)
     const blocked = await this.#makeFolders(escaped.slice(0, -1))
     if (blocked !== undefined) throw Object.assign(new Error('it cannot be written'), { path: target })
+    if (this.#replace === 'keep' && typeof (await this.#disk.find(target)) === 'object') {
+      await this.#files.rm(partPath)
+      return 'left'
+    }
     // The line comes first, here and in #place(): without it, the file would be imported as another photo.
     await this.#list.add(escaped.join('/'), listLine(info, placed.problem))
     await this.#files.rename(partPath, target)
@@ -163,6 +168,11 @@ export class DirectorySink implements ExportSink {
       if (decision === 'leave') {
         await this.#files.rm(partPath)
         return { outcome: 'left' }
+      }
+      if (decision === 'replace other' && stats !== undefined && mayBeForeign(stats)) {
+        const aside = [ownFolder, replacedFolder, this.#runId, ...segments]
+        if ((await this.#makeFolders(aside.slice(0, -1))) !== undefined) return { problem: problems.present }
+        await this.#files.rename(path, join(this.#target, ...aside))
       }
       await this.#note(info)
       if (decision === 'same') await this.#files.rm(partPath)

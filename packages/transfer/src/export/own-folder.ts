@@ -6,3 +6,6 @@ export const listName = 'escaped.ndjson'
 
 /** The beginning of the names of files in it that are not complete. */
 export const partPrefix = 'part-'
+
+/** The folder in it with files that were replaced, and that perhaps no export had written. */
+export const replacedFolder = 'replaced'

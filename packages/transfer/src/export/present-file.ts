@@ -34,3 +34,8 @@ function isWholeMs(timeNs: bigint): boolean {
   const restNs = timeNs % nsPerMs
   return restNs <= roundingNs || restNs >= nsPerMs - roundingNs
 }
+
+/** Cameras and archives give files a time in whole seconds. But so do some disks, to the files of an export. */
+export function mayBeForeign({ mtimeNs }: BigIntStats): boolean {
+  return mtimeNs % (1_000n * nsPerMs) === 0n
+}

@@ -8,7 +8,7 @@ import { checksumOfBytes } from '../client/checksum-of.js'
 import { DiskPace } from '../client/disk-pace.js'
 import { ExportList, listPath } from '../export/export-list.js'
 import type { ListedPhoto } from '../export/listed-photo.js'
-import { ownFolder, partPrefix } from '../export/own-folder.js'
+import { ownFolder, partPrefix, replacedFolder } from '../export/own-folder.js'
 import { detailsNow, isPathBelow } from './exported-file.js'
 import type { ImportFinding, ImportItem, ImportSource } from './import-source.js'
 import { decodePath, type NameDecoder, suggestEncodings } from './name-encoding.js'
@@ -101,6 +101,8 @@ export class DirectorySource implements ImportSource {
       return refuse('failed', `there is another file with the name ${below}, in UTF-8; keep one`)
     if (below.startsWith(partPath))
       return refuse('skipped', 'a part of a photo, of an export that was killed')
+    if (below.startsWith(`${ownFolder}/${replacedFolder}/`))
+      return refuse('skipped', 'a file that an export has replaced')
     const name = this.#prefix + (listed?.name ?? below)
     const sizeBytes = stats.size
     const modifiedAtMs = Math.round(stats.mtimeMs)

@@ -27,7 +27,10 @@ export async function importBlob(found: ImportItem, options: ImportBlobOptions):
   }
   const item = await found.load(signal)
   if (item === undefined) return goneMeanwhile
-  return { ...(await storeBlob(item, present, options)), sizeBytes: item.sizeBytes }
+  return {
+    ...(await storeBlob(item, present, { ...options, isFromService: true })),
+    sizeBytes: item.sizeBytes,
+  }
 }
 
 /** Saves the download when a run is repeated. A blob that was written again since may have other headers. */
@@ -50,7 +53,7 @@ async function isAsListed(
 async function storeBlob(
   item: ImportItem,
   present: TargetBlob | undefined,
-  { target, keep, details, signal }: ImportBlobOptions,
+  { target, keep, details, signal, isFromService = false }: ImportBlobOptions & { isFromService?: boolean },
 ): Promise<ImportedBlob> {
   const small = item.sizeBytes <= smallBytesMax ? await readWhole(item) : undefined
   const shardId = present?.shardId
@@ -59,8 +62,11 @@ async function storeBlob(
     const checksum =
       small === undefined ? (item.checksum ?? (await checksumOf(item.open(), signal))) : crc32(small)
     if (checksum === present.checksum) {
-      if (keep || !lacksDetails(present, about)) return { outcome: 'present', checksum, shardId }
-      about = addedTo(present, about)
+      // A store or bucket would have named an end. A plain file cannot.
+      const isEndLifted = isFromService && about.end === undefined && present.expiresAtMs !== undefined
+      if (keep || !(isEndLifted || lacksDetails(present, about)))
+        return { outcome: 'present', checksum, shardId }
+      if (!isEndLifted) about = addedTo(present, about)
     }
   }
   if (present !== undefined && keep) return { outcome: 'kept', checksum: undefined, shardId }

@@ -106,6 +106,8 @@ export class BucketPhotos implements PhotoService, ImportTarget {
           const advice = 'Give their secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.'
           throw new CliError('The stores of the cluster refuse this command.', { advice, cause: error })
         }
+        // That is the fault of one photo.
+        if (detailOf(error, 'damaged') === true) throw error
         if (!passing.has(code) && !lasting.has(code)) throw error
         untilMs ??= performance.now() + this.#options.waitMs
         if (lasting.has(code) || performance.now() >= untilMs) {

@@ -81,10 +81,10 @@ export class ListedSource implements ImportSource {
   async #load({ name, sizeBytes }: ListedFacts, signal: AbortSignal): Promise<ImportItem | undefined> {
     if (sizeBytes > smallBytesMax) {
       const facts = await this.#service.head(name, signal)
-      return facts && this.#itemOf(facts, signal)
+      return facts === undefined ? this.#requireGone(name, signal) : this.#itemOf(facts, signal)
     }
     const found = await this.#service.get(name, signal)
-    if (found === undefined) return undefined
+    if (found === undefined) return this.#requireGone(name, signal)
     const item = this.#itemOf(found.facts, signal)
     if (item.sizeBytes > smallBytesMax) {
       found.body.destroy()
@@ -97,6 +97,17 @@ export class ListedSource implements ImportSource {
       async *open() {
         yield* pieces
       },
+    }
+  }
+
+  /** A proxy that tidies paths answers 404 for names such as `a//b`. */
+  async #requireGone(name: string, signal: AbortSignal): Promise<undefined> {
+    for await (const listed of this.#service.list(name, signal)) {
+      if ('kind' in listed || listed.name !== name) break
+      throw new TransferError(
+        'READ_FAILED',
+        'It is listed, but not found under its name; does a proxy change the path?',
+      )
     }
   }
 

@@ -149,3 +149,41 @@ test('mistakes are refused before anything is copied', async () => {
     expect(await run(...args)).toEqual({ code, stdout: '', stderr: expect.stringContaining(says) as string })
   expect([fs.readdirSync(root), await contentsOf(photos)]).toEqual([['a.jpg'], {}])
 })
+
+test('a replaced file that may be from a camera is set aside, and is not imported', async () => {
+  const { move, photos } = await movingCluster()
+  await photos.put('a/IMG_1.jpg', Buffer.from('photo'))
+  const target = makeTree({ 'a/IMG_1.jpg': 'yours' })
+  fs.utimesSync(join(target, 'a/IMG_1.jpg'), 1_700_000_000, 1_700_000_000)
+  await move('export', 'photos', target)
+  const aside = join(target, '.backpack-export', 'replaced')
+  const texts = fs.readdirSync(aside).map((run) => fs.readFileSync(join(aside, run, 'a/IMG_1.jpg'), 'utf8'))
+  expect(texts).toEqual(['yours'])
+  expect((await move('import', target, 'copy')).counts).toMatchObject({ imported: 1, skipped: 1 })
+})
+
+test('--keep holds for names that cannot be paths', async () => {
+  const { move, photos, copy } = await movingCluster()
+  const target = temporaryDirectory()
+  for (const text of ['old', 'newer']) {
+    await photos.put('../a', Buffer.from(text))
+    await move('export', 'photos', target, '--keep')
+  }
+  await move('import', target, 'copy')
+  expect(await copy.head('../a')).toMatchObject({ sizeBytes: 3 })
+})
+
+test('a photo that has lost a part is named, and the others are exported', async () => {
+  const { run, photos, nodes } = await movingCluster()
+  const upload = await photos.uploads.begin('a.mp4')
+  await photos.uploads.complete(upload, [
+    await photos.uploads.putPart({ ...upload, number: 1 }, Buffer.from('x')),
+  ])
+  await photos.put('b.jpg', Buffer.from('photo'))
+  for (const { store } of nodes.values())
+    for (const entry of await store.list({ prefix: '-/p/' }))
+      if ('name' in entry) await store.delete(entry.name)
+  const { code, stdout, stderr } = await run('export', 'photos', temporaryDirectory(), '--wait', '20s')
+  expect(stderr).toContain('failed: a.mp4')
+  expect([code, stdout]).toEqual([1, expect.stringContaining('1 photo (5 B), 1 failed')])
+})

@@ -49,10 +49,11 @@ async function otherService(keys: readonly string[]) {
     <LastModified>2020-01-01T00:00:00.000Z</LastModified><ETag>&#34;${hash('md5', key)}&quot;</ETag></Contents></ListBucketResult>`
   const server = createServer((request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://127.0.0.1')
+    if (searchParams.get('prefix') === 'hidden') return void response.end(page(keys.indexOf('hidden')))
     if (pathname === '/old') return void response.end(page(Number(searchParams.get('continuation-token'))))
     const key = decodeURIComponent(pathname.slice('/old/'.length))
     if (key === 'busy' && !fetched.includes(key)) response.setHeader('retry-after', '0').statusCode = 500
-    if (key === 'gone') response.statusCode = 404
+    if (key === 'gone' || key === 'hidden') response.statusCode = 404
     if (key === 'damaged') response.setHeader('x-amz-checksum-crc32', 'AAAAAQ==')
     fetched.push(key)
     response
@@ -74,4 +75,10 @@ test('from another service: pages, busy, gone and damaged objects, and nothing i
   fetched.length = 0
   expect((await run('import', 's3://old', 'photos', ...args)).stdout).toContain('2 there already')
   expect(fetched.sort()).toEqual(['damaged', 'gone'])
+})
+
+test('an object that is listed and cannot be found is a failure', async () => {
+  const { run } = await movingCluster()
+  const { code, stderr } = await run('import', 's3://old', 'photos', ...(await otherService(['hidden'])).args)
+  expect([code, stderr]).toEqual([1, expect.stringContaining('failed: hidden')])
 })

@@ -23,6 +23,10 @@ test('a store is imported without what it has of buckets, and exported to again'
 
   await move('export', 'photos', `${url}/back`, '--prefix', 'films/', '--verify')
   expect(await store.head('back/films/one')).toMatchObject(said)
+
+  await store.put('films/one', Buffer.alloc(2_000_000, 'film'), { ...said, expiresAtMs: undefined })
+  expect((await move('import', url, 'photos')).counts).toMatchObject({ imported: 2 })
+  expect((await photos.head('films/one'))?.expiresAtMs).toBeUndefined()
 })
 
 test('an export to a store writes into no bucket there', async () => {
