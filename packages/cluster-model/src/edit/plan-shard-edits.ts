@@ -47,10 +47,16 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
   const same = present.nodes.join() === nodes.join() && present.leaving === undefined
   const kept = `Shard ${id} existed already: only its nodes count, its size stays ${describeSize(model.size)}`
   const moved = `Its nodes were ${listIds(present.nodes)} and are ${nodes.join(',')} now`
+  const dropped = (present.leaving ?? [])
+    .filter((other) => !nodes.includes(other))
+    .map(
+      (other) =>
+        `Server ${other} was still leaving, and may have photos that no other has. If it runs, add it to the shard and drain it again`,
+    )
   return {
     writes: same ? [] : [writeShard(shards, id, { ...present, nodes: [...nodes], leaving: undefined })],
     done: [made],
-    warnings: [kept, ...(same ? [] : [moved]), ...risks],
+    warnings: [kept, ...(same ? [] : [moved]), ...dropped, ...risks],
   }
 }
 

@@ -5,6 +5,7 @@ import { codeOf } from '@backpack/protocol'
 import type { CoordinatorParts } from '../parts.js'
 import { chooseShard, type PlacementRequest } from '../placement/choose-shard.js'
 import type { ArrivingBody } from '../receive/receive-upload.js'
+import { isInShard } from './secure-copies.js'
 import type { Arrival, UploadedBlob } from './send-to-nodes.js'
 import { type StoredBlob, uploadBlob } from './upload-blob.js'
 
@@ -63,8 +64,7 @@ export class EarlyUpload {
     try {
       const request = { ...placement, onChoice: undefined, shardId: this.#shard.id }
       const shard = chooseShard(this.#parts, { ...request, sizeBytes: arriving.sizeBytes, tried: new Set() })
-      const ids = new Set(shard?.nodes.map(({ id }) => id))
-      if (this.#shard.nodes.every(({ id }) => ids.has(id))) return shard
+      if (this.#shard.nodes.every((node) => isInShard(shard, node))) return shard
       arriving.cutOff()
       return undefined
     } catch (error) {

@@ -15,7 +15,7 @@ import type { ImageFacts } from '../image-options.js'
 import type { CoordinatorParts } from '../parts.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import { type UploadEnd, UploadMoved } from '../receive/upload-counters.js'
-import { secureCopies } from './secure-copies.js'
+import { isInShard, secureCopies } from './secure-copies.js'
 import { EarlyUpload } from './early-upload.js'
 import { uploadBlob } from './upload-blob.js'
 
@@ -153,12 +153,15 @@ async function storeSomewhere(
       // In a bucket the highest version of all shards counts, and what was given up gets a tombstone.
       const newerThan = givenUp.at(-1)?.version ?? predecessor?.version
       const stored = await (sent ?? uploadBlob(parts, { shard, blob, copies, newerThan }))
-      if (haveLeft(parts, shard, stored.nodes)) {
+      // Nobody would look for a copy on a server that was drained or replaced while the blob was sent.
+      const present = parts.watch.snapshot.shards.get(shard.id)
+      const staying = stored.nodes.filter((node) => isInShard(present, node))
+      if (present === undefined || staying.length === 0) {
         tried.delete(shard.id)
         for (const version of stored.versions) givenUp.push({ shard, version })
         continue
       }
-      const nodes = await secureCopies(parts, { shard, blob, stored, copies })
+      const nodes = await secureCopies(parts, { shard: present, blob, stored, made: staying, copies })
       // In this shard the photo replaces what is left. A delete would make a node that waits for its copy say that there is none.
       const elsewhere = givenUp.filter((left) => left.shard.id !== shard.id)
       for (const left of elsewhere) parts.givenUp.add(left.shard, { path: blob.path, version: left.version })
@@ -175,12 +178,6 @@ async function storeSomewhere(
     }
   }
   throw failure ?? new ClusterError('NO_NODE_TOOK_IT', 'No node took the upload')
-}
-
-/** Whether nobody would look for a copy on any of these nodes: all were taken out of the shard while the blob was sent. */
-function haveLeft({ watch }: CoordinatorParts, { id }: Shard, nodes: readonly ServerNode[]): boolean {
-  const present = watch.snapshot.shards.get(id)?.nodes ?? []
-  return !nodes.some((node) => present.some((other) => other.id === node.id))
 }
 
 /** Whether another shard may succeed. */

@@ -10,6 +10,8 @@ export interface SecureOptions {
   readonly shard: Shard
   readonly blob: UploadedBlob
   readonly stored: StoredBlob
+  /** Those of its nodes that are still in the shard. */
+  readonly made: readonly ServerNode[]
   /** How many copies were asked for, including the first. */
   readonly copies: number | undefined
 }
@@ -21,10 +23,9 @@ export interface SecureOptions {
  */
 export async function secureCopies(
   parts: CoordinatorParts,
-  { shard, blob, stored, copies }: SecureOptions,
+  { shard, blob, stored, made, copies }: SecureOptions,
 ): Promise<readonly ServerNode[]> {
   const { version, versions } = stored
-  let made = stored.nodes
   const from = made.map(({ id }) => id)
   const lacking = shard.nodes.filter(({ id }) => !from.includes(id))
   if (lacking.length > 0) {
@@ -48,4 +49,9 @@ export async function secureCopies(
     throw new ClusterError('COPIES_MISSING', message, { copies: made.length, shard: shard.id, version })
   }
   return made
+}
+
+/** A server that was replaced has left its id to another machine. */
+export function isInShard(shard: Shard | undefined, { id, url }: ServerNode): boolean {
+  return shard?.nodes.some((node) => node.id === id && node.url === url) === true
 }

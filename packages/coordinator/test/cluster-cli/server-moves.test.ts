@@ -4,6 +4,7 @@ import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
@@ -145,4 +146,27 @@ test('the only server of a shard stays, and takes no more photos', async () => {
   expect(code).toBe(1)
   expect(stderr).toContain('it has the only copy of shard 1.\nShard 1 is read-only now.\nAdd another server')
   expect((await readCluster(tree)).shards.get('1')?.readOnly).toBe(true)
+})
+
+test('a store with a secret is asked with it whose disk it has', async () => {
+  const { run } = await startCluster()
+  const clusterSecret = 'the secret of this cluster'
+  const file = join(temporaryDirectory(), 'secret')
+  writeFileSync(file, clusterSecret, { mode: 0o600 })
+  const { store, url } = await StoreNode.start({ daemon: { clusterSecret } })
+  await store.put('a', Buffer.from('a'))
+  await store.lineage.settle('7')
+  const refusal = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
+  expect(await run('server', 'replace', '2', url)).toMatchObject(refusal('--cluster-secret-file'))
+  expect(await run('server', 'replace', '2', url, '--cluster-secret-file', file)).toMatchObject(
+    refusal('photos of server 7'),
+  )
+})
+
+test('an update of a shard says that it ends a drain', async () => {
+  const { tree, run } = await startCluster(undefined, { servers: 3 })
+  await beginDrain(tree, { id: '3', copiesMin: 2 })
+  expect((await run('shard', 'add', '1', '1,2', '1gb', '--update')).stderr).toContain(
+    'Server 3 was still leaving',
+  )
 })

@@ -1,4 +1,4 @@
-import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
+import { clusterSecretOption, type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
 import { editOptions } from './shared-options.js'
 
 const addCommand: Command = {
@@ -37,7 +37,7 @@ const replaceCommand: Command = {
     id: { type: 'string', describe: 'The server that is replaced' },
     url: { type: 'string', describe: 'Where the new machine listens: http://three:10001' },
   },
-  options: editOptions,
+  options: { ...clusterSecretOption, ...editOptions },
   examples: [
     ['$0 server replace 4 http://three:10004', 'Its disk or its machine is lost'],
     ['$0 server replace 4 http://three:10004 --dry-run', 'Only say what would be done'],

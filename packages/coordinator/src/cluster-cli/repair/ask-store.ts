@@ -1,5 +1,5 @@
 // Asks a store who it is, before it takes a place in the cluster.
-import { detailOf, lineageTarget } from '@backpack/protocol'
+import { detailOf, lineageTarget, type Secret } from '@backpack/protocol'
 import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
 import * as z from 'zod'
 
@@ -11,16 +11,20 @@ const lineageSchema = z.object({
   isEmpty: z.boolean(),
 })
 
-/** 'silent': nothing answers. 'unknown': something else than a store of this release answers. */
-export type StoreAnswer = z.output<typeof lineageSchema> | 'silent' | 'unknown'
+/** 'silent': nothing answers. 'unknown': something else than a store of this release answers. 'refusing': it needs another secret. */
+export type StoreAnswer = z.output<typeof lineageSchema> | 'silent' | 'unknown' | 'refusing'
 
-export async function askStore(node: StoreNode, signal: AbortSignal): Promise<StoreAnswer> {
-  await using client = new HttpNodeClient()
+export async function askStore(
+  node: StoreNode,
+  { signal, clusterSecret }: { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
+): Promise<StoreAnswer> {
+  await using client = new HttpNodeClient({ clusterSecret })
   try {
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(answerMs)])
     return lineageSchema.safeParse(await client.getJson(node, lineageTarget, deadline)).data ?? 'unknown'
   } catch (error) {
     signal.throwIfAborted()
+    if (detailOf(error, 'status') === 403) return 'refusing'
     return detailOf(error, 'status') === undefined ? 'silent' : 'unknown'
   }
 }

@@ -5,23 +5,32 @@ import {
   readCluster,
   replaceServer,
 } from '@backpack/cluster-model'
-import { CliError, parseArguments } from '@backpack/command-line'
+import { CliError, parseArguments, readClusterSecret } from '@backpack/command-line'
+import type { Secret } from '@backpack/protocol'
 import * as z from 'zod'
 import { askStore } from '../repair/ask-store.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
 
-const schema = z.object({ id: z.string(), url: z.string(), ...editShape })
+const schema = z.object({
+  id: z.string(),
+  url: z.string(),
+  clusterSecretFile: z.string().optional(),
+  ...editShape,
+})
 
-export function runServerReplace(given: unknown, signal: AbortSignal): Promise<number | void> {
-  const { id, url, ...args } = parseArguments(schema, given)
-  return runEdits(args, signal, [(tree, options) => replace(tree, { id, url }, { ...options, signal })])
+export async function runServerReplace(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const { id, url, clusterSecretFile, ...args } = parseArguments(schema, given)
+  const clusterSecret = await readClusterSecret(clusterSecretFile)
+  return runEdits(args, signal, [
+    (tree, options) => replace(tree, { id, url }, { ...options, signal, clusterSecret }),
+  ])
 }
 
 async function replace(
   tree: ClusterTree,
   { id, url }: { readonly id: string; readonly url: string },
-  options: EditOptions & { readonly signal: AbortSignal },
+  options: EditOptions & { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
 ): Promise<EditReport> {
   const { servers, shards } = await readCluster(tree)
   // What is wrong with the request itself is said before any store is asked.
@@ -30,9 +39,14 @@ async function replace(
   const isMoved = planned.changed && old !== undefined
   const shard = [...shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
   const [news, oldAnswer] = await Promise.all([
-    askStore({ id, url: new URL(url).origin }, options.signal),
-    isMoved ? askStore(old, options.signal) : 'silent',
+    askStore({ id, url: new URL(url).origin }, options),
+    isMoved ? askStore(old, options) : 'silent',
   ])
+  if (news === 'refusing') {
+    throw new CliError(`The store at ${url} does not say whose disk it has.`, {
+      advice: 'Give its secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.',
+    })
+  }
   const warnings: string[] = []
   if (news === 'silent')
     warnings.push(`No store answers at ${url} yet: start it there with an empty directory`)
