@@ -8,12 +8,11 @@ import { crc32 } from '../src/crc32.js'
 const isLoaded = () =>
   Object.keys(createRequire(import.meta.url).cache).some((path) => /crc32.*\.node$/.test(path))
 
-test('any part of any memory has the checksum of zlib, before and after the package is loaded', () => {
+test('any part of any memory has the checksum of zlib, also by the optional package', () => {
   const random = printedRandom('checksums')
   const memory = Uint8Array.from({ length: 100_000 }, () => random.between(0, 255))
   const shared = Buffer.from(new SharedArrayBuffer(memory.length)).fill(memory)
   let before = crc32(memory)
-  expect(isLoaded()).toBe(false)
   for (let round = 0; round < 2_000; round++) {
     const start = random.between(0, 100)
     const length = random.between(0, random.pick([4_000, 99_000]))

@@ -71,7 +71,7 @@ const upkeep: fc.Arbitrary<Upkeep> = fc.record({
   hashBits: fc.constantFrom(undefined, undefined, 2),
   /** Larger photos go straight to the end of a volume. */
   heldBytesMax: fc.constantFrom(undefined, 300),
-  /** Seldom, because its thread takes longer to start than all else. */
+  /** Seldom, because its process takes longer to start than all else. */
   nameIndex: fc.constantFrom(undefined, undefined, true, undefined, undefined),
 })
 const steps = fc.array(step, { minLength: 10, maxLength: 100, size: 'max' })

@@ -86,6 +86,12 @@ export class AnySteps {
   #path: string
   #lives = 0
   #cut: { readonly seed: number | undefined } | undefined
+  /** Whether the process died during a change. */
+  #wasChanging = false
+  /** Whether a power cut has left any part of such a change. */
+  #mayBeTorn = false
+  /** Volumes that stay because of that: an upload with a whole header and torn data looks like a photo that has decayed. */
+  readonly #torn = new Set<number>()
   #troubled = false
   #failed = false
   #store: Store | undefined
@@ -112,7 +118,7 @@ export class AnySteps {
       await this.#store?.close()
       const { problems, volumes } = await checkDirectory(this.#path)
       const emptied = emptiedVolumes(this.#path)
-      const needed = volumes.filter(({ volumeId }) => !emptied.has(volumeId))
+      const needed = volumes.filter(({ volumeId }) => !emptied.has(volumeId) && !this.#torn.has(volumeId))
       const all = [...problems, ...needed.flatMap((volume) => volume.problems)]
       if (all.length > 0) throw new Error(`The checker finds ${all.join('; ')}`)
     } finally {
@@ -166,7 +172,11 @@ export class AnySteps {
     const endChanges = this.#changeMeanwhile(meanwhile)
     try {
       const { volumes } = await store.compact({ garbageRatioMin })
-      const left = volumes.find(({ outcome }) => outcome !== 'removed')
+      for (const { volumeId, outcome, damagedNeedles } of this.#mayBeTorn ? volumes : []) {
+        const hasGap = store.recovery.some((each) => each.volumeId === volumeId && each.damagedRegions > 0)
+        if (outcome === 'damaged' && damagedNeedles === 0 && hasGap) this.#torn.add(volumeId)
+      }
+      const left = volumes.find(({ outcome, volumeId }) => outcome !== 'removed' && !this.#torn.has(volumeId))
       if (left !== undefined && !this.#troubled) throw new Error(`A volume stays: ${JSON.stringify(left)}`)
     } catch (error) {
       // Erasing compacts, too.
@@ -217,6 +227,7 @@ export class AnySteps {
         expected.acknowledge(name, done, version)
       }
     } catch (error) {
+      this.#wasChanging ||= this.#process.killed
       if (this.#process.killed || this.#failed) return
       const isGone = error instanceof StoreError && error.code === 'VERSION_GONE'
       if (!this.#troubled && !isGone) throw error
@@ -292,12 +303,14 @@ export class AnySteps {
     if (this.#process.killed && this.#cut !== undefined) {
       const path = this.#nextPath()
       const { seed } = this.#cut
+      this.#mayBeTorn ||= this.#wasChanging && seed !== undefined
       this.#system.powerCut(path, seed === undefined ? undefined : new SeededRandom(seed))
       rmSync(this.#path, { recursive: true })
       this.#path = path
       this.#system = new LosingDisk(path, 'none', this.#disk)
     }
     this.#cut = undefined
+    this.#wasChanging = false
     this.#process = new KillableFiles(this.#system)
     this.#failed = false
   }
