@@ -42,7 +42,10 @@ test('a shard is not compared again and again if a store does not take what came
         ? Promise.reject(new Error('No space left on device'))
         : client.post(node, target, signal),
   }
-  const { reports } = start(await openTree(), { nodes: refusing, limits: { retryMsMin: neverMs } })
+  const { reports } = start(await openTree(), {
+    nodes: refusing,
+    limits: { retryMsMin: neverMs, retryMsMax: neverMs },
+  })
   await until(() => reports.length > 0, 'the shard was compared')
   await delay(someTimeMs)
   expect(reports.length).toBeLessThan(5)

@@ -82,7 +82,7 @@ test('a repair that fails because a node was restarted meanwhile goes on at once
     (await tree.get('/lineage/2'))?.data.includes(two.store.lineage.report().run) === true
   let tries = 0
   start(tree, {
-    limits: { retryMsMin: neverMs },
+    limits: { retryMsMin: neverMs, retryMsMax: neverMs },
     copyTask: async (task, signal) => {
       if (tries++ > 0) return copyTask(task, signal)
       await two.restart()
