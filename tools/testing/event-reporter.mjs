@@ -54,7 +54,7 @@ export class EventReporter {
    * @param {readonly import('vitest').SerializedError[]} unhandledErrors
    */
   onTestRunEnd(_modules, unhandledErrors) {
-    tell({ kind: 'finish', errors: unhandledErrors.map(describeError) })
+    tell({ kind: 'finish', errors: unhandledErrors.map(describeUnhandled) })
   }
 }
 
@@ -64,6 +64,14 @@ function describeErrors(module) {
   return [module, ...suites].flatMap((each) =>
     each.errors().map((error) => ({ reason: describeError(error) })),
   )
+}
+
+/** Its stack seldom leads to a test. @param {import('vitest').SerializedError} error */
+function describeUnhandled(error) {
+  const ran = [error['VITEST_TEST_PATH'], error['VITEST_TEST_NAME']].filter(
+    (part) => typeof part === 'string',
+  )
+  return `${ran.length === 0 ? '' : `during or after ${ran.join(' › ')}\n`}${describeError(error)}`
 }
 
 /** @param {TestCase} test */

@@ -18,12 +18,17 @@ describe.each([1, 3])('with %i servers', (count) => {
   test('of many tasks, those who listen are told until all are claimed', async () => {
     const key = servers.newKey()
     const [queue, ...others] = [1, 2, 3].map(() => servers.open({ key }))
-    const claimed = others.map((other) => {
-      const claims: Claim[] = []
-      other.onTask(() => void other.claim({ limit: 2, leaseMs: 60_000 }).then((some) => claims.push(...some)))
-      return claims
-    })
+    const claims: Claim[] = []
+    const calls: Promise<unknown>[] = []
+    const ends = others.map((other) =>
+      other.onTask(() => {
+        calls.push(other.claim({ limit: 2, leaseMs: 60_000 }).then((some) => claims.push(...some)))
+      }),
+    )
     await queue?.push(copyTasks(20))
-    await until(() => claimed.flat().length === 20, 'all are claimed')
+    await until(() => claims.length === 20, 'all are claimed')
+    // The last full claim rings once more. The call that follows must end before the servers do.
+    for (const end of ends) end()
+    await Promise.all(calls)
   })
 })
