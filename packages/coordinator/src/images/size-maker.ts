@@ -71,7 +71,7 @@ export class SizeMaker {
     if (error !== undefined && performance.now() - atMs < (pausesMs[codeOf(error) ?? ''] ?? 0)) throw error
     let begun = this.#underWay.get(id)
     if (begun === undefined) {
-      const turn = { isUrgent }
+      const turn = { isUrgent, photoId: `${original.shard.id} ${original.photo.name}` }
       begun = {
         turn,
         picture: this.#findOrMake(original, size, turn).finally(() => this.#underWay.delete(id)),

@@ -120,3 +120,12 @@ test('work that takes too long is ended, and past the queue the answer is 503', 
   )
   for (const { headers } of answers) expect(Number(headers['retry-after'])).toBeGreaterThan(0)
 })
+
+test('the sizes of one slow picture leave a process and places in the queue to others', async () => {
+  const { photos, get } = await smallImages({ limits: { workers: 2, waitingMax: 2, waitMs: 30_000 } })
+  await photos.put('slow.svg', slowDrawing)
+  await photos.put('a', await jpegOf(400, 200))
+  const slow = [1, 2, 3, 4, 5].map((more) => shown(get(`/photos/slow.svg?w=${1_990 + more}`)))
+  expect(await Promise.race(slow)).toBe('503 COORDINATOR_BUSY')
+  expect(await shown(get('/photos/a?w=10'))).toBe('jpeg 10x5')
+})

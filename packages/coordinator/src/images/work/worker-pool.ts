@@ -6,6 +6,8 @@ import { Worker } from './worker.js'
 export interface Turn {
   /** Whether somebody waits for the result. After a change, call hurry(). */
   isUrgent: boolean
+  /** The same for all sizes of a photo. Nobody knows beforehand how slow it is, so they leave a process and places to others. */
+  readonly photoId?: string
 }
 
 interface Waiting {
@@ -22,6 +24,7 @@ export class WorkerPool {
   readonly #all: readonly Worker[]
   readonly #free: Worker[]
   #waiting: Waiting[] = []
+  readonly #working = new Set<Turn>()
   #inBackground = 0
   #closed = false
 
@@ -40,9 +43,11 @@ export class WorkerPool {
     return new Promise((resolve, reject) => {
       const refuse = () =>
         reject(new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait to be made: try again'))
-      const alike = this.#waiting.filter((other) => other.turn.isUrgent === turn.isUrgent).length
-      if (this.#closed || alike >= (turn.isUrgent ? this.#limits.waitingMax : backgroundWaitingMax))
-        return refuse()
+      const alike = this.#waiting
+        .map((other) => other.turn)
+        .filter((other) => other.isUrgent === turn.isUrgent)
+      const places = turn.isUrgent ? this.#limits.waitingMax : backgroundWaitingMax
+      if (this.#closed || alike.length >= places || countOfPhoto(turn, alike) >= places / 2) return refuse()
       this.#waiting.push({ turn, refuse, begin: (worker) => resolve(this.#lend(worker, turn, work)) })
       this.hurry()
     })
@@ -52,7 +57,10 @@ export class WorkerPool {
   hurry(): void {
     while (this.#free.length > 0) {
       const mayIdle = this.#inBackground < Math.max(1, Math.floor(this.#all.length / 2))
-      const next = this.#waiting.find(({ turn }) => turn.isUrgent) ?? (mayIdle ? this.#waiting[0] : undefined)
+      const urgent = this.#waiting.filter(({ turn }) => turn.isUrgent)
+      const next = (urgent.length === 0 && mayIdle ? this.#waiting : urgent).find(({ turn }) =>
+        this.#mayBegin(turn),
+      )
       if (next === undefined) break
       this.#take(next).begin(this.#free.pop() as Worker)
     }
@@ -68,6 +76,12 @@ export class WorkerPool {
     for (const worker of this.#all) worker.stop()
   }
 
+  /** What is made of a photo in the background does not hold back a size that somebody waits for. */
+  #mayBegin(turn: Turn): boolean {
+    const others = [...this.#working].filter((other) => other.isUrgent || !turn.isUrgent)
+    return countOfPhoto(turn, others) < Math.max(1, this.#all.length - 1)
+  }
+
   #take(waiting: Waiting): Waiting {
     clearTimeout(waiting.timer)
     this.#waiting = this.#waiting.filter((other) => other !== waiting)
@@ -76,17 +90,24 @@ export class WorkerPool {
 
   async #lend<Result>(
     worker: Worker,
-    { isUrgent }: Turn,
+    turn: Turn,
     work: (worker: Worker) => Promise<Result>,
   ): Promise<Result> {
+    const { isUrgent } = turn
     if (!isUrgent) this.#inBackground++
+    this.#working.add(turn)
     try {
       return await work(worker)
     } finally {
       if (!isUrgent) this.#inBackground--
+      this.#working.delete(turn)
       if (this.#closed) worker.stop()
       this.#free.push(worker)
       this.hurry()
     }
   }
+}
+
+function countOfPhoto({ photoId }: Turn, others: readonly Turn[]): number {
+  return photoId === undefined ? 0 : others.filter((other) => other.photoId === photoId).length
 }
