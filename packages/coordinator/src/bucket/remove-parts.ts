@@ -21,7 +21,10 @@ export async function removeUnusedParts(
 ): Promise<boolean> {
   const prefix = folderOfUpload(scope.bucketName, uploadId)
   const name = given ?? (await nameInList(scope, uploadId))
-  const used = name === undefined ? noneIfYoung(scope, uploadId) : await usedIds(scope, { uploadId, name })
+  const used =
+    name === undefined
+      ? noneIfYoung(scope, uploadId)
+      : await usedIds(scope, { uploadId, name }, { isSweep: given === undefined })
   const nodes = bucketOf(scope).shards.flatMap((shard) => shard.nodes)
   const incomplete = await Promise.all(nodes.map(({ id }) => scope.parts.alarms.isIncomplete(id)))
   if (used === undefined || incomplete.includes(true)) return false
@@ -49,18 +52,21 @@ async function nameInList(scope: BucketScope, uploadId: string): Promise<string 
   return list && (await readPartList(scope, { uploadId, listId: list.name.slice(prefix.length) })).name
 }
 
-/** Undefined as long as somebody may still complete the upload. */
+/** Undefined as long as somebody may still complete the upload, or read the photo. */
 async function usedIds(
   scope: BucketScope,
   upload: { readonly uploadId: string; readonly name: string },
+  { isSweep }: { readonly isSweep: boolean },
 ): Promise<Set<string> | undefined> {
+  const isRecent = (version: string) => Date.now() - msOfVersion(version) < scope.parts.limits.partsGraceMs
   const { newest: record } = await findSurely(scope, recordNameOf(scope, upload))
-  const closedAtMs = record === undefined ? 0 : msOfVersion(record.version)
-  if (isLive(record) || Date.now() - closedAtMs < scope.parts.limits.partsGraceMs) return undefined
+  if ((record !== undefined && isRecent(record.version)) || isLive(record)) return undefined
   const { newest } = await findSurely(scope, storedNameOf(scope, upload.name))
   if (newest === undefined) return noneIfYoung(scope, upload.uploadId)
   const pointer = newest.blob && pointerIn(newest.blob)
-  if (pointer?.uploadId !== upload.uploadId) return new Set()
+  // Whoever released the parts has waited already. The sweep comes at any time.
+  if (pointer?.uploadId !== upload.uploadId)
+    return isSweep && isRecent(newest.version) ? undefined : new Set()
   const { parts } = await readPartList(scope, pointer)
   return new Set([listPrefix + pointer.listId, ...parts.map(({ id }) => id)])
 }

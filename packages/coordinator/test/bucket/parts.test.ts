@@ -1,4 +1,4 @@
-import { namespaceOf } from '@backpack/protocol'
+import { msOfVersion, namespaceOf } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
@@ -133,6 +133,20 @@ test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', 
   await nodes.get('11')!.store.delete('-/b/photos/unnoticed')
   await until(async () => (await storedParts(cluster)) === 'aged kept list', 'the other parts are gone')
   expect(await textOf(photos, 'kept')).toBe('kept')
+})
+
+test('the sweep leaves the parts of a replaced photo to those who still read it', async () => {
+  const limits = { partsGraceMs: 1_000, partUploadMs: 5_000, partsSweepEveryMs: 100 }
+  const cluster = await bucketCluster({ nodesPerShard: [1], limits })
+  const { photos } = cluster
+  await photos.list()
+  const { upload, parts } = await uploadOf(photos, 'a', ['old'])
+  await photos.uploads.complete(upload, parts)
+  await uploadOf(photos, 'b', ['abandoned'])
+  await until(async () => (await storedParts(cluster)) === 'list old', 'the sweep has come so far')
+  const { version } = await photos.put('a', Buffer.from('new'))
+  await until(async () => (await storedParts(cluster)) === '', 'the parts are gone')
+  expect(Date.now()).toBeGreaterThanOrEqual(msOfVersion(version) + limits.partsGraceMs)
 })
 
 test('a body that is too large for a needle is stored in parts, if it has its length', async () => {
