@@ -6,6 +6,9 @@ import { lacksDetails, type PhotoDetails } from '../client/photo-details.js'
 import { type ImportItem, smallBytesMax } from './import-source.js'
 import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './import-target.js'
 
+/** These say nothing about a photo, so the target may know better. */
+const vagueType = /^[^/]*$|\/(?:\*|octet-stream|x-www-form-urlencoded)/i
+
 export interface ImportBlobOptions {
   readonly target: ImportTarget
   readonly keep: boolean
@@ -62,9 +65,11 @@ async function storeBlob(
     const checksum =
       small === undefined ? (item.checksum ?? (await checksumOf(item.open(), signal))) : crc32(small)
     if (checksum === present.checksum) {
-      // A store or bucket would have named an end. A plain file cannot.
+      // A store or bucket would have named an end and a type. A plain file cannot.
       const isEndLifted = isFromService && about.end === undefined && present.expiresAtMs !== undefined
-      if (keep || !(isEndLifted || lacksDetails(present, about)))
+      const isRetyped =
+        isFromService && !vagueType.test(about.contentType ?? '') && about.contentType !== present.contentType
+      if (keep || !(isEndLifted || isRetyped || lacksDetails(present, about)))
         return { outcome: 'present', checksum, shardId }
       if (!isEndLifted) about = addedTo(present, about)
     }

@@ -54,3 +54,15 @@ test('it says what to do about a store with a secret, a stopped one, and a coord
   expect(await run('import', old.url, 'photos')).toMatchObject(refusal('cannot be reached'))
   expect(await run('import', url, 'photos')).toMatchObject(refusal('s3://<bucket>'))
 })
+
+test('a type that was corrected at the source is copied, and one that says nothing is not', async () => {
+  const { move, photos } = await movingCluster()
+  const { store, url } = await StoreNode.start()
+  const types = []
+  for (const contentType of ['text/plain', 'image/png', 'application/octet-stream']) {
+    await store.put('a', Buffer.from('photo'), { contentType })
+    await move('import', url, 'photos')
+    types.push((await photos.head('a'))?.contentType)
+  }
+  expect(types).toEqual(['text/plain', 'image/png', 'image/png'])
+})
