@@ -69,7 +69,8 @@ describe('a store with a new disk, while the model has the UUID of the old one',
     const options = { repairEveryMs: 3_600_000, repairLimits: { lookEveryMs: 20 } }
     const limits = { pauseMsMin: 3_600_000, pauseMsMax: 3_600_000 }
     const replicator = await cluster.replicate({ clusterSecret, limits, ...options })
-    await cluster.queue.push([cluster.copyTask('missed')])
+    // Another photo, so that only a repair can bring the missed one.
+    await cluster.upload('refused', patternBytes(1_000, 2), { version: versionOfNow() })
     await until(
       async () => (await replicator.stats()).awayNodes.includes('2'),
       'the store has refused a copy',

@@ -81,15 +81,17 @@ export class NodeWatch {
   }
 }
 
-/** The store answers after `waitMs`. Never rejects. */
+/** The store answers after `waitMs`. Never rejects: `onSilent` is told why there is no answer. */
 export async function askForNews(
   { nodes, node }: Pick<NodeWatchParts, 'nodes' | 'node'>,
-  { waitMs, signal }: { waitMs: number; signal: AbortSignal },
+  { waitMs, signal, onSilent }: { waitMs: number; signal: AbortSignal; onSilent?: (error: unknown) => void },
 ): Promise<NodeNews> {
   try {
     const answer = await nodes.getJson(node, `${lineageTarget}?wait=${waitMs}`, signal)
     return reportSchema.safeParse(answer).data ?? 'unknown'
   } catch (error) {
-    return detailOf(error, 'status') === 404 ? 'unknown' : 'silent'
+    if (detailOf(error, 'status') === 404) return 'unknown'
+    onSilent?.(error)
+    return 'silent'
   }
 }

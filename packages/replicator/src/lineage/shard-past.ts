@@ -92,16 +92,18 @@ export class ShardPast {
 
   /**
    * Nodes with the disk of another shard. They must not be compared: their photos would go to the wrong shard. All are asked now, because a
-   * disk may have been swapped since they last said what they are.
+   * disk may have been swapped since they last said what they are. For the same reason those that are `silent` now must stay out.
    */
-  async findMisplaced(signal: AbortSignal): Promise<ReadonlySet<string>> {
-    const found = new Set(this.#having('misplaced'))
-    const ask = async ({ node }: KnownNode) => {
-      const news = await askForNews({ nodes: this.#parts.nodes, node }, { waitMs: 0, signal })
-      if (isReport(news) && news.node !== undefined && this.#isForeign(news.node)) found.add(node.id)
+  async findMisplaced({ nodes }: Pick<Shard, 'nodes'>, signal: AbortSignal) {
+    const misplaced = new Set(this.#having('misplaced'))
+    const silent = new Map<string, unknown>()
+    const ask = async (node: ServerNode) => {
+      const onSilent = (error: unknown) => silent.set(node.id, error)
+      const news = await askForNews({ nodes: this.#parts.nodes, node }, { waitMs: 0, signal, onSilent })
+      if (isReport(news) && news.node !== undefined && this.#isForeign(news.node)) misplaced.add(node.id)
     }
-    await Promise.all([...this.#known.values()].map(ask))
-    return found
+    await Promise.all(nodes.filter(({ id }) => !misplaced.has(id)).map(ask))
+    return { misplaced, silent }
   }
 
   /** Nodes that may have photos that were deleted since their backup. */

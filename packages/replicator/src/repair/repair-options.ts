@@ -39,6 +39,8 @@ export interface RepairOptions {
   readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined
   /** Nodes that came back from a backup, and how to delete a photo there. Default: there are none. */
   readonly putBack?: { readonly nodeIds: ReadonlySet<string>; readonly forget: CopyTask } | undefined
+  /** The errors of nodes that count as unreachable from the start, by id. */
+  readonly silent?: ReadonlyMap<string, unknown>
   /** Only these nodes get what they lack. Default: all nodes do. */
   readonly mended?: ReadonlySet<string> | undefined
   /** Finds the differences, but copies nothing. */

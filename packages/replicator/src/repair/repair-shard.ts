@@ -47,6 +47,7 @@ class ShardRepair {
     this.#options = options
     this.#limits = { ...repairLimits, ...options.limits }
     const leaveOut = (nodeId: string, reason: string) => this.#unreachable.set(nodeId, reason)
+    for (const [nodeId, error] of options.silent ?? []) leaveOut(nodeId, messageOf(error))
     this.#tasks = new RepairTasks({ ...this.#limits, copyTask, copyTogether, signal, leaveOut })
     if (options.progress !== undefined) options.progress.counts = this.#tasks.counts
   }

@@ -26,7 +26,11 @@ export interface ShownRepair {
   readonly mayWrite: () => boolean
 }
 
+type Results = Partial<Pick<RepairState, 'last' | 'lastDryRun'>>
+
 interface Shown extends ShownRepair {
+  /** Of repairs that ended before it was their turn to be written. */
+  readonly earlier: Results
   result?: RepairResult
 }
 
@@ -58,7 +62,8 @@ export class RepairStates {
 
   /** From now on the progress is written when it is its turn. */
   begin(repair: ShownRepair): void {
-    this.#shown.set(repair.shardId, repair)
+    const before = this.#shown.get(repair.shardId)
+    this.#shown.set(repair.shardId, { ...repair, earlier: before === undefined ? {} : resultsOf(before) })
     this.#timer ??= setInterval(() => void this.#writeNext(), this.#parts.writeEveryMs).unref()
   }
 
@@ -107,10 +112,11 @@ export class RepairStates {
     }
     if (!mayWrite()) return
     const { phase, ...figures } = progress.figures()
+    const results = resultsOf(shown)
     const isDone = result !== undefined
     try {
       const { last, lastDryRun } = (await this.read(shardId)) ?? {}
-      const ended = dryRun ? { last, lastDryRun: result ?? lastDryRun } : { last: result ?? last, lastDryRun }
+      const ended = { last, lastDryRun, ...results }
       const state: RepairState = {
         ...{ phase: isDone ? 'done' : phase, by: thisProcess, dryRun, ...figures, ...ended },
         ...{ startedAtMs: progress.startedAtMs, updatedAtMs: Date.now() },
@@ -121,4 +127,9 @@ export class RepairStates {
       this.#parts.log.info({ err, shard: shardId }, 'the state of a repair was not written')
     }
   }
+}
+
+function resultsOf({ earlier, result, dryRun }: Shown): Results {
+  if (result === undefined) return earlier
+  return dryRun ? { ...earlier, lastDryRun: result } : { ...earlier, last: result }
 }

@@ -140,7 +140,7 @@ export class ShardRepairs {
     { beforeMs, isAsked = false, onlyTo, dryRun = false }: RepairKind,
   ): Promise<Compared & { readonly result: RepairResult | undefined }> {
     const whole = (await this.#options.prepare?.(given, leadership.signal)) ?? given
-    const misplaced = await leadership.past.findMisplaced(leadership.signal)
+    const { misplaced, silent } = await leadership.past.findMisplaced(whole, leadership.signal)
     const leaving = whole.leaving ?? []
     const shard = { ...whole, nodes: [...whole.nodes, ...leaving].filter(({ id }) => !misplaced.has(id)) }
     const mended = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
@@ -157,7 +157,7 @@ export class ShardRepairs {
     const putBack = { nodeIds: leadership.past.putBack(), forget: (task: Task) => this.#forget(shard, task) }
     const report = await repairShard({
       ...{ shard, nodes, beforeMs, copyTask, copyTogether, keepsDetails, tombstones, putBack },
-      ...{ mended, dryRun, progress, signal, mayGoOn, limits },
+      ...{ silent, mended, dryRun, progress, signal, mayGoOn, limits },
     }).catch(async (error: unknown) => {
       await this.#states.leave(shard.id)
       throw error

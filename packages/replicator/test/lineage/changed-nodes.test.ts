@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
 import { begin, snapshotOf } from '../repair/loop-of-stores.js'
-import { contentsOf, hoursAgo, startNodes } from '../repair/store-nodes.js'
+import { contentsOf, hoursAgo, openClient, startNodes } from '../repair/store-nodes.js'
 
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 1_100
@@ -130,7 +130,7 @@ test('the disk of another shard is not mixed with this one', async () => {
   await cp(three.path, two.path, { recursive: true, preserveTimestamps: true })
   await two.restart()
   await until(async () => (await pastOf('2'))?.problem === 'misplaced', 'the wrong disk is noticed')
-  await until(() => two.store.lineage.isSilent, 'it is silent')
+  await until(() => two.store.lineage.isMisplaced, 'it knows that')
   await delay(200)
   expect(await one.read('only here')).toBeUndefined()
   expect(await settled()).toBe(false)
@@ -204,4 +204,21 @@ test('while a node has the disk of another shard, the others keep their tombston
   await until(() => reports.filter(({ shard }) => shard === '1').length > 4, 'the shard was compared')
   expect(loop.tombstonesStay['1']).toBe('server 3 has the disk of another shard')
   expect([one, two].map(({ store }) => store.tombstones.safeBeforeMs)).toEqual([0, 0])
+})
+
+test('a node that does not say whose disk it has takes no part in a repair', async () => {
+  const nodes = await startNodes(2)
+  await nodes[1].store.put('foreign', Buffer.from('x'), { version: 7n << 16n })
+  const { openTree, start } = await begin(nodes)
+  // As if it came up right after the question.
+  const client = openClient()
+  const getJson = client.getJson.bind(client)
+  client.getJson = (node, target, signal) =>
+    node.id === '2' && target.startsWith('/-/lineage')
+      ? Promise.reject(new Error('not up yet'))
+      : getJson(node, target, signal)
+  const { reports } = start(await openTree(), { nodes: client, repairEveryMs: 20 })
+  await until(() => reports.length > 0, 'the shard is compared')
+  expect(await nodes[0].read('foreign')).toBeUndefined()
+  expect(reports[0]).toMatchObject({ complete: false, unreachable: [{ nodeId: '2', reason: 'not up yet' }] })
 })

@@ -125,3 +125,20 @@ test('repairs that nobody asked for are not written one by one', async () => {
   expect(await stateOf(tree)).toMatchObject({ last: { equal: true } })
   expect((await tree.get('/repair-state/1'))?.version).toBe(0)
 })
+
+test('a result that is not written yet outlives a repair that ends early', async () => {
+  const { start, openTree } = await begin(await startNodes(2))
+  const tree = await openTree()
+  let closing: Promise<void> | undefined
+  const { loop, reports } = start(tree, {
+    repairEveryMs: 20,
+    limits: { writeStateEveryMs: 3_600_000 },
+    prepare(shard) {
+      if (reports.length > 0) closing ??= Promise.resolve().then(() => loop.close())
+      return Promise.resolve(shard)
+    },
+  })
+  await until(() => closing !== undefined, 'the second round begins')
+  await closing
+  expect(await stateOf(tree)).toMatchObject({ last: { equal: true } })
+})
