@@ -1,5 +1,5 @@
 // What the file system knows of the volumes: when they were last changed, and since when each file exists.
-import { existsSync } from 'node:fs'
+import { existsSync, type Stats } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Volume } from '../volume/volume.js'
@@ -23,11 +23,13 @@ export type VolumeFiles = ReadonlyMap<string, FileTimes>
 export async function lookAtVolumeFiles(directory: string): Promise<VolumeFiles> {
   const files = new Map<string, FileTimes>()
   if (!existsSync(directory)) return files
-  for (const name of ['.', ...(await volumesIn(directory))]) {
-    const { ino: inode, birthtimeMs, ctimeMs, mtimeMs } = await stat(join(directory, name))
-    // Where the time of creation is unknown, Node gives 0 or the time of the last change.
-    const isKnown = birthtimeMs > 0 && birthtimeMs !== ctimeMs
-    const existsSinceMs = isKnown ? Math.floor(birthtimeMs) : undefined
+  const found: [string, Stats][] = []
+  for (const name of ['.', ...(await volumesIn(directory))])
+    found.push([name, await stat(join(directory, name))])
+  // Where the time of creation is unknown, Node gives 0 or the time of the last change. For one file, a quick copy gives the same.
+  const isKnown = found.some(([, { birthtimeMs, ctimeMs }]) => birthtimeMs !== ctimeMs)
+  for (const [name, { ino: inode, birthtimeMs, mtimeMs }] of found) {
+    const existsSinceMs = isKnown && birthtimeMs > 0 ? Math.floor(birthtimeMs) : undefined
     files.set(name, { inode, existsSinceMs, changedAtMs: Math.floor(mtimeMs) })
   }
   return files

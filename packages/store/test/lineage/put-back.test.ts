@@ -1,10 +1,12 @@
 // A store whose directory was put back from a backup must not serve what its cluster has deleted since.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { cp, rm } from 'node:fs/promises'
+import { cp, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { StoreOptions } from '../../src/index.js'
+import { lookAtVolumeFiles } from '../../src/lineage/volume-files.js'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
@@ -143,4 +145,11 @@ test('a restart after compaction has removed the newest volume continues as well
   await first.close()
   const report = (await openStore({ path })).lineage.report()
   expect(report.openedWithChangeMs).toBeGreaterThanOrEqual(changedAtMs)
+})
+
+test('a file that was copied within one tick of the clock has its time of creation, too', async () => {
+  const folder = temporaryDirectory()
+  await delay(50)
+  await writeFile(join(folder, '00000001.volume'), '', { flag: 'wx' })
+  expect((await lookAtVolumeFiles(folder)).get('00000001.volume')?.existsSinceMs).toBeGreaterThan(0)
 })
