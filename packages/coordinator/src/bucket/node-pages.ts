@@ -87,6 +87,7 @@ async function askPages(
   const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
   const ask = async (node: ServerNode) => text(await nodes.getStream(node, `/-/names?${query.toString()}`))
   const deadlineMs = performance.now() + limits.nameIndexMs
+  let wasSilent = false
   while (true) {
     const askedAtMs = performance.now()
     const asked = await askShards(scope.parts, bucketOf(scope).shards, ask)
@@ -96,8 +97,8 @@ async function askPages(
       const message = `Shard ${away[0]?.id} cannot list names. ${String(detailOf(cause, 'said'))}`
       throw new ClusterError('NOT_CONFIGURED', message, { cause })
     }
-    // A busy store can be silent for a while when it starts its index.
-    const wasSilent = away.length > 0 && performance.now() - askedAtMs > silentMs
+    // A busy store can be silent for a while when it starts its index. Then it counts as down until the next probe.
+    wasSilent = away.length > 0 && (wasSilent || performance.now() - askedAtMs > silentMs)
     if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent) || performance.now() > deadlineMs) {
       if (needs === 'every shard') requireEveryShard(asked)
       if (needs === 'every node') requireEveryNode(asked)
