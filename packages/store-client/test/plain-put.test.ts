@@ -110,7 +110,7 @@ test('an answer that breaks off is a failure of the node', async () => {
 
 test('a node that falls silent is away, and is asked once', async () => {
   let asked = 0
-  const { node, put } = await start(() => asked++, { idleMs: 250 })
+  const { node, put } = await start(() => asked++, { idleMs: 2_000 })
   await expect(put()).rejects.toMatchObject(away)
   expect(asked).toBe(1)
   const takesNothing = put(Buffer.alloc(20_000_000), { version: undefined })

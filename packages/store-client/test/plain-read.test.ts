@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { KnownHeads, type PlainClient, readPlainly, StoreRequests } from '../src/index.js'
 
 /** Calls `answer` for each request, with how many came on its connection before. */
-async function nodeThat(answer: (socket: Socket, before: number) => void) {
+async function nodeThat(answer: (socket: Socket, before: number) => void, silenceMsMax = 60_000) {
   let connections = 0
   const server = createServer((socket) => {
     connections++
@@ -14,7 +14,7 @@ async function nodeThat(answer: (socket: Socket, before: number) => void) {
     socket.on('data', () => answer(socket, count++))
   })
   const port = await listenOnFreePort(server)
-  const stores = new StoreRequests({ connectionsPerNodeMax: 4, connectMs: 2_000, silenceMsMax: 500 })
+  const stores = new StoreRequests({ connectionsPerNodeMax: 4, connectMs: 60_000, silenceMsMax })
   onTestFinished(() => stores.close())
   return { node: { id: '1', url: `http://127.0.0.1:${port}` }, stores, connections: () => connections }
 }
@@ -79,7 +79,7 @@ test('a connection that its node has closed meanwhile costs no answer', async ()
 test('a node that falls silent is asked once', async () => {
   const node = await nodeThat((socket, before) => {
     if (before === 0) socket.write(`${head(4)}meow`)
-  })
+  }, 3_000)
   expect((await read(node)).end).toEqual(whole)
   expect((await read(node)).end).toMatchObject({ outcome: 'failed', status: undefined })
   expect(node.connections()).toBe(1)
@@ -112,7 +112,7 @@ test.each([
 })
 
 test('a node that says nothing, and one that sends too much, have failed', async () => {
-  const silent = await nodeThat(() => undefined)
+  const silent = await nodeThat(() => undefined, 500)
   expect((await read(silent)).end).toMatchObject({ outcome: 'failed', status: undefined })
   const talkative = await nodeThat((socket) => socket.write(`${head(4)}meow meow`))
   expect((await read(talkative)).end).toMatchObject({ outcome: 'failed', status: 200 })

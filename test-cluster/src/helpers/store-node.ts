@@ -1,6 +1,7 @@
 import { type Daemon, type DaemonOptions, startDaemon, Store, type StoreOptions } from '@backpack/store'
 import { pino } from 'pino'
 import { onTestFinished } from 'vitest'
+import { freePort } from '../servers/free-port.js'
 import { temporaryDirectory } from './temporary-directory.js'
 
 export interface StoreNodeOptions {
@@ -28,6 +29,8 @@ export class StoreNode {
   /** Runs on a free port until the test ends. */
   static async start(options: StoreNodeOptions = {}): Promise<StoreNode> {
     const node = new StoreNode(options)
+    // Nobody else may take it while the node is stopped.
+    node.#port = await freePort()
     await node.restart()
     return node
   }

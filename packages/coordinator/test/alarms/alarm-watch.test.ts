@@ -50,6 +50,8 @@ test('a node that goes down has an alarm, and all photos of its shard have too f
 
   await cluster.node('12').stop()
   await untilSeen(cluster, '12', 'down')
+  // An upload during a round of statistics counts twice for a moment.
+  await until(async () => (await show(cluster)).shards[0]?.photos === 3, 'the count has settled')
   const { alarms, underReplicated, shards } = await show(cluster)
   expect(alarms).toMatchObject([
     { code: 'NODE_DOWN', shard: '1', node: '12', sinceMs: expect.any(Number) as number },

@@ -5,10 +5,10 @@ import { text } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
 import type { Bucket, PageOptions } from '../../src/bucket/bucket.js'
 import { Coordinator } from '../../src/coordinator.js'
-import { type ClusterPlan, smallCluster, untilSeen } from '../helpers/small-cluster.js'
+import { type ClusterPlan, patientLimits, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 export async function bucketCluster({ shardIds, ...plan }: ClusterPlan & { shardIds?: string[] } = {}) {
-  const limits = { nameIndexMs: 60_000, ...plan.limits }
+  const limits = { ...patientLimits, nameIndexMs: 60_000, ...plan.limits }
   const cluster = await smallCluster({ nodesPerShard: [2, 2], ...plan, limits })
   const { tree, queue, coordinator, nodes } = cluster
   await addBucket(tree, { name: 'photos', shardIds })

@@ -52,6 +52,9 @@ export interface SmallCluster {
 
 const gibibyte = 2 ** 30
 
+/** The stores share the process of the coordinator. When that stalls on a busy machine, they must not count as down. */
+export const patientLimits = { probeAnswerMs: 10_000, statsAnswerMs: 10_000, furtherCopiesMs: 10_000 }
+
 export async function smallCluster(plan: ClusterPlan = {}): Promise<SmallCluster> {
   const {
     nodesPerShard = [2],
@@ -90,7 +93,7 @@ export async function smallCluster(plan: ClusterPlan = {}): Promise<SmallCluster
     cluster: tree,
     queue: wrapQueue?.(queue) ?? queue,
     spoolDirectory,
-    limits: { checkEveryMs: 20, probeFailedEveryMs: 50, drainMs: 2_000, ...limits },
+    limits: { checkEveryMs: 20, probeFailedEveryMs: 50, drainMs: 2_000, ...patientLimits, ...limits },
     ...options,
   })
   const listening = await coordinator.listen({ host: '127.0.0.1', port: 0 })

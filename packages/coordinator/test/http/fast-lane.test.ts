@@ -56,13 +56,22 @@ async function outcomeOf(port: number, [title, , ...parts]: Entry) {
 
 async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promise<void> {
   const ports = await bothLanes(cluster)
-  const handedOver = vi.spyOn(LaneConnections.prototype, 'handOver')
+  /** By port, because the stores have lanes, too. */
+  const handedOver = new Set<number | undefined>()
+  const { handOver } = LaneConnections.prototype
+  const spy = vi.spyOn(LaneConnections.prototype, 'handOver').mockImplementation(function (
+    this: unknown,
+    ...args
+  ) {
+    handedOver.add(args[0].socket.localPort)
+    handOver.apply(this, args)
+  })
   const wrong: string[] = []
   for (const entry of entries) {
     const expected = await outcomeOf(ports.slow, entry)
-    handedOver.mockClear()
+    handedOver.clear()
     const found = await outcomeOf(ports.fast, entry)
-    const lane = handedOver.mock.calls.length === 0 ? 'fast' : 'slow'
+    const lane = handedOver.has(ports.fast) ? 'slow' : 'fast'
     if (lane !== entry[1]) wrong.push(`${entry[0]}: went through the ${lane} lane`)
     if (JSON.stringify(found) !== JSON.stringify(expected)) {
       wrong.push(
@@ -70,7 +79,7 @@ async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promis
       )
     }
   }
-  handedOver.mockRestore()
+  spy.mockRestore()
   expect(wrong).toEqual([])
 }
 

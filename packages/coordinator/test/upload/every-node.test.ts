@@ -6,7 +6,13 @@ import { until } from '@backpack/test-cluster/until'
 import type { RequestListener } from 'node:http'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
-import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '../helpers/small-cluster.js'
+import {
+  dueTasks,
+  patientLimits,
+  type SmallCluster,
+  smallCluster,
+  untilSeen,
+} from '../helpers/small-cluster.js'
 
 const overwrite = { 'X-Backpack-Shard': '1' }
 
@@ -62,8 +68,11 @@ test('a node that is known to be down gets a task without a try', async () => {
   // Its probes fail, too: nobody asks this one for its health.
   const cluster = await smallCluster({
     otherNodes: { 12: away },
-    limits: { probeFailedEveryMs: 3_600_000 },
+    limits: { probeFailedEveryMs: 3_600_000, sizesEveryMs: 3_600_000 },
   })
+  // An answer with its statistics would count as a sign of life.
+  const explained = async () => String((await send(cluster.port, 'GET', '/-/explain')).body)
+  await until(async () => !(await explained()).includes('"usedBytes":null'), 'the statistics have come')
   expect(await put(cluster, 'first')).toEqual([200, '1'])
   await untilSeen(cluster, '12', 'down')
   expect(await put(cluster, 'second')).toEqual([200, '1'])
@@ -89,8 +98,8 @@ test('a node that is much slower than another one gets tasks, and is tried again
   expect(slow.uploads).toBeLessThanOrEqual(1 + (performance.now() - startedAtMs) / triedEveryMs)
   expect(await targetsOf(cluster)).toHaveLength(uploads)
   slow.recover()
-  await until(async () => (await put(cluster, 'later'))[1] === '2', 'it gets uploads again')
-  expect(await put(cluster, 'last')).toEqual([200, '2'])
+  const isOnBoth = async (name: string) => (await put(cluster, name))[1] === '2'
+  await until(async () => (await isOnBoth('later')) && isOnBoth('last'), 'it gets one upload after the other')
 })
 
 test('who asks for two copies waits for a slow node', async () => {
@@ -129,7 +138,7 @@ test('an upload replaces what one node has from a clock that ran ahead, on all n
 test('two coordinators that overwrite a name at once leave the same photo on all nodes', async () => {
   const cluster = await smallCluster({ nodesPerShard: [3] })
   const { tree, queue, coordinator, spoolDirectory } = cluster
-  const other = await Coordinator.open({ cluster: tree, queue, spoolDirectory })
+  const other = await Coordinator.open({ cluster: tree, queue, spoolDirectory, limits: patientLimits })
   onTestFinished(() => other.close())
   for (let round = 0; round < 40; round++) {
     const name = `raced-${round}`

@@ -12,7 +12,7 @@ async function wakesAtRest(): Promise<number> {
 }
 
 async function metricsOfBusy(): Promise<string> {
-  for (const endMs = performance.now() + 3_000; performance.now() < endMs; ) {
+  for (let round = 0; round < 60; round++) {
     for (const stalledMs = performance.now() + 50; performance.now() < stalledMs; );
     await delay(1)
   }

@@ -75,6 +75,8 @@ test.each<[string, () => Promise<Partial<StoreOptions>>]>([
   const path = temporaryDirectory()
   const options = { path, volumeBytesMax: 40_000, nameIndex: true, ...(await more()) }
   const store = await openStore(options)
+  // While the index starts, garbage would pile up. No listing gets through while so many volumes go one after the other.
+  await namesIn(store)
   /** Whether a name is there, and how often somebody began to change it. Undefined while somebody does. */
   const photos = new Map<string, { isThere: boolean | undefined; changes: number }>()
   let isLoaded = true

@@ -128,8 +128,9 @@ test('a restart goes on where the pass was, or anew if nobody knows where', asyn
     files.takePositions()
     const scrubbed = await openStore(options)
     // The first slice is read at once, the next one after weeks.
-    const { readBytes } = await scrubOf(scrubbed)
-    await until(async () => (await scrubOf(scrubbed)).readBytes >= readBytes + 1_000_000, 'a slice is read')
+    const readBytes = () =>
+      files.reads.reduce((sum, read) => sum + (read.path.endsWith('.volume') ? read.lengthBytes : 0), 0)
+    await until(() => readBytes() >= 1_000_000, 'a slice is read')
     await scrubbed.close()
     return files.takePositions().filter((position) => position >= 64)
   }

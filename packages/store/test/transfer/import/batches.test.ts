@@ -114,7 +114,7 @@ async function runProxy(
       response.writeHead(answer.statusCode ?? 0, answer.headers)
       answer.pipe(response)
     })
-    incoming.pipe(asked)
+    incoming.pipe(asked).on('error', () => response.destroy())
   })
   return `http://127.0.0.1:${await listenOnFreePort(server)}/`
 }
