@@ -26,6 +26,7 @@ export function withHeadersOfLink(request: S3Request, { query }: Target): S3Requ
 /** To ignore one of these would lose data, or leave it without a protection that its owner relies on. */
 const unimplemented: ReadonlySet<string> = new Set([
   'if-unmodified-since',
+  'x-amz-if-match-initiated-time',
   'x-amz-if-match-last-modified-time',
   'x-amz-if-match-size',
   'x-amz-object-lock-mode',

@@ -1,5 +1,6 @@
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { expect, test } from 'vitest'
+import { checksumKinds } from '../../src/s3/body/checksums.js'
 import { crc32Of } from './signing.js'
 import { smallS3 } from './small-s3.js'
 
@@ -96,4 +97,37 @@ test('parts go with their bucket', async () => {
   expect((await complete(await part(1, 'one'))).outcome).toBe('200')
   expect([await outcome('DELETE /photos/film'), await outcome('DELETE /photos')]).toEqual(['204', '204'])
   for (const { store } of nodes.values()) expect(await store.list()).toEqual([])
+})
+
+test.each([
+  ['CRC32C', 'FULL_OBJECT'],
+  ['CRC64NVME', 'FULL_OBJECT'],
+  ['CRC32C', 'COMPOSITE'],
+  ['SHA256', 'COMPOSITE'],
+])('%s of the type %s shows that a part was left out', async (algorithm, type) => {
+  const { outcome, part, complete } = await begun()
+  const [header, field] = [`x-amz-checksum-${algorithm.toLowerCase()}`, `Checksum${algorithm}`]
+  const digestOf = async (data: Buffer) => {
+    const digester = await checksumKinds.get(header)!.begin!()
+    digester.update(data)
+    return digester.digest()
+  }
+  const pieces = [patternBytes(5 * 2 ** 20), patternBytes(12_345, 2)]
+  const digests = await Promise.all(pieces.map(digestOf))
+  const listed: string[] = []
+  for (const [at, piece] of pieces.entries())
+    listed.push(
+      (await part(at + 1, piece)).replace(
+        '<ETag>',
+        `<${field}>${digests[at]!.toString('base64')}</${field}><ETag>`,
+      ),
+    )
+  const isFull = type === 'FULL_OBJECT'
+  const whole =
+    (await digestOf(Buffer.concat(isFull ? pieces : digests))).toString('base64') + (isFull ? '' : '-2')
+  expect((await complete(listed[0]!, { [header]: whole })).outcome).toBe('400 BadDigest')
+  expect(await outcome('HEAD /photos/film')).toBe('404')
+  const done = await complete(listed.join(''), { [header]: whole })
+  expect([field, 'ChecksumType'].flatMap(done.all)).toEqual([whole, type])
+  expect((await complete(listed.join(''), { [header]: whole })).all('ETag')).toEqual(done.all('ETag'))
 })

@@ -205,3 +205,18 @@ test('a store that is away is a 503, which is counted, and logged without the si
   expect(lines.join()).not.toMatch(/[0-9a-f]{64}/)
   expect(await metrics()).toContain('requests_total{method="GET",status="503"} 1')
 })
+
+test('the first part of an object is all of it, and says so', async () => {
+  const { ask, outcome } = await smallS3()
+  await ask('PUT /photos/a', { body })
+  await ask('PUT /photos/empty', { body: '' })
+  expect(await ask('GET /photos/a?partNumber=1')).toMatchObject({
+    outcome: '206',
+    text: body,
+    headers: { 'content-range': 'bytes 0-9/10' },
+  })
+  expect(await outcome('GET /photos/empty?partNumber=1')).toBe('200')
+  expect(await outcome('GET /photos/a?partNumber=1', { headers: { range: 'bytes=0-1' } })).toBe(
+    '400 InvalidRequest',
+  )
+})

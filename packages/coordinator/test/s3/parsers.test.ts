@@ -76,14 +76,17 @@ test('any chunks in any pieces give their data, and none that are cut off', () =
   )
 })
 
-test.each(['crc32c', 'crc64nvme'])('uploads that take turns do not mix their %s', async (name) => {
-  const begin = checksumKinds.get(`x-amz-checksum-${name}`)!.begin!
-  const [whole, inPieces] = [await begin(), await begin()]
-  inPieces.update(example.data.subarray(0, 99))
-  whole.update(example.data)
-  inPieces.update(example.data.subarray(99))
-  expect(inPieces.digest()).toEqual(whole.digest())
-})
+test.each(['crc32c', 'crc64nvme', 'xxhash64', 'xxhash3', 'xxhash128'])(
+  'uploads that take turns do not mix their %s',
+  async (name) => {
+    const begin = checksumKinds.get(`x-amz-checksum-${name}`)!.begin!
+    const [whole, inPieces] = [await begin(), await begin()]
+    inPieces.update(example.data.subarray(0, 99))
+    whole.update(example.data)
+    inPieces.update(example.data.subarray(99))
+    expect(inPieces.digest()).toEqual(whole.digest())
+  },
+)
 
 test('any key and query that the SDK signs are read and verified', async () => {
   const name = fc.string({

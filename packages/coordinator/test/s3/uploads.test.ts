@@ -154,6 +154,9 @@ test('each algorithm is verified in a header and in a trailer, and unknown ones 
     crc32: 'cbf43926',
     crc32c: 'e3069283',
     crc64nvme: 'ae8b14860a799888',
+    xxhash64: '8cb841db40e6ae83',
+    xxhash3: '72dcb18b67a17dff',
+    xxhash128: '33119477ede5dcd5e9716427681d5860',
     sha1: hash('sha1', body),
     sha256: hash('sha256', body),
   }

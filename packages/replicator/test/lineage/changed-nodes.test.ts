@@ -207,7 +207,7 @@ test('while a node has the disk of another shard, the others keep their tombston
 })
 
 test('a node that does not say whose disk it has takes no part in a repair', async () => {
-  const nodes = await startNodes(2)
+  const nodes = (await startNodes(2)) as [StoreNode, StoreNode]
   await nodes[1].store.put('foreign', Buffer.from('x'), { version: 7n << 16n })
   const { openTree, start } = await begin(nodes)
   // As if it came up right after the question.

@@ -9,6 +9,8 @@ export interface Digester {
 
 export interface ChecksumKind {
   readonly sizeBytes: number
+  /** Of a CRC, with its bits reversed. */
+  readonly polynomial?: bigint
   readonly begin?: () => Digester | Promise<Digester>
 }
 
@@ -19,16 +21,30 @@ export const checksumKinds: ReadonlyMap<string, ChecksumKind> = new Map<string, 
   [crc32Header, { sizeBytes: 4 }],
   [
     'x-amz-checksum-crc32c',
-    { sizeBytes: 4, begin: shared(async () => (await wasm()).createCRC32(0x82f6_3b78)) },
+    {
+      sizeBytes: 4,
+      polynomial: 0x82f6_3b78n,
+      begin: shared(async () => (await wasm()).createCRC32(0x82f6_3b78)),
+    },
   ],
   [
     'x-amz-checksum-crc64nvme',
-    { sizeBytes: 8, begin: shared(async () => (await wasm()).createCRC64('9a6c9329ac4bc9b5')) },
+    {
+      sizeBytes: 8,
+      polynomial: 0x9a6c_9329_ac4b_c9b5n,
+      begin: shared(async () => (await wasm()).createCRC64('9a6c9329ac4bc9b5')),
+    },
   ],
   ['x-amz-checksum-md5', { sizeBytes: 16, begin: () => createHash('md5') }],
   ['x-amz-checksum-sha1', { sizeBytes: 20, begin: () => createHash('sha1') }],
   ['x-amz-checksum-sha256', { sizeBytes: 32, begin: () => createHash('sha256') }],
   ['x-amz-checksum-sha512', { sizeBytes: 64, begin: () => createHash('sha512') }],
+  ['x-amz-checksum-xxhash64', { sizeBytes: 8, begin: shared(async () => (await wasm()).createXXHash64()) }],
+  ['x-amz-checksum-xxhash3', { sizeBytes: 8, begin: shared(async () => (await wasm()).createXXHash3()) }],
+  [
+    'x-amz-checksum-xxhash128',
+    { sizeBytes: 16, begin: shared(async () => (await wasm()).createXXHash128()) },
+  ],
 ])
 
 function wasm() {

@@ -1,7 +1,8 @@
 // CompleteMultipartUpload: checks the list of parts and what the client says about the whole, and makes the object.
 import { codeOf, parseEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
-import { crc32Header, crc32InBase64, decodeDigest } from '../body/checksums.js'
+import { checksumKinds, crc32Header, crc32InBase64, decodeDigest } from '../body/checksums.js'
+import { checkWholeChecksum } from '../body/whole-checksum.js'
 import type { RequestHeaders, S3Answer } from '../wire/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
 import { S3Error } from '../wire/s3-error.js'
@@ -20,6 +21,7 @@ interface NamedPart {
   readonly etag: string
   /** Taken from the ETag, which the bucket compares. */
   readonly checksum: string
+  readonly element: XmlElement
 }
 
 export async function completeMultipartUpload(call: Call): Promise<S3Answer> {
@@ -29,6 +31,7 @@ export async function completeMultipartUpload(call: Call): Promise<S3Answer> {
   const parts = readParts(await documentOf(call, 'CompleteMultipartUpload', rules))
   await checkSize(call, parts)
   const checksum = wholeChecksumOf(headers, parts)
+  const others = await checkOtherChecksums(call, parts)
   const options = { ...writeConditionsOf(headers), partBytesMin, checksum }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)
   // Libraries keep this as the address of the photo. Only its sender gets it, so the headers can be believed.
@@ -40,6 +43,7 @@ export async function completeMultipartUpload(call: Call): Promise<S3Answer> {
     ETag: photo.etag,
     ChecksumCRC32: headers.get(crc32Header),
     ChecksumType: checksum && 'FULL_OBJECT',
+    ...others,
   }
   return xmlAnswer('CompleteMultipartUploadResult', fields(result))
 }
@@ -62,7 +66,7 @@ function readPart(part: XmlElement): NamedPart {
   const said = textOf(part, 'ChecksumCRC32')?.trim()
   if (said && said !== crc32InBase64(checksum))
     throw new S3Error('InvalidPart', `Part ${number} has another checksum`)
-  return { number: Number(number), etag, checksum }
+  return { number: Number(number), etag, checksum, element: part }
 }
 
 /** The header has the CRC-32 of all bytes, which is returned, or the CRC-32 of the checksums of the parts, which is checked here. */
@@ -77,21 +81,42 @@ function wholeChecksumOf(headers: RequestHeaders, parts: readonly NamedPart[]): 
   return said.toString('hex')
 }
 
+/** Returns the fields that confirm them. */
+async function checkOtherChecksums(call: Call, named: readonly NamedPart[]): Promise<Record<string, string>> {
+  const confirmed: Record<string, string> = {}
+  for (const [header, kind] of checksumKinds) {
+    const whole = call.request.headers.get(header)
+    if (whole === undefined || header === crc32Header) continue
+    const field = `Checksum${header.slice(header.lastIndexOf('-') + 1).toUpperCase()}`
+    const parts = named.map(({ element }) => textOf(element, field)?.trim())
+    const type = await checkWholeChecksum(kind, {
+      header,
+      whole,
+      parts,
+      sizesBytes: () => sizesOf(call, named),
+    })
+    if (type !== undefined) Object.assign(confirmed, { [field]: whole, ChecksumType: type })
+  }
+  return confirmed
+}
+
 async function checkSize(call: Call, parts: readonly NamedPart[]): Promise<void> {
   const saidBytes = wholeNumberIn(call.request.headers, 'x-amz-mp-object-size')
-  if (saidBytes === undefined) return
+  const sizes = saidBytes === undefined ? undefined : await sizesOf(call, parts)
+  if (sizes !== undefined && sizes.reduce((sum, sizeBytes) => sum + sizeBytes, 0) !== saidBytes)
+    throw new S3Error('InvalidRequest', 'The parts have another size than x-amz-mp-object-size says')
+}
+
+/** Undefined if a part is missing, which the completion reports. */
+async function sizesOf(call: Call, parts: readonly NamedPart[]): Promise<number[] | undefined> {
   try {
-    const numbers = new Set(parts.map(({ number }) => number))
-    const named = (await bucketOf(call).uploads.parts(uploadAddressOf(call))).filter(({ number }) =>
-      numbers.has(number),
-    )
-    if (
-      named.length === parts.length &&
-      named.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) !== saidBytes
-    )
-      throw new S3Error('InvalidRequest', 'The parts have another size than x-amz-mp-object-size says')
+    const stored = await bucketOf(call).uploads.parts(uploadAddressOf(call))
+    const byNumber = new Map(stored.map(({ number, sizeBytes }) => [number, sizeBytes]))
+    const sizes = parts.flatMap(({ number }) => byNumber.get(number) ?? [])
+    return sizes.length === parts.length ? sizes : undefined
   } catch (error) {
     // The request may repeat one that has succeeded.
     if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
+    return undefined
   }
 }

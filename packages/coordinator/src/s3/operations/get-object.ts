@@ -18,7 +18,10 @@ export async function getObject(call: Call): Promise<S3Answer> {
   const overrides = overridesOf(call)
   const asked = parseRange(headers.get('range'))
   const bucket = bucketOf(call)
-  if ((wholeNumberIn(call.target.query, 'partNumber') ?? 1) !== 1)
+  const partNumber = wholeNumberIn(call.target.query, 'partNumber')
+  if (partNumber !== undefined && asked !== undefined)
+    throw new S3Error('InvalidRequest', 'Ask for a range or for a partNumber, not for both')
+  if ((partNumber ?? 1) !== 1)
     throw new S3Error('InvalidPartNumber', 'Every object is read as one part: ask for a range')
   if (method === 'GET' && !hasReadConditions(headers))
     return answerOf(call, found(await bucket.get(key, { range: asked }), key), overrides)
@@ -61,10 +64,9 @@ function answerOf(
     headers[crc32Header] = crc32InBase64(photo.checksum)
     headers['x-amz-checksum-type'] = 'FULL_OBJECT'
   }
-  return {
-    status: 200,
-    headers,
-    body,
-    sizeBytes: photo.sizeBytes,
-  }
+  const { sizeBytes } = photo
+  // Clients that download part by part take the size of the object from this header.
+  const isPart = sizeBytes > 0 && call.target.query.has('partNumber')
+  if (isPart) headers['Content-Range'] = `bytes 0-${sizeBytes - 1}/${sizeBytes}`
+  return { status: isPart ? 206 : 200, headers, body, sizeBytes }
 }
