@@ -122,6 +122,8 @@ export interface CompleteOptions extends WriteConditions {
   readonly partBytesMin?: number | undefined
   /** The CRC-32 that the whole must have, or the call throws CHECKSUM_MISMATCH. */
   readonly checksum?: string | undefined
+  /** Gets the sizes of the parts before anything is written. The call throws what this throws. */
+  readonly checkSizes?: ((sizesBytes: readonly number[]) => Promise<void>) | undefined
 }
 
 /** Photos that come in parts. Calls throw UPLOAD_UNKNOWN once the upload was completed or aborted, or is a day old. */

@@ -98,7 +98,8 @@ async function askPages(
       throw new ClusterError('NOT_CONFIGURED', message, { cause })
     }
     // A busy store can be silent for a while when it starts its index. Then it counts as down until the next probe.
-    wasSilent = away.length > 0 && (wasSilent || performance.now() - askedAtMs > silentMs)
+    wasSilent =
+      away.length > 0 && ((wasSilent && needs !== 'nobody') || performance.now() - askedAtMs > silentMs)
     if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent) || performance.now() > deadlineMs) {
       if (needs === 'every shard') requireEveryShard(asked)
       if (needs === 'every node') requireEveryNode(asked)

@@ -63,7 +63,7 @@ export async function completeUpload(
   }
   if (kept === undefined) throw uploadUnknown()
   const parts = await findParts(scope, upload, wanted)
-  const whole = sumUp(parts, options)
+  const whole = await sumUp(parts, options)
   const list: PartList = {
     format: 1,
     name,
@@ -108,7 +108,7 @@ async function completedBefore(
   const stored = (await readPartList(scope, pointer)).parts
   if (stored.map(({ id }) => id).join() !== parts.map(({ name }) => name).join()) return undefined
   // Throws if another checksum is expected now.
-  sumUp(parts, options)
+  await sumUp(parts, options)
   return listedPhotoOf(upload.name, live.shard.id, live.blob)
 }
 
@@ -137,12 +137,16 @@ async function findParts(
   throw new ClusterError('PART_INVALID', `There is no part ${lacking?.number} with this ETag`)
 }
 
-function sumUp(parts: readonly StoredPart[], { partBytesMin = 0, checksum: expected }: CompleteOptions) {
+async function sumUp(
+  parts: readonly StoredPart[],
+  { partBytesMin = 0, checksum: expected, checkSizes }: CompleteOptions,
+) {
   const small = parts.slice(0, -1).find(({ sizeBytes }) => sizeBytes < partBytesMin)
   if (small !== undefined) {
     const message = `Part ${small.number} has ${small.sizeBytes} bytes; all but the last need ${partBytesMin}`
     throw new ClusterError('PART_TOO_SMALL', message)
   }
+  await checkSizes?.(parts.map(({ sizeBytes }) => sizeBytes))
   let [sizeBytes, sum] = [0, 0]
   for (const part of parts) {
     sizeBytes += part.sizeBytes

@@ -131,3 +131,10 @@ test.each([
   expect([field, 'ChecksumType'].flatMap(done.all)).toEqual([whole, type])
   expect((await complete(listed.join(''), { [header]: whole })).all('ETag')).toEqual(done.all('ETag'))
 })
+
+test('the size is that of the parts that are named, not of later ones with their numbers', async () => {
+  const { part, complete } = await begun()
+  const first = await part(1, 'one')
+  await part(1, 'a longer one')
+  expect((await complete(first, { 'x-amz-mp-object-size': '3' })).outcome).toBe('200')
+})

@@ -7,11 +7,10 @@ export interface SaidChecksums {
   /** With `-<count of parts>` it can only be the checksum of the checksums. */
   readonly whole: string
   readonly parts: readonly (string | undefined)[]
-  /** Undefined if the parts are not known. */
-  readonly sizesBytes: () => Promise<readonly number[] | undefined>
+  readonly sizesBytes: readonly number[]
 }
 
-/** Returns how the checksum fits, or undefined if too little is known of the parts. Throws InvalidRequest and BadDigest. */
+/** Returns how the checksum fits, or undefined if that of a part is missing. Throws InvalidRequest and BadDigest. */
 export async function checkWholeChecksum(
   { sizeBytes, polynomial, begin }: ChecksumKind,
   { header, whole, parts, sizesBytes }: SaidChecksums,
@@ -29,10 +28,11 @@ export async function checkWholeChecksum(
   digester.update(Buffer.concat(digests))
   if (digester.digest().equals(said) && Number(count ?? parts.length) === parts.length) return 'COMPOSITE'
   if (count === undefined && polynomial !== undefined) {
-    const sizes = await sizesBytes()
-    if (sizes === undefined) return undefined
     const append = appender(polynomial, sizeBytes)
-    const sum = digests.reduce((before, digest, at) => append(before, sizes[at] ?? 0) ^ numberOf(digest), 0n)
+    const sum = digests.reduce(
+      (before, digest, at) => append(before, sizesBytes[at] ?? 0) ^ numberOf(digest),
+      0n,
+    )
     if (sum === numberOf(said)) return 'FULL_OBJECT'
   }
   throw new S3Error('BadDigest', `The parts do not fit ${header}`)

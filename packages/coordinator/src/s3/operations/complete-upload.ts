@@ -1,5 +1,5 @@
 // CompleteMultipartUpload: checks the list of parts and what the client says about the whole, and makes the object.
-import { codeOf, parseEtag } from '@backpack/protocol'
+import { parseEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { checksumKinds, crc32Header, crc32InBase64, decodeDigest } from '../body/checksums.js'
 import { checkWholeChecksum } from '../body/whole-checksum.js'
@@ -29,10 +29,13 @@ export async function completeMultipartUpload(call: Call): Promise<S3Answer> {
   const { bucket, key, path } = call.target
   const rules = { bytesMax: documentBytesMax, ignoresChecksums: true }
   const parts = readParts(await documentOf(call, 'CompleteMultipartUpload', rules))
-  await checkSize(call, parts)
   const checksum = wholeChecksumOf(headers, parts)
-  const others = await checkOtherChecksums(call, parts)
-  const options = { ...writeConditionsOf(headers), partBytesMin, checksum }
+  let others = {}
+  const checkSizes = async (sizesBytes: readonly number[]) => {
+    checkSize(headers, sizesBytes)
+    others = await checkOtherChecksums(headers, parts, sizesBytes)
+  }
+  const options = { ...writeConditionsOf(headers), partBytesMin, checksum, checkSizes }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)
   // Libraries keep this as the address of the photo. Only its sender gets it, so the headers can be believed.
   const scheme = headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
@@ -82,41 +85,25 @@ function wholeChecksumOf(headers: RequestHeaders, parts: readonly NamedPart[]): 
 }
 
 /** Returns the fields that confirm them. */
-async function checkOtherChecksums(call: Call, named: readonly NamedPart[]): Promise<Record<string, string>> {
+async function checkOtherChecksums(
+  headers: RequestHeaders,
+  named: readonly NamedPart[],
+  sizesBytes: readonly number[],
+): Promise<Record<string, string>> {
   const confirmed: Record<string, string> = {}
   for (const [header, kind] of checksumKinds) {
-    const whole = call.request.headers.get(header)
+    const whole = headers.get(header)
     if (whole === undefined || header === crc32Header) continue
     const field = `Checksum${header.slice(header.lastIndexOf('-') + 1).toUpperCase()}`
     const parts = named.map(({ element }) => textOf(element, field)?.trim())
-    const type = await checkWholeChecksum(kind, {
-      header,
-      whole,
-      parts,
-      sizesBytes: () => sizesOf(call, named),
-    })
+    const type = await checkWholeChecksum(kind, { header, whole, parts, sizesBytes })
     if (type !== undefined) Object.assign(confirmed, { [field]: whole, ChecksumType: type })
   }
   return confirmed
 }
 
-async function checkSize(call: Call, parts: readonly NamedPart[]): Promise<void> {
-  const saidBytes = wholeNumberIn(call.request.headers, 'x-amz-mp-object-size')
-  const sizes = saidBytes === undefined ? undefined : await sizesOf(call, parts)
-  if (sizes !== undefined && sizes.reduce((sum, sizeBytes) => sum + sizeBytes, 0) !== saidBytes)
+function checkSize(headers: RequestHeaders, sizesBytes: readonly number[]): void {
+  const saidBytes = wholeNumberIn(headers, 'x-amz-mp-object-size')
+  if (saidBytes !== undefined && sizesBytes.reduce((sum, sizeBytes) => sum + sizeBytes, 0) !== saidBytes)
     throw new S3Error('InvalidRequest', 'The parts have another size than x-amz-mp-object-size says')
-}
-
-/** Undefined if a part is missing, which the completion reports. */
-async function sizesOf(call: Call, parts: readonly NamedPart[]): Promise<number[] | undefined> {
-  try {
-    const stored = await bucketOf(call).uploads.parts(uploadAddressOf(call))
-    const byNumber = new Map(stored.map(({ number, sizeBytes }) => [number, sizeBytes]))
-    const sizes = parts.flatMap(({ number }) => byNumber.get(number) ?? [])
-    return sizes.length === parts.length ? sizes : undefined
-  } catch (error) {
-    // The request may repeat one that has succeeded.
-    if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
-    return undefined
-  }
 }
