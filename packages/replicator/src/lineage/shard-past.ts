@@ -94,7 +94,7 @@ export class ShardPast {
    * Nodes with the disk of another shard. They must not be compared: their photos would go to the wrong shard. All are asked now, because a
    * disk may have been swapped since they last said what they are. For the same reason those that are `silent` now must stay out.
    */
-  async findMisplaced({ nodes }: Pick<Shard, 'nodes'>, signal: AbortSignal) {
+  async findMisplaced(nodes: readonly ServerNode[], signal: AbortSignal) {
     const misplaced = new Set(this.#having('misplaced'))
     const silent = new Map<string, unknown>()
     const ask = async (node: ServerNode) => {

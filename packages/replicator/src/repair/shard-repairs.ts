@@ -140,9 +140,10 @@ export class ShardRepairs {
     { beforeMs, isAsked = false, onlyTo, dryRun = false }: RepairKind,
   ): Promise<Compared & { readonly result: RepairResult | undefined }> {
     const whole = (await this.#options.prepare?.(given, leadership.signal)) ?? given
-    const { misplaced, silent } = await leadership.past.findMisplaced(whole, leadership.signal)
     const leaving = whole.leaving ?? []
-    const shard = { ...whole, nodes: [...whole.nodes, ...leaving].filter(({ id }) => !misplaced.has(id)) }
+    const all = [...whole.nodes, ...leaving]
+    const { misplaced, silent } = await leadership.past.findMisplaced(all, leadership.signal)
+    const shard = { ...whole, nodes: all.filter(({ id }) => !misplaced.has(id)) }
     const mended = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
     const { nodes, copyTask, copyTogether, keepsDetails, keepTombstonesMs, limits = {} } = this.#options
     const { signal } = leadership

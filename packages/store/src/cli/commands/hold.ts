@@ -15,7 +15,10 @@ export const holdCommand: Command = {
     ...jsonOption,
   },
   examples: [
-    ['$0 hold ./data && rsync -a ./data/ /backup/ && $0 hold ./data --release', 'Copy a store that runs'],
+    [
+      '$0 hold ./data && rsync -a --modify-window=-1 ./data/ /backup/ && $0 hold ./data --release',
+      'Copy a store that runs',
+    ],
     ['$0 hold ./data --for 2d', 'Keep the volumes for a very long copy'],
   ],
   epilogue:
