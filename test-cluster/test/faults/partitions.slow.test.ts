@@ -11,7 +11,7 @@ import { slowestMs } from '../helpers/slowest.js'
 
 const limitMs = fullFaults ? 900_000 : 240_000
 /** On a machine with other work, an answer takes longer than the 5 s that a request may wait for a silent server. */
-const slowestMsMax = 15_000
+const slowestMsMax = fullFaults ? 5_000 : 15_000
 const sessionsEndMs = 10_000
 const equalMsMax = 60_000
 const partitions: readonly Partition[] = ['both ways', 'requests lost', 'answers lost', 'refused']

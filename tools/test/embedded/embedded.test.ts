@@ -55,6 +55,20 @@ test('the bucket that the console names takes a photo, and has it after the next
   expect(await (await fetch(await addressIn(start(directory)))).text()).toBe('meow')
 })
 
+test('the address of a size that the console names gives one', { timeout: limitMs }, async () => {
+  const server = start(temporaryDirectory())
+  const [, photo = '', size = ''] = await server.printed(
+    /curl -T cat\.jpg (\S+).*In any size: (\S+)\n/s,
+    limitMs,
+  )
+  await fetch(photo, {
+    method: 'PUT',
+    body: '<svg xmlns="http://www.w3.org/2000/svg" width="800" height="200"/>',
+  })
+  const png = Buffer.from(await (await fetch(`${size}&fm=png`)).arrayBuffer())
+  expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([400, 100])
+})
+
 test('the console names the page, problems as they arise, and when they are over', {
   timeout: limitMs,
 }, async () => {

@@ -49,6 +49,17 @@ test('an emptied node is refilled at once', async () => {
   expect(await contentsOf(nodes[1].store)).toEqual(await contentsOf(nodes[0].store))
 })
 
+test('a store that was filled before it joined is compared at once', async () => {
+  const nodes = (await startNodes(3)) as [StoreNode, StoreNode, StoreNode]
+  const { openTree, start, watch } = await begin(nodes)
+  watch.snapshot = snapshotOf({ '1': nodes.slice(0, 2) })
+  start(await openTree())
+  await until(() => nodes[0].store.lineage.report().node !== undefined, 'the shard is known')
+  await nodes[2].store.put('by hand', Buffer.from('photo'))
+  watch.snapshot = snapshotOf({ '1': nodes })
+  for (const node of nodes) await expect.poll(async () => String(await node.read('by hand'))).toBe('photo')
+})
+
 test('the only node of a shard is not reported as one that must be compared', async () => {
   const nodes = await startNodes(3)
   const { openTree, start, watch } = await begin(nodes)

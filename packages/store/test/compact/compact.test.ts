@@ -1,5 +1,5 @@
 // Compaction gives back the space of what was deleted and overwritten, and loses nothing else, whatever goes on meanwhile.
-import { readdirSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, test } from 'vitest'
@@ -8,6 +8,7 @@ import { until } from '@backpack/test-cluster/until'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { storeOfFormat1 } from '../helpers/store-of-format-1.js'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 
 const blobBytes = 20_000
@@ -165,4 +166,20 @@ test('a store compacts by itself if it is told how much garbage is too much', as
   await until(async () => bytesOnDisk(path) < 6 * blobBytes && !(await garbage()), 'the space is given back')
   for (let number = 15; number < 20; number++)
     expect((await store.get(`${number}`))?.data.equals(bodyOf(`${number}`))).toBe(true)
+})
+
+test('the photos of a volume of format 1 go to one of format 2', async () => {
+  const { path, contents } = storeOfFormat1()
+  const store = await openStore({ path, compactGraceMs: 0 })
+  await store.delete('posters/orange.bmp')
+  contents.set('posters/orange.bmp', undefined)
+  await store.compact({ garbageRatioMin: 0 })
+  const formatsWithDog = () =>
+    readdirSync(join(path, 'volumes'))
+      .map((name) => readFileSync(join(path, 'volumes', name)))
+      .filter((bytes) => bytes.includes('a dog that stays'))
+      .map((bytes) => bytes.readUInt32LE(8))
+  await expect.poll(formatsWithDog).toEqual([2])
+  for (const [name, data] of contents)
+    expect((await store.get(name))?.data.toString(), name).toBe(data?.toString())
 })

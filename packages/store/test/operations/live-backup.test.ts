@@ -1,5 +1,6 @@
-// docs/operations.md says that a store may run while rsync copies its directory. Here it writes, deletes and compacts all the time,
+// docs/operations.md says that a store may run while rsync or restic copies its directory. Here it writes, deletes and compacts all the time,
 // and its sizes come and go.
+import { renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { hasProgram } from '@backpack/test-cluster/page-commands'
 import { expect, test } from 'vitest'
@@ -7,7 +8,6 @@ import type { CheckReport } from '../../src/check/check-report.js'
 import { openStore } from '../helpers/open-store.js'
 import { Machine, sections } from './run-page.js'
 
-const rounds = 4
 const harmless = /^the index log is missing; |^\d+\.volume is missing, though \d+\.index is there$/
 const photosPerRound = 40
 const photo = (name: string) => Buffer.alloc(3_000, name)
@@ -23,9 +23,28 @@ async function problemsOf(machine: Machine): Promise<string[]> {
   return problems.filter((problem) => !harmless.test(problem))
 }
 
-test.skipIf(!hasProgram('rsync'))(
-  'a copy of a busy store has all that was stored before, and nothing that was deleted',
-  async () => {
+/** Leaves out what the page has rsync leave out, and restores the copy where rsync puts it. */
+async function copyWithRestic(machine: Machine, isFirst: boolean): Promise<void> {
+  const restic = 'RESTIC_PASSWORD=test restic --no-cache --repo /backup/restic'
+  const excluded = rsync
+    .match(/--exclude \S+/g)
+    ?.join(' ')
+    .replaceAll(/(?<=[ '])\//g, '')
+  if (isFirst) await machine.runCommand(`${restic} init`)
+  await machine.runCommand(`${restic} backup ${excluded} /var/lib/backpack`)
+  await machine.runCommand(`${restic} restore latest --target /backup/restored`)
+  rmSync(machine.path('/backup/photos'), { recursive: true, force: true })
+  renameSync(
+    machine.path('/backup/restored') + machine.path('/var/lib/backpack'),
+    machine.path('/backup/photos'),
+  )
+}
+
+test.for(['rsync', 'restic'])(
+  'a copy of a busy store by %s has all that was stored before, and nothing that was deleted',
+  async (program, { skip }) => {
+    skip(!hasProgram(program))
+    const rounds = program === 'rsync' ? 4 : 2
     const machine = new Machine()
     // Photos of this size go straight to the end of a volume, with the header last.
     const heldBytesMax = 2_500
@@ -65,7 +84,9 @@ test.skipIf(!hasProgram('rsync'))(
           await store.delete(name)
           expected.set(name, undefined)
         }
-        for (const command of [hold, rsync, release]) await machine.runCommand(command)
+        await machine.runCommand(hold)
+        await (program === 'rsync' ? machine.runCommand(rsync) : copyWithRestic(machine, round === 0))
+        await machine.runCommand(release)
         expect(await problemsOf(machine)).toEqual([])
         // The last copy is started as a store of its own.
         const readOnly = round < rounds - 1
