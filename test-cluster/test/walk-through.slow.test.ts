@@ -72,15 +72,18 @@ describe('the walk-through of the 2013 README', () => {
     for (const id of [1, 2]) {
       await until(async () => (await cluster.statsOf(id)).writable_shards === 3, 'all shards are writable')
     }
-    const uploads = Array.from({ length: 36 }, async (_, count) => {
+    const upload = async (count: number) => {
       const [name, through] = [`photo ${count}?.jpg`, (count % 2) + 1]
       const { shardId } = await cluster.put(name, `bytes of ${name}`, { through })
       await cluster.untilCopied(shardId, name)
       const read = await cluster.read(shardId, name, { through: 3 - through })
       expect([read.status, read.body.toString()]).toEqual([200, `bytes of ${name}`])
       return shardId
-    })
-    expect([...new Set(await Promise.all(uploads))].sort()).toEqual(['1', '2', '3'])
+    }
+    const used = new Set(await Promise.all(Array.from({ length: 36 }, (_, count) => upload(count))))
+    // Uploads that come together share one draw of a shard.
+    for (let count = 36; used.size < 3 && count < 1_000; count++) used.add(await upload(count))
+    expect([...used].sort()).toEqual(['1', '2', '3'])
 
     expect(JSON.parse(await run('dump-shards'))).toEqual(
       Object.fromEntries(
