@@ -49,9 +49,10 @@ describe('a cluster of two servers under uploads', () => {
         await until(async () => (await cluster.statsOf(id)).writable_shards === 3, 'coordinators know it')
       }
       // Those under way may have chosen before.
-      const fromNowOn = uploads.shardOf.size + uploadsAtOnce
-      await until(() => uploads.shardOf.size >= fromNowOn + 60, 'more uploads', limitMs)
-      expect([...uploads.shardOf.values()].slice(fromNowOn)).not.toContain('1')
+      const begun = uploads.begun()
+      const later = () => [...uploads.shardOf].filter(([name]) => Number(/\d+/.exec(name)?.[0]) > begun)
+      await until(() => later().length >= 60, 'more uploads', limitMs)
+      expect(later().map(([, shardId]) => shardId)).not.toContain('1')
     } finally {
       await uploads.stop()
     }
@@ -88,6 +89,7 @@ function startUploads(cluster: TestCluster, prefix: string) {
     /** By name, in the order of their answers. */
     shardOf,
     failures,
+    begun: () => count,
     async stop() {
       stopped = true
       await Promise.all(uploading)

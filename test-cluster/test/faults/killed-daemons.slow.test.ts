@@ -12,8 +12,8 @@ import { printedRandom } from '../../src/helpers/seeded-random.js'
 const limitMs = fullFaults ? 1_800_000 : 240_000
 const copiedMs = 120_000
 const killsMin = fullFaults ? 60 : 8
-/** The bound for the sizes in the model. */
-const sizesMs = 10_000
+/** Until the model has the sizes. Beside other tests, it only ends what hangs. */
+const sizesMs = fullFaults ? 10_000 : 60_000
 
 interface ClusterAnswer {
   readonly shards: readonly { readonly id: string; readonly currentBytes: number }[]

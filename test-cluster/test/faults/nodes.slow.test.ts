@@ -34,6 +34,8 @@ describe('a cluster of two servers', () => {
       await uploads.untilEverywhere(copiedMs)
       if (how === 'killed') await store.kill()
       else store.freeze()
+      // The coordinators may still avoid its shard.
+      await uploads.one({ 'X-Backpack-Shard': '1' })
       uploads.start(4)
       const count = faultCount(`uploads while a store is ${how}`, { short: 60, full: 2_000 })
       await until(() => uploads.acknowledged.length >= count, `${count} uploads were answered`, limitMs)

@@ -44,7 +44,7 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
     await operated.upload('first')
     await operated.expectAllWell()
     const [status = '', doctor = ''] = sections.get('Is all well?') ?? []
-    expect(await operated.runCommand(status)).toContain('every photo has all its copies')
+    await expect.poll(() => operated.runCommand(status)).toContain('every photo has all its copies')
     expect(await operated.runCommand(doctor)).toMatch(/^ok +model /m)
   })
 

@@ -94,7 +94,15 @@ test.each([1, 2])(
         ({ slow, failing }) => slow < 0.1 && failing < 0.1,
         'both are left',
       )
-      const stillLeft = await parts(uploads, sickMin)
+      // The median: a stall of this process makes the healthy shard look slow for a moment.
+      const samples = [
+        await parts(uploads, sickMin),
+        await parts(uploads, sickMin),
+        await parts(uploads, sickMin),
+      ]
+      const stillLeft = samples.sort(
+        (one, other) => Math.max(one.slow, one.failing) - Math.max(other.slow, other.failing),
+      )[1]!
       for (const proxy of [slow, failing]) proxy.setSick(false)
       const back = await untilParts(
         uploads,

@@ -31,13 +31,13 @@ export async function delayingProxy(target: string, delayMs: number): Promise<Si
   return { url, setSick: (value) => (sick = value) }
 }
 
-/** Answers every second PUT with 500 by itself, and passes on everything else. */
+/** Answers batches and every second PUT with 500 by itself, and passes on everything else. */
 export async function refusingProxy(target: string): Promise<SickProxy> {
   let sick = false
   let puts = 0
   const port = await listenOnFreePort(
     createServer((request, response) => {
-      if (sick && request.method === 'PUT' && ++puts % 2 === 0) {
+      if (sick && (request.url === '/-/blobs' || (request.method === 'PUT' && ++puts % 2 === 0))) {
         request.resume()
         request.on('end', () => response.writeHead(500, { 'Content-Length': 2 }).end('{}'))
         return

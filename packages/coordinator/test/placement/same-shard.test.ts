@@ -8,6 +8,12 @@ import { smallCluster } from '../helpers/small-cluster.js'
 const uploads = 8
 const moment = { sameShardMs: 3_600_000, sameShardUploadsMax: uploads }
 
+/** Draws the first and the last shard in turns, however quick they are. */
+function inTurns() {
+  let draws = 0
+  return { random: () => (draws++ % 2) * (1 - Number.EPSILON) }
+}
+
 async function shardsOf(coordinator: Coordinator, sizeBytes = 1): Promise<string[]> {
   const shards: string[] = []
   for (let at = 0; at < uploads; at++)
@@ -16,10 +22,9 @@ async function shardsOf(coordinator: Coordinator, sizeBytes = 1): Promise<string
 }
 
 test('each group has its own shard, and over time all shards get some', async () => {
-  const { coordinator } = await smallCluster({ nodesPerShard: [1, 1], limits: moment })
+  const { coordinator } = await smallCluster({ nodesPerShard: [1, 1], limits: moment, options: inTurns() })
   const seen = new Set<string>()
-  // One in 2 ** 39 runs would not see both.
-  for (let groups = 0; groups < 40; groups++) {
+  for (let groups = 0; groups < 4; groups++) {
     const shards = new Set(await shardsOf(coordinator))
     expect(shards.size).toBe(1)
     for (const shard of shards) seen.add(shard)
@@ -31,11 +36,9 @@ test('large photos are no part of a group', async () => {
   const { coordinator } = await smallCluster({
     nodesPerShard: [1, 1],
     limits: { ...moment, sameShardBytesMax: 10 },
+    options: inTurns(),
   })
-  const seen = new Set<string>()
-  for (let groups = 0; groups < 10; groups++)
-    for (const shard of await shardsOf(coordinator, 11)) seen.add(shard)
-  expect(seen.size).toBe(2)
+  expect(new Set(await shardsOf(coordinator, 11)).size).toBe(2)
 })
 
 test('a group ends when its shard takes no more uploads, and does not count for who wants more copies', async () => {
