@@ -1,7 +1,11 @@
 // Somebody who copies the data directory can hold the store, so that no volume goes before it is copied. A small file says until when.
-import { readFileSync, statSync } from 'node:fs'
+// Another one says that the store is removing volumes. Each side writes its file before it looks for the other's, so one of them waits.
+import { privateFileMode } from '@backpack/protocol'
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
+import { DirectoryLock } from '../disk/directory-lock.js'
 import type { DiskFiles } from '../disk/disk-files.js'
 import { replaceFile } from '../disk/replace-file.js'
 
@@ -37,13 +41,31 @@ function begunMs(file: string): number {
   }
 }
 
-/** `path` is the data directory. When it resolves, no volume goes any more. */
+/** `path` is the data directory. When it resolves, no removal begins any more. See isRemoving() for one that has begun. */
 export async function hold(path: string, { files, untilMs }: { files: DiskFiles; untilMs: number }) {
   await replaceFile(files, { directory: path, path: fileIn(path), text: `${JSON.stringify({ untilMs })}\n` })
 }
 
 export async function release(path: string, files: DiskFiles): Promise<void> {
   await files.remove(fileIn(path))
+}
+
+/** Call it before isHeld() decides on a removal. Never rejects: a disk that is too full for this needs the removal most. */
+export async function beginRemoval(path: string): Promise<void> {
+  await writeFile(removalFileIn(path), '', { mode: privateFileMode }).catch(() => undefined)
+}
+
+/** Never rejects. */
+export async function endRemoval(path: string): Promise<void> {
+  await rm(removalFileIn(path), { force: true }).catch(() => undefined)
+}
+
+export function isRemoving(path: string): boolean {
+  return existsSync(removalFileIn(path)) && DirectoryLock.ownerOf(path) !== undefined
+}
+
+function removalFileIn(path: string): string {
+  return join(path, 'removal.tmp')
 }
 
 function fileIn(path: string): string {

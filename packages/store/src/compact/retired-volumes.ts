@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { StateFile, type StateFileParts } from '../disk/state-file.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeSet } from '../volume/volume-set.js'
-import { isHeld } from './hold.js'
+import { beginRemoval, endRemoval, isHeld } from './hold.js'
 
 const lookEveryMs = 1_000
 /** After an error. */
@@ -41,6 +41,8 @@ export class RetiredVolumes {
     this.#parts = parts
     this.#file = new StateFile(parts, 'retired.json', fileSchema)
     if (parts.readOnly) return
+    // The last process may have died in one.
+    this.#working = endRemoval(parts.path)
     for (const [volumeId, sinceMs] of Object.entries(this.#file.read()?.retired ?? {})) {
       const volume = parts.volumes.get(Number(volumeId))
       if (volume === undefined) continue
@@ -94,13 +96,17 @@ export class RetiredVolumes {
   async #remove(wantedGraceMs: number): Promise<void> {
     const { path, log, heldMsMax, isShort, remove } = this.#parts
     const graceMs = wantedGraceMs > 0 && (await isShort().catch(() => false)) ? 0 : wantedGraceMs
+    const isDue = (sinceMs: number) => {
+      const agoMs = Date.now() - sinceMs
+      // After the clock was set back, the time would never be over.
+      return isHeld(path) ? agoMs >= heldMsMax : agoMs < 0 || agoMs >= graceMs
+    }
+    if (![...this.#sinceMs.values()].some(isDue)) return
+    await beginRemoval(path)
     let removed = 0
     for (const [volume, sinceMs] of [...this.#sinceMs]) {
       if (this.#closed) break
-      const held = isHeld(path)
-      const agoMs = Date.now() - sinceMs
-      // After the clock was set back, the time would never be over.
-      if (held ? agoMs < heldMsMax : agoMs >= 0 && agoMs < graceMs) continue
+      if (!isDue(sinceMs)) continue
       try {
         if (!(await remove(volume))) log.warn({ volumeId: volume.id }, 'an emptied volume is needed again')
         this.#sinceMs.delete(volume)
@@ -111,6 +117,7 @@ export class RetiredVolumes {
       }
     }
     if (removed > 0) await this.#remember()
+    await endRemoval(path)
   }
 
   async #remember(): Promise<void> {

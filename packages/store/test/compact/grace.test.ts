@@ -1,10 +1,11 @@
 // An emptied volume stays for a while, so that a copy of the directory that began before is complete.
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { nodeDiskFiles } from '../../src/disk/disk-files.js'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { backpack } from '../cli/backpack.js'
 import { openStore } from '../helpers/open-store.js'
@@ -82,6 +83,38 @@ test('`backpack hold` keeps it longer, until the release', async () => {
   })
   await until(() => !existsSync(volumePath(path)), 'the volume is gone')
   await expectPhotos(store)
+})
+
+test('`backpack hold` waits for a removal that has begun, so that no file goes after it', async () => {
+  const path = temporaryDirectory()
+  const removal = { hasBegun: false, mayGoOn: false }
+  const remove = async (file: string) => {
+    if (file === volumePath(path)) {
+      removal.hasBegun = true
+      await until(() => removal.mayGoOn, 'the disk goes on')
+    }
+    await nodeDiskFiles.remove(file)
+  }
+  const store = await openStore({ path, files: { ...nodeDiskFiles, remove } })
+  for (const name of ['a', 'b', 'c']) await store.put(name, bodyOf(name))
+  await store.delete('a')
+  const compacted = store.compact()
+  await until(() => removal.hasBegun, 'the removal has begun')
+  const held = backpack(['hold', path]).then(({ code }) => ({ code, isThere: existsSync(volumePath(path)) }))
+  await until(() => existsSync(join(path, 'hold.json')), 'the hold is written')
+  await Promise.race([held, delay(1_000)])
+  removal.mayGoOn = true
+  await compacted
+  expect(await held).toEqual({ code: 0, isThere: false })
+})
+
+test('`backpack hold` does not wait for the removal of a store that was killed', async () => {
+  const { path, store } = await emptiedStore()
+  await store.close()
+  writeFileSync(join(path, 'removal.tmp'), '')
+  expect(await backpack(['hold', path])).toMatchObject({ code: 0 })
+  await openStore({ path })
+  expect(await backpack(['hold', path])).toMatchObject({ code: 0 })
 })
 
 test('a hold does not outlast the time of eraseAfterMs', async () => {

@@ -1,9 +1,20 @@
-import { durationArgument, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
+import {
+  CliError,
+  durationArgument,
+  parseArguments,
+  pathArgument,
+  printJson,
+  printLine,
+} from '@backpack/command-line'
+import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
-import { hold, holdMsMax, release } from '../../compact/hold.js'
+import { hold, holdMsMax, isRemoving, release } from '../../compact/hold.js'
 import { nodeDiskFiles } from '../../disk/disk-files.js'
 import { readIdentity } from '../../recovery/open-directory.js'
 import { noteLog } from '../open-store.js'
+
+const removalMsMax = 120_000
+const lookEveryMs = 50
 
 const schema = z.object({
   directory: pathArgument,
@@ -18,6 +29,7 @@ export async function runHold(given: unknown): Promise<void> {
   await readIdentity(directory, { files, writable: false, log: noteLog })
   const untilMs = isOver ? 0 : Date.now() + heldMs
   await (isOver ? release(directory, files) : hold(directory, { files, untilMs }))
+  if (!isOver) await untilRemoved(directory)
   const until = isOver ? null : new Date(untilMs).toISOString()
   if (json) printJson({ heldUntil: until })
   else if (until === null) printLine('Released.')
@@ -25,4 +37,16 @@ export async function runHold(given: unknown): Promise<void> {
     printLine(
       `No volume is removed until ${until}. When the copy is done: backpack hold ${directory} --release`,
     )
+}
+
+async function untilRemoved(directory: string): Promise<void> {
+  const deadlineMs = performance.now() + removalMsMax
+  while (isRemoving(directory)) {
+    if (performance.now() > deadlineMs) {
+      throw new CliError(`The store is still removing a volume after ${removalMsMax / 1_000} s`, {
+        advice: 'It is held, and removes no other one. Look at its log, and run this again before you copy.',
+      })
+    }
+    await delay(lookEveryMs)
+  }
 }
