@@ -627,6 +627,9 @@ importers:
       cli-progress:
         specifier: ^3.12.0
         version: 3.12.0
+      fast-check:
+        specifier: ^4.10.0
+        version: 4.10.2
       oxlint:
         specifier: ~1.98.0
         version: 1.98.0(oxlint-tsgolint@7.0.2009)

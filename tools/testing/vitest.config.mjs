@@ -13,6 +13,7 @@ export default mergeConfig(
     test: {
       include: ['{packages/*,tools,test-cluster}/test/**/*.test.ts'],
       maxWorkers: workers,
+      setupFiles: ['tools/testing/seed-properties.mjs'],
       reporters: ['verbose', new EventReporter()],
     },
   }),

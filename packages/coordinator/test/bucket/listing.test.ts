@@ -39,8 +39,7 @@ test('prefixes, delimiters and pages are those of a simple model, for any names'
       ),
     })
   })
-  const seed = Number(process.env['BACKPACK_TEST_SEED'] ?? Date.now() % 2 ** 31)
-  await fc.assert(property, { numRuns: 60, seed, endOnFailure: true })
+  await fc.assert(property, { numRuns: 60, endOnFailure: true })
 })
 
 test('under load a listing has every acknowledged photo once, also one that moves, and no deleted one', async () => {
