@@ -1,11 +1,4 @@
-// Finds what is in a data directory and opens its volumes.
-//   DIR/store.json   who this store is        DIR/volumes/   NNNNNNNN.volume, .index and, after a failure, .sealed
-//   DIR/incoming/    uploads in progress      DIR/lock-*     the process that writes here
-//   DIR/damaged.json needles known to be damaged      DIR/compaction.json what the last compaction did
-//   DIR/erase.json   within which time the store erases            DIR/deaths.json what waits for that
-//   DIR/tombstones.json which tombstones may go      DIR/scrub.json how far the scrub is
-//   DIR/hold.json    until when somebody copies it       DIR/retired.json volumes that are about to go
-//   DIR/lineage.json what a cluster knows the store by      DIR/names/       all names in order, for listings
+// Finds what is in a data directory and opens its volumes. docs/architecture.md lists the files.
 import { closeToOthers, privateDirectoryMode } from '@backpack/protocol'
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
 import fs from 'node:fs/promises'

@@ -4,6 +4,17 @@ import { join } from 'node:path'
 
 /** The files that have one of these texts anywhere. */
 export function filesWith(directory: string, texts: readonly (string | Buffer)[]): string[] {
+  for (let tries = 1; ; tries++) {
+    try {
+      return search(directory, texts)
+    } catch (error) {
+      // The store has removed a file meanwhile. Its bytes may be in a new one.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || tries === 10) throw error
+    }
+  }
+}
+
+function search(directory: string, texts: readonly (string | Buffer)[]): string[] {
   const files = readdirSync(directory, { withFileTypes: true, recursive: true }).filter((entry) =>
     entry.isFile(),
   )

@@ -4,22 +4,36 @@ import { renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { hasProgram } from '@backpack/test-cluster/page-commands'
 import { expect, test } from 'vitest'
-import type { CheckReport } from '../../src/check/check-report.js'
+import type { CheckReport, VolumeReport } from '../../src/check/check-report.js'
 import { openStore } from '../helpers/open-store.js'
 import { Machine, sections } from './run-page.js'
 
 const harmless = /^the index log is missing; |^\d+\.volume is missing, though \d+\.index is there$/
+const ofNeedles =
+  /^the file ends at |^\d+ bytes at \d+ are damaged|^\d+ records of the index log have no needle/
 const photosPerRound = 40
 const photo = (name: string) => Buffer.alloc(3_000, name)
 const [hold = '', rsync = '', release = '', check = ''] = sections.get('Back up') ?? []
 
+/** Without those of needles behind `storedBytes`, where the volume ended when the copy began. */
+function problemsBefore(
+  { problems, sizeBytes, damage, index }: VolumeReport,
+  storedBytes = 0,
+): readonly string[] {
+  const places = [sizeBytes, ...[...damage, ...index.differences].map(({ offsetBytes }) => offsetBytes)]
+  return Math.min(...places) < storedBytes ? problems : problems.filter((problem) => !ofNeedles.test(problem))
+}
+
 /** What `check` says of the copy, without what the page calls harmless. */
-async function problemsOf(machine: Machine): Promise<string[]> {
+async function problemsOf(machine: Machine, storedBytes: ReadonlyMap<number, number>): Promise<string[]> {
   const printed = await machine
     .runCommand(`${check} --json`)
     .catch(({ stdout }: { stdout: string }) => stdout)
   const report = JSON.parse(printed) as CheckReport
-  const problems = [...report.problems, ...report.volumes.flatMap((volume) => volume.problems)]
+  const problems = [
+    ...report.problems,
+    ...report.volumes.flatMap((volume) => problemsBefore(volume, storedBytes.get(volume.volumeId))),
+  ]
   return problems.filter((problem) => !harmless.test(problem))
 }
 
@@ -85,9 +99,10 @@ test.for(['rsync', 'restic'])(
           expected.set(name, undefined)
         }
         await machine.runCommand(hold)
+        const storedBytes = new Map((await store.stats()).volumes.map(({ id, sizeBytes }) => [id, sizeBytes]))
         await (program === 'rsync' ? machine.runCommand(rsync) : copyWithRestic(machine, round === 0))
         await machine.runCommand(release)
-        expect(await problemsOf(machine)).toEqual([])
+        expect(await problemsOf(machine, storedBytes)).toEqual([])
         // The last copy is started as a store of its own.
         const readOnly = round < rounds - 1
         const copy = await openStore({ path: machine.path('/backup/photos'), readOnly })

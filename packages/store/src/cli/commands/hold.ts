@@ -15,13 +15,11 @@ export const holdCommand: Command = {
     ...jsonOption,
   },
   examples: [
-    [
-      '$0 hold ./data && rsync -a --modify-window=-1 ./data/ /backup/ && $0 hold ./data --release',
-      'Copy a store that runs',
-    ],
+    ['$0 hold ./data', 'Before you copy a store that runs'],
+    ['$0 hold ./data --release', 'When the copy is done'],
     ['$0 hold ./data --for 2d', 'Keep the volumes for a very long copy'],
   ],
   epilogue:
-    'Compaction moves photos out of a volume and then removes it. A copy that takes longer than the grace time of the store (`backpack serve --compact-grace`) could miss them. While the store is held, emptied volumes stay, so it needs more space.',
+    'Compaction moves photos out of a volume and then removes it. A copy that takes longer than the grace time of the store (`backpack serve --compact-grace`) could miss them. While the store is held, emptied volumes stay, so it needs more space. Leave names/, sizes/, incoming/ and *.tmp out of the copy: these files come and go all the same.',
   load: async () => (await import('../run/hold.js')).runHold,
 }
