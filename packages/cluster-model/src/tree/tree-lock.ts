@@ -1,9 +1,11 @@
 // A lock for all processes of a cluster: an ephemeral znode.
-import { codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf } from '@backpack/protocol'
 import type { ClusterTree } from './cluster-tree.js'
 import { makeEphemeral, removeOwn } from './ephemeral-node.js'
 
 export interface TreeLock {
+  /** Throws TREE_AWAY if the lock has ended with its session, or if the tree does not tell. */
+  requireHeld(): Promise<void>
   /** Never throws: when the tree is away, the lock ends with the session. */
   release(): Promise<void>
 }
@@ -22,11 +24,18 @@ export async function takeLock(tree: ClusterTree, request: LockRequest): Promise
   const deadlineMs = performance.now() + waitMs
   while (true) {
     signal?.throwIfAborted()
-    if (await tryToTake(tree, request)) return { release: () => removeOwn(tree, path, data) }
+    if (await tryToTake(tree, request))
+      return { requireHeld: () => requireHeld(tree, request), release: () => removeOwn(tree, path, data) }
     const leftMs = deadlineMs - performance.now()
     if (leftMs <= 0) return undefined
     await untilReleased(tree, leftMs, request)
   }
+}
+
+async function requireHeld(tree: ClusterTree, { path, data }: LockRequest): Promise<void> {
+  const node = await tree.get(path)
+  if (node?.ephemeral !== 'own' || !node.data.equals(data))
+    throw new ClusterError('TREE_AWAY', 'A lock has ended with its ZooKeeper session: try again')
 }
 
 async function tryToTake(tree: ClusterTree, { path, data }: LockRequest): Promise<boolean> {

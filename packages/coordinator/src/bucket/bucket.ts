@@ -2,6 +2,8 @@
 import type { BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from '../image-options.js'
+import type { UndeleteReceipt } from '../undelete/handle-undelete.js'
+import type { ShardVersions } from '../undelete/merge-versions.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>
@@ -94,6 +96,10 @@ export interface Bucket<Body = PhotoBody> {
   head(name: string): Promise<Photo | undefined>
   /** Returns whether there was such a photo. */
   delete(name: string, options?: WriteConditions): Promise<boolean>
+  /** Brings back this version, or else the one before the present one. Has the guarantees and errors of Coordinator.undelete(). */
+  undelete(name: string, options?: { readonly version?: string | undefined }): Promise<UndeleteReceipt>
+  /** Says what undelete() could bring back. */
+  deletedVersions(name: string): Promise<ShardVersions>
   /** Has every photo that was acknowledged before the call, and none that was deleted before it. */
   list(options?: PageOptions): Promise<PhotoPage>
   readonly uploads: PartUploads<Body>

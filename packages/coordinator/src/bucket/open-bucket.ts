@@ -4,6 +4,7 @@ import type { Bucket } from './bucket.js'
 import { listPhotos } from './list-names.js'
 import { putInParts } from './put-in-parts.js'
 import { getPhoto, headPhoto } from './read-photo.js'
+import { deletedVersionsOf, undeletePhoto } from './undelete-photo.js'
 import { completeUpload, listParts, putPart } from './upload-parts.js'
 import { beginUpload, closeUpload, listUploads } from './upload-records.js'
 import type { BucketBody } from './write-needle.js'
@@ -32,6 +33,8 @@ export function openBucket(
     get: (name, options) => run(() => getPhoto(scope, name, options?.range)),
     head: (name) => run(() => headPhoto(scope, name)),
     delete: (name, options = {}) => run(() => deletePhoto(scope, name, options)),
+    undelete: (name, options) => run(() => undeletePhoto(scope, name, options?.version)),
+    deletedVersions: (name) => run(() => deletedVersionsOf(scope, name)),
     list: (options = {}) => run(() => listPhotos(scope, options)),
     uploads: {
       begin: (name, options = {}) => run(() => beginUpload(scope, name, options)),

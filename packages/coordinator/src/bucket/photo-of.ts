@@ -61,7 +61,7 @@ export function photoOf(name: string, shardId: string, blob: NodeBlob): Photo {
   }
 }
 
-function withoutPointer(headers: BlobHeaders | undefined): BlobHeaders | undefined {
+export function withoutPointer(headers: BlobHeaders | undefined): BlobHeaders | undefined {
   if (headers?.[partsHeader] === undefined) return headers
   const others = Object.entries(headers).filter(([name]) => name !== partsHeader)
   return others.length === 0 ? undefined : Object.fromEntries(others)

@@ -1,6 +1,8 @@
 // Removes the parts of an upload that no photo has. A mistake here would cost a photo, so nothing goes while any node is silent or incomplete.
+import type { TreeLock } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
 import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
+import { lockName } from './conditions.js'
 import { type Finding, findName, isLive } from './find-name.js'
 import { listNames, walkNames } from './list-names.js'
 import { listPrefix, readPartList } from './part-list.js'
@@ -11,15 +13,49 @@ import { deleteNeedle, dropOlder } from './write-needle.js'
 /** In lifetimes of an upload. */
 const youngAge = 7
 
-/**
- * The name of the photo may be left out if the upload is too old to be open. Returns false if it is too early. Throws NODES_AWAY and what
- * listings and deletes throw.
- */
-export async function removeUnusedParts(
+interface Upload {
+  readonly uploadId: string
+  /** Of the photo. It may be left out if the upload is too old to be open. */
+  readonly name?: string
+}
+
+/** Returns false if it is too early. Throws NODES_AWAY and what locks, listings and deletes throw. */
+export async function removeUnusedParts(scope: BucketScope, upload: Upload): Promise<boolean> {
+  const prefix = folderOfUpload(scope.bucketName, upload.uploadId)
+  let used = await surelyUsedIds(scope, upload)
+  if (used === undefined) return false
+  let lock: TreeLock | undefined
+  try {
+    // The lists come last in this order, so after a kill they still tell whose parts are left.
+    for await (const { name, shard, blob } of walkNames(scope, { prefix })) {
+      const id = name.slice(prefix.length)
+      // Most looks find nothing to remove, and need no lock.
+      if (lock === undefined && !used.has(id)) {
+        lock = await lockParts(scope, upload.uploadId)
+        used = await surelyUsedIds(scope, upload)
+        if (used === undefined) return false
+      }
+      if (blob === undefined || used.has(id)) continue
+      await lock?.requireHeld()
+      const version = await deleteNeedle(scope, name, { shard, version: blob.version })
+      await dropOlder(scope, name, { shardId: shard.id, version })
+    }
+    return true
+  } finally {
+    await lock?.release()
+  }
+}
+
+/** Whoever removes parts and whoever brings their photo back take turns. Throws like lockName(). */
+export function lockParts(scope: BucketScope, uploadId: string): Promise<TreeLock> {
+  return lockName(scope, folderOfUpload(scope.bucketName, uploadId))
+}
+
+/** Undefined if it is too early to tell. */
+async function surelyUsedIds(
   scope: BucketScope,
-  { uploadId, name: given }: { readonly uploadId: string; readonly name?: string },
-): Promise<boolean> {
-  const prefix = folderOfUpload(scope.bucketName, uploadId)
+  { uploadId, name: given }: Upload,
+): Promise<Set<string> | undefined> {
   const name = given ?? (await nameInList(scope, uploadId))
   const used =
     name === undefined
@@ -27,14 +63,7 @@ export async function removeUnusedParts(
       : await usedIds(scope, { uploadId, name }, { isSweep: given === undefined })
   const nodes = bucketOf(scope).shards.flatMap((shard) => shard.nodes)
   const incomplete = await Promise.all(nodes.map(({ id }) => scope.parts.alarms.isIncomplete(id)))
-  if (used === undefined || incomplete.includes(true)) return false
-  // The lists come last in this order, so after a kill they still tell whose parts are left.
-  for await (const line of walkNames(scope, { prefix })) {
-    if (line.blob === undefined || used.has(line.name.slice(prefix.length))) continue
-    const version = await deleteNeedle(scope, line.name, { shard: line.shard, version: line.blob.version })
-    await dropOlder(scope, line.name, { shardId: line.shard.id, version })
-  }
-  return true
+  return incomplete.includes(true) ? undefined : used
 }
 
 /**

@@ -1,5 +1,5 @@
 // Asks a coordinator to bring a photo back, or what could be brought back.
-import { aclFlags, type Shard } from '@backpack/cluster-model'
+import { aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { codeOf, pathOfName, versionPattern } from '@backpack/protocol'
 import { drain, readLate, SentBody, StoreRequests } from '@backpack/store-client'
@@ -28,6 +28,7 @@ const listedSchema = z.looseObject({
 })
 
 const undeletedSchema = z.looseObject({
+  shard: z.string(),
   version: versionSchema,
   sizeBytes: z.number(),
   nodes: z.array(z.string()),
@@ -37,8 +38,9 @@ export type ListedPhoto = z.output<typeof listedSchema>
 export type UndeletedPhoto = z.output<typeof undeletedSchema>
 
 export interface UndeleteQuestion {
-  readonly shard: Shard
-  readonly name: string
+  /** `<shard>:<name>` or `<bucket>/<name>`. */
+  readonly photo: string
+  readonly access: ShardAccess
   /** Coordinators, without a path. The first that answers is asked. */
   readonly urls: readonly string[]
   readonly signal: AbortSignal
@@ -60,11 +62,11 @@ export function undeletePhoto(
 async function ask<Schema extends z.ZodType>(
   schema: Schema,
   method: 'GET' | 'POST',
-  { shard, name, urls, signal }: UndeleteQuestion,
+  { photo, access, urls, signal }: UndeleteQuestion,
   body?: string,
 ): Promise<z.output<Schema>> {
-  const address = `-/undelete/${shard.id}:${name}`
-  const signed = signedFromModel(shard.access, aclFlags.write, { method, path: `/${address}` })
+  const address = `-/undelete/${photo}`
+  const signed = signedFromModel(access, aclFlags.write, { method, path: `/${address}` })
   // Not fetch(): that would resolve the dots in a name.
   const requests = new StoreRequests({ connectionsPerNodeMax: 1, connectMs, silenceMsMax })
   try {

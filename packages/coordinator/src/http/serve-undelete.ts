@@ -1,8 +1,10 @@
-// POST /-/undelete/<shard>:<name> brings back a deleted or overwritten photo on all nodes of its shard. GET says what there is. Whoever may
-// write to the shard may do both.
+// POST /-/undelete/<shard>:<name> or /-/undelete/<bucket>/<name> brings back a deleted or overwritten photo on all nodes of its shard. GET
+// says what there is. Whoever may write to the shard or bucket may do both.
+import type { ShardAccess } from '@backpack/cluster-model'
 import { expectsContinue, sendLateJson, withinHeartbeat } from '@backpack/http-server'
 import {
   addressOfTarget,
+  decodeTarget,
   logFailure,
   problemsOf,
   refusalOf,
@@ -12,8 +14,12 @@ import {
 import { checkPlainAccess } from '@backpack/gateway'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
+import { bucketOf } from '../bucket/bucket-scope.js'
+import { deletedVersionsOf, undeletePhoto } from '../bucket/undelete-photo.js'
 import type { CoordinatorParts } from '../parts.js'
-import { handleDeletedVersions, handleUndelete } from '../undelete/handle-undelete.js'
+import { parseBucketAddress } from '../undelete/bucket-address.js'
+import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from '../undelete/handle-undelete.js'
+import type { ShardLook } from '../undelete/look-at-nodes.js'
 import { sendCode, sendJson } from './answers.js'
 
 /** An address follows. */
@@ -36,10 +42,9 @@ export async function serveUndelete(
     sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
     return
   }
-  const address = addressOfTarget(url.slice(undeleteTarget.length - 1))
-  const access = parts.watch.snapshot.shards.get(address.shardId)?.access ?? 'open'
-  checkPlainAccess(access, request, 'write')
-  if (method === 'GET') return sendWhenDone(parts, response, listOf(parts, address))
+  const photo = photoAt(parts, url.slice(undeleteTarget.length - 1))
+  checkPlainAccess(photo.access, request, 'write')
+  if (method === 'GET') return sendWhenDone(parts, response, listOf(photo))
   refuseConditions(request.headers)
   if (expectsContinue(request)) response.writeContinue()
   const options = readOptions(await textOf(request))
@@ -47,16 +52,42 @@ export async function serveUndelete(
     sendCode(response, 'BAD_REQUEST', options.problem)
     return
   }
-  return sendWhenDone(parts, response, undelete(parts, { ...address, ...options }))
+  return sendWhenDone(parts, response, undelete(photo, options.version))
 }
 
-type Address = ReturnType<typeof addressOfTarget>
+interface AskedPhoto {
+  /** As the answers name it. */
+  readonly address: object
+  readonly access: ShardAccess
+  versions(): Promise<ShardLook>
+  undelete(version: string | undefined): Promise<UndeleteReceipt>
+}
 
-async function listOf(parts: CoordinatorParts, address: Address): Promise<object> {
-  const { present, versions, keepDeletedMs, away } = await handleDeletedVersions(parts, address)
+function photoAt(parts: CoordinatorParts, target: string): AskedPhoto {
+  const inBucket = parseBucketAddress(decodeTarget(target))
+  if (inBucket !== undefined) {
+    const { bucketName, name } = inBucket
+    const scope = { parts, bucketName }
+    return {
+      address: { bucket: bucketName, name },
+      access: bucketOf(scope).access,
+      versions: () => deletedVersionsOf(scope, name),
+      undelete: (version) => undeletePhoto(scope, name, version),
+    }
+  }
+  const { shardId, name } = addressOfTarget(target)
   return {
-    shard: address.shardId,
-    name: address.name,
+    address: { shard: shardId, name },
+    access: parts.watch.snapshot.shards.get(shardId)?.access ?? 'open',
+    versions: () => handleDeletedVersions(parts, { shardId, name }),
+    undelete: (version) => handleUndelete(parts, { shardId, name, version }),
+  }
+}
+
+async function listOf(photo: AskedPhoto): Promise<object> {
+  const { present, versions, keepDeletedMs, away } = await photo.versions()
+  return {
+    ...photo.address,
     present,
     versions: versions.map((version) => ({ ...version, nodes: version.nodes.map(({ id }) => id) })),
     keepDeletedMs: Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0)) || undefined,
@@ -64,12 +95,9 @@ async function listOf(parts: CoordinatorParts, address: Address): Promise<object
   }
 }
 
-async function undelete(
-  parts: CoordinatorParts,
-  request: Address & { readonly version?: string | undefined },
-): Promise<object> {
-  const { shardId: shard, nodes, ...photo } = await handleUndelete(parts, request)
-  return { shard, name: request.name, ...photo, nodes: nodes.map(({ id }) => id) }
+async function undelete(photo: AskedPhoto, version: string | undefined): Promise<object> {
+  const { shardId: shard, nodes, ...back } = await photo.undelete(version)
+  return { ...photo.address, shard, ...back, nodes: nodes.map(({ id }) => id) }
 }
 
 /** Undefined if it is too long. */

@@ -7,7 +7,8 @@ import { mintVersion } from '../mint-version.js'
 import { askNode } from '../nodes/ask-node.js'
 import type { CoordinatorParts } from '../parts.js'
 import { shardToRead } from '../read/shard-to-read.js'
-import { gone, lookAtNodes, nothingThere, type ShardLook } from './look-at-nodes.js'
+import { gone, lookAtNodes, nothingThere, type PhotoPlace, type ShardLook } from './look-at-nodes.js'
+import type { ShardVersion } from './merge-versions.js'
 
 export interface UndeleteRequest extends BlobAddress {
   /** The photo to bring back, as handleDeletedVersions() lists them. Default: the newest that is older than the present one. */
@@ -36,29 +37,48 @@ export async function handleUndelete(
   parts: CoordinatorParts,
   { shardId, name, version }: UndeleteRequest,
 ): Promise<UndeleteReceipt> {
-  const { shard, path } = placeOf(parts, { shardId, name })
+  return bringBack(parts, placeOf(parts, { shardId, name }), { version })
+}
+
+interface BringBackOptions {
+  readonly version?: string | undefined
+  /** Called in each round, before anything is changed. */
+  readonly prepare?: (chosen: ShardVersion, look: ShardLook) => Promise<void>
+}
+
+/** Like handleUndelete(). The photo comes back in the shard that has its bytes. */
+export async function bringBack(
+  parts: CoordinatorParts,
+  place: PhotoPlace,
+  { version, prepare }: BringBackOptions = {},
+): Promise<UndeleteReceipt> {
+  const { shards, path, where } = place
   for (let round = 0; round < roundsMax; round++) {
-    const look = await lookAtNodes(parts, shard, path)
+    const look = await lookAtNodes(parts, place)
     const { present = '', versions } = look
     const chosen = versions.find((each) =>
       version === undefined ? each.version < present : each.version === version,
     )
-    if (chosen === undefined) throw nothingThere(shard, look)
-    if (chosen.nodes.length < shard.nodes.length) await requireQueue(parts)
+    const hasIt = (node: ServerNode) => chosen?.nodes.includes(node)
+    const shard = shards.find(({ nodes }) => nodes.some(hasIt))
+    if (chosen === undefined || shard === undefined) throw nothingThere(place, look)
+    const holders = shard.nodes.filter(hasIt)
+    if (holders.length < shard.nodes.length) await requireQueue(parts)
+    await prepare?.(chosen, look)
     const newVersion = mintVersion(present)
-    const bringBack = (node: ServerNode) =>
-      undeleteAt(parts, node, path, { version: chosen.version, newVersion })
-    const results = await Promise.all(chosen.nodes.map(bringBack))
+    const results = await Promise.all(
+      holders.map((node) => undeleteAt(parts, node, path, { version: chosen.version, newVersion })),
+    )
     // The photo was written since. This undelete still came after that.
     if (results.some((result) => result?.outcome === 'older')) continue
-    const nodes = chosen.nodes.filter((_, at) => results[at]?.outcome === 'stored')
+    const nodes = holders.filter((_, at) => results[at]?.outcome === 'stored')
     const stored = results.find((result) => result?.outcome === 'stored')
     if (stored?.outcome !== 'stored') continue
     await queueCopies(parts, { shard, path, version: newVersion, nodes })
     const { etag } = stored
-    return { shardId, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
+    return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
   }
-  throw new ClusterError('NODES_AWAY', `The nodes of shard ${shardId} do not bring the photo back: try again`)
+  throw new ClusterError('NODES_AWAY', `The nodes of ${where} do not bring the photo back: try again`)
 }
 
 /** What could be brought back. Throws like handleUndelete(). */
@@ -66,18 +86,22 @@ export async function handleDeletedVersions(
   parts: CoordinatorParts,
   address: BlobAddress,
 ): Promise<ShardLook> {
-  const { shard, path } = placeOf(parts, address)
-  const look = await lookAtNodes(parts, shard, path)
+  return versionsAt(parts, placeOf(parts, address))
+}
+
+/** Like handleDeletedVersions(). */
+export async function versionsAt(parts: CoordinatorParts, place: PhotoPlace): Promise<ShardLook> {
+  const look = await lookAtNodes(parts, place)
   if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
-    throw nothingThere(shard, look)
+    throw nothingThere(place, look)
   return look
 }
 
-function placeOf(parts: CoordinatorParts, { shardId, name }: BlobAddress): { shard: Shard; path: string } {
+function placeOf(parts: CoordinatorParts, { shardId, name }: BlobAddress): PhotoPlace {
   checkName(name)
   const shard = shardToRead(parts, shardId)
   if (shard === undefined) throw gone(`There is no shard ${JSON.stringify(shardId)}`)
-  return { shard, path: pathOfName(name) }
+  return { shards: [shard], path: pathOfName(name), where: `shard ${shardId}` }
 }
 
 /** Undefined when the node is away or fails. */

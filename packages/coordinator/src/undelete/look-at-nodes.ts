@@ -1,4 +1,4 @@
-// Asks all nodes of a shard what they can bring back of a photo.
+// Asks all nodes of some shards what they can bring back of a photo.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade } from '@backpack/store-client'
@@ -14,8 +14,17 @@ export interface ShardLook extends ShardVersions {
   readonly earlier: readonly ServerNode[]
 }
 
-/** `path` is the photo's target on its nodes. Never throws because of a node. */
-export async function lookAtNodes(parts: CoordinatorParts, shard: Shard, path: string): Promise<ShardLook> {
+export interface PhotoPlace {
+  /** Where the photo may have been. */
+  readonly shards: readonly Shard[]
+  /** Its target on their nodes. */
+  readonly path: string
+  /** For messages, such as `shard 1`. */
+  readonly where: string
+}
+
+/** Never throws because of a node. */
+export async function lookAtNodes(parts: CoordinatorParts, { shards, path }: PhotoPlace): Promise<ShardLook> {
   const answers: NodeSaid[] = []
   const earlier: ServerNode[] = []
   const ask = async (node: ServerNode) => {
@@ -28,23 +37,26 @@ export async function lookAtNodes(parts: CoordinatorParts, shard: Shard, path: s
       parts.log.warn({ err: error, node: node.id }, 'a node does not say what it can bring back')
     }
   }
-  await Promise.all(nodesToAsk(parts, shard.nodes).map(ask))
+  await Promise.all(shards.flatMap(({ nodes }) => nodesToAsk(parts, nodes)).map(ask))
   const answered = new Set([...answers.map(({ node }) => node), ...earlier])
-  const away = shard.nodes.filter((node) => !answered.has(node))
+  const away = shards.flatMap(({ nodes }) => nodes).filter((node) => !answered.has(node))
   return { ...mergeVersions(answers), away, earlier }
 }
 
 const hourMs = 3_600_000
 
 /** Why there is nothing to bring back: the error for the client. */
-export function nothingThere(shard: Shard, { away, earlier, keepDeletedMs }: ShardLook): ClusterError {
+export function nothingThere(
+  { where }: PhotoPlace,
+  { away, earlier, keepDeletedMs }: ShardLook,
+): ClusterError {
   const ids = (nodes: readonly ServerNode[]) => nodes.map(({ id }) => id).join(', ')
   if (away.length > 0) {
-    const message = `Nodes ${ids(away)} of shard ${shard.id} do not answer, and the others have no such photo to bring back`
+    const message = `Nodes ${ids(away)} of ${where} do not answer, and the others have no such photo to bring back`
     return new ClusterError('NODES_AWAY', message)
   }
   if (earlier.length > 0) {
-    const message = `Nodes ${ids(earlier)} of shard ${shard.id} are of an earlier release, which cannot bring photos back: upgrade them`
+    const message = `Nodes ${ids(earlier)} of ${where} are of an earlier release, which cannot bring photos back: upgrade them`
     return new ClusterError('NO_NODE_TOOK_IT', message)
   }
   const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))
@@ -52,7 +64,7 @@ export function nothingThere(shard: Shard, { away, earlier, keepDeletedMs }: Sha
     longestMs === 0
       ? 'Without --keep-deleted, stores keep deleted and overwritten photos only until their space is needed'
       : `The stores keep deleted and overwritten photos for ${Number((longestMs / hourMs).toFixed(1))} h (--keep-deleted)`
-  return gone(`No node of shard ${shard.id} has such a photo to bring back. ${kept}`)
+  return gone(`No node of ${where} has such a photo to bring back. ${kept}`)
 }
 
 /** The stores have said so. Clients get their code and status. */

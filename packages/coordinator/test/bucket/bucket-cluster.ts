@@ -63,3 +63,21 @@ export async function listAll(bucket: Bucket, options: PageOptions = {}) {
     after = next
   }
 }
+
+export async function uploadOf({ uploads }: Bucket, name: string, texts: readonly string[]) {
+  const upload = await uploads.begin(name, { contentType: 'text/x-test', headers: { 'x-amz-meta-a': 'b' } })
+  const parts = await Promise.all(
+    texts.map((text, at) => uploads.putPart({ ...upload, number: at + 1 }, Buffer.from(text))),
+  )
+  return { upload, parts }
+}
+
+/** What the parts in all stores say, and `list` for each list. */
+export async function storedParts({ nodes }: Awaited<ReturnType<typeof bucketCluster>>): Promise<string> {
+  const found: string[] = []
+  for (const { store } of nodes.values()) {
+    for await (const { info, data } of store.scan({ withData: true }))
+      if (info.name.startsWith('-/p/')) found.push(info.name.includes('/list.') ? 'list' : String(data))
+  }
+  return found.sort().join(' ')
+}

@@ -2,26 +2,7 @@ import { msOfVersion, namespaceOf } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
-import type { Bucket } from '../../src/bucket/bucket.js'
-import { bucketCluster, textOf } from './bucket-cluster.js'
-
-async function uploadOf({ uploads }: Bucket, name: string, texts: readonly string[]) {
-  const upload = await uploads.begin(name, { contentType: 'text/x-test', headers: { 'x-amz-meta-a': 'b' } })
-  const parts = await Promise.all(
-    texts.map((text, at) => uploads.putPart({ ...upload, number: at + 1 }, Buffer.from(text))),
-  )
-  return { upload, parts }
-}
-
-/** What the parts in all stores say, and `list` for each list. */
-async function storedParts({ nodes }: Awaited<ReturnType<typeof bucketCluster>>): Promise<string> {
-  const found: string[] = []
-  for (const { store } of nodes.values()) {
-    for await (const { info, data } of store.scan({ withData: true }))
-      if (info.name.startsWith('-/p/')) found.push(info.name.includes('/list.') ? 'list' : String(data))
-  }
-  return found.sort().join(' ')
-}
+import { bucketCluster, storedParts, textOf, uploadOf } from './bucket-cluster.js'
 
 test('parts in any shards are one photo, whose bytes are stored once', async () => {
   const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits: { sameShardBytesMax: 0 } })

@@ -1,5 +1,6 @@
 // `backpack-cluster undelete` through the coordinator of an embedded cluster, whose shard has an access list.
 import {
+  addBucket,
   addServer,
   addShard,
   type ClusterTree,
@@ -9,6 +10,7 @@ import {
   setShardWritable,
   treePaths,
 } from '@backpack/cluster-model'
+import { Secret } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { StoreNode } from '@backpack/test-cluster/store-node'
@@ -18,6 +20,7 @@ import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
+import { patientLimits } from '../helpers/small-cluster.js'
 import { backpackCluster } from './backpack-cluster.js'
 
 const name = 'pets/../a cat?.jpg'
@@ -43,7 +46,7 @@ async function embeddedCluster(): Promise<EmbeddedCluster> {
   await addShard(tree, { id: '1', nodes: ['11', '12'], capacityBytes: 2 ** 30, ifExists: 'refuse' })
   await setShardWritable(tree, { id: '1', writable: true })
   const queue = await LocalQueue.open({ directory: join(directory, 'queue') })
-  const coordinator = await Coordinator.open({ cluster: tree, queue, copies: 2 })
+  const coordinator = await Coordinator.open({ cluster: tree, queue, copies: 2, limits: patientLimits })
   onTestFinished(async () => {
     await coordinator.close()
     await queue.close()
@@ -89,6 +92,26 @@ test('lists, chooses and brings back a photo of a shard that takes signed writes
   expect(missing.stderr).toContain('--keep-deleted')
   expect(missing.stderr).toContain('(VERSION_GONE)')
   expect(listed.stdout + chosen.stdout + again.stdout + missing.stderr).not.toContain(token)
+})
+
+test('brings back a photo of a bucket, for those who may write there', async () => {
+  const { tree, coordinator, run } = await embeddedCluster()
+  const { url } = await coordinator.listen({ host: '127.0.0.1', port: 0 })
+  await addBucket(tree, {
+    name: 'photos',
+    acl: [{ user: 'writer', token: new Secret('the token of the writer'), flags: 2 }],
+  })
+  await until(() => coordinator.snapshot.buckets.has('photos'), 'the bucket is known')
+  const photos = coordinator.bucket('photos')
+  await photos.put('a:b', Buffer.from('first'))
+  await photos.delete('a:b')
+  for (const method of ['GET', 'POST'])
+    expect((await fetch(new URL('/-/undelete/photos/a:b', url), { method })).status).toBe(403)
+  expect((await run('photos/a:b', '--list')).stdout).toMatch(/5 B .* deleted/)
+  expect(await photos.head('a:b')).toBeUndefined()
+  expect((await run('photos/a:b')).stdout).toMatch(/^a:b is back on 2 of 2 nodes: 5 B/)
+  expect(await photos.head('a:b')).toMatchObject({ sizeBytes: 5 })
+  expect((await run('other/a')).stderr).toContain('There is no bucket other.')
 })
 
 test('says when no coordinator answers, or only one of an earlier release', async () => {

@@ -3,7 +3,7 @@ import { type Command, jsonOption } from '@backpack/command-line'
 export const undeleteCommand: Command = {
   usage: 'undelete <photo>',
   describe: 'Bring back a deleted photo, on all nodes',
-  positionals: { photo: { type: 'string', describe: 'Its address: <shard>:<name>' } },
+  positionals: { photo: { type: 'string', describe: 'Its address: <bucket>/<name> or <shard>:<name>' } },
   options: {
     list: { type: 'boolean', default: false, describe: 'Only say what could be brought back' },
     version: {
@@ -17,7 +17,7 @@ export const undeleteCommand: Command = {
     ...jsonOption,
   },
   examples: [
-    ['$0 undelete 1:cat.jpg', 'Bring it back as it was before it was deleted or overwritten'],
+    ['$0 undelete photos/cat.jpg', 'Bring it back as it was before it was deleted or overwritten'],
     ['$0 undelete 1:cat.jpg --list', 'Say which versions there are, and on which nodes'],
     ['$0 undelete 1:cat.jpg --version 019b7ca990700007', 'Choose one of them'],
   ],

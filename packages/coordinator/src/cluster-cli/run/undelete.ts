@@ -14,17 +14,14 @@ import {
 } from '@backpack/command-line'
 import { versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
+import { parseBucketAddress } from '../../undelete/bucket-address.js'
 import { type ListedPhoto, listVersions, undeletePhoto } from '../ask-undelete.js'
 import { clusterShape, withCluster } from '../cluster-options.js'
 
 const schema = z.object({
   photo: z
     .string()
-    .regex(/^[^:]+:./s, 'must be <shard>:<name>, such as 1:cat.jpg')
-    .transform((text) => {
-      const colon = text.indexOf(':')
-      return { shardId: text.slice(0, colon), name: text.slice(colon + 1) }
-    }),
+    .regex(/^[^:/]+[:/]./s, 'must be <shard>:<name> or <bucket>/<name>, such as 1:cat.jpg or photos/cat.jpg'),
   list: z.boolean(),
   version: z
     .string('is given without a value')
@@ -38,10 +35,13 @@ const schema = z.object({
 export async function runUndelete(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { photo, list, version, coordinator, json, ...args } = parseArguments(schema, given)
   if (list && version !== undefined) throw usageError('version: not with --list')
-  const { shardId, name } = photo
-  const { shards, daemons } = await withCluster(args, readCluster)
-  const shard = shards.get(shardId)
-  if (shard === undefined) throw new CliError(`There is no shard ${showName(shardId)}.`)
+  const { shards, buckets, daemons } = await withCluster(args, readCluster)
+  const { bucketName } = parseBucketAddress(photo) ?? {}
+  const id = bucketName ?? photo.slice(0, photo.indexOf(':'))
+  const name = photo.slice(id.length + 1)
+  const [what, known] = bucketName === undefined ? ['shard', shards] : ['bucket', buckets]
+  const access = known.get(id)?.access
+  if (access === undefined) throw new CliError(`There is no ${what} ${showName(id)}.`)
   const registered = daemons.flatMap(({ kind, url }) =>
     kind === 'coordinator' && url !== undefined ? [new URL(url).origin] : [],
   )
@@ -51,7 +51,7 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
       advice: 'Give one: --coordinator http://host:port',
     })
   }
-  const question = { shard, name, urls, signal }
+  const question = { photo, access, urls, signal }
   if (list) {
     const listed = await listVersions(question)
     if (json) printJson(listed)
@@ -62,11 +62,11 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   const back = await undeletePhoto(question, version)
   if (json) return printJson(back)
   const { nodes } = back
+  const nodeCount = (shards.get(back.shard)?.nodes ?? nodes).length
   printLine(
-    `${showName(name)} is back on ${nodes.length} of ${shard.nodes.length} nodes: ${formatBytes(back.sizeBytes)}, version ${back.version}`,
+    `${showName(name)} is back on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(back.sizeBytes)}, version ${back.version}`,
   )
-  if (nodes.length < shard.nodes.length)
-    printNote('The others get it through the queue, usually within a second.')
+  if (nodes.length < nodeCount) printNote('The others get it through the queue, usually within a second.')
 }
 
 function linesOf(name: string, { versions }: ListedPhoto): string[] {

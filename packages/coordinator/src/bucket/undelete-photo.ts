@@ -1,0 +1,110 @@
+// Brings back a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
+import type { Shard, TreeLock } from '@backpack/cluster-model'
+import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
+import { bringBack, type UndeleteReceipt, versionsAt } from '../undelete/handle-undelete.js'
+import { gone, type PhotoPlace, type ShardLook } from '../undelete/look-at-nodes.js'
+import type { ShardVersion } from '../undelete/merge-versions.js'
+import {
+  bucketOf,
+  type BucketScope,
+  requireEveryNode,
+  requireEveryShard,
+  storedNameOf,
+} from './bucket-scope.js'
+import { findIn, isLive } from './find-name.js'
+import { listPrefix, readPartList } from './part-list.js'
+import { folderOfUpload, listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './photo-of.js'
+import { lockParts } from './remove-parts.js'
+import { dropOlder } from './write-needle.js'
+
+/** A store searches for those together that are asked for together. */
+const partsAtOnce = 16
+
+/** See Bucket.undelete(). */
+export async function undeletePhoto(
+  scope: BucketScope,
+  photoName: string,
+  version: string | undefined,
+): Promise<UndeleteReceipt> {
+  const name = storedNameOf(scope, photoName)
+  const place = placeOf(scope, name, bucketOf(scope).shards)
+  /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
+  const touched: ShardVersion[] = []
+  let headers: ShardVersion['headers']
+  let lock: TreeLock | undefined
+  const prepare = async (chosen: ShardVersion, { away, versions, present }: ShardLook) => {
+    const silent = place.shards.filter(({ nodes }) => nodes.every((node) => away.includes(node)))
+    requireEveryShard({ away: silent, cause: undefined })
+    if (!isOwn(scope, chosen))
+      throw gone(`Bucket ${scope.bucketName} has had no such photo since it was made`)
+    touched.push(chosen, ...versions.filter((each) => each.version === present))
+    headers = chosen.headers
+    const pointer = pointerIn(chosen)
+    if (pointer === undefined) return
+    await lock?.release()
+    lock = await lockParts(scope, pointer.uploadId)
+    await undeleteParts(scope, pointer)
+    await lock.requireHeld()
+  }
+  try {
+    const receipt = await bringBack(scope.parts, place, { version, prepare })
+    await dropOlder(scope, name, receipt)
+    const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
+    return { ...receipt, etag, sizeBytes }
+  } finally {
+    for (const { uploadId } of touched.flatMap((each) => pointerIn(each) ?? []))
+      scope.parts.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId })
+    await lock?.release()
+  }
+}
+
+/** See Bucket.deletedVersions(). */
+export async function deletedVersionsOf(scope: BucketScope, photoName: string): Promise<ShardLook> {
+  const look = await versionsAt(
+    scope.parts,
+    placeOf(scope, storedNameOf(scope, photoName), bucketOf(scope).shards),
+  )
+  const own = look.versions.filter((each) => isOwn(scope, each))
+  const versions = own.map((each, at) => {
+    const { etag, sizeBytes } = listedPhotoOf(photoName, '', each)
+    const next = own[at - 1]
+    // An overwrite in another shard has left a tombstone, too.
+    const deleted = each.deleted && each.replacedAtMs !== (next && msOfVersion(versionBefore(next.version)))
+    return { ...each, etag, sizeBytes, deleted, headers: withoutPointer(each.headers) }
+  })
+  return { ...look, versions }
+}
+
+/** A bucket of the same name that was removed may have been somebody else's. */
+function isOwn(scope: BucketScope, { modifiedAtMs }: ShardVersion): boolean {
+  return modifiedAtMs >= bucketOf(scope).createdAtMs
+}
+
+/** The list comes first, so after a kill it tells the sweep whose parts these are. */
+async function undeleteParts(scope: BucketScope, pointer: PartsPointer): Promise<void> {
+  const { shards } = bucketOf(scope)
+  const undelete = async (id: string, among: readonly Shard[]) => {
+    const name = folderOfUpload(scope.bucketName, pointer.uploadId) + id
+    const finding = await findIn(scope.parts, among, name)
+    // One that is silent may have a tombstone, which would take the part away later.
+    requireEveryNode(finding)
+    if (!isLive(finding.newest)) await bringBack(scope.parts, placeOf(scope, name, among))
+  }
+  await undelete(listPrefix + pointer.listId, shards)
+  const { parts } = await readPartList(scope, pointer)
+  for (let at = 0; at < parts.length; at += partsAtOnce) {
+    const some = parts.slice(at, at + partsAtOnce)
+    await Promise.all(
+      some.map(({ id, shardId }) =>
+        undelete(
+          id,
+          shards.filter((shard) => shard.id === shardId),
+        ),
+      ),
+    )
+  }
+}
+
+function placeOf({ bucketName }: BucketScope, name: string, shards: readonly Shard[]): PhotoPlace {
+  return { shards, path: pathOfName(name), where: `bucket ${bucketName}` }
+}
