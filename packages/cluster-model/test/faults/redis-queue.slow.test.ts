@@ -246,6 +246,7 @@ test('whatever happens to one server after the other, every task that was pushed
   const done = new Set<string>()
   let number = 0
   let isOver = false
+  let isAllDone = false
   const push = async () => {
     while (!isOver) {
       const tasks = Array.from({ length: random.between(1, 20) }, () =>
@@ -255,9 +256,15 @@ test('whatever happens to one server after the other, every task that was pushed
       for (const task of tasks) pushed.add(encodeTask(task))
       await new Promise((resolve) => setTimeout(resolve, 20))
     }
+    // Only now is the last push known. The worker may have done a task before its push has returned.
+    try {
+      await until(() => [...pushed].every((id) => done.has(id)), 'all tasks are done')
+    } finally {
+      isAllDone = true
+    }
   }
   const work = async () => {
-    while (!isOver || done.size < pushed.size) {
+    while (!isAllDone) {
       const claims = await worker.claim({ limit: 50, leaseMs: 2_000 })
       await worker.complete(claims.map(({ id }) => id))
       for (const { id } of claims) done.add(id)
@@ -291,7 +298,7 @@ test('whatever happens to one server after the other, every task that was pushed
     isOver = true
   }
   await Promise.all([push(), work(), spoil()])
-  expect([...pushed].filter((id) => !done.has(id))).toEqual([])
+  expect(done).toEqual(pushed)
   await until(async () => {
     const claims = await claimAll(worker)
     await worker.complete(claims.map(({ id }) => id))
