@@ -1,6 +1,6 @@
 // What a store says of its past. A replicator compares it with what it knows, and so notices a disk that was emptied or put back.
 
-/** `GET /-/lineage`, and `POST /-/lineage?node=<id>&verdict=<sound|doubt|alone|misplaced>` */
+/** `GET /-/lineage`, and `POST /-/lineage?node=<id>&verdict=<known|sound|doubt|alone|misplaced>&run=<run>` */
 export const lineageTarget = '/-/lineage'
 
 export interface LineageReport {
@@ -15,12 +15,17 @@ export interface LineageReport {
   readonly node?: string | undefined
   /** Whether it must be compared before it serves what it had when it was opened. */
   readonly inDoubt: boolean
+  /** Whether it has just started, and its reads wait for a verdict. */
+  readonly awaitsVerdict: boolean
   /** How many blobs were found damaged. It only grows during a run. */
   readonly damagesNoted: number
   /** Whether the store has no blob and no tombstone. */
   readonly isEmpty: boolean
 }
 
-/** `alone`: in doubt, but no other node can answer, so this one does. `misplaced`: the disk belongs to another shard. */
-export const lineageVerdicts = ['sound', 'doubt', 'alone', 'misplaced'] as const
+/**
+ * `known`: this run has nothing that must not be served. `sound`: it was compared. `alone`: in doubt, but no other node can answer, so
+ * this one does. `misplaced`: the disk belongs to another shard.
+ */
+export const lineageVerdicts = ['known', 'sound', 'doubt', 'alone', 'misplaced'] as const
 export type LineageVerdict = (typeof lineageVerdicts)[number]

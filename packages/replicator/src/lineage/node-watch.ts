@@ -7,8 +7,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 
 const holdMs = 4_000
-/** The waits after a failure, and for a store of an earlier release, which has no lineage. */
-const retryMs = 1_000
+/** After a failure. The first reads of a store that starts wait for its replicator. */
+const retryMs = 250
+/** A store of an earlier release has no lineage. */
 const askOldStoreMs = 60_000
 
 const reportSchema: z.ZodType<LineageReport> = z.object({
@@ -18,6 +19,7 @@ const reportSchema: z.ZodType<LineageReport> = z.object({
   openedWithChangeMs: z.number(),
   node: z.string().optional(),
   inDoubt: z.boolean(),
+  awaitsVerdict: z.boolean(),
   damagesNoted: z.number(),
   isEmpty: z.boolean(),
 })

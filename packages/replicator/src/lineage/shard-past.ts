@@ -33,7 +33,8 @@ interface KnownNode {
   news: NodeNews | undefined
   answeredAtMs: number
   past: NodePast | undefined
-  isRead: boolean
+  /** The last report that `past` takes into account. Undefined until `past` was read from the tree. */
+  judged: LineageReport | undefined
   notedAtMs: number
   /** False if the tree may still have something else. */
   isNoted: boolean
@@ -163,7 +164,7 @@ export class ShardPast {
         news: undefined,
         answeredAtMs: Number.NEGATIVE_INFINITY,
         past: undefined,
-        isRead: false,
+        judged: undefined,
         notedAtMs: 0,
         isNoted: true,
         told: '',
@@ -191,14 +192,12 @@ export class ShardPast {
   async #judge(known: KnownNode, report: LineageReport): Promise<void> {
     const { id } = known.node
     try {
-      if (!known.isRead) {
-        known.past = await this.#parts.records.read(id)
-        known.isRead = true
-      }
+      if (known.judged === undefined) known.past = await this.#parts.records.read(id)
     } catch {
       // Without the tree nobody leads a shard. The next answer tries again.
       return
     }
+    known.judged = report
     const { past } = known
     const judged = judgePast(past, report, (nodeId) => this.#isForeign(nodeId))
     if (judged === undefined) {
@@ -250,7 +249,9 @@ export class ShardPast {
     for (const known of all) {
       const problem = known.past?.problem
       if (problem === 'misplaced') await this.#tell(known, 'misplaced')
-      if (problem === 'put back') await this.#tell(known, canOthersAnswer ? 'doubt' : 'alone')
+      else if (problem === 'put back') await this.#tell(known, canOthersAnswer ? 'doubt' : 'alone')
+      else if (known.judged?.awaitsVerdict === true && known.judged === known.news)
+        await this.#tell(known, 'known')
     }
   }
 
@@ -261,10 +262,8 @@ export class ShardPast {
     const told = `${news.run} ${verdict}`
     if (known.told === told) return true
     try {
-      await this.#parts.nodes.post(
-        node,
-        `${lineageTarget}?node=${encodeURIComponent(node.id)}&verdict=${verdict}`,
-      )
+      const query = new URLSearchParams({ node: node.id, verdict, run: news.run })
+      await this.#parts.nodes.post(node, `${lineageTarget}?${query.toString()}`)
       known.told = told
       return true
     } catch (err) {

@@ -8,13 +8,16 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
 import { begin, snapshotOf } from '../repair/loop-of-stores.js'
-import { contentsOf, hoursAgo, openClient, startNodes } from '../repair/store-nodes.js'
+import { contentsOf, hoursAgo, type NodeOptions, openClient, startNodes } from '../repair/store-nodes.js'
 
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 1_100
 
-async function settledShard(count: number) {
-  const nodes = (await startNodes(count)) as [StoreNode, StoreNode, ...StoreNode[]]
+/** Reads wait for a replicator, however long that takes. */
+const patient = { daemon: { limits: { drainMs: 100, firstVerdictMs: 3_600_000 } } }
+
+async function settledShard(count: number, options?: NodeOptions) {
+  const nodes = (await startNodes(count, options)) as [StoreNode, StoreNode, ...StoreNode[]]
   for (const { store } of nodes) {
     for (const name of ['a', 'b']) await store.put(name, Buffer.from(`photo ${name}`), { version: 7n << 16n })
   }
@@ -38,6 +41,20 @@ async function putBack(node: StoreNode, backup: string): Promise<void> {
   await rm(node.path, { recursive: true })
   await cp(backup, node.path, { recursive: true, preserveTimestamps: true })
   await node.restart()
+}
+
+/** Returns what puts the bytes back into the same files, so that the store cannot notice it. */
+async function takeSnapshot(path: string): Promise<() => Promise<void>> {
+  const files = async () => {
+    const entries = await readdir(path, { recursive: true, withFileTypes: true })
+    return entries.filter((each) => each.isFile()).map((each) => join(each.parentPath, each.name))
+  }
+  const kept = new Map<string, Buffer>()
+  for (const file of await files()) if (!file.includes('/lock-')) kept.set(file, await readFile(file))
+  return async () => {
+    for (const file of await files()) if (!kept.has(file)) await rm(file)
+    for (const [file, bytes] of kept) await writeFile(file, bytes)
+  }
 }
 
 test('an emptied node is refilled at once', async () => {
@@ -109,6 +126,35 @@ test.each([
   expect([...statuses].filter((status) => status !== 502 && status !== 410)).toEqual([])
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
   expect((await fetch(`${two.url}/b`)).status).toBe(200)
+})
+
+test.each([
+  ['the same replicator', false],
+  ['a replicator that comes later', true],
+])('a disk that went back to a snapshot never serves what was deleted since: %s', async (_, isLater) => {
+  const { nodes, settled, loop, start, openTree, pastOf } = await settledShard(2, patient)
+  const [one, two] = nodes
+  const restore = await takeSnapshot(two.path)
+  for (const { store } of nodes) await store.delete('a', { version: 8n << 16n })
+  await two.restart()
+  const { run } = two.store.lineage.report()
+  await until(async () => (await pastOf('2'))?.run === run, 'the new run is known')
+  if (isLater) await loop.close()
+  await two.stop()
+  await restore()
+  await two.restart()
+  expect(two.store.lineage.inDoubt).toBe(false)
+  const firstRead = fetch(`${two.url}/a`)
+  if (isLater) start(await openTree())
+  expect([502, 410]).toContain((await firstRead).status)
+  await until(async () => !two.store.lineage.inDoubt && (await settled()), 'the node was compared')
+  expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
+})
+
+test('after an ordinary restart, reads wait only for the replicator', async () => {
+  const { nodes } = await settledShard(2, patient)
+  await nodes[1].restart()
+  expect(await (await fetch(`${nodes[1].url}/a`)).text()).toBe('photo a')
 })
 
 test('an old backup does not bring back what all nodes have forgotten since', async () => {

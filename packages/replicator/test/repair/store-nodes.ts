@@ -3,20 +3,26 @@ import { type ServerNode, type Task } from '@backpack/cluster-model'
 import { HttpNodeClient } from '@backpack/store-client'
 import { nameOfPath } from '@backpack/protocol'
 import type { Store, StoreOptions } from '@backpack/store'
-import { StoreNode } from '@backpack/test-cluster/store-node'
+import { StoreNode, type StoreNodeOptions } from '@backpack/test-cluster/store-node'
 import { onTestFinished } from 'vitest'
 import type { CopyTask } from '../../src/repair/repair-tasks.js'
 
 export const hourMs = 3_600_000
 
+export type NodeOptions = Pick<StoreOptions, 'durability' | 'scrubDays'> & Pick<StoreNodeOptions, 'daemon'>
+
 export async function startNodes(
   count: number,
-  { durability = 'os', scrubDays }: Pick<StoreOptions, 'durability' | 'scrubDays'> = {},
+  { durability = 'os', scrubDays, daemon = {} }: NodeOptions = {},
 ): Promise<StoreNode[]> {
   const nodes: StoreNode[] = []
   for (let number = 1; number <= count; number++)
     nodes.push(
-      await StoreNode.start({ id: String(number), store: { durability, scrubDays, compactGraceMs: 0 } }),
+      await StoreNode.start({
+        id: String(number),
+        store: { durability, scrubDays, compactGraceMs: 0 },
+        daemon,
+      }),
     )
   return nodes
 }

@@ -10,6 +10,7 @@ import { StateFile, type StateFileParts } from '../disk/state-file.js'
 import { StoreError } from '../errors.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { VolumeSet } from '../volume/volume-set.js'
+import { FirstVerdict } from './first-verdict.js'
 import { copiedVolumes, lastChangeMs, type VolumeFiles } from './volume-files.js'
 
 /** A node that was restarted more often while no replicator looked is compared once more. */
@@ -44,6 +45,7 @@ export class Lineage {
   /** Where each volume ended when the store was opened. */
   readonly #ends: ReadonlyMap<number, number>
   readonly #standalone: boolean
+  readonly #firstVerdict = new FirstVerdict()
   /** Undefined until a replicator has compared the store. */
   #state: LineageState | undefined
   /** What the file has, if it was written in this run. */
@@ -96,6 +98,21 @@ export class Lineage {
     return this.#misplaced && !this.#standalone
   }
 
+  /** Readers wait for it before they ask whether the store is silent or misplaced. Undefined if they need not wait. Never rejects. */
+  get verdictAwaited(): Promise<void> | undefined {
+    return this.#firstVerdict.awaited
+  }
+
+  /** Call it before the store is served. If it belongs to a cluster, reads then wait for a replicator, at most `waitMs`. */
+  expectVerdict(waitMs: number): void {
+    if (this.#state !== undefined && !this.#standalone && !this.inDoubt) this.#firstVerdict.expect(waitMs)
+  }
+
+  /** A replicator has found nothing wrong with this run. That lifts no doubt. */
+  recognize(run: string | undefined): void {
+    if (run === this.#run) this.#firstVerdict.end()
+  }
+
   /** Throws STORE_MISPLACED. */
   requirePlace(): void {
     if (!this.isMisplaced) return
@@ -126,6 +143,7 @@ export class Lineage {
       openedWithChangeMs: this.#openedWithChangeMs,
       node: this.#state?.node,
       inDoubt: this.inDoubt,
+      awaitsVerdict: this.verdictAwaited !== undefined,
       damagesNoted: this.#volumes.damaged.notedCount,
       isEmpty: this.#volumes.all().every(({ usedBytes }) => usedBytes === 0),
     }
@@ -134,6 +152,7 @@ export class Lineage {
   /** After a comparison with all other nodes. When it resolves, that is durable. Throws DISK_FULL and WRITE_FAILED. */
   settle(node: string): Promise<void> {
     this.#misplaced = false
+    this.#firstVerdict.end()
     return this.#inTurn(async () => {
       const runs = this.#state?.runs ?? [this.#run]
       const state = { runs, node, inDoubt: false, copies: this.#copies }
@@ -150,6 +169,7 @@ export class Lineage {
     this.#answering = answering
     this.#misplaced = misplaced
     this.#state = this.#inDoubtAs(node)
+    this.#firstVerdict.end()
     return this.#inTurn(() => {
       // What settle() was just writing is older than the doubt.
       this.#state = this.#inDoubtAs(node)
@@ -163,6 +183,7 @@ export class Lineage {
 
   /** When it resolves, the file is not touched any more. */
   async close(): Promise<void> {
+    this.#firstVerdict.end()
     await this.#saving
   }
 

@@ -7,7 +7,7 @@ import {
   type RequestHandler,
   RequestRules,
 } from '@backpack/http-server'
-import { type DaemonLog, sizesTarget, uncached } from '@backpack/protocol'
+import { type DaemonLog, inDoubtHeader, sizesTarget, uncached } from '@backpack/protocol'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Server } from 'node:http'
 import { StoreError } from '../errors.js'
@@ -16,7 +16,7 @@ import type { Store } from '../store.js'
 import { answerCatalogue, refusalOf, sendCode } from './answer-codes.js'
 import { registerBatchRoute } from './batch-route.js'
 import { blobRoute, registerBlobRoutes, versionHeader } from './blob-routes.js'
-import { isAboutBlobs, isReservedTarget, undeleteTarget } from './blob-target.js'
+import { isAboutBlobs, isReservedTarget, showsBlobs, undeleteTarget } from './blob-target.js'
 import { registerCompactRoute } from './compact-route.js'
 import { registerDigestRoutes } from './digest-routes.js'
 import type { HttpLimits } from './http-limits.js'
@@ -59,7 +59,13 @@ export function buildApp(parts: AppParts, rules = new RequestRules(parts.limits)
     const permit = access.permit({ method, target, headers: raw.headers, rawHeaders: raw.rawHeaders })
     request.setDecorator<Permit>('permit', permit)
     if (permit.personal === true) reply.header('Cache-Control', uncached)
-    if (isAboutBlobs(target)) store.lineage.requirePlace()
+    const isRead = (method === 'GET' || method === 'HEAD') && raw.headers[inDoubtHeader] === undefined
+    const verdict = store.lineage.verdictAwaited
+    if (verdict !== undefined && isRead && showsBlobs(target)) void verdict.then(() => done())
+    else done()
+  })
+  app.addHook('onRequest', ({ originalUrl }, _reply, done) => {
+    if (isAboutBlobs(originalUrl)) store.lineage.requirePlace()
     done()
   })
   registerOwnRoutes(app, parts)

@@ -119,6 +119,10 @@ export class FastLane {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return
     }
+    if (store.lineage.verdictAwaited !== undefined) {
+      void this.#reads.answerCold(connection, Buffer.from(bytes), request)
+      return
+    }
     const { method } = request
     const startedAtMs = performance.now()
     const scratch = this.#scratch

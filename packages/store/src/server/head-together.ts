@@ -10,8 +10,10 @@ interface HeadParts {
   readonly log: DaemonLog
 }
 
-/** Returns the body of the answer. */
+/** Returns the body of the answer. Throws STORE_MISPLACED. */
 export async function headTogether(parts: HeadParts, records: readonly ReceivedRecord[]): Promise<Buffer> {
+  await parts.store.lineage.verdictAwaited
+  parts.store.lineage.requirePlace()
   const answers = records.map(async (record, place) => ({ place, ...(await headOne(parts, record)) }))
   return encodeBatch(await Promise.all(answers)).bytes
 }

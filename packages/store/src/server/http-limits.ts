@@ -27,6 +27,8 @@ export const httpLimits = {
   spareRatio: 0.25,
   /** How often the deadlines are checked. Each of them may be exceeded by this long. */
   checkEveryMs: 1_000,
+  /** How long after the start a node of a cluster lets reads wait for a replicator's verdict. A coordinator waits longer. */
+  firstVerdictMs: 3_000,
   /** How long SIGTERM waits for requests in progress. */
   drainMs: 30_000,
 } as const

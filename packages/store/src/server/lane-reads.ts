@@ -42,7 +42,7 @@ export class LaneReads {
   /** Answers the GET or HEAD that was parsed last. `bytes` is valid only during this call. */
   answer(connection: LaneConnection, bytes: Buffer, request: StoreRequest): void {
     if (request.method === 'GET' && this.#answerHot(connection, bytes, request)) return
-    void this.#answerCold(connection, Buffer.from(bytes), request)
+    void this.answerCold(connection, Buffer.from(bytes), request)
   }
 
   /** Returns false if the blob is not recent, or if too many answers wait for their clients. */
@@ -99,13 +99,19 @@ export class LaneReads {
   }
 
   /** Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http answers. */
-  async #answerCold(connection: LaneConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
+  async answerCold(connection: LaneConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
     const { store, reader, send, begin, finish } = this.#parts
     const startedAtMs = performance.now()
     const { method, name, nameStart, nameEnd } = parsed
     const nameBytes = Buffer.from(name.subarray(nameStart, nameEnd))
     const text = parsed.nameText()
     begin(connection)
+    const { lineage } = store
+    if (lineage.verdictAwaited !== undefined) await lineage.verdictAwaited
+    if (lineage.isSilent || lineage.isMisplaced) {
+      finish(connection, request)
+      return
+    }
     if (method === 'GET' && text !== undefined && reader.isChunked(nameBytes)) {
       const sendPart = (needle: LaneNeedle, onTaken: () => void) =>
         send(connection, needle, { method, request, onTaken })

@@ -9,6 +9,8 @@ import { parsedQuery } from './parsed-query.js'
 
 /** Shorter than a client waits for an answer. */
 const waitMsMax = 4_000
+/** While reads wait for the verdict of the one who asks. */
+const urgentWaitMs = 100
 
 const reportQuery = z.strictObject({
   wait: z
@@ -22,9 +24,10 @@ const reportQuery = z.strictObject({
 const verdictQuery = z.strictObject({
   node: z.string().min(1).max(100),
   verdict: z.enum(lineageVerdicts),
+  run: z.string().max(100).optional(),
 })
 
-const meanings: Readonly<Record<LineageVerdict, string>> = {
+const meanings: Readonly<Record<Exclude<LineageVerdict, 'known'>, string>> = {
   sound: 'a replicator has compared this store. It serves all of its photos',
   doubt:
     'this store was put back from a copy. It serves what it had before when a replicator has compared it',
@@ -42,20 +45,20 @@ export function registerLineageRoutes(
   // With `wait` the answer comes later. Whoever waits for it notices at once when the process ends.
   app.get(lineageTarget, async (request) => {
     const { wait = 0 } = parsedQuery(reportQuery, request)
-    if (wait > 0) await delay(wait, undefined, { signal: drainSignal, ref: false }).catch(() => undefined)
+    const waitMs = store.lineage.verdictAwaited === undefined ? wait : Math.min(wait, urgentWaitMs)
+    if (waitMs > 0) await delay(waitMs, undefined, { signal: drainSignal, ref: false }).catch(() => undefined)
     return store.lineage.report()
   })
 
   app.post(lineageTarget, async (request, reply) => {
-    const { node, verdict } = parsedQuery(verdictQuery, request)
-    if (verdict !== said) log[verdict === 'sound' ? 'info' : 'warn']({ node }, meanings[verdict])
-    said = verdict
-    if (verdict === 'sound') await store.lineage.settle(node)
-    else
-      await store.lineage.doubt(node, {
-        answering: verdict === 'alone',
-        misplaced: verdict === 'misplaced',
-      })
+    const { node, verdict, run } = parsedQuery(verdictQuery, request)
+    if (verdict === 'known') store.lineage.recognize(run)
+    else {
+      if (verdict !== said) log[verdict === 'sound' ? 'info' : 'warn']({ node }, meanings[verdict])
+      said = verdict
+      const doubt = { answering: verdict === 'alone', misplaced: verdict === 'misplaced' }
+      await (verdict === 'sound' ? store.lineage.settle(node) : store.lineage.doubt(node, doubt))
+    }
     endUnread(request.raw, reply.raw)
     return store.lineage.report()
   })

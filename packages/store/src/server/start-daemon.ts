@@ -89,6 +89,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   })
   metrics.connections = () => listener.connections
   const enter = lane && ((accepted: Socket) => lane.accept(accepted))
+  store.lineage.expectVerdict(limits.firstVerdictMs)
   const listening = await listener.listen({ host, port, ...(enter && { enter, paused: true }) })
 
   async function drain(): Promise<void> {
