@@ -47,6 +47,8 @@ export function reportCompaction(
     printNote(
       '`backpack check` names what is damaged. Store it again or let a replica heal it, then compact again.',
     )
+  } else if (volumes.some(({ damagedNeedles }) => damagedNeedles > 0)) {
+    printNote('`backpack check` names what is damaged. Store it again or let a replica heal it.')
   }
 }
 
@@ -54,8 +56,10 @@ function describe(volume: CompactedVolume): string {
   const { outcome, liveBytes, keptBytes, movedBytes, damagedNeedles, lackingBytes } = volume
   const garbage = formatBytes(garbageOf(volume))
   switch (outcome) {
-    case 'removed':
-      return `${garbage} came back, ${formatBytes(movedBytes)} moved`
+    case 'removed': {
+      const damage = damagedNeedles > 0 ? `, with ${countOf(damagedNeedles, 'damaged blob')}` : ''
+      return `${garbage} came back, ${formatBytes(movedBytes)} moved${damage}`
+    }
     case 'planned': {
       const lacking = lackingBytes > 0 ? `; the disk lacks ${formatBytes(lackingBytes)} of room for that` : ''
       return `${garbage} would come back, ${formatBytes(liveBytes + keptBytes)} would move${lacking}`

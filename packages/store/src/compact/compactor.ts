@@ -45,9 +45,9 @@ export interface CompactProgress {
 
 export interface CompactedVolume extends VolumeUse {
   /**
-   * - `removed`: nothing in it is needed. Its files go when the grace time is over.
+   * - `removed`: nothing in it is needed. Its files go when the grace time is over. Its `damagedNeedles` have moved as they are.
    * - `planned`: in a dry run. `lackingBytes` says whether there is room now.
-   * - `damaged`: some needles do not verify, so the volume stays. The others were moved.
+   * - `damaged`: some needles or their headers cannot be read, so the volume stays. The others were moved.
    * - `no-room`: nothing was moved, as the disk lacks `lackingBytes` for it.
    */
   readonly outcome: 'removed' | 'planned' | 'damaged' | 'no-room'
@@ -186,7 +186,7 @@ export class Compactor {
     }
     signal.throwIfAborted()
     await retired.add(volume)
-    log.info({ ...moved, volumeId: volume.id }, 'volume compacted')
+    log[moved.damagedNeedles > 0 ? 'warn' : 'info']({ ...moved, volumeId: volume.id }, 'volume compacted')
     return { ...result, outcome: 'removed' }
   }
 
@@ -196,7 +196,7 @@ export class Compactor {
   }
 
   async #moveAll(volume: Volume, pace: Pace, signal: AbortSignal) {
-    const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, damaged: 0 }
+    const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
     const { keyMap, census } = this.#parts
     const parts = currentParts(keyMap, signal)
@@ -214,7 +214,7 @@ export class Compactor {
         )
         for (const end of ends) counts[end]++
         const bytes = some.reduce(
-          (sum, { lengthBytes }, index) => sum + (ends[index] === 'moved' ? lengthBytes : 0),
+          (sum, { lengthBytes }, index) => sum + (ends[index]?.startsWith('moved') ? lengthBytes : 0),
           0,
         )
         movedBytes += bytes
@@ -222,7 +222,7 @@ export class Compactor {
         signal.throwIfAborted()
       }
     }
-    return { movedNeedles: counts.moved, damagedNeedles: counts.damaged, movedBytes }
+    return { movedNeedles: counts.moved, damagedNeedles: counts['moved-damaged'] + counts.stuck, movedBytes }
   }
 
   /** Returns the bytes that moved. */

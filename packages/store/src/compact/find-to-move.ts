@@ -1,4 +1,5 @@
 // Finds a needle that is going to be moved, and holds its bytes until it has moved.
+import { detailOf } from '@backpack/protocol'
 import type { BlobFinder, FoundNeedle } from '../blob/blob-finder.js'
 import { isSamePlace } from '../blob/blob-finder.js'
 import type { KeyMap } from '../key-map/key-map.js'
@@ -34,7 +35,10 @@ export function readerOf(volumes: VolumeSet): BatchReader {
   return reader
 }
 
-/** Like BlobFinder.find(), which has the last word about every needle that is not sound where it should be. */
+/**
+ * Like BlobFinder.find(), which has the last word about every needle that is not sound where it should be. Of one with damaged data, it
+ * gives the header.
+ */
 export async function findToMove(
   { finder, keyMap, volumes }: MoveSource,
   name: Buffer,
@@ -47,7 +51,11 @@ export async function findToMove(
     const held = await readSound(readerOf(volumes), volume, { entry, name })
     if (held !== undefined) return held
   }
-  return { found: await finder.find(name, { withData: true }), isRecent: false, release: () => undefined }
+  const found = await finder.find(name, { withData: true }).catch((error: unknown) => {
+    if (detailOf(error, 'fault') !== 'data') throw error
+    return finder.find(name, { withData: false })
+  })
+  return { found, isRecent: false, release: () => undefined }
 }
 
 async function readSound(

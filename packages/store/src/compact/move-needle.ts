@@ -2,9 +2,17 @@
 import { type FoundNeedle, isSamePlace } from '../blob/blob-finder.js'
 import { chunksVerify } from '../blob/chunks-verify.js'
 import type { VolumeWriter } from '../blob/volume-writer.js'
+import { readFully } from '../disk/whole-io.js'
 import { StoreError } from '../errors.js'
 import { hasEnded } from '../volume/blob-details.js'
-import { chunkChecksum, chunkCount, detailsIn, headerVersion, needleKinds } from '../volume/needle-format.js'
+import {
+  chunkBytes,
+  chunkChecksum,
+  chunkCount,
+  detailsIn,
+  headerVersion,
+  needleKinds,
+} from '../volume/needle-format.js'
 import type { Place } from '../volume/needle-location.js'
 import { nameOf } from '../volume/needle-reader.js'
 import { findToMove, type HeldNeedle, type MoveSource } from './find-to-move.js'
@@ -18,11 +26,11 @@ export interface NeedleMover extends MoveSource {
   holding<T>(name: string, work: () => Promise<T>): Promise<T>
 }
 
-export type MoveEnd = 'moved' | 'replaced' | 'damaged'
+export type MoveEnd = 'moved' | 'replaced' | 'moved-damaged' | 'stuck'
 
 /**
- * 'replaced': meanwhile the name has a newer needle. 'damaged': the needle does not verify, and stays where it is. Throws the errors of
- * the disk and the key map.
+ * 'replaced': meanwhile the name has a newer needle. 'moved-damaged': its data does not verify, and neither does that of its copy. 'stuck':
+ * its header is damaged, or the disk does not give it back, so it stays where it is. Throws the errors of the disk and the key map.
  */
 export function moveNeedle(mover: NeedleMover, name: Buffer, place: Place): Promise<MoveEnd> {
   return mover.holding(name.toString('utf8'), async () => {
@@ -31,7 +39,7 @@ export function moveNeedle(mover: NeedleMover, name: Buffer, place: Place): Prom
       held = await findToMove(mover, name, place)
     } catch (error) {
       const isUnreadable = error instanceof StoreError && ['BLOB_DAMAGED', 'READ_FAILED'].includes(error.code)
-      if (isUnreadable) return 'damaged'
+      if (isUnreadable) return 'stuck'
       throw error
     }
     try {
@@ -43,7 +51,7 @@ export function moveNeedle(mover: NeedleMover, name: Buffer, place: Place): Prom
 }
 
 async function moveFound(
-  { finder, keyMap, writer }: NeedleMover,
+  { finder, keyMap, volumes, writer }: NeedleMover,
   { found, isRecent }: HeldNeedle,
   { name, place }: { name: Buffer; place: Place },
 ): Promise<MoveEnd> {
@@ -59,16 +67,39 @@ async function moveFound(
       await writer.append({ ...tombstoneOf(found), ...target })
       return 'moved'
     }
-    if (!found.needle.dataVerified && !(await chunksVerify(found))) {
-      finder.noteDamage(found.entry)
-      return 'damaged'
-    }
+    const state = await stateOfData(found)
+    if (state !== 'sound') finder.noteDamage(found.entry)
+    if (state === 'unreadable') return 'stuck'
+    // Damaged data keeps the checksums that it fails. So it is never served, hides what it replaced, and can be healed.
     const moved = await writer.append({ ...draftOf(found), ...target })
+    if (state === 'damaged') {
+      volumes.damaged.note(moved)
+      await finder.damageSaved()
+      return 'moved-damaged'
+    }
     // It was written just now, so it is still in the page cache.
     if (isRecent) keyMap.markRecent?.(name, 0, name.length, moved)
     return 'moved'
   } finally {
     file.release()
+  }
+}
+
+/** Throws STORE_CLOSED. */
+async function stateOfData(found: FoundNeedle): Promise<'sound' | 'damaged' | 'unreadable'> {
+  const { entry, volume, needle } = found
+  try {
+    if (needle.dataVerified || (await chunksVerify(found))) return 'sound'
+    const part = Buffer.allocUnsafe(chunkBytes)
+    for (let at = 0; at < entry.lengthBytes; at += chunkBytes) {
+      const wanted = part.subarray(0, Math.min(chunkBytes, entry.lengthBytes - at))
+      if ((await readFully(volume.file.file, wanted, entry.offsetBytes + at)) < wanted.length)
+        return 'unreadable'
+    }
+    return 'damaged'
+  } catch (error) {
+    if (error instanceof StoreError) throw error
+    return 'unreadable'
   }
 }
 

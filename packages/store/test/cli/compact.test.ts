@@ -134,10 +134,22 @@ test.each(['with', 'without'])(
   },
 )
 
-test('a volume with damage stays, and the command says why', async () => {
+test('a damaged blob keeps no space, and the command reports it', async () => {
   const path = await halfDeletedStore()
   const [first] = await needlesOf(path)
   flipBit(volumePath(path), (first?.offsetBytes ?? 0) + 1_000, 3)
+  const { code, stdout, stderr } = await backpack(['compact', path])
+  expect(stdout).toMatch(/^volume 1: .* came back, .* moved, with 1 damaged blob$/m)
+  expect(stderr).toContain('`backpack check` names what is damaged.')
+  expect(code).toBe(1)
+  const checked = await backpack(['check', path])
+  expect([checked.code, checked.stdout]).toEqual([1, expect.stringContaining(`${first?.name.toString()}`)])
+})
+
+test('a volume with a damaged header stays, and the command says why', async () => {
+  const path = await halfDeletedStore()
+  const [first] = await needlesOf(path)
+  flipBit(volumePath(path), (first?.offsetBytes ?? 0) + 10, 3)
   const { code, stdout, stderr } = await backpack(['compact', path])
   expect(stdout).toMatch(/^volume 1: stays because of 1 damaged blob, 4\d\d\.\d KB moved$/m)
   expect(stdout).toMatch(/^volume 2: .* came back/m)

@@ -125,14 +125,14 @@ test('a download and a scan that began before go on', async () => {
   expect(seen).toContain('film.mp4')
 })
 
-test('a damaged blob stays damaged, and what it replaced does not come back', async () => {
+test('a blob with a damaged header keeps its volume, and what it replaced does not come back', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put('a', bodyOf('old'))
   await store.put('b', bodyOf('other'))
   await store.put('a', bodyOf('new'))
   const needle = (await needlesOf(path)).at(-1)
-  flipBit(volumePath(path), (needle?.offsetBytes ?? 0) + 1_000, 3)
+  flipBit(volumePath(path), (needle?.offsetBytes ?? 0) + 10, 3)
   const { volumes } = await store.compact({ garbageRatioMin: 0.01 })
   expect(volumes).toMatchObject([{ outcome: 'damaged', movedNeedles: 1, damagedNeedles: 1 }])
   await expect(store.get('a')).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })

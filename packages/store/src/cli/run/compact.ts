@@ -93,6 +93,8 @@ async function compactAndReport(
     progress.stop()
   }
   report(false)
-  const isDone = volumes.every(({ outcome }) => outcome === 'removed' || outcome === 'planned')
+  const isDone = volumes.every(
+    ({ outcome, damagedNeedles }) => (outcome === 'removed' && damagedNeedles === 0) || outcome === 'planned',
+  )
   return isDone ? exitCodes.done : exitCodes.failed
 }
