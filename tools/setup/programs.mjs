@@ -113,6 +113,11 @@ const catalogue = {
     elsewhere: 'rsync',
     isThere: () => isOnPath('rsync'),
   },
+  promtool: {
+    debian: ['prometheus'],
+    elsewhere: 'promtool of Prometheus on PATH',
+    isThere: () => isOnPath('promtool'),
+  },
   openssl: {
     debian: ['openssl'],
     elsewhere: 'openssl on PATH',
@@ -134,8 +139,8 @@ export const edgePrograms = ['nginx', "nginx's image filter"]
 /** They make pictures for the tests of the image server, and judge its sizes. @type {readonly ProgramName[]} */
 export const imagePrograms = ['ImageMagick, ExifTool and colour profiles']
 
-/** Needed by the commands on the pages about operations. @type {readonly ProgramName[]} */
-export const operationsPrograms = ['rsync']
+/** Needed by the commands on the pages about operations, and to check the alerts. @type {readonly ProgramName[]} */
+export const operationsPrograms = ['rsync', 'promtool']
 
 /** The clients in the tests of the gateway, and the program that makes their certificates. @type {readonly ProgramName[]} */
 export const gatewayPrograms = ['curl', 'wget', 'ffmpeg and ffprobe', 'chromium', 'openssl']

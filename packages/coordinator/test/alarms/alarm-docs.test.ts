@@ -1,7 +1,7 @@
 // docs/coordinator-metrics.md, the alerts for Prometheus and the source name the same alarms.
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -45,36 +45,29 @@ test('every alarm has an alert with the same severity, meaning and remedy', () =
   expect(Object.fromEntries(found)).toEqual(alarmKinds)
 })
 
-const isInstalled = (process.env['PATH'] ?? '')
-  .split(delimiter)
-  .some((folder) => existsSync(join(folder, 'promtool')))
-
-test.skipIf(!isInstalled)(
-  'Prometheus takes the rules, and alerts once of what two coordinators see',
-  async () => {
-    const promtool = (args: readonly string[]) => promisify(execFile)('promtool', args)
-    await promtool(['check', 'rules', rulesFile])
-    const labels = 'code="NODE_DOWN",severity="warning",shard="1",node="4"'
-    const series = ['one', 'two'].map((instance) => {
-      return { series: `backpack_coordinator_alarms{${labels},instance="${instance}"}`, values: '1x20' }
-    })
-    const { meaning, remedy } = alarmKinds.NODE_DOWN
-    const alert = {
-      exp_labels: { severity: 'warning', shard: '1', node: '4' },
-      exp_annotations: { summary: `${meaning} (node 4 of shard 1)`, description: remedy },
-    }
-    const alertname = 'BackpackNodeDown'
-    const tests = join(temporaryDirectory(), 'tests.yaml')
-    // JSON is YAML, too.
-    const cases = [
-      { eval_time: '1m', alertname, exp_alerts: [] },
-      { eval_time: '10m', alertname, exp_alerts: [alert] },
-    ]
-    const content = {
-      rule_files: [rulesFile],
-      tests: [{ interval: '1m', input_series: series, alert_rule_test: cases }],
-    }
-    writeFileSync(tests, JSON.stringify(content))
-    await promtool(['test', 'rules', tests])
-  },
-)
+test('Prometheus takes the rules, and alerts once of what two coordinators see', async () => {
+  const promtool = (args: readonly string[]) => promisify(execFile)('promtool', args)
+  await promtool(['check', 'rules', rulesFile])
+  const labels = 'code="NODE_DOWN",severity="warning",shard="1",node="4"'
+  const series = ['one', 'two'].map((instance) => {
+    return { series: `backpack_coordinator_alarms{${labels},instance="${instance}"}`, values: '1x20' }
+  })
+  const { meaning, remedy } = alarmKinds.NODE_DOWN
+  const alert = {
+    exp_labels: { severity: 'warning', shard: '1', node: '4' },
+    exp_annotations: { summary: `${meaning} (node 4 of shard 1)`, description: remedy },
+  }
+  const alertname = 'BackpackNodeDown'
+  const tests = join(temporaryDirectory(), 'tests.yaml')
+  // JSON is YAML, too.
+  const cases = [
+    { eval_time: '1m', alertname, exp_alerts: [] },
+    { eval_time: '10m', alertname, exp_alerts: [alert] },
+  ]
+  const content = {
+    rule_files: [rulesFile],
+    tests: [{ interval: '1m', input_series: series, alert_rule_test: cases }],
+  }
+  writeFileSync(tests, JSON.stringify(content))
+  await promtool(['test', 'rules', tests])
+})
