@@ -84,6 +84,12 @@ export class Daemon implements ClusterMember {
     await this.restart()
   }
 
+  /** The way back. It does not start. */
+  async downgrade(): Promise<void> {
+    await this.stop()
+    this.#program = this.#settings.programs[0]
+  }
+
   async kill(): Promise<void> {
     this.#process?.kill('SIGKILL')
     await this.#process?.ended()

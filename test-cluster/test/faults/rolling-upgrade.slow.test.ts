@@ -1,6 +1,6 @@
-// A cluster of the first release is upgraded daemon by daemon, in two orders, while it is used. Nothing is refused or lost.
+// A cluster of the first release is upgraded daemon by daemon, in two orders, while it is used, and rolled back. Nothing is refused or lost.
 import { execFileSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
@@ -26,10 +26,15 @@ function buildFirstRelease(): string {
 // Building the first release takes minutes and needs the history of the repository.
 describe.runIf(fullFaults)('a cluster of the first release', () => {
   let cluster: TestCluster
+  const shardOf = new Map<string, string>()
 
   beforeAll(async () => {
     const formerWorkspace = process.env['BACKPACK_FORMER_WORKSPACE'] ?? buildFirstRelease()
-    cluster = await TestCluster.start({ formerWorkspace, clusterSecret: 'the secret of this cluster' })
+    cluster = await TestCluster.start({
+      formerWorkspace,
+      clusterSecret: 'the secret of this cluster',
+      replicatorArguments: ['--repair-every', '5s'],
+    })
   }, buildMs)
 
   afterAll(async () => {
@@ -51,7 +56,6 @@ describe.runIf(fullFaults)('a cluster of the first release', () => {
       ['the other replicator', otherReplicator],
       ['the other coordinator', otherCoordinator],
     ] as const
-    const shardOf = new Map<string, string>()
     for (const [what, daemon] of steps) {
       await daemon?.upgrade()
       for (const through of [1, 2]) {
@@ -76,5 +80,26 @@ describe.runIf(fullFaults)('a cluster of the first release', () => {
       }
     }
     await until(async () => (await cluster.queueLength()) === 0, 'the queue is empty', limitMs)
+  })
+
+  it('goes back as docs/operations-cluster.md says, and has every photo', { timeout: limitMs }, async () => {
+    expect(shardOf.size).toBeGreaterThan(0)
+    for (const daemon of [1, 2]
+      .map((id) => cluster.coordinator(id))
+      .concat([1, 2].map((id) => cluster.replicator(id)))) {
+      await daemon.downgrade()
+      await daemon.restart()
+    }
+    for (const [id, store] of cluster.stores) {
+      await store.downgrade()
+      rmSync(store.directory, { recursive: true })
+      await store.restart()
+      for (const [name, shardId] of shardOf) {
+        if (!cluster.nodesOf(shardId).includes(id)) continue
+        const isThere = async () => (await cluster.getFrom(id, name)).body.includes(name)
+        await until(isThere, `store ${id} has ${name}`, limitMs)
+      }
+    }
+    for (const [name, shardId] of shardOf) expect((await cluster.read(shardId, name)).status).toBe(200)
   })
 })

@@ -1,5 +1,5 @@
 // Every command in docs/operations-cluster.md does what the page says.
-import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync, readFileSync, readlinkSync, renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasProgram } from '../../src/helpers/page-commands.js'
@@ -197,6 +197,16 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
     await reading
     expect([...refused]).toEqual([200])
     await operated.run('Upgrade', others)
+    await operated.expectAllWell()
+  })
+
+  test('a cluster goes back to the release before', async () => {
+    await operated.run('Roll back')
+    await operated.expectAllWell()
+    await operated.runCommand('# On two')
+    await operated.run('Roll back', -1)
+    expect(readlinkSync(operated.path('/opt/backpack'))).toBe(operated.path('/opt/backpack-1'))
+    await operated.upload('after-going-back')
     await operated.expectAllWell()
   })
 
