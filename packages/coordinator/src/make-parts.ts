@@ -81,7 +81,6 @@ export function makeParts(
     watch,
     nodes,
     reads,
-    signs: clusterSecret !== undefined,
     health,
     images: {},
     places: new KnownPlaces(limits),

@@ -50,8 +50,6 @@ export interface CoordinatorParts {
   readonly nodes: NodeClient
   /** For reads whose answers are passed on as they arrive. They have connections of their own. */
   readonly reads: StoreRequests
-  /** Whether requests to the nodes are signed. */
-  readonly signs: boolean
   readonly health: NodeHealth
   readonly places: KnownPlaces
   /** Has the parts of an upload removed some time later, except those that its photo has then. */

@@ -1,5 +1,6 @@
 // Seals the body of a signed request, so that nobody can put another one in its place. It is an AES-256-GMAC, which is
 // much faster than a SHA-256, with a random nonce: `<24 hex digits of nonce><32 hex digits>`. The request's signature covers the seal.
+// Of a body that is sent while it arrives, the signature has only the nonce, and the other digits follow the body.
 import {
   type CipherGCM,
   createCipheriv,
@@ -12,6 +13,8 @@ import { derivedKey } from './derived-key.js'
 import type { Secret } from './secret.js'
 
 const nonceBytes = 12
+/** The last digits of a seal, which may follow the body. */
+export const sealTagBytes = 32
 const keyHexDigits = 64
 const keys = new WeakMap<Secret, KeyObject>()
 /** Getting random bytes takes as long for a few as for thousands. */
@@ -28,6 +31,11 @@ export class BodySeal {
     this.#cipher = createCipheriv('aes-256-gcm', keyOf(secret), nonce)
   }
 
+  /** The first digits of the seal. */
+  get nonce(): string {
+    return this.#nonce.toString('hex')
+  }
+
   add(bytes: Buffer): void {
     // Data that is authenticated, but not encrypted.
     this.#cipher.setAAD(bytes)
@@ -35,7 +43,7 @@ export class BodySeal {
 
   finish(): string {
     this.#cipher.final()
-    return this.#nonce.toString('hex') + this.#cipher.getAuthTag().toString('hex')
+    return this.nonce + this.#cipher.getAuthTag().toString('hex')
   }
 }
 
@@ -49,6 +57,11 @@ export function sealBody(secret: Secret, bytes: Buffer): string {
 export interface ExpectedSeal {
   readonly secret: Secret
   readonly text: string
+}
+
+/** Whether the signature has only the nonce. */
+export function followsBody(seal: string | undefined): boolean {
+  return seal?.length === 2 * nonceBytes
 }
 
 /** Compares a body that arrives in parts with its seal. */
@@ -65,9 +78,13 @@ export class SealCheck {
     this.#seal.add(bytes)
   }
 
-  /** Call it once, after the last part. */
-  fits(): boolean {
-    return timingSafeEqual(Buffer.from(this.#seal.finish(), 'latin1'), this.#expected)
+  /** Call it once, after the last part, with what followed the body. */
+  fits(tag: readonly Buffer[] = []): boolean {
+    const [actual, expected] = [
+      Buffer.from(this.#seal.finish(), 'latin1'),
+      Buffer.concat([this.#expected, ...tag]),
+    ]
+    return actual.length === expected.length && timingSafeEqual(actual, expected)
   }
 }
 

@@ -3,7 +3,7 @@
 // what the request does, and which store it is for. So a request cannot be replayed for another store, blob, version or body.
 // A store whose UUID is not known yet gets the first form, `<unix ms>:<checksum>:<128 hex digits>`, without store and seal. The
 // functions are pure except for the clock.
-import type { ExpectedSeal } from './body-seal.js'
+import { type ExpectedSeal, followsBody } from './body-seal.js'
 import { derivedKey } from './derived-key.js'
 import { isSignatureOf, signText } from './hmac.js'
 import type { Secret } from './secret.js'
@@ -13,7 +13,7 @@ export const daemonSignatureHeader = 'x-backpack-signature'
 /** A request is refused if its time is further away from now than this, in the past or in the future. */
 export const signatureWindowMs = 5 * 60_000
 
-const headerPattern = /^(2:)?(\d{10,15}):([0-9a-f]{8}|-):(?:([0-9a-f]{56}|-):)?([0-9a-f]{128})$/
+const headerPattern = /^(2:)?(\d{10,15}):([0-9a-f]{8}|-):(?:([0-9a-f]{56}|[0-9a-f]{24}|-):)?([0-9a-f]{128})$/
 
 export interface DaemonRequest {
   readonly method: string
@@ -21,7 +21,7 @@ export interface DaemonRequest {
   readonly target: string
   /** The size of the body; 0 if there is no body. */
   readonly sizeBytes: number
-  /** The CRC-32 of the body as eight hex digits; undefined if there is no body. */
+  /** The CRC-32 of the body as eight hex digits; undefined if there is no body, or its seal follows it. */
   readonly checksum: string | undefined
   /** See BodySeal. Undefined if there is no body, or no `storeUuid`. */
   readonly seal?: string | undefined
@@ -71,7 +71,7 @@ export function checkDaemonSignature(
   const checksum = sum === '-' ? undefined : sum
   const seal = sealed === '-' ? undefined : sealed
   // A body without a seal could be any body of this checksum.
-  if (second !== undefined && (checksum === undefined) !== (seal === undefined)) {
+  if (second !== undefined && (checksum === undefined) !== (seal === undefined || followsBody(seal))) {
     return { valid: false, reason: 'malformed' }
   }
   const signedAtMs = Number(time)

@@ -79,12 +79,13 @@ export {
   type ProcessFilePlace,
 } from './process-file.js'
 export { ProcessLock, type ProcessLockOptions } from './process-lock.js'
+export { checksumOfBytes, checksumOfFile } from './checksum-of.js'
 export { formatChecksum } from './format-checksum.js'
 export { guessContentType } from './guess-content-type.js'
 export { makeDirectory } from './make-directory.js'
 export { versionOfTime } from './version-of-time.js'
 export { problemsOf } from './problems-of.js'
-export { BodySeal, type ExpectedSeal, sealBody, SealCheck } from './body-seal.js'
+export { BodySeal, type ExpectedSeal, followsBody, sealBody, SealCheck, sealTagBytes } from './body-seal.js'
 export { derivedKey, type KeyPurpose } from './derived-key.js'
 export {
   challengePattern,

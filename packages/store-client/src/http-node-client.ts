@@ -2,6 +2,7 @@
 // model decides which node to ask.
 import {
   bucketOfPath,
+  checksumOfBytes,
   ClusterError,
   headersOfDetails,
   inDoubtHeader,
@@ -9,7 +10,6 @@ import {
   type Secret,
 } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import { crc32 } from 'node:zlib'
 import * as z from 'zod'
 import { gatheredBytesMax, recordOf } from './batch-record.js'
 import { BatchTakers } from './batch-takers.js'
@@ -76,6 +76,7 @@ export class HttpNodeClient implements NodeClient {
   readonly #batches: StoreRequests
   readonly #detailsKeepers = new DetailsKeepers((node) => this.getJson(node, '/-/stats'))
   readonly #gathered: GatheredRequests<PutNodeResult>
+  readonly #takers = new BatchTakers((node) => this.getJson(node, '/-/stats'))
   readonly #lookups: NameLookups
   /** For whoever knows in advance what goes from one store to another. */
   readonly batches: PhotoBatches
@@ -91,9 +92,8 @@ export class HttpNodeClient implements NodeClient {
     this.#others = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
     const batches = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
     this.#batches = batches
-    const takers = new BatchTakers((node) => this.getJson(node, '/-/stats'))
-    this.batches = new PhotoBatches(batches, takers)
-    this.#gathered = new GatheredRequests(takers, (node, records) => sendBatch(batches, node, records))
+    this.batches = new PhotoBatches(batches, this.#takers)
+    this.#gathered = new GatheredRequests(this.#takers, (node, records) => sendBatch(batches, node, records))
     this.#lookups = new NameLookups(batches, this)
     this.#clusterSecret = clusterSecret
   }
@@ -137,7 +137,12 @@ export class HttpNodeClient implements NodeClient {
       throw new TypeError('A body must come with its checksum when requests are signed')
     }
     if (details !== undefined) await this.#detailsKeepers.check(node)
-    const alone = () => this.#putAlone(node, path, { ...options, body })
+    if (options.isArriving === true && this.#clusterSecret !== undefined && !Buffer.isBuffer(body)) {
+      // Only a store that takes batches knows a seal behind the body.
+      if (node.storeUuid === undefined || !(await this.#takers.find(node)))
+        options = { ...options, isArriving: false, checksum: await checksumOfBytes(body()) }
+    }
+    const alone = () => this.#putAlone(node, path, body, options)
     if (!Buffer.isBuffer(body) || body.length > gatheredBytesMax) return alone()
     return this.#gathered.ask(node, { recordOf: () => recordOf(path, body, options), alone, signal })
   }
@@ -145,15 +150,8 @@ export class HttpNodeClient implements NodeClient {
   async #putAlone(
     node: StoreNode,
     path: string,
-    {
-      body,
-      sizeBytes,
-      contentType,
-      version,
-      checksum,
-      details,
-      signal,
-    }: PutNodeOptions & { body: ResendableBody },
+    body: ResendableBody,
+    { sizeBytes, contentType, version, checksum, isArriving, details, signal }: PutNodeOptions,
   ): Promise<PutNodeResult> {
     const sent = new SentBody(body, sizeBytes)
     const plain = {
@@ -162,7 +160,7 @@ export class HttpNodeClient implements NodeClient {
       ...versionHeader(version),
     }
     const headers = details === undefined ? plain : { ...plain, ...headersOfDetails(details) }
-    const request = { method: 'PUT', path, headers, body: sent, checksum, signal } as const
+    const request = { method: 'PUT', path, headers, body: sent, checksum, isArriving, signal } as const
     const answer = await this.#requestsFor(request).askWhole(node, request, {
       answerBytesMax: refusalBytesMax,
     })
@@ -226,7 +224,7 @@ export class HttpNodeClient implements NodeClient {
         ...versionHeader(newVersion),
       },
       body: new SentBody(options, options.length),
-      checksum: crc32(options).toString(16).padStart(8, '0'),
+      checksum: await checksumOfBytes(options),
     })
     return undeletedIn(node, answer)
   }
@@ -277,7 +275,8 @@ export class HttpNodeClient implements NodeClient {
     return this.#requestsFor(request).ask(node, request)
   }
 
-  #requestsFor({ method, path }: StoreRequest): StoreRequests {
+  #requestsFor({ method, path, isArriving }: StoreRequest): StoreRequests {
+    if (isArriving === true && this.#clusterSecret !== undefined) return this.#others
     const isOwn = path.startsWith('/-/') && bucketOfPath(path) === undefined
     return method === 'DELETE' || isOwn ? this.#others : this.#requests
   }

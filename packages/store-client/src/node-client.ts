@@ -103,6 +103,8 @@ export interface PutNodeOptions {
    * it.
    */
   readonly checksum?: string | undefined
+  /** The body is a stream whose end has not come yet, so `checksum` does not count. */
+  readonly isArriving?: boolean | undefined
   /** Undefined for most blobs. Only stores that keep them get the blob then. */
   readonly details?: BlobDetails | undefined
   readonly signal?: AbortSignal | undefined

@@ -1,7 +1,7 @@
 // The body of a request on its way to a node. It tells who is silent: the node that does not take the next piece, or the source
 // that does not deliver it. The source has its own deadlines.
 import { Readable } from 'node:stream'
-import { BodySeal, type Secret } from '@backpack/protocol'
+import { BodySeal, sealTagBytes, type Secret } from '@backpack/protocol'
 import { exactBody } from './exact-body.js'
 import type { ResendableBody } from './node-client.js'
 
@@ -20,6 +20,7 @@ export class SentBody {
   failure: unknown
   readonly #open: () => Readable
   #source: Readable | undefined
+  #sealBehind: BodySeal | undefined
   #destroyed = false
 
   /** The size is needed only for a stream. */
@@ -37,6 +38,12 @@ export class SentBody {
     const seal = new BodySeal(secret)
     for (const piece of this.pieces) seal.add(piece)
     return seal.finish()
+  }
+
+  /** For a stream that cannot be read beforehand: its seal follows it. Returns what the signature must say. */
+  sealBehind(secret: Secret): { seal: string; sizeBytes: number } {
+    this.#sealBehind = new BodySeal(secret)
+    return { seal: this.#sealBehind.nonce, sizeBytes: this.sizeBytes + sealTagBytes }
   }
 
   /** What undici sends: the bytes, or pieces at the node's pace. */
@@ -62,6 +69,7 @@ export class SentBody {
     nodesTurn(false)
     try {
       for await (const piece of exactBody(this.#read(), this.sizeBytes)) {
+        this.#sealBehind?.add(piece)
         nodesTurn(true)
         yield piece
         nodesTurn(false)
@@ -71,6 +79,8 @@ export class SentBody {
       throw error
     }
     nodesTurn(true)
+    if (this.#sealBehind !== undefined)
+      yield Buffer.from(this.#sealBehind.finish().slice(-sealTagBytes), 'latin1')
   }
 
   #read(): AsyncIterable<Buffer> {

@@ -28,8 +28,9 @@ export interface StoreRequestsOptions extends NodePoolsOptions {
 }
 
 export interface StoreRequest extends NodeRequest {
-  /** CRC-32 of the body, as eight hex digits. Required when requests are signed. */
+  /** CRC-32 of the body, as eight hex digits. Required when requests are signed, unless the body is still arriving. */
   readonly checksum?: string | undefined
+  readonly isArriving?: boolean | undefined
 }
 
 export interface WholeOptions {
@@ -133,6 +134,11 @@ export class StoreRequests {
     }
     const secret = this.#clusterSecret
     const seals = secret !== undefined && node.storeUuid !== undefined && body !== undefined
+    if (seals && request.isArriving === true) {
+      const { seal, sizeBytes } = body.sealBehind(secret)
+      const longer = { ...headers, 'Content-Length': String(sizeBytes) }
+      return signRequest(secret, { method, path, headers: longer, sizeBytes, seal }, node.storeUuid)
+    }
     const seal = seals ? await body.seal(secret) : undefined
     // Field by field, here and in passOn(): V8 makes slow objects of several spreads.
     const toSign = { method, path, headers, sizeBytes: body?.sizeBytes, checksum, seal }

@@ -72,6 +72,13 @@ describe('a client with the cluster secret', () => {
     },
   )
 
+  test('waits for the end of an arriving body if the store knows no seal behind it', async () => {
+    const { node, seen } = await checkingNode()
+    const arriving = { ...options, checksum: '', isArriving: true }
+    await openClient({ clusterSecret }).put(node, '/a', () => Readable.from([bytes]), arriving)
+    expect(seen).toEqual([`PUT ${checksum}`])
+  })
+
   test('sends no body without a checksum', async () => {
     const { node, seen } = await checkingNode()
     const put = openClient({ clusterSecret }).put(node, '/a', bytes, { sizeBytes: 1, contentType: undefined })

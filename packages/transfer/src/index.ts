@@ -21,7 +21,6 @@ export {
   readAddress,
   showAddress,
 } from './client/blob-address.js'
-export { checksumOfBytes, checksumOfFile } from './client/checksum-of.js'
 export { Daemon, type DaemonOptions, type DaemonRequest, systemErrorOf } from './client/daemon.js'
 export { droppedText, hasDropped, headersOf, noDetails, type PhotoDetails } from './client/photo-details.js'
 export { readSteadyFile } from './client/read-steady-file.js'

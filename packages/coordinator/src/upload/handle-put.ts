@@ -80,8 +80,8 @@ export async function handlePut(parts: CoordinatorParts, request: PutRequest): P
     checkMayWrite(parts, request)
     await checkRoom(parts, request)
     const watcher = request.isInternal === true ? undefined : parts.images.watcher
-    // The signature of a request needs the whole body, and so do the facts of a picture.
-    received = await request.receive(parts.signs || watcher !== undefined ? undefined : onArriving)
+    // The facts of a picture go into its headers, and need the whole body.
+    received = await request.receive(watcher === undefined ? onArriving : undefined)
     const { body, sizeBytes, contentType = request.contentType } = received
     const described =
       watcher && (await watcher.describe({ body, sizeBytes, contentType, details: request.details }))

@@ -102,6 +102,7 @@ async function sendTo(
       version,
       signal,
       arrival,
+      isArriving: arrival !== undefined,
     })
     if (result.outcome === 'older') return { node, outcome: 'older', version: result.version }
     if (result.etag === etagOf(blob, version)) return { node, outcome: 'stored', created: result.created }

@@ -6,7 +6,7 @@ import { beginDrain } from '@backpack/cluster-model'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { until } from '@backpack/test-cluster/until'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
-import { StoreNode } from '@backpack/test-cluster/store-node'
+import { StoreNode, type StoreNodeOptions } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
 import { aclLine, authorizationOf, smallGateway } from '../gateway/small-gateway.js'
 import { falseNode } from '../helpers/false-node.js'
@@ -16,8 +16,8 @@ const body = patternBytes(5 * 1024 * 1024)
 const half = body.length / 2
 
 /** A store behind a proxy that counts what the coordinator sends. */
-async function watchedStore(id: string) {
-  const store = await StoreNode.start({ id })
+async function watchedStore(id: string, daemon: StoreNodeOptions['daemon'] = {}) {
+  const store = await StoreNode.start({ id, daemon })
   const seen = { receivedBytes: 0 }
   const proxy = await TcpProxy.start(
     () => store.port,
@@ -75,6 +75,29 @@ test('nodes get the first half before the second one is sent, and have the photo
   }
   expect(await dueTasks(cluster.queue)).toEqual([])
   expect(readdirSync(cluster.spoolDirectory)).toEqual([])
+})
+
+test('so they do with a cluster secret, and get nothing of a photo that is refused at its end', async () => {
+  const clusterSecret = 'the secret of this cluster'
+  const watched = await watchedStore('11', { clusterSecret })
+  const cluster = await smallCluster({
+    nodesPerShard: [1],
+    otherNodes: { 11: watched.url },
+    options: { clusterSecret },
+  })
+  await until(
+    () => cluster.coordinator.snapshot.servers.get('11')?.storeUuid !== undefined,
+    'the store is known',
+  )
+  const upload = beginUpload(cluster.port, '/a')
+  await watched.untilHalf()
+  expect((await endOf(upload)).statusCode).toBe(200)
+  expect(watched.seen.receivedBytes).toBeLessThan(1.5 * body.length)
+  expect((await watched.store.read('a'))?.equals(body)).toBe(true)
+  const damaged = beginUpload(cluster.port, '/damaged', { 'Content-MD5': 'AAAAAAAAAAAAAAAAAAAAAA==' })
+  expect((await endOf(damaged)).statusCode).toBe(400)
+  await cluster.drain()
+  expect(await watched.store.read('damaged')).toBeUndefined()
 })
 
 test('of a client that goes away, and of a damaged photo, no node has anything', async () => {

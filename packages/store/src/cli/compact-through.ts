@@ -1,11 +1,11 @@
 // Compacts a store through its daemon.
 import { CliError } from '@backpack/command-line'
-import type { Secret } from '@backpack/protocol'
+import { checksumOfBytes, type Secret } from '@backpack/protocol'
 import { readText } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { CompactOptions, CompactResult } from '../compact/compactor.js'
 import { type CompactLine, compactLine, type CompactRequest, compactTarget } from '../server/compact-lines.js'
-import { checksumOfBytes, Daemon, systemErrorOf } from '@backpack/transfer'
+import { Daemon, systemErrorOf } from '@backpack/transfer'
 import { explainUrl, refusalOf } from './explain-url.js'
 
 const refusalBytesMax = 64 * 1024

@@ -1,11 +1,11 @@
 // Brings back blobs of a store through its daemon.
-import { pathOfName, type Secret, versionPattern } from '@backpack/protocol'
+import { checksumOfBytes, pathOfName, type Secret, versionPattern } from '@backpack/protocol'
 import { type NodeAnswer, readLate, readText } from '@backpack/store-client'
 import { randomInt } from 'node:crypto'
 import * as z from 'zod'
 import type { BlobInfo } from '../blob/blob-info.js'
 import { undeleteTarget } from '../server/blob-target.js'
-import { checksumOfBytes, Daemon, systemErrorOf } from '@backpack/transfer'
+import { Daemon, systemErrorOf } from '@backpack/transfer'
 import type { DeletedVersions } from '../undelete/deleted-versions.js'
 import { formatVersion, nextVersion, parseVersion } from '../volume/blob-version.js'
 import { explainUrl, refusalOf } from './explain-url.js'

@@ -3,10 +3,12 @@ import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/htt
 import {
   detailsOfUpload,
   type DaemonLog,
+  followsBody,
   inDoubtHeader,
   missingKept,
   parseHttpDate,
   photoKept,
+  sealTagBytes,
 } from '@backpack/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { OutgoingHttpHeaders } from 'node:http'
@@ -79,9 +81,9 @@ export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: numbe
     goAhead()
     return requireSeal(await bodies.collect(request.raw, sizeBytes), seal)
   }
-  const small = sizeBytes <= wholeChecksumBytesMax
+  const small = sizeBytes <= wholeChecksumBytesMax && !followsBody(seal?.text)
   const parts = startingWith(goAhead, bodies.parts(request.raw))
-  return small ? collect : seal === undefined ? parts : sealedParts(parts, seal)
+  return small ? collect : seal === undefined ? parts : sealedParts(parts, seal, sizeBytes)
 }
 
 /** Returns what build-app.ts found out about the request before it came here. */
@@ -99,13 +101,14 @@ async function* startingWith(goAhead: () => void, parts: AsyncGenerator<Buffer, 
  * A body without a length or without any bytes gets 411, as in 2013. Scripts rely on this. Only a daemon that copies a blob knows
  * that it is empty on purpose.
  */
-export function announcedLength({ headers }: FastifyRequest, isCopy: boolean): number {
+export function announcedLength(request: FastifyRequest, isCopy: boolean): number {
+  const { headers } = request
   const length = headers['content-length']
-  const isMissing = length === undefined || headers['transfer-encoding'] !== undefined
-  if (isMissing || (Number(length) === 0 && !isCopy)) {
+  const sizeBytes = Number(length) - (followsBody(permitOf(request).seal?.text) ? sealTagBytes : 0)
+  const isMissing = length === undefined || sizeBytes < 0 || headers['transfer-encoding'] !== undefined
+  if (isMissing || (sizeBytes === 0 && !isCopy)) {
     throw new StoreError('LENGTH_REQUIRED', 'A PUT needs a Content-Length of at least 1')
   }
-  const sizeBytes = Number(length)
   if (!Number.isSafeInteger(sizeBytes) || sizeBytes > blobBytesMax) {
     throw new StoreError('BLOB_TOO_LARGE', `A blob may have ${blobBytesMax} bytes`)
   }

@@ -6,6 +6,7 @@ import {
   type DaemonRequest,
   detailsToSign,
   type ExpectedSeal,
+  followsBody,
   parseSecret,
   proveIdentity,
   type Secret,
@@ -100,7 +101,8 @@ export class RequestAccess {
     const { checksum, seal } = this.#checkSignature(this.#clusterSecret, request)
     const hasBody =
       method === 'PUT' || (method === 'POST' && Number(request.headers['content-length'] ?? 0) > 0)
-    if (hasBody && checksum === undefined) {
+    const isSealedBehind = method === 'PUT' && followsBody(seal?.text)
+    if (hasBody && checksum === undefined && !isSealedBehind) {
       throw new StoreError(
         'SIGNATURE_INVALID',
         `The signature of a ${method} must hold the checksum of its body`,

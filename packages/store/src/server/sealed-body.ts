@@ -17,18 +17,27 @@ export function requireSeal(body: Buffer, seal: ExpectedSeal | undefined): Buffe
 }
 
 /** Throws SIGNATURE_INVALID. Call it after the last part was added. */
-export function requireFit(check: SealCheck | undefined): void {
-  if (check?.fits() === false) throw otherBody()
+export function requireFit(check: SealCheck | undefined, tag?: readonly Buffer[]): void {
+  if (check?.fits(tag) === false) throw otherBody()
 }
 
-/** Passes the parts on. In place of their end it throws SIGNATURE_INVALID if they do not fit the seal. */
-export async function* sealedParts(parts: AsyncIterable<Buffer>, seal: ExpectedSeal) {
+/**
+ * Passes `sizeBytes` on; what follows them belongs to the seal. In place of their end it throws SIGNATURE_INVALID if they do not fit the
+ * seal.
+ */
+export async function* sealedParts(parts: AsyncIterable<Buffer>, seal: ExpectedSeal, sizeBytes: number) {
   const check = new SealCheck(seal)
+  const tag: Buffer[] = []
+  let restBytes = sizeBytes
   for await (const part of parts) {
-    check.add(part)
-    yield part
+    const data = part.subarray(0, restBytes)
+    restBytes -= data.length
+    if (data.length < part.length) tag.push(Buffer.from(part.subarray(data.length)))
+    if (data.length === 0) continue
+    check.add(data)
+    yield data
   }
-  requireFit(check)
+  requireFit(check, tag)
 }
 
 function otherBody(): StoreError {

@@ -1,6 +1,14 @@
 // Everything that is signed is good for one store, purpose, method, name, body and time. What was signed with any of them changed
 // is refused, in both lanes.
-import { derivedKey, sealBody, Secret, signDaemonRequest, signedText, signText } from '@backpack/protocol'
+import {
+  BodySeal,
+  derivedKey,
+  sealBody,
+  Secret,
+  signDaemonRequest,
+  signedText,
+  signText,
+} from '@backpack/protocol'
 import { randomUUID } from 'node:crypto'
 import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
@@ -163,4 +171,32 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(await send({})).toBeLessThan(300)
     if (sentBody !== undefined) expect((await daemon.store.get(name))?.data.equals(sentBody)).toBe(true)
   })
+
+  test.each([body, large])(
+    'a seal behind $length bytes is good for these, and for this request',
+    async (data) => {
+      const { store, port } = await runDaemon({ fastLane, clusterSecret })
+      const secret = new Secret(clusterSecret)
+      const seal = new BodySeal(secret)
+      seal.add(data)
+      const tag = seal.finish().slice(seal.nonce.length)
+      const send = async (sent: Buffer, behind: string, { method = 'PUT', target = `/${name}` } = {}) => {
+        const sizeBytes = sent.length + behind.length
+        const signature = signDaemonRequest(secret, {
+          ...{ method, target, sizeBytes, version, storeUuid: store.uuid },
+          ...{ seal: seal.nonce, checksum: undefined, contentType: undefined },
+        })
+        const headers = `Content-Length: ${sizeBytes}\r\nX-Backpack-Version: ${version}\r\nX-Backpack-Signature: ${signature}`
+        const head = `${method} ${target} HTTP/1.1\r\nHost: a\r\n${headers}\r\n\r\n`
+        return (await requestOnce(port, Buffer.concat([Buffer.from(head), sent, Buffer.from(behind)]))).status
+      }
+      expect(await send(forge(data), tag)).toBe(403)
+      expect(await send(data, sealBody(secret, data).slice(-tag.length))).toBe(403)
+      expect([403, 411]).toContain(await send(data, ''))
+      expect(await send(body, tag, { method: 'POST', target: '/-/blobs' })).toBe(403)
+      expect(await store.get(name)).toBeUndefined()
+      expect(await send(data, tag)).toBe(201)
+      expect((await store.get(name))?.data.equals(data)).toBe(true)
+    },
+  )
 })

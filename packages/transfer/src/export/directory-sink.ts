@@ -1,11 +1,10 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
 // or that the disk does not take, gets another path, and links that are already in the target are not followed.
-import { formatChecksum, makeDirectory } from '@backpack/protocol'
+import { checksumOfFile, formatChecksum, makeDirectory } from '@backpack/protocol'
 import { randomUUID } from 'node:crypto'
 import type { BigIntStats } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
-import { checksumOfFile } from '../client/checksum-of.js'
 import type { PhotoEntry, PhotoInfo } from '../photo-info.js'
 import { escapedSegments, exportPathOf } from './export-path.js'
 import { ExportList } from './export-list.js'

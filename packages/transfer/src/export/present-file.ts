@@ -1,7 +1,7 @@
 // Decides about a file that is already at the path of a blob.
+import { checksumOfFile } from '@backpack/protocol'
 import type { BigIntStats } from 'node:fs'
 import type { PhotoInfo } from '../photo-info.js'
-import { checksumOfFile } from '../client/checksum-of.js'
 
 /** `older`: replace only what an earlier export may have written. `keep`: replace nothing. `all`: replace everything. */
 export type ReplaceRule = 'older' | 'keep' | 'all'

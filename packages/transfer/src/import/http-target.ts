@@ -1,10 +1,9 @@
 // Imports into a running daemon.
-import { checkName, formatVersion, parseEtag, type Secret } from '@backpack/protocol'
+import { checkName, checksumOfBytes, formatVersion, parseEtag, type Secret } from '@backpack/protocol'
 import { detailsOfAnswer, type NodeAnswer, readText } from '@backpack/store-client'
 import { askPatiently, errorBodyBytesMax } from '../client/ask-patiently.js'
 import { TransferError } from '../transfer-error.js'
 import { blobAddress } from '../client/blob-address.js'
-import { checksumOfBytes } from '../client/checksum-of.js'
 import { Daemon, type DaemonRequest, systemErrorOf } from '../client/daemon.js'
 import { droppedText, hasDropped, headersOf } from '../client/photo-details.js'
 import { refusalCode, refusalText } from '../client/refusal-text.js'

@@ -1,7 +1,6 @@
 // Exports the photos of a bucket as files. Those that an earlier export has written are not fetched again.
-import { formatChecksum } from '@backpack/protocol'
+import { checksumOfFile, formatChecksum } from '@backpack/protocol'
 import {
-  checksumOfFile,
   type DirectorySink,
   goneMeanwhile,
   type ImportedBlob,

@@ -1,8 +1,7 @@
 // Exports to a service that speaks S3, with one request for each photo.
 import { CliError } from '@backpack/command-line'
-import { crc32, formatChecksum } from '@backpack/protocol'
+import { checksumOfBytes, crc32, formatChecksum } from '@backpack/protocol'
 import {
-  checksumOfBytes,
   type ImportTarget,
   type StoredBlob,
   type TargetBlob,

@@ -6,8 +6,8 @@ import {
   Progress,
   readClusterSecret,
 } from '@backpack/command-line'
-import { urlOf } from '@backpack/protocol'
-import { checksumOfFile, Daemon, rawAddress, showAddress } from '@backpack/transfer'
+import { checksumOfFile, urlOf } from '@backpack/protocol'
+import { Daemon, rawAddress, showAddress } from '@backpack/transfer'
 import { putBlob } from '../http-transfer.js'
 import { findUploads, readUpload } from '../upload-sources.js'
 

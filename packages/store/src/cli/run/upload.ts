@@ -13,11 +13,10 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
-import type { Secret } from '@backpack/protocol'
+import { checksumOfFile, type Secret } from '@backpack/protocol'
 import * as z from 'zod'
 import {
   blobAddress,
-  checksumOfFile,
   Daemon,
   detailsArguments,
   detailsOf,

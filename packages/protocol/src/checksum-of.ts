@@ -1,6 +1,7 @@
 // The CRC-32 of what is to be sent. A signature needs it before the first byte is sent.
 import { createReadStream } from 'node:fs'
-import { crc32 } from '@backpack/protocol'
+import { crc32 } from './crc32.js'
+import { formatChecksum } from './format-checksum.js'
 
 /** CRC-32 of a file, eight hex digits. */
 export function checksumOfFile(path: string): Promise<string> {
@@ -11,5 +12,5 @@ export function checksumOfFile(path: string): Promise<string> {
 export async function checksumOfBytes(bytes: AsyncIterable<Buffer> | Buffer): Promise<string> {
   let checksum = 0
   for await (const part of Buffer.isBuffer(bytes) ? [bytes] : bytes) checksum = crc32(part, checksum)
-  return checksum.toString(16).padStart(8, '0')
+  return formatChecksum(checksum)
 }
