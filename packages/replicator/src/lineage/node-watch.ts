@@ -19,7 +19,7 @@ const reportSchema: z.ZodType<LineageReport> = z.object({
   openedWithChangeMs: z.number(),
   node: z.string().optional(),
   inDoubt: z.boolean(),
-  awaitsVerdict: z.boolean(),
+  awaitsVerdict: z.boolean().default(false),
   damagesNoted: z.number(),
   isEmpty: z.boolean(),
 })

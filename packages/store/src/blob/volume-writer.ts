@@ -201,6 +201,7 @@ export class VolumeWriter {
     this.batches++
     this.blobs += batch.length
     const publications = noteInIndex(volume, batch, startBytes)
+    if (batch[0]?.draft.isDamaged === true) await this.#listDurably(volume)
     if (index.pendingBytes > indexFlushBytes || endBytes - file.syncedBytes > unsyncedBytesMax)
       this.#flushSoon()
     else this.#flushLater()
@@ -220,6 +221,16 @@ export class VolumeWriter {
     })
     await this.#publishing
     this.#publishing = settled
+  }
+
+  /** A start adopts only sound needles. So nothing may point to a damaged one, or follow it, before the index log has it for good. */
+  async #listDurably(volume: Volume): Promise<void> {
+    try {
+      await this.#syncAndFlush(volume)
+      await volume.index.dataSync()
+    } catch (cause) {
+      throw writeError(cause, `The index log of volume ${volume.id} could not be written`)
+    }
   }
 
   async #write(volume: Volume, batch: readonly Waiting[], startBytes: number): Promise<number> {

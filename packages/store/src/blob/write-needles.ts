@@ -41,6 +41,8 @@ export interface Draft extends NeedleDraft {
   readonly replaces: NeedleLocation | undefined
   /** The needle must go to a volume with a higher id. All drafts of one batch must have the same. */
   readonly aboveVolumeId?: number | undefined
+  /** Its data is in a file, and fails its checksums. */
+  readonly isDamaged?: boolean | undefined
 }
 
 export class NeedleWriter {

@@ -14,7 +14,7 @@ import {
   needleKinds,
 } from '../volume/needle-format.js'
 import type { Place } from '../volume/needle-location.js'
-import { nameOf } from '../volume/needle-reader.js'
+import { isReadWhole, nameOf } from '../volume/needle-reader.js'
 import { findToMove, type HeldNeedle, type MoveSource } from './find-to-move.js'
 import { dataAsFile } from './source-data.js'
 
@@ -71,7 +71,7 @@ async function moveFound(
     if (state !== 'sound') finder.noteDamage(found.entry)
     if (state === 'unreadable') return 'stuck'
     // Damaged data keeps the checksums that it fails. So it is never served, hides what it replaced, and can be healed.
-    const moved = await writer.append({ ...draftOf(found), ...target })
+    const moved = await writer.append({ ...draftOf(found), ...target, isDamaged: state === 'damaged' })
     if (state === 'damaged') {
       volumes.damaged.note(moved)
       await finder.damageSaved()
@@ -89,7 +89,9 @@ async function moveFound(
 async function stateOfData(found: FoundNeedle): Promise<'sound' | 'damaged' | 'unreadable'> {
   const { entry, volume, needle } = found
   try {
-    if (needle.dataVerified || (await chunksVerify(found))) return 'sound'
+    if (needle.dataVerified) return 'sound'
+    // A small needle has just failed. If it verifies now, the next read may give anything.
+    if (await chunksVerify(found)) return isReadWhole(entry.lengthBytes) ? 'unreadable' : 'sound'
     const part = Buffer.allocUnsafe(chunkBytes)
     for (let at = 0; at < entry.lengthBytes; at += chunkBytes) {
       const wanted = part.subarray(0, Math.min(chunkBytes, entry.lengthBytes - at))

@@ -62,21 +62,9 @@ export class VolumeRemover {
   /** With durability 'os', a power cut could otherwise take both a needle and the one that it replaced. */
   async #isReplacedForGood(volume: Volume): Promise<boolean> {
     for (const writer of this.#parts.writers) await writer.sync()
-    await this.#listMovedDamage()
     // What a sealed volume did not sync is lost at the next start.
     const isLosing = ({ file }: Volume) => file.sealed && file.syncedBytes < file.committedBytes
     return !this.#parts.volumes.all().some((other) => other !== volume && isLosing(other))
-  }
-
-  /** A start adopts no damaged needle that the index log lacks. What it replaced would come back then. */
-  async #listMovedDamage(): Promise<void> {
-    const { volumes } = this.#parts
-    for (const volumeId of new Set(volumes.damaged.places().map((place) => place.volumeId))) {
-      const volume = volumes.get(volumeId)
-      if (volume?.file.superblock.writer !== 'moved') continue
-      await volume.index.flush(volume.file.syncedBytes)
-      await volume.index.dataSync()
-    }
   }
 
   /** Returns false if something in it is needed. Throws the errors of isEmptied() and of the disk. */
