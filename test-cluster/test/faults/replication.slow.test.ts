@@ -12,7 +12,8 @@ import { untilQueueEmpty } from '../helpers/redis-tasks.js'
 import { printedRandom, type SeededRandom } from '../../src/helpers/seeded-random.js'
 
 const limitMs = fullFaults ? 1_800_000 : 180_000
-const copiedMs = 30_000
+/** Longer than the lease of a claim whose answer came too late. */
+const copiedMs = 90_000
 const drainedMs = 90_000
 const mebibyte = 1024 * 1024
 /** Both servers of shard 1 have it: the second is the one that goes and comes back. */

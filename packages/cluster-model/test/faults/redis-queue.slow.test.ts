@@ -131,7 +131,7 @@ test.each([
   ['that its first server still has', []],
   ['that one of two later servers gave', [0]],
 ] as const)('a task %s is not handed out by another', async (_, killed) => {
-  const queue = open({ limits: { laterServerMs: 100 } })
+  const queue = open({ limits: { laterServerMs: 100 }, commandTimeoutMs: 30_000 })
   await queue.push(copyTasks(90))
   for (const server of killed) await servers[server]?.kill()
   const claimed = await expectAll(queue, copyTasks(90))

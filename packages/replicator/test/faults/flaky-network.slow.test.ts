@@ -49,7 +49,8 @@ test('all tasks end well over a network that cuts connections at random', async 
   await Promise.all(Array.from({ length: 16 }, upload))
   for (const id of ids) cluster.proxy(id).weather = storm(random)
   const replicator = await cluster.replicate({
-    limits: { probeEveryMs: 100, pauseMsMin: 100, pauseMsMax: 400 },
+    // Cuts alone may fail a large blob more often than a task is tried by default.
+    limits: { probeEveryMs: 100, pauseMsMin: 100, pauseMsMax: 400, attemptsMax: 1_000 },
   })
   await cluster.drained()
   const stats = await replicator.stats()

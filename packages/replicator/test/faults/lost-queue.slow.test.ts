@@ -91,16 +91,19 @@ test('tasks that were finished and come back with old data make no needles, what
 test('whatever happens to one Redis after the other while uploads run, no blob stays without its copies', async () => {
   const cluster = await QueueCluster.start({ redis: 3 })
   let replicator: Replicator = await cluster.replicate({ leaseMs })
-  let [number, isOver, slowestMs, looked] = [0, false, 0, 0]
+  let [number, isOver, slowestMs, looked, needed] = [0, false, 0, 0, 0]
   const upload = async () => {
     while (!isOver) {
-      await until(() => isOver || number < looked + aheadMax, 'what was uploaded is looked for', longMs)
+      const mayUpload = () => isOver || number < Math.max(looked + aheadMax, needed)
+      await until(mayUpload, 'what was uploaded is looked for', longMs)
       await cluster.put(`mishaps/${number++}`)
     }
   }
   const spoilAll = async () => {
     for (let round = 0; round < rounds; round++) {
       const goal = number + 50
+      // A round gets its uploads, however far ahead they are.
+      needed = goal + 50
       const snapshot = cluster.redises[round % 3]?.snapshot() ?? ''
       await until(() => number >= goal, 'uploads run')
       if (round % 2 === 1) await replicator.close()
