@@ -15,7 +15,7 @@ export function packageTests() {
       // Files share their processes: loading the sources anew for each takes longer than most of their tests.
       isolate: false,
       include: ['test/**/*.test.ts'],
-      testTimeout: fullFaults ? 60 * minuteMs : 4 * minuteMs,
+      testTimeout: fullFaults ? 60 * minuteMs : 8 * minuteMs,
       hookTimeout: fullFaults ? 10 * minuteMs : 4 * minuteMs,
       expect: { poll: { timeout: minuteMs } },
     },

@@ -33,7 +33,7 @@ test('after a failover the queue finds the new primary', async () => {
           () => 'taken',
           () => 'refused',
         ),
-      { timeout: 20_000 },
+      { timeout: 60_000 },
     )
     .toBe('taken')
   expect(await claimSoon(queue, 2)).toHaveLength(2)

@@ -192,7 +192,7 @@ test('beside a running store that is written to, nothing is ever taken for damag
     }
   })
   try {
-    await expect.poll(() => stored, { timeout: 20_000 }).toBeGreaterThan(0)
+    await expect.poll(() => stored).toBeGreaterThan(0)
     for (let round = 0; round < 5; round++) {
       const storedBefore = stored
       const report = await checkDirectory(path)

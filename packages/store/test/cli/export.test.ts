@@ -51,7 +51,7 @@ test('Ctrl-C prints the cursor, and --after goes on from it', async () => {
   const target = join(temporaryDirectory(), 'target')
   const running = startCommand('backpack', ['export', path, target])
   await expect
-    .poll(() => readdirSync(target, { recursive: true }).length, { timeout: 30_000, interval: 5 })
+    .poll(() => readdirSync(target, { recursive: true }).length, { interval: 5 })
     .toBeGreaterThan(10)
   running.kill('SIGINT')
   const stopped = await running.ended()

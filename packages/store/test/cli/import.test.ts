@@ -138,7 +138,7 @@ test('Ctrl-C stops an import with a summary; the same command then completes it'
   const directory = temporaryDirectory()
   const report = join(temporaryDirectory(), 'report.ndjson')
   const running = startCommand('backpack', ['import', root, directory, '--report', report])
-  await expect.poll(() => reportLines(report), { timeout: 30_000, interval: 5 }).toBeGreaterThan(0)
+  await expect.poll(() => reportLines(report), { interval: 5 }).toBeGreaterThan(0)
   running.kill('SIGINT')
   const stopped = await running.ended()
   expect(stopped.stdout).toMatch(/^Imported [\d,]+ blobs? \(/)

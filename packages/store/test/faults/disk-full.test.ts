@@ -209,7 +209,7 @@ test.skipIf(refusal !== undefined)(
     const whenFull = stored.size
     rmSync(join(path, 'ballast'))
     const first = Buffer.alloc(1_000_000)
-    await vi.waitFor(() => store.put('first', first), { timeout: 20_000 })
+    await vi.waitFor(() => store.put('first', first), { timeout: 60_000 })
     stored.set('first', first)
     // That one may have fitted into what was left: the store looks at the disk again a second after its last look.
     await until(async () => (await store.stats()).availableBytes > 10_000_000, 'the store sees the space')

@@ -218,7 +218,7 @@ async function oldBytesOf(store: Store, path: string, when: string): Promise<str
     left = forgottenIn(path, observed)
     return left.length === 0
   }
-  return until(isGone, 'all is erased', 20_000).then(
+  return until(isGone, 'all is erased').then(
     () => [],
     () => [`${when}: ${left.join()} are left`],
   )

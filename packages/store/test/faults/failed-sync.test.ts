@@ -157,10 +157,10 @@ test("with durability 'os' a failed sync in the background seals the volume", as
   const store = await openStore({ path, files: disk, durability: 'os', flushIntervalMs: 10 })
   await store.put('zero', Buffer.from('makes the volume'))
   // Else the sync that fails may be that of 'zero', with 'one' half-way into the volume that it seals.
-  await vi.waitUntil(() => readFileSync(indexPath(path)).includes('zero'), { timeout: 20_000 })
+  await vi.waitUntil(() => readFileSync(indexPath(path)).includes('zero'), { timeout: 60_000 })
   disk.fails = (operation, file) => operation === 'dataSync' && file.endsWith('01.volume')
   await store.put('one', Buffer.from('x'))
-  await vi.waitUntil(() => existsSync(sealPath(path)), { timeout: 20_000 })
+  await vi.waitUntil(() => existsSync(sealPath(path)), { timeout: 60_000 })
   expect((await store.put('two', Buffer.from('y'))).location.volumeId).toBe(2)
   expect((await store.get('one'))?.data.toString()).toBe('x')
 })

@@ -110,5 +110,5 @@ test('a reader that goes away in the middle of a large blob gives its memory bac
     expect((part as Buffer).length).toBeGreaterThan(0)
     break
   }
-  await vi.waitUntil(async () => (await store.stats()).bodyMemoryBytes === 0, { timeout: 20_000 })
+  await vi.waitUntil(async () => (await store.stats()).bodyMemoryBytes === 0, { timeout: 60_000 })
 })

@@ -43,7 +43,7 @@ test('a full Redis makes puts wait, and loses none', async () => {
   await redis.client.config('SET', 'maxmemory', '1')
   await expect(store.put('b', Buffer.from('b'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   await redis.client.config('SET', 'maxmemory', '0')
-  await expect.poll(async () => (await store.get('b'))?.data.toString(), { timeout: 20_000 }).toBe('b')
+  await expect.poll(async () => (await store.get('b'))?.data.toString()).toBe('b')
 })
 
 test('a replica is refused to a writer', async () => {

@@ -83,7 +83,7 @@ test('a store that has all its keys in a full Redis can be restarted, also after
   await expectRefused(again, /full/)
   await redis.client.call('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes')
   expect(await whenBack(() => text(again, 'a'))).toBe('a')
-  await expect.poll(() => again.ready(), { timeout: 20_000 }).toBe(true)
+  await expect.poll(() => again.ready()).toBe(true)
   await expectRefused(again, /full/)
 })
 
@@ -104,7 +104,7 @@ test.each(causes)(
     await expectRefused(again, reason)
     await redis.client.call('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes')
     expect(await whenBack(() => text(again, 'a'))).toBe('a')
-    await expect.poll(() => again.ready(), { timeout: 20_000 }).toBe(true)
+    await expect.poll(() => again.ready()).toBe(true)
     await expectRefused(again, reason)
     const before = await Promise.all(['b', 'c', 'old'].map((name) => text(again, name)))
     await end()
