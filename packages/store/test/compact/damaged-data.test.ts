@@ -7,14 +7,13 @@ import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
 
-const options = { volumeBytesMax: 4_000_000, flushIntervalMs: 60_000 }
-
 /** The first volume has the old photo and no other garbage. The second has the damaged one, and much. */
 async function storeWithDamage(sizeBytes: number) {
   const path = temporaryDirectory()
+  const filler = Buffer.alloc(Math.min(1_000_000, 2 * sizeBytes))
+  const options = { volumeBytesMax: 4 * filler.length, flushIntervalMs: 60_000 }
   const store = await openStore({ ...options, path })
   const data = Buffer.alloc(sizeBytes, 'new')
-  const filler = Buffer.alloc(1_000_000)
   await store.put('cat', Buffer.from('old'))
   for (let number = 0; number < 3; number++) await store.put(`stays ${number}`, filler)
   await store.put('garbage', sizeBytes > filler.length ? data : filler)
@@ -23,7 +22,7 @@ async function storeWithDamage(sizeBytes: number) {
   await store.close()
   const damagedPath = volumePath(path, location.volumeId)
   flipBit(damagedPath, location.offsetBytes + 1_000, 3)
-  return { path, damagedPath, data, version }
+  return { options, path, damagedPath, data, version }
 }
 
 async function expectDamaged(store: Store): Promise<void> {
@@ -33,7 +32,7 @@ async function expectDamaged(store: Store): Promise<void> {
 test.each([20_000, 1_500_000])(
   'of %i bytes: the space comes back, and a replica heals it',
   async (sizeBytes) => {
-    const { path, damagedPath, data, version } = await storeWithDamage(sizeBytes)
+    const { options, path, damagedPath, data, version } = await storeWithDamage(sizeBytes)
     const store = await openStore({ ...options, path })
     expect((await store.compact()).volumes).toMatchObject([{ outcome: 'removed', damagedNeedles: 1 }])
     expect(existsSync(damagedPath)).toBe(false)
@@ -47,7 +46,7 @@ test.each([20_000, 1_500_000])(
 )
 
 test('the copy is in the index log before anything else is written behind it', async () => {
-  const { path, damagedPath } = await storeWithDamage(20_000)
+  const { options, path, damagedPath } = await storeWithDamage(20_000)
   const disk = new LosingDisk(path)
   const store = await openStore({ ...options, path, files: disk, compactGraceMs: 60_000 })
   await store.compact()
@@ -63,7 +62,7 @@ test('the copy is in the index log before anything else is written behind it', a
 
 test('a power cut at any moment does not bring back what it replaced', async () => {
   for (let operations = 0, isDone = false; !isDone; operations++) {
-    const { path } = await storeWithDamage(20_000)
+    const { options, path } = await storeWithDamage(20_000)
     const disk = new LosingDisk(path)
     const store = await openStore({ ...options, path, files: disk })
     disk.unplugAfter(operations)
