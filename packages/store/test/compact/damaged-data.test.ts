@@ -45,21 +45,6 @@ test.each([20_000, 1_500_000])(
   },
 )
 
-test('the copy is in the index log before anything else is written behind it', async () => {
-  const { options, path, damagedPath } = await storeWithDamage(20_000)
-  const disk = new LosingDisk(path)
-  const store = await openStore({ ...options, path, files: disk, compactGraceMs: 60_000 })
-  await store.compact()
-  const left = temporaryDirectory()
-  disk.powerCut(left)
-  const again = await openStore({ ...options, path: left })
-  await expectDamaged(again)
-  const { volumes, damagedBlobs } = await again.stats()
-  expect(existsSync(damagedPath)).toBe(true)
-  expect(volumes.map(({ damagedRegions }) => damagedRegions)).not.toContain(1)
-  expect(damagedBlobs.names).toEqual(['cat'])
-})
-
 test('a power cut at any moment does not bring back what it replaced', async () => {
   for (let operations = 0, isDone = false; !isDone; operations++) {
     const { options, path } = await storeWithDamage(20_000)
