@@ -276,6 +276,7 @@ export class HttpNodeClient implements NodeClient {
   }
 
   #requestsFor({ method, path, isArriving }: StoreRequest): StoreRequests {
+    // The fast lane of a store knows no seal behind a body, and would give the connection up for good.
     if (isArriving === true && this.#clusterSecret !== undefined) return this.#others
     const isOwn = path.startsWith('/-/') && bucketOfPath(path) === undefined
     return method === 'DELETE' || isOwn ? this.#others : this.#requests

@@ -38,7 +38,7 @@ export const compactCommand: Command = {
     '',
     'It may be interrupted and started again: what has moved stays moved.',
     '',
-    'Exit code 1: a volume stays because of damage, or because the disk lacks room.',
+    'Exit code 1: damage was found, or a volume stays because the disk lacks room.',
   ].join('\n'),
   load: async () => (await import('../run/compact.js')).runCompact,
 }
