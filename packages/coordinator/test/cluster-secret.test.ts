@@ -1,11 +1,11 @@
 // A coordinator before stores that ask for the cluster secret: with it everything works, without it or with another nothing
 // is written.
+import { type ClusterPlan, dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { Readable } from 'node:stream'
 import { describe, expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 import { falseNode } from './helpers/false-node.js'
-import { type ClusterPlan, dueTasks, smallCluster } from './helpers/small-cluster.js'
 
 const clusterSecret = 'the secret of this cluster'
 const asking: ClusterPlan = { daemonOptions: { clusterSecret, refuseUnsignedReads: true } }

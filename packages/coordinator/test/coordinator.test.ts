@@ -1,5 +1,6 @@
 // The coordinator as a library.
 import { FileTree, LocalQueue } from '@backpack/cluster-model'
+import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { createReadStream, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -7,7 +8,6 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { Coordinator } from '../src/coordinator.js'
-import { dueTasks, smallCluster } from './helpers/small-cluster.js'
 
 const name = 'cats/tom ?.jpg'
 

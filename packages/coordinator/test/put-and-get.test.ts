@@ -1,9 +1,9 @@
 // What goes in through the coordinator comes out again.
+import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { readdirSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { dueTasks, smallCluster } from './helpers/small-cluster.js'
 
 const oddNames = [
   'plain.jpg',

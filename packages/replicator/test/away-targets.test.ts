@@ -2,16 +2,16 @@
 import { StoreError } from '@backpack/store'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { cp, rm } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { hashOf, SmallCluster } from './helpers/small-cluster.js'
 
 const threeNodes = { shards: { '1': ['1', '2', '3'] } }
 const quickLooks = { probeEveryMs: 50 }
 
 test('while one target is away the others get their copies, and when it is back it catches up', async () => {
-  const cluster = await SmallCluster.start(threeNodes)
+  const cluster = await LocalCluster.start(threeNodes)
   await cluster.store('2').stop()
   const replicator = await cluster.replicate({ limits: quickLooks })
   const count = 300
@@ -31,7 +31,7 @@ test('while one target is away the others get their copies, and when it is back 
 })
 
 test('a target that comes back with the disk of another shard gets its copies when it has its own again', async () => {
-  const cluster = await SmallCluster.start({ shards: { '1': ['1', '2', '4'], '2': ['3'] } })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '4'], '2': ['3'] } })
   const [two, three, four] = [cluster.store('2'), cluster.store('3'), cluster.store('4')]
   for (const { id, store } of [two, three]) await store.lineage.settle(id)
   await cluster.put('3', 'cat', Buffer.from('of shard 2'))
@@ -59,7 +59,7 @@ test('a target that comes back with the disk of another shard gets its copies wh
 })
 
 test('a target that takes connections and says nothing does not hold up the others', async () => {
-  const cluster = await SmallCluster.start({ ...threeNodes, proxied: ['2'] })
+  const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['2'] })
   cluster.proxy('2').weather = { silent: true }
   const replicator = await cluster.replicate({ concurrency: 4, limits: quickLooks })
   for (let at = 0; at < 40; at++) await cluster.upload(`blob-${at}`, patternBytes(500), { to: ['2'] })
@@ -75,7 +75,7 @@ test('a target that takes connections and says nothing does not hold up the othe
 })
 
 test('a target that drops a single connection is not taken for away', async () => {
-  const cluster = await SmallCluster.start({ proxied: ['2'] })
+  const cluster = await LocalCluster.start({ proxied: ['2'] })
   let cuts = 1
   cluster.proxy('2').weather = { cutAfterBytes: () => (cuts-- > 0 ? 10 : undefined) }
   const replicator = await cluster.replicate()
@@ -87,7 +87,7 @@ test('a target that drops a single connection is not taken for away', async () =
 })
 
 test('a failing target is noted in the queue, and its tasks are kept as long as the queue keeps them', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.store('2').stop()
   const replicator = await cluster.replicate({ limits: quickLooks })
   await cluster.upload('blob', patternBytes(500))
@@ -97,7 +97,7 @@ test('a failing target is noted in the queue, and its tasks are kept as long as 
 })
 
 test('a target whose disk is full gets its copies once it has room, and no task is parked', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const { store } = cluster.store('2')
   // Photos come alone and in batches.
   const { writes } = store.batches
@@ -118,7 +118,7 @@ test('a target whose disk is full gets its copies once it has room, and no task 
 })
 
 test('a target that refuses a blob for its size has that task parked, and gets the others', async () => {
-  const cluster = await SmallCluster.start({ store: { blobBytesMax: 10_000 } })
+  const cluster = await LocalCluster.start({ store: { blobBytesMax: 10_000 } })
   const { store } = cluster.store('2')
   const put = store.put.bind(store)
   store.put = async (...given) => {

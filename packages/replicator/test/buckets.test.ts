@@ -2,8 +2,8 @@
 import { addBucket, type Task } from '@backpack/cluster-model'
 import { pathOfName } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
+import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
-import { SmallCluster, versionOf } from './helpers/small-cluster.js'
 
 const dayMs = 86_400_000
 const [old, newer] = [versionOf(9 * dayMs), versionOf(8 * dayMs)]
@@ -17,9 +17,9 @@ const at = (version: string) => ({ version: BigInt(`0x${version}`) })
 
 /** Shard 3 is not of the bucket. */
 async function afterAbsence() {
-  const cluster = await SmallCluster.start({
+  const cluster = await LocalCluster.start({
     shards: { '1': ['1'], '2': ['2'], '3': ['3'] },
-    backoffMostMs: 5,
+    queueLimits: { backoffMostMs: 5 },
   })
   await addBucket(cluster.tree, { name: 'photos', shardIds: ['1', '2'] })
   const names = [...['replaced', 'deleted', 'kept'].map(inBucket), 'plain']
@@ -77,7 +77,7 @@ test('without tasks, tombstones stay until all shards of the bucket have compare
 })
 
 test('a repair copies all that belongs to a bucket, with any name', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const names = [
     inBucket('\0\n"'),
     inBucket('../stats'),

@@ -1,13 +1,13 @@
 // What becomes of tasks when a replicator ends or is slow, and what it says of itself.
 import { readCluster } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
+import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { Replicator } from '../src/index.js'
-import { SmallCluster } from './helpers/small-cluster.js'
 
 test('close finishes the tasks under way and takes no more', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const numbers = Array.from({ length: 300 }, (_, at) => at)
   await Promise.all(numbers.map((at) => cluster.upload(`blob-${at}`, patternBytes(2_000, at))))
   const replicator = await cluster.replicate()
@@ -21,7 +21,7 @@ test('close finishes the tasks under way and takes no more', async () => {
 })
 
 test('close gives back what does not end in time, uncounted, and another replicator does it', async () => {
-  const cluster = await SmallCluster.start({ proxied: ['2'] })
+  const cluster = await LocalCluster.start({ proxied: ['2'] })
   cluster.proxy('2').weather = { silent: true }
   await cluster.upload('blob', patternBytes(100))
   const replicator = await cluster.replicate({ leaseMs: 3_600_000, limits: { closeMs: 50 } })
@@ -37,7 +37,7 @@ test('close gives back what does not end in time, uncounted, and another replica
 })
 
 test('a task that takes longer than its lease stays in the hands of its replicator', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   // Twice the lease; a busy machine has two seconds for each renewal.
   const options = { leaseMs: 3_000, concurrency: 4, bandwidthBytesPerSecond: 500_000 }
   await cluster.upload('large', patternBytes(3_000_000))
@@ -55,7 +55,7 @@ test('a task that takes longer than its lease stays in the hands of its replicat
 })
 
 test('a replicator shows itself in the tree as long as it runs', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate({ port: 0 })
   expect((await readCluster(cluster.tree)).daemons).toMatchObject([
     { kind: 'replicator', url: replicator.url, pid: process.pid },
@@ -65,7 +65,7 @@ test('a replicator shows itself in the tree as long as it runs', async () => {
 })
 
 test('metrics and health are served on the port', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate({ port: 0 })
   await cluster.upload('blob', patternBytes(1_234))
   await cluster.drained()
@@ -90,7 +90,7 @@ test('metrics and health are served on the port', async () => {
 })
 
 test('a replicator that cannot listen leaves nothing behind', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const first = await cluster.replicate({ port: 0 })
   const port = Number(new URL(first.url ?? '').port)
   const second = Replicator.open({ cluster: cluster.tree, queue: cluster.queue, repairEveryMs: 0, port })

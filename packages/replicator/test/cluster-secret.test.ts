@@ -1,9 +1,9 @@
 // A replicator before stores that ask for the cluster secret.
 import { askRepair, setStoreUuid } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
+import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { hashOf, SmallCluster } from './helpers/small-cluster.js'
 
 const clusterSecret = 'the secret of this cluster'
 const daemon = { clusterSecret, refuseUnsignedReads: true }
@@ -22,7 +22,7 @@ describe.each([
   'with the secret a blob of $sizeBytes bytes, the UUIDs of the stores known: $known',
   ({ sizeBytes, known }) => {
     test('is copied with its type, and then deleted', async () => {
-      const cluster = await SmallCluster.start({ daemon, clusterSecret })
+      const cluster = await LocalCluster.start({ daemon, clusterSecret })
       for (const [id, { store }] of known ? cluster.stores : []) {
         await setStoreUuid(cluster.tree, id, store.uuid ?? '')
       }
@@ -48,7 +48,7 @@ describe.each([
 )
 
 test('with the secret a node is repaired by its digests', async () => {
-  const cluster = await SmallCluster.start({ daemon, clusterSecret })
+  const cluster = await LocalCluster.start({ daemon, clusterSecret })
   await cluster.put('1', 'missed', patternBytes(1_000, 1), { version: '0196f0a1b2c30001' })
   const replicator = await cluster.replicate({
     clusterSecret,
@@ -61,7 +61,7 @@ test('with the secret a node is repaired by its digests', async () => {
 
 describe('a store with a new disk, while the model has the UUID of the old one', () => {
   async function startWithOldUuid() {
-    const cluster = await SmallCluster.start({ daemon: { clusterSecret }, clusterSecret })
+    const cluster = await LocalCluster.start({ daemon: { clusterSecret }, clusterSecret })
     await setStoreUuid(cluster.tree, '1', cluster.store('1').store.uuid ?? '')
     await setStoreUuid(cluster.tree, '2', '00000000-0000-4000-8000-000000000000')
     await cluster.put('1', 'missed', patternBytes(1_000, 1), { version: '0196f0a1b2c30001' })
@@ -100,7 +100,7 @@ test.each([
   ['no secret', {}],
   ['another secret', { clusterSecret: 'the secret of another' }],
 ])('with %s nothing is written, and the task waits for better times', async (_, options) => {
-  const cluster = await SmallCluster.start({ daemon: { clusterSecret }, clusterSecret })
+  const cluster = await LocalCluster.start({ daemon: { clusterSecret }, clusterSecret })
   const wrong = await cluster.replicate({
     ...options,
     limits: { pauseMsMin: 20, pauseMsMax: 40, attemptsMax: 1 },
@@ -117,7 +117,7 @@ test.each([
 })
 
 test('a secret that is too short is refused, and not shown', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const refused = cluster.replicate({ clusterSecret: 'tooshort' })
   await expect(refused).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
   await expect(refused).rejects.not.toThrow('tooshort')

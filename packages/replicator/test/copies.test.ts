@@ -1,8 +1,8 @@
 // What a copy is: the same blob on another node, whatever its name and size.
 import { until } from '@backpack/test-cluster/until'
+import { hashOf, LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { hashOf, SmallCluster, versionOf } from './helpers/small-cluster.js'
 
 const names = [
   'plain.jpg',
@@ -18,7 +18,7 @@ const names = [
 ]
 
 test('a copy has the bytes, ETag and content type of its source, for every odd name', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate()
   for (const [index, name] of names.entries()) {
     const version = await cluster.put('1', name, patternBytes(1_000 + index, index), {
@@ -39,7 +39,7 @@ test('a copy has the bytes, ETag and content type of its source, for every odd n
 test.each([1, 1024 * 1024, 1024 * 1024 + 1, 9_000_001])(
   'a blob of %i bytes is copied whole',
   async (sizeBytes) => {
-    const cluster = await SmallCluster.start()
+    const cluster = await LocalCluster.start()
     await cluster.replicate()
     await cluster.upload('blob', patternBytes(sizeBytes))
     await cluster.drained()
@@ -50,7 +50,7 @@ test.each([1, 1024 * 1024, 1024 * 1024 + 1, 9_000_001])(
 )
 
 test('a task that was done before makes no new needle', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate()
   const version = await cluster.upload('done.jpg', patternBytes(5_000))
   await cluster.drained()
@@ -66,7 +66,7 @@ test('a task that was done before makes no new needle', async () => {
 })
 
 test('a task of 2013, which names neither shard nor version, copies what its source has', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.replicate()
   await cluster.put('1', 'old.jpg', patternBytes(100, 1))
   await cluster.put('1', 'old.jpg', patternBytes(100, 2))
@@ -76,7 +76,7 @@ test('a task of 2013, which names neither shard nor version, copies what its sou
 })
 
 test('overwrites while copies are under way end as the newest one on every node', async () => {
-  const cluster = await SmallCluster.start({ shards: { '1': ['1', '2', '3'] } })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] } })
   await cluster.replicate()
   for (let round = 0; round < 40; round++) {
     await cluster.upload('often.jpg', patternBytes(2_000, round), { to: ['2', '3'] })
@@ -88,7 +88,7 @@ test('overwrites while copies are under way end as the newest one on every node'
 })
 
 test('a copy of an older version never replaces a newer one at the target', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const version = await cluster.put('1', 'cat.jpg', patternBytes(100, 1), { version: versionOf(1_000) })
   await cluster.put('2', 'cat.jpg', patternBytes(100, 2))
   await cluster.replicate()
@@ -98,7 +98,7 @@ test('a copy of an older version never replaces a newer one at the target', asyn
 })
 
 test('a delete is not undone by a copy that was queued before it', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.upload('gone.jpg', patternBytes(100))
   const { version } = await cluster.store('1').store.delete('gone.jpg')
   const deletedVersion = (version ?? 0n).toString(16).padStart(16, '0')
@@ -113,7 +113,7 @@ test('a delete is not undone by a copy that was queued before it', async () => {
 })
 
 test('a queued delete leaves the tombstone of another node, also where the blob never was', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.replicate()
   await cluster.put('2', 'both.jpg', patternBytes(100), { version: versionOf(2_000) })
   const version = versionOf(1_000)
@@ -127,7 +127,7 @@ test('a queued delete leaves the tombstone of another node, also where the blob 
 })
 
 test('a queued delete leaves a newer blob alone', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const version = await cluster.put('1', 'again.jpg', patternBytes(100, 1), { version: versionOf(1_000) })
   await cluster.put('2', 'again.jpg', patternBytes(100, 2))
   await cluster.replicate()
@@ -141,7 +141,7 @@ test.each([
   [3, 4],
 ])('in a shard of %i nodes a copy takes %i requests', async (nodes, requests) => {
   const ids = ['1', '2', '3'].slice(0, nodes)
-  const cluster = await SmallCluster.start({ shards: { '1': ids }, proxied: ids })
+  const cluster = await LocalCluster.start({ shards: { '1': ids }, proxied: ids })
   let answers = 0
   const onAnswer = (chunk: Buffer) => {
     answers += chunk.toString('latin1').split('HTTP/1.1 ').length - 1
@@ -156,7 +156,7 @@ test.each([
 })
 
 test('a copy is there soon after it was queued to an idle replicator', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.replicate()
   for (let round = 0; round < 10; round++) {
     await cluster.upload(`soon-${round}`, patternBytes(100))

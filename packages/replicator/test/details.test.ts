@@ -1,8 +1,8 @@
 // Copies keep the headers and the end of a photo, also while some daemons are of an earlier release.
 import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
+import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
-import { SmallCluster, versionOf } from './helpers/small-cluster.js'
 
 const headers = {
   'cache-control': 'max-age=5',
@@ -15,7 +15,7 @@ const inAnHour = () => Math.ceil(Date.now() / 1000) * 1000 + hourMs
 
 /** Stores a photo with headers at node 1. */
 async function putAt1(
-  cluster: SmallCluster,
+  cluster: LocalCluster,
   name: string,
   data = patternBytes(100),
   more = {},
@@ -26,13 +26,13 @@ async function putAt1(
   return version
 }
 
-async function keptAt(cluster: SmallCluster, id: string, name: string) {
+async function keptAt(cluster: LocalCluster, id: string, name: string) {
   const info = await cluster.store(id).store.head(name)
   return info && { headers: info.headers, expiresAtMs: info.expiresAtMs }
 }
 
 test.each([100, 5_000_000])('a copy of %i bytes has the headers and the end', async (sizeBytes) => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.replicate()
   const expiresAtMs = inAnHour()
   const version = await putAt1(cluster, 'a', patternBytes(sizeBytes), { expiresAtMs })
@@ -44,7 +44,7 @@ test.each([100, 5_000_000])('a copy of %i bytes has the headers and the end', as
 
 test('with a cluster secret, too', async () => {
   const clusterSecret = 'the secret of this cluster'
-  const cluster = await SmallCluster.start({ clusterSecret, daemon: { clusterSecret } })
+  const cluster = await LocalCluster.start({ clusterSecret, daemon: { clusterSecret } })
   await cluster.replicate({ clusterSecret })
   const version = await putAt1(cluster, 'a', patternBytes(100), { expiresAtMs: inAnHour() })
   await cluster.queue.push([cluster.copyTask('a', { version })])
@@ -53,7 +53,7 @@ test('with a cluster secret, too', async () => {
 })
 
 test('an empty photo is copied', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate()
   const version = await putAt1(cluster, 'a', Buffer.alloc(0))
   await cluster.queue.push([cluster.copyTask('a', { version })])
@@ -63,7 +63,7 @@ test('an empty photo is copied', async () => {
 })
 
 test('a photo that has ended is not copied, and that is no error', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const version = await putAt1(cluster, 'a', patternBytes(100), { expiresAtMs: Date.now() + 1 })
   await until(async () => (await cluster.read('1', 'a')) === 'deleted', 'it has ended')
   const replicator = await cluster.replicate()
@@ -75,7 +75,7 @@ test('a photo that has ended is not copied, and that is no error', async () => {
 
 describe('a copy that lost its headers', () => {
   test.each([['1'], ['1', '3']])('is replaced by a task, with the sources %j', async (...from) => {
-    const cluster = await SmallCluster.start({ shards: { '1': ['1', '2', ...from.slice(1)] } })
+    const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', ...from.slice(1)] } })
     const version = await putAt1(cluster, 'a')
     for (const id of ['2', ...from.slice(1)]) await cluster.put(id, 'a', patternBytes(100), { version })
     await cluster.replicate()
@@ -85,7 +85,7 @@ describe('a copy that lost its headers', () => {
   })
 
   test('is replaced by a repair', async () => {
-    const cluster = await SmallCluster.start()
+    const cluster = await LocalCluster.start()
     const version = versionOf(hourMs)
     await putAt1(cluster, 'a', patternBytes(100), { version: BigInt(`0x${version}`) })
     await cluster.put('2', 'a', patternBytes(100), { version })
@@ -98,7 +98,7 @@ describe('a copy that lost its headers', () => {
   test.each([0, hourMs / 2])(
     'is deleted by a repair when the photo has ended, %i ms settling',
     async (settleMs) => {
-      const cluster = await SmallCluster.start()
+      const cluster = await LocalCluster.start()
       const version = versionOf(hourMs)
       const ends = { version: BigInt(`0x${version}`), expiresAtMs: Date.now() + 1 }
       await putAt1(cluster, 'a', patternBytes(100), ends)
@@ -112,7 +112,7 @@ describe('a copy that lost its headers', () => {
 
 describe('a store of an earlier release', () => {
   test('gets photos without headers at once, and the others after its upgrade', async () => {
-    const cluster = await SmallCluster.start({ earlier: ['2'], backoffMostMs: 50 })
+    const cluster = await LocalCluster.start({ earlier: ['2'], queueLimits: { backoffMostMs: 50 } })
     const earlier = cluster.earlierStores.get('2')!
     const replicator = await cluster.replicate({ limits: { attemptsMax: 1 } })
     for (const name of ['a', 'b', 'c']) {
@@ -130,7 +130,7 @@ describe('a store of an earlier release', () => {
   })
 
   test('delays no repair of photos without headers', async () => {
-    const cluster = await SmallCluster.start({ earlier: ['2'] })
+    const cluster = await LocalCluster.start({ earlier: ['2'] })
     const stored = { version: BigInt(`0x${versionOf(hourMs)}`) }
     for (let at = 0; at < 30; at++) await putAt1(cluster, `with-${at}`, patternBytes(100), stored)
     await cluster.put('1', 'without', patternBytes(100), { version: versionOf(hourMs) })

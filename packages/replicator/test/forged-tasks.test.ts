@@ -4,11 +4,11 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
+import { hashOf, LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
+import { WeatherProxy } from '@backpack/test-cluster/weather-proxy'
 import { Redis } from 'ioredis'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { Replicator } from '../src/index.js'
-import { hashOf, SmallCluster, versionOf } from './helpers/small-cluster.js'
-import { WeatherProxy } from './helpers/weather-proxy.js'
 
 let redis: RedisProcess
 beforeAll(async () => {
@@ -25,7 +25,7 @@ const later = versionOf(1_000)
 type Forged = Readonly<Record<string, unknown>>
 
 class Forgery {
-  readonly cluster: SmallCluster
+  readonly cluster: LocalCluster
   readonly replicator: Replicator
   readonly queue: RedisQueue
   readonly outside: WeatherProxy
@@ -34,7 +34,7 @@ class Forgery {
   readonly #key: string
 
   private constructor(parts: {
-    cluster: SmallCluster
+    cluster: LocalCluster
     replicator: Replicator
     queue: RedisQueue
     outside: WeatherProxy
@@ -53,7 +53,7 @@ class Forgery {
 
   /** Shard 1 has cat.jpg on every node, shard 2 secret.jpg. Node 6 is in no shard. */
   static async start(): Promise<Forgery> {
-    const cluster = await SmallCluster.start({ shards, proxied: ['4', '5'] })
+    const cluster = await LocalCluster.start({ shards, proxied: ['4', '5'] })
     const stray = await StoreNode.start({ id: '6' })
     const outside = await WeatherProxy.start(() => stray.port)
     const url = `http://127.0.0.1:${outside.port}`

@@ -1,19 +1,19 @@
 // Tasks outlive changes of the model: they are closed when nobody needs them any more, but never by mistake.
 import { addServer, addShard, type Task, treePaths } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
+import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { hashOf, SmallCluster } from './helpers/small-cluster.js'
 
 const capacityBytes = 2 ** 30
 
-async function overwrite(cluster: SmallCluster, path: string, text: string): Promise<void> {
+async function overwrite(cluster: LocalCluster, path: string, text: string): Promise<void> {
   const node = await cluster.tree.get(path)
   await cluster.tree.set(path, Buffer.from(text), node?.version ?? 0)
 }
 
 test('tasks for a node that left its shard are closed', async () => {
-  const cluster = await SmallCluster.start({ shards: { '1': ['1', '2', '3'] } })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] } })
   await addShard(cluster.tree, { id: '1', nodes: ['1', '2'], capacityBytes, ifExists: 'update' })
   const replicator = await cluster.replicate({ limits: { modelLagMs: 0 } })
   await cluster.upload('blob', patternBytes(100), { to: ['2', '3'] })
@@ -27,7 +27,7 @@ test.each([
   ['server', { to: '9' }],
   ['shard', { shard: '7' }],
 ])('tasks for a %s that the model does not have are closed', async (_, change: Partial<Task>) => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate({ limits: { modelLagMs: 0 } })
   await cluster.queue.push([{ ...cluster.copyTask('blob'), ...change }])
   await cluster.drained()
@@ -35,7 +35,7 @@ test.each([
 })
 
 test('a task for a node that the model does not know yet waits for it', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate()
   const version = await cluster.put('1', 'blob', patternBytes(100))
   await cluster.queue.push([cluster.copyTask('blob', { to: '3', shard: '3', version })])
@@ -53,7 +53,7 @@ test('a task for a node that the model does not know yet waits for it', async ()
 })
 
 test('no task is closed by a model with a problem', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   const version = await cluster.put('1', 'blob', patternBytes(100))
   const before = (await cluster.tree.get(treePaths.serversMap))?.data.toString() ?? ''
   await overwrite(cluster, treePaths.serversMap, 'not JSON')
@@ -67,7 +67,7 @@ test('no task is closed by a model with a problem', async () => {
 })
 
 test('a node that moved to another address gets its copies there', async () => {
-  const cluster = await SmallCluster.start({ shards: { '1': ['1', '2'], '2': ['3'] } })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2'], '2': ['3'] } })
   const replicator = await cluster.replicate({ limits: { probeEveryMs: 50 } })
   await cluster.store('2').stop()
   await cluster.upload('blob', patternBytes(100))

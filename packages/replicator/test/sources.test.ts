@@ -1,8 +1,8 @@
 // Where a copy comes from when the first choice does not give it, and what becomes of tasks whose blob is nowhere.
 import { until } from '@backpack/test-cluster/until'
+import { hashOf, LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { hashOf, SmallCluster, versionOf } from './helpers/small-cluster.js'
 
 const threeNodes = { shards: { '1': ['1', '2', '3'] } }
 
@@ -18,7 +18,7 @@ function damaged(chunk: Buffer): Buffer {
 }
 
 test('a source that lost its copy is passed over for another node of the shard', async () => {
-  const cluster = await SmallCluster.start(threeNodes)
+  const cluster = await LocalCluster.start(threeNodes)
   await cluster.replicate()
   const version = await cluster.put('3', 'lost.jpg', patternBytes(100))
   await cluster.queue.push([cluster.copyTask('lost.jpg', { from: ['1'], to: '2', version })])
@@ -27,7 +27,7 @@ test('a source that lost its copy is passed over for another node of the shard',
 })
 
 test('a source with an older version than the task wants is passed over', async () => {
-  const cluster = await SmallCluster.start(threeNodes)
+  const cluster = await LocalCluster.start(threeNodes)
   await cluster.replicate()
   await cluster.put('1', 'old.jpg', patternBytes(100, 1), { version: versionOf(2_000) })
   const version = await cluster.put('3', 'old.jpg', patternBytes(100, 3))
@@ -37,7 +37,7 @@ test('a source with an older version than the task wants is passed over', async 
 })
 
 test('an older tombstone at a source does not keep a blob of after it from its copies', async () => {
-  const cluster = await SmallCluster.start(threeNodes)
+  const cluster = await LocalCluster.start(threeNodes)
   await cluster.replicate()
   await cluster.nodes.delete(cluster.store('1'), '/back.jpg', versionOf(2_000))
   const version = await cluster.put('3', 'back.jpg', patternBytes(100))
@@ -47,7 +47,7 @@ test('an older tombstone at a source does not keep a blob of after it from its c
 })
 
 test('a source that is away is passed over, and its node is noticed as away', async () => {
-  const cluster = await SmallCluster.start(threeNodes)
+  const cluster = await LocalCluster.start(threeNodes)
   const version = await cluster.put('1', 'away.jpg', patternBytes(100))
   await cluster.put('3', 'away.jpg', patternBytes(100), { version })
   await cluster.store('1').stop()
@@ -59,7 +59,7 @@ test('a source that is away is passed over, and its node is noticed as away', as
 })
 
 test('a task whose only source is away is never parked, and done soon after that is back', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.upload('waits.jpg', patternBytes(100))
   await cluster.store('1').stop()
   const replicator = await cluster.replicate({
@@ -75,7 +75,7 @@ test('a task whose only source is away is never parked, and done soon after that
 test.each([30_000, 3_000_000])(
   'what a source sends damaged reaches no target; another source is asked, %i bytes',
   async (sizeBytes) => {
-    const cluster = await SmallCluster.start({ ...threeNodes, proxied: ['1'] })
+    const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['1'] })
     const data = Buffer.concat([patternBytes(sizeBytes - marker.length), marker])
     const version = await cluster.put('1', 'damaged', data)
     await cluster.put('3', 'damaged', data, { version })
@@ -90,7 +90,7 @@ test.each([30_000, 3_000_000])(
 )
 
 test('when the newest version is damaged, the one that the task names is copied', async () => {
-  const cluster = await SmallCluster.start({ ...threeNodes, proxied: ['3'] })
+  const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['3'] })
   const version = await cluster.put('1', 'blob', patternBytes(100), { version: versionOf(2_000) })
   await cluster.put('3', 'blob', Buffer.concat([patternBytes(1_000), marker]))
   cluster.proxy('3').weather = { onAnswer: damaged }
@@ -101,7 +101,7 @@ test('when the newest version is damaged, the one that the task names is copied'
 })
 
 test('a blob that is damaged at its only source is not copied, and its task is parked', async () => {
-  const cluster = await SmallCluster.start({ proxied: ['1'] })
+  const cluster = await LocalCluster.start({ proxied: ['1'] })
   const data = Buffer.concat([patternBytes(30_000), marker])
   cluster.proxy('1').weather = { onAnswer: damaged }
   await cluster.replicate({ limits: { attemptsMax: 1 } })
@@ -113,7 +113,7 @@ test('a blob that is damaged at its only source is not copied, and its task is p
 })
 
 test('tasks whose blob is nowhere are parked with the nodes that were asked, and do not slow others', async () => {
-  const cluster = await SmallCluster.start(threeNodes)
+  const cluster = await LocalCluster.start(threeNodes)
   const version = await cluster.put('1', 'other.jpg', patternBytes(100))
   const nowhere = Array.from({ length: 200 }, (_, at) => {
     return cluster.copyTask(`nowhere-${at}`, { from: ['1'], to: '2', version })
@@ -136,7 +136,7 @@ test('tasks whose blob is nowhere are parked with the nodes that were asked, and
 })
 
 test('a parked task is done after a retry once its blob is there', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.replicate({ limits: { attemptsWithoutSource: 1 } })
   await cluster.queue.push([cluster.copyTask('late.jpg')])
   await until(async () => (await cluster.queue.figures()).parked === 1, 'it is parked')
@@ -150,7 +150,7 @@ test.each([
   ['a name that no store takes', '/%FF', /400|UTF-8/],
   ['a reserved name', '/-/stats', /./],
 ])('a task for %s is parked, not tried for ever', async (_, path, reason) => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.replicate({ limits: { attemptsMax: 1 } })
   await cluster.queue.push([{ op: 'copy', shard: '1', path, version: undefined, from: ['1'], to: '2' }])
   await until(async () => (await cluster.queue.figures()).parked === 1, 'it is parked')

@@ -1,9 +1,9 @@
 // When the stores of a shard may drop their tombstones, and what happens when only some have done so.
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { until } from '@backpack/test-cluster/until'
+import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import type { Replicator, ReplicatorOptions } from '../src/index.js'
-import { SmallCluster, versionOf } from './helpers/small-cluster.js'
 
 const dayMs = 86_400_000
 const photo = patternBytes(100, 1)
@@ -17,11 +17,11 @@ function versionDaysAgo(days: number): bigint {
   return BigInt(`0x${versionOf(days * dayMs)}`)
 }
 
-function safeTimes(cluster: SmallCluster): number[] {
+function safeTimes(cluster: LocalCluster): number[] {
   return [...cluster.stores.values()].map(({ store }) => store.tombstones.safeBeforeMs)
 }
 
-async function giveTime(cluster: SmallCluster, days: number): Promise<void> {
+async function giveTime(cluster: LocalCluster, days: number): Promise<void> {
   for (const { store } of cluster.stores.values()) await store.tombstones.raise(Date.now() - days * dayMs)
 }
 
@@ -33,7 +33,7 @@ async function compareSome(replicator: Replicator): Promise<void> {
 
 test('when all nodes are equal, they are told a time before which tombstones may go', async () => {
   const clusterSecret = 'the secret of this cluster'
-  const cluster = await SmallCluster.start({ daemon: { clusterSecret }, clusterSecret })
+  const cluster = await LocalCluster.start({ daemon: { clusterSecret }, clusterSecret })
   await cluster.store('1').store.put('missed', photo, { version: versionDaysAgo(9) })
   await cluster.store('2').store.delete('deleted', { version: versionDaysAgo(9) })
   const replicator = await cluster.replicate({ ...often, clusterSecret })
@@ -48,13 +48,13 @@ test('when all nodes are equal, they are told a time before which tombstones may
 })
 
 test('the only node of a shard is told, too', async () => {
-  const cluster = await SmallCluster.start({ shards: { '1': ['1'] } })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1'] } })
   await cluster.replicate(often)
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'it knows a time')
 })
 
 test('while a node is away, the time stands still, and the replicator says why', async () => {
-  const cluster = await SmallCluster.start({ shards: { '1': ['1', '2', '3'] } })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] } })
   await cluster.store('3').stop()
   const replicator = await cluster.replicate(often)
   const reason = async () => (await replicator.stats()).tombstonesStay['1']
@@ -68,7 +68,7 @@ test('while a node is away, the time stands still, and the replicator says why',
 
 test('a tombstone that only one node has dropped makes no difference, and is not copied back', async () => {
   const store = { volumeBytesMax: 60_000, compactGraceMs: 0 }
-  const cluster = await SmallCluster.start({ shards: { '1': ['1', '2', '3'] }, store })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] }, store })
   const [stored, deleted] = [versionDaysAgo(9), versionDaysAgo(8)]
   for (const node of cluster.stores.values()) {
     for (let at = 0; at < 20; at++) {
@@ -97,7 +97,7 @@ test('a tombstone that only one node has dropped makes no difference, and is not
 })
 
 test('a photo from an old backup is deleted again if any node still has the tombstone', async () => {
-  const cluster = await SmallCluster.start({ shards: { '1': ['1', '2', '3'] } })
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] } })
   await cluster.store('1').store.delete('deleted', { version: versionDaysAgo(5) })
   await cluster.store('3').store.put('deleted', photo, { version: versionDaysAgo(9) })
   await giveTime(cluster, 2)
@@ -109,7 +109,7 @@ test('a photo from an old backup is deleted again if any node still has the tomb
 })
 
 test('a photo that only an outdated node has comes back, with a warning', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await cluster.store('1').store.tombstones.raise(Date.now() - 2 * dayMs)
   await cluster.store('2').store.put('deleted long ago', photo, { version: versionDaysAgo(9) })
   const warnings: unknown[] = []
@@ -121,7 +121,7 @@ test('a photo that only an outdated node has comes back, with a warning', async 
 })
 
 test('beside a store of an earlier release nothing may go, and tombstones are copied as before', async () => {
-  const cluster = await SmallCluster.start({ earlier: ['2'] })
+  const cluster = await LocalCluster.start({ earlier: ['2'] })
   await cluster.store('1').store.delete('deleted', { version: versionDaysAgo(9) })
   const replicator = await cluster.replicate(often)
   await until(async () => (await cluster.read('2', 'deleted')) === 'deleted', 'the tombstone is copied')
@@ -133,7 +133,7 @@ test('beside a store of an earlier release nothing may go, and tombstones are co
 })
 
 test('a store of an earlier release may join when others have dropped tombstones', async () => {
-  const cluster = await SmallCluster.start({ earlier: ['2'] })
+  const cluster = await LocalCluster.start({ earlier: ['2'] })
   await cluster.store('2').store.delete('deleted', { version: versionDaysAgo(9) })
   await cluster.store('1').store.tombstones.raise(Date.now() - 2 * dayMs)
   const replicator = await cluster.replicate(often)
@@ -143,7 +143,7 @@ test('a store of an earlier release may join when others have dropped tombstones
 })
 
 test('a task from before the time is closed if no node has anything of its photo', async () => {
-  const cluster = await SmallCluster.start()
+  const cluster = await LocalCluster.start()
   await giveTime(cluster, 2)
   const task = cluster.copyTask('deleted long ago', { version: versionOf(9 * dayMs) })
   await cluster.queue.push([task, { ...task, op: 'delete', path: '/another' }])

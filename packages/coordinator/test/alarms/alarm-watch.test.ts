@@ -2,9 +2,9 @@
 import { nodePastCodec, registerDaemon } from '@backpack/cluster-model'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
+import { type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Alarm } from '../../src/alarms/alarm.js'
-import { type SmallCluster, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 const often = { sizesEveryMs: 20, queueFiguresMs: 0, parkedCountedMs: 0 }
 

@@ -1,11 +1,11 @@
 // A small cluster with the bucket `photos` over all its shards.
 import { addBucket, setShardWritable } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
+import { type ClusterPlan, patientLimits, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { text } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
 import type { Bucket, PageOptions } from '../../src/bucket/bucket.js'
 import { Coordinator } from '../../src/coordinator.js'
-import { type ClusterPlan, patientLimits, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 export async function bucketCluster({ shardIds, ...plan }: ClusterPlan & { shardIds?: string[] } = {}) {
   const limits = { ...patientLimits, nameIndexMs: 60_000, ...plan.limits }

@@ -1,10 +1,10 @@
 import { addBucket, growBucket } from '@backpack/cluster-model'
 import { encodeBatch } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
+import { dueTasks } from '@backpack/test-cluster/small-cluster'
 import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
-import { dueTasks } from '../helpers/small-cluster.js'
 import { bucketCluster, listAll, textOf } from './bucket-cluster.js'
 
 const bytes = (text: string) => Buffer.from(text)

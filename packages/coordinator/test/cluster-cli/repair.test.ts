@@ -1,29 +1,19 @@
 // `backpack-cluster repair` with a real replicator, on a model in a file and one in ZooKeeper.
-import type { TreeAddress } from '@backpack/cluster-model'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { startCluster, startReplicator } from './repaired-cluster.js'
+import { startCluster } from './cli-cluster.js'
 
 let zooKeeper: ZooKeeperEnsemble
-let places = 0
 
 beforeAll(async () => {
   zooKeeper = await ZooKeeperEnsemble.start()
 })
 afterAll(() => zooKeeper.close())
 
-function newPlace(kind: 'file' | 'zookeeper'): TreeAddress {
-  return kind === 'file'
-    ? { file: join(temporaryDirectory(), 'cluster.json') }
-    : { zookeeper: zooKeeper.connectString, root: `/repair-${++places}` }
-}
-
 describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) => {
   test('says what differs, mends it, and says that the nodes are equal', async () => {
-    const { tree, nodes, run } = await startCluster(newPlace(kind))
-    await startReplicator(tree, nodes)
+    const { nodes, run, startReplicator } = await startCluster(kind === 'file' ? undefined : zooKeeper)
+    await startReplicator()
     const [one, two] = nodes
     const version = 7n << 16n
     for (const name of ['a', 'b', 'c']) await one.store.put(name, Buffer.from(name), { version })

@@ -1,5 +1,5 @@
 // `backpack-cluster server replace` and `server drain`, with real stores and a real replicator.
-import { beginDrain, LocalQueue, readCluster } from '@backpack/cluster-model'
+import { beginDrain, readCluster } from '@backpack/cluster-model'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -8,15 +8,15 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
-import { startCluster, startReplicator } from './repaired-cluster.js'
+import { startCluster } from './cli-cluster.js'
 
 const version = 7n << 16n
 
 test('a new machine takes the place of a server and gets its photos', async () => {
-  const { tree, nodes, run } = await startCluster()
+  const { tree, nodes, run, startReplicator } = await startCluster()
   const [one, two] = nodes
   for (const node of nodes) await node.store.put('a', Buffer.from('a'), { version })
-  await startReplicator(tree, nodes)
+  await startReplicator()
   const fresh = await StoreNode.start({ id: '2' })
 
   const planned = await run('server', 'replace', '2', fresh.url, '--dry-run')
@@ -42,10 +42,10 @@ test('a new machine takes the place of a server and gets its photos', async () =
 })
 
 test('the disk of another server, and the only copy of a shard, are refused', async () => {
-  const { tree, nodes, run } = await startCluster(undefined, { servers: 3, inShard: 2 })
+  const { nodes, run, startReplicator } = await startCluster(undefined, { servers: 3, inShard: 2 })
   const [one] = nodes
   await one.store.put('a', Buffer.from('a'), { version })
-  await startReplicator(tree, nodes.slice(0, 2))
+  await startReplicator()
   await run('server', 'remove', '3')
   await run('server', 'add', '1', 'http://127.0.0.1:1', '--update')
   const other = await run('server', 'replace', '2', one.url)
@@ -60,9 +60,9 @@ test('the disk of another server, and the only copy of a shard, are refused', as
 })
 
 test('a server leaves when the others have all of its photos', async () => {
-  const { tree, nodes, run } = await startCluster(undefined, { servers: 3 })
+  const { tree, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
   const [one, , three] = nodes as [StoreNode, StoreNode, StoreNode]
-  await startReplicator(tree, nodes)
+  await startReplicator()
   await three.store.put('only here', Buffer.from('a'), { version })
 
   const planned = await run('server', 'drain', '3', '--dry-run')
@@ -85,10 +85,8 @@ test('a server leaves when the others have all of its photos', async () => {
 })
 
 test('what is uploaded while a server leaves is on the others, too', async () => {
-  const { tree, nodes, run } = await startCluster(undefined, { servers: 3 })
-  const queue = await LocalQueue.open({ directory: join(temporaryDirectory(), 'queue') })
-  onTestFinished(() => queue.close())
-  await startReplicator(tree, nodes, queue)
+  const { tree, queue, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
+  await startReplicator()
   // One node takes each photo at once. The others get it through the queue.
   const coordinator = await Coordinator.open({ cluster: tree, queue, copies: 1 })
   onTestFinished(() => coordinator.close())
@@ -116,8 +114,8 @@ test('what is uploaded while a server leaves is on the others, too', async () =>
 })
 
 test('a server that had begun to leave when the command was interrupted leaves at the next try', async () => {
-  const { tree, nodes, run } = await startCluster(undefined, { servers: 3 })
-  await startReplicator(tree, nodes)
+  const { tree, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
+  await startReplicator()
   await beginDrain(tree, { id: '3', copiesMin: 2 })
   await nodes[2]?.store.put('only here', Buffer.from('a'), { version })
   expect((await run('server', 'list')).stdout).toMatch(/^3 .* 1, leaving$/m)
@@ -128,11 +126,11 @@ test('a server that had begun to leave when the command was interrupted leaves a
 })
 
 test('a server stays if too few copies would be left, or if another server is away', async () => {
-  const { tree, nodes, run } = await startCluster()
+  const { tree, nodes, run, startReplicator } = await startCluster()
   const few = await run('server', 'drain', '2')
   expect(few).toMatchObject({ code: 1, stdout: '' })
   expect(few.stderr).toMatch(/Without server 2, shard 1 has 1 copy of its photos, not 2\. .*--copies 1/)
-  await startReplicator(tree, nodes)
+  await startReplicator()
   await nodes[0].stop()
   const away = await run('server', 'drain', '2', '--copies', '1')
   expect(away).toMatchObject({ code: 1, stdout: '' })

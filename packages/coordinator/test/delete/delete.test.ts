@@ -1,8 +1,8 @@
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
+import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { createServer } from 'node:http'
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
-import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 const name = 'cat ?.jpg'
 const target = `/1:${encodeURIComponent(name)}`

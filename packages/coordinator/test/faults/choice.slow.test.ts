@@ -2,12 +2,12 @@
 // is well again; soft and hard limits of free space, with stores that really fill up.
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { codeOf } from '@backpack/protocol'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { randomBytes } from 'node:crypto'
 import { expect, onTestFinished, test } from 'vitest'
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'
 import type { Coordinator } from '../../src/coordinator.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 import { delayingProxy, refusingProxy } from '../helpers/sick-proxies.js'
 
 const photoBytes = 8_000

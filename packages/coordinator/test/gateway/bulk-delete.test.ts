@@ -1,7 +1,7 @@
 // Many deletes in one request, each with its own outcome.
+import { untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
-import { untilSeen } from '../helpers/small-cluster.js'
 import { namesIn } from './names-in.js'
 import { type SmallGateway, smallGateway } from './small-gateway.js'
 

@@ -1,13 +1,13 @@
 // A gateway from its start to its end, beside the coordinator that it belongs to.
 import { isListening } from '@backpack/test-cluster/is-listening'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { send } from '@backpack/test-cluster/http-request'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 function configured(proxy: object): string {
   const configFile = join(temporaryDirectory(), 'gateway.json')

@@ -1,6 +1,7 @@
 // The gateway's listeners: HTTP, HTTPS or both, certificates that change, connections that stay idle, and the end of all.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { type ClusterPlan, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { copyFileSync, renameSync, writeFileSync } from 'node:fs'
@@ -16,7 +17,6 @@ import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { send } from '@backpack/test-cluster/http-request'
 import type { GatewayListening } from '@backpack/gateway'
-import { type ClusterPlan, type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const any = '127.0.0.1:0'
 /** A process that gets no processor for so long would lose a connection before it has read its request. */

@@ -3,12 +3,12 @@ import { send } from '@backpack/test-cluster/http-request'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 const count = 200
 const photos = ['one', 'two', 'three']

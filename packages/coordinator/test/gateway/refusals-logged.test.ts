@@ -1,11 +1,11 @@
 // What of refused requests stands in the log and in the last errors: anybody can bring refusals about, and must not be
 // able to fill a log with stacks.
+import { untilSeen } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { type DaemonLog, logFailure } from '@backpack/protocol'
-import { untilSeen } from '../helpers/small-cluster.js'
 import { aclLine, linkOf, smallGateway } from './small-gateway.js'
 
 interface Line {

@@ -14,11 +14,11 @@
 // `gateway.port` is the listener of 2013, `gateway.node('11').read('a b')` what a store has. Paths are given decoded.
 import { aclFlags, treePaths } from '@backpack/cluster-model'
 import { pathOfName, Secret, signedText, signText } from '@backpack/protocol'
+import { type ClusterPlan, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { until } from '@backpack/test-cluster/until'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { type ClusterPlan, type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 export interface AclLine {
   readonly user: string

@@ -1,8 +1,8 @@
 import { registerDaemon } from '@backpack/cluster-model'
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { send } from '@backpack/test-cluster/http-request'
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
-import { type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['newPage']>>
 

@@ -1,11 +1,11 @@
 // SIGTERM's way out: what is under way is finished, what is idle is closed, nothing new is taken.
 import { isListening } from '@backpack/test-cluster/is-listening'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection } from '@backpack/test-cluster/raw-http'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 test('an upload and a download under way are finished, then their connections closed', async () => {
   const { port, drain, node } = await smallCluster({ nodesPerShard: [1], limits: { drainMs: 30_000 } })

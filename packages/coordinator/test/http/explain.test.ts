@@ -1,4 +1,5 @@
 // What is said when nothing fits, and how a choice is explained.
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
@@ -8,7 +9,6 @@ import { nothingFits } from '../../src/placement/placement-errors.js'
 import type { ExclusionCode } from '../../src/placement/exclude-shard.js'
 import { falseNode } from '../helpers/false-node.js'
 import { shardOf } from '../helpers/measured.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 const explainHeader = { 'X-Backpack-Explain': '1' }
 type Explained = Record<string, unknown> & { readonly explain: ChoiceExplanation }

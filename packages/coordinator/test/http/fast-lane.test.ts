@@ -2,8 +2,8 @@
 import { LaneConnections } from '@backpack/http-server'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { headerOf, RawConnection, type RawResponse } from '@backpack/test-cluster/raw-http'
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test, vi } from 'vitest'
-import { type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const mebibyte = 1024 * 1024
 

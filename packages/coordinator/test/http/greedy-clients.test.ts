@@ -1,10 +1,10 @@
 // One client that takes all it can get, and another one that is served all the same. Each has an address of its own.
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { setTimeout } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { smallGateway } from '../gateway/small-gateway.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 const greedy = '127.0.0.2'
 const other = '127.0.0.3'

@@ -1,9 +1,9 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 it('`backpack import` says that it needs a store, and what the coordinator answered', async () => {
   const { url } = await smallCluster({ nodesPerShard: [1] })

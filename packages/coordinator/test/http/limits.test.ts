@@ -1,4 +1,5 @@
 // Deadlines and bounds, shortened; and the other clients, who do not notice.
+import { dueTasks, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { readdirSync } from 'node:fs'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -8,7 +9,6 @@ import { send } from '@backpack/test-cluster/http-request'
 import type { CoordinatorLimits } from '../../src/limits.js'
 import { watchAccepted } from '../helpers/accepted-sockets.js'
 import { etagOf, falseNode } from '../helpers/false-node.js'
-import { dueTasks, type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const mebibyte = 1024 * 1024
 

@@ -1,9 +1,9 @@
 // A request of HTTP/1.1 has a Host (RFC 9112, 3.2): without one it is refused as everything else is, in the form of the
 // listener.
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { smallGateway } from '../gateway/small-gateway.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 const targets = ['GET /get/1/none', 'PUT /upload/1/x', 'GET /stat/', 'GET /no-such-file']
 

@@ -1,10 +1,10 @@
 import { RedisQueue } from '@backpack/cluster-model'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
+import { dueTasks, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
-import { dueTasks, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 const gibibyte = 2 ** 30
 

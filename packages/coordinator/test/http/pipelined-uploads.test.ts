@@ -1,8 +1,8 @@
 // An upload may begin while the request before it is under way. Its bytes wait, and must still all get to their place.
 import { RawConnection } from '@backpack/test-cluster/raw-http'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 test.each(['coordinator', 'store'])(
   'uploads that follow each other without a pause are whole: %s',

@@ -1,9 +1,9 @@
 // What nobody would take is refused before its body is sent.
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 const mebibyte = 1024 * 1024
 

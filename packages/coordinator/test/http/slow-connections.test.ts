@@ -1,4 +1,5 @@
 // The minimum rates of connections: of readers, and of bodies that no route waits for.
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { connect as connectPlain, type Socket } from 'node:net'
 import { connect as connectSecure } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
@@ -11,7 +12,6 @@ import { type SlowClient, slowSender } from '../faults/slow-client.js'
 import { smallGateway } from '../gateway/small-gateway.js'
 import { watchAccepted } from '../helpers/accepted-sockets.js'
 import { etagOf, falseNode } from '../helpers/false-node.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 const mebibyte = 1024 * 1024
 

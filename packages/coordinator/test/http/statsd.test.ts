@@ -1,4 +1,5 @@
 // What a statsd server gets over UDP.
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { createSocket } from 'node:dgram'
 import dns from 'node:dns'
 import { once } from 'node:events'
@@ -6,7 +7,6 @@ import { hostname } from 'node:os'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { send } from '@backpack/test-cluster/http-request'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 /** A UDP socket that keeps the lines it gets, without their prefix; fails on one that has another. */
 async function statsdServer() {

@@ -1,12 +1,12 @@
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
+import { dueTasks } from '@backpack/test-cluster/small-cluster'
 import sharp from 'sharp'
 import { thumbHashToAverageRGBA } from 'thumbhash'
 import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
 import type { ImageFacts } from '../../src/image-options.js'
 import { startTier } from '../cluster-cli/nginx/start-tier.js'
-import { dueTasks } from '../helpers/small-cluster.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
 
 test('a size is made once for all who ask, found by any image server at any node, and goes with its original', async () => {

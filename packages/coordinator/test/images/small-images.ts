@@ -1,9 +1,9 @@
 // A small cluster with an image server, and pictures for it.
 import { type Answer, send } from '@backpack/test-cluster/http-request'
+import type { ClusterPlan } from '@backpack/test-cluster/small-cluster'
 import sharp from 'sharp'
 import type { ImageOptions } from '../../src/image-options.js'
 import { bucketCluster } from '../bucket/bucket-cluster.js'
-import type { ClusterPlan } from '../helpers/small-cluster.js'
 
 export const takesWebp = { Accept: 'image/webp,*/*' }
 export const takesAvif = { Accept: 'image/avif,image/webp,image/apng,image/*,*/*;q=0.8' }

@@ -1,9 +1,9 @@
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { aheadOf } from '../../src/nodes/clock-check.js'
 import { falseNode } from '../helpers/false-node.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 test('a clock differs only by what the time of the answer does not explain', () => {
   const range = { fromMs: 1_000, toMs: 3_000 }

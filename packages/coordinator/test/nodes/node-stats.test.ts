@@ -1,3 +1,4 @@
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -5,7 +6,6 @@ import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import type { ChoiceExplanation, NodeExplanation } from '../../src/placement/explain-choice.js'
 import { falseNode } from '../helpers/false-node.js'
-import { type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const often = { sizesEveryMs: 20 }
 const seldom = { sizesEveryMs: 3_600_000 }

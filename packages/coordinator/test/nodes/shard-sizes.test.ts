@@ -1,4 +1,5 @@
 import { watchCluster } from '@backpack/cluster-model'
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -7,7 +8,6 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 import { Coordinator } from '../../src/coordinator.js'
 import { ShardSizes } from '../../src/nodes/shard-sizes.js'
-import { type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const often = { sizesEveryMs: 20 }
 /** The index log, whose bytes count, is not written in the middle of a test. */

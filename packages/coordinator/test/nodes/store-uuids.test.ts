@@ -2,9 +2,9 @@
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { send } from '@backpack/test-cluster/http-request'
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { addServer } from '@backpack/cluster-model'
-import { type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const clusterSecret = 'the secret of this cluster'
 const limits = { sizesEveryMs: 20 }

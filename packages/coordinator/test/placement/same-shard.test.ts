@@ -1,9 +1,9 @@
 // Small uploads of one moment go to the same shard, unless it does not suit them.
 import { setShardWritable } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import type { Coordinator } from '../../src/coordinator.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 const uploads = 8
 const moment = { sameShardMs: 3_600_000, sameShardUploadsMax: uploads }

@@ -1,10 +1,10 @@
 // Limits of a shard hold for what its nodes will have once all copies are made, between two rounds of statistics too.
 import { treePaths } from '@backpack/cluster-model'
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
-import { type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const sizeBytes = 50_000
 const uploads = 100

@@ -1,9 +1,9 @@
 // Nodes that are stopped, silent, full or sick: uploads and reads go on elsewhere.
+import { dueTasks, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { deadAddress, falseNode, silentNode } from '../helpers/false-node.js'
-import { dueTasks, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
 

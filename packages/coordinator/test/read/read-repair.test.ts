@@ -2,10 +2,10 @@
 import { pathOfName } from '@backpack/protocol'
 import { send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
+import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { dueTasks, smallCluster } from '../helpers/small-cluster.js'
 
 const limits = { readRepairAfterMs: 20 }
 

@@ -3,7 +3,7 @@ import { addBucket } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
-import { type ClusterPlan, smallCluster } from '../helpers/small-cluster.js'
+import { type ClusterPlan, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { type Asked, bytesOf, prepare, type Prepared, tokenOf } from './signing.js'
 
 export interface S3Plan extends ClusterPlan {

@@ -1,9 +1,9 @@
 // Photos that come back on all nodes of their shard, over HTTP and from a program.
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
+import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { falseNode } from '../helpers/false-node.js'
-import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 const name = 'pets/../cat ?.jpg'
 const encoded = 'pets/..%2Fcat%20%3F.jpg'

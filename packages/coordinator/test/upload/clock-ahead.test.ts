@@ -1,7 +1,7 @@
 // Photos that were taken while all clocks ran ahead, after the clocks were set right.
+import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
-import { dueTasks, smallCluster } from '../helpers/small-cluster.js'
 
 const dayMs = 24 * 3_600_000
 

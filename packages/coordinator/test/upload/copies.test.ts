@@ -1,12 +1,12 @@
 // Copies that are waited for, and copies made because no queue would take their tasks.
 import { type ReplicationQueue } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
+import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { deadAddress } from '../helpers/false-node.js'
-import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '../helpers/small-cluster.js'
 
 /** The same queue behind a switch: while it is off, push() fails as it does when no server of a queue answers. */
 function switched() {

@@ -2,9 +2,9 @@
 import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
+import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, it } from 'vitest'
 import { falseNode } from '../helpers/false-node.js'
-import { dueTasks, smallCluster } from '../helpers/small-cluster.js'
 
 const headers = { 'Content-Encoding': 'gzip' }
 const names = Array.from({ length: 20 }, (_, at) => `photo-${at}`)

@@ -1,4 +1,5 @@
 // Large photos are sent to their nodes while they arrive. No node can have one that did not come whole, or was refused at its end.
+import { dueTasks, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http'
@@ -10,7 +11,6 @@ import { StoreNode, type StoreNodeOptions } from '@backpack/test-cluster/store-n
 import { expect, test } from 'vitest'
 import { aclLine, authorizationOf, smallGateway } from '../gateway/small-gateway.js'
 import { falseNode } from '../helpers/false-node.js'
-import { dueTasks, type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 const body = patternBytes(5 * 1024 * 1024)
 const half = body.length / 2

@@ -1,4 +1,11 @@
 // Every node of the shard gets an upload at once. The queue gets only what a node did not take.
+import {
+  dueTasks,
+  patientLimits,
+  type SmallCluster,
+  smallCluster,
+  untilSeen,
+} from '@backpack/test-cluster/small-cluster'
 import { etagOf, falseNode } from '../helpers/false-node.js'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
@@ -6,13 +13,6 @@ import { until } from '@backpack/test-cluster/until'
 import type { RequestListener } from 'node:http'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
-import {
-  dueTasks,
-  patientLimits,
-  type SmallCluster,
-  smallCluster,
-  untilSeen,
-} from '../helpers/small-cluster.js'
 
 const overwrite = { 'X-Backpack-Shard': '1' }
 

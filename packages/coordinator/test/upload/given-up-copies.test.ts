@@ -1,11 +1,11 @@
 // An upload moves on to a second shard after the first one has a copy. That copy must not stay.
 import { type ReplicationQueue } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { falseNode } from '../helpers/false-node.js'
-import { type SmallCluster, smallCluster } from '../helpers/small-cluster.js'
 
 /** Takes no task, so that a shard with a node away cannot keep an upload. */
 function takesNoTask(queue: ReplicationQueue): ReplicationQueue {

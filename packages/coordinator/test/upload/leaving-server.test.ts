@@ -3,9 +3,9 @@ import { beginDrain, replaceServer } from '@backpack/cluster-model'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { until } from '@backpack/test-cluster/until'
+import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { orderNodes } from '../../src/nodes/node-order.js'
-import { smallCluster } from '../helpers/small-cluster.js'
 
 test.each(['has left', 'was replaced'])(
   'a photo that only a server got that %s is stored again, on those that stay',

@@ -1,9 +1,9 @@
 // What an upload says of its photo reaches every node: headers that the photo keeps, and its end.
 import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
+import type { SmallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, it } from 'vitest'
 import { GatewayClient } from '../../src/client.js'
 import { smallGateway, type SmallGateway } from '../gateway/small-gateway.js'
-import type { SmallCluster } from '../helpers/small-cluster.js'
 
 const said = {
   'cache-control': 'public, max-age=60',

@@ -1,23 +1,24 @@
 // `backpack-replicator-push` with its arguments and output of 2013, against real Redis servers.
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { LocalCluster } from '@backpack/test-cluster/local-cluster'
+import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { RealCluster, useServers } from '../helpers/real-cluster.js'
-import { untilDrained } from '../helpers/small-cluster.js'
 
-useServers({ redis: 2 })
+const servers = sharedServers({ redis: 2 })
+
+const redisAddresses = () => servers.redis.map(({ address }) => address).join(',')
 
 function push(...args: readonly string[]) {
   return runHosted('backpack-replicator-push', args)
 }
 
 test('a task pushed by hand is copied', async () => {
-  const cluster = await RealCluster.start()
+  const cluster = await LocalCluster.start(servers)
   const data = patternBytes(1_000)
-  const [first] = cluster.stores
-  await first?.store.put('ä name?x=1', data)
-  const place = [cluster.zkServers, cluster.root, cluster.redisAddresses, cluster.queueKey]
+  await cluster.store('1').store.put('ä name?x=1', data)
+  const place = [servers.zooKeeper.connectString, cluster.root, redisAddresses(), cluster.queueKey]
   expect(await push(...place, '1,7', '2', '/%C3%A4 name?x=1')).toEqual({
     code: 0,
     stdout: 'Pushed!\n',
@@ -25,17 +26,16 @@ test('a task pushed by hand is copied', async () => {
   })
   expect(await cluster.queue.figures()).toMatchObject({ total: 1 })
   await cluster.startDaemon()
-  await untilDrained(cluster.queue)
-  const [one, two] = await cluster.etags('ä name?x=1')
-  expect(one).toBeDefined()
-  expect(two).toBe(one)
+  await cluster.drained()
+  expect(await cluster.read('2', 'ä name?x=1')).toEqual(await cluster.read('1', 'ä name?x=1'))
+  expect(await cluster.store('2').read('ä name?x=1')).toEqual(data)
 })
 
 test('it needs no ZooKeeper, and one Redis server of several', async () => {
-  const cluster = await RealCluster.start()
+  const cluster = await LocalCluster.start(servers)
   const dead = `127.0.0.1:${await freePort()}`
-  const servers = `${dead},${cluster.redisAddresses}`
-  const pushed = await push(dead, '/backpack', servers, cluster.queueKey, '1', '2', '/cat.jpg')
+  const addresses = `${dead},${redisAddresses()}`
+  const pushed = await push(dead, '/backpack', addresses, cluster.queueKey, '1', '2', '/cat.jpg')
   expect(pushed).toMatchObject({ code: 0, stdout: 'Pushed!\n' })
   // It may have to wait for the turn of the dead one.
   expect(await cluster.queue.figures()).toMatchObject({ total: 1 })

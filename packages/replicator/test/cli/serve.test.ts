@@ -3,12 +3,12 @@ import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
 import { initCluster, ZooKeeperTree } from '@backpack/cluster-model'
 import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { LocalCluster } from '@backpack/test-cluster/local-cluster'
+import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { RealCluster, useServers } from '../helpers/real-cluster.js'
-import { untilDrained } from '../helpers/small-cluster.js'
 
-useServers({ redis: 1 })
+const servers = sharedServers({ redis: 1 })
 
 const usage = 'Usage: backpack-replicator <zk_servers> </zk/root> [concurrency] [options]\n'
 
@@ -17,7 +17,7 @@ function replicator(...args: readonly string[]) {
 }
 
 test('the daemon says that it started, copies, and ends with 0 on SIGTERM', async () => {
-  const cluster = await RealCluster.start()
+  const cluster = await LocalCluster.start(servers)
   const port = await freePort()
   const daemon = await cluster.startDaemon(
     '8',
@@ -32,9 +32,8 @@ test('the daemon says that it started, copies, and ends with 0 on SIGTERM', asyn
   )
   expect(daemon.stdout).toContain('Replicator is ready!\n')
   await cluster.upload('cat?.jpg', patternBytes(10_000))
-  await untilDrained(cluster.queue)
-  const [first, second] = await cluster.etags('cat?.jpg')
-  expect(second).toBe(first)
+  await cluster.drained()
+  expect(await cluster.read('2', 'cat?.jpg')).toEqual(await cluster.read('1', 'cat?.jpg'))
   const metrics = await (await fetch(`http://127.0.0.1:${port}/-/metrics`)).text()
   expect(metrics).toContain('backpack_replicator_copied 1\n')
   expect(wrongTotals(metrics)).toEqual([])
@@ -50,25 +49,25 @@ test('a cluster secret that cannot be read stops it before it asks anybody', asy
 })
 
 test('it warns when others can reach it and there is no secret', async () => {
-  const cluster = await RealCluster.start()
+  const cluster = await LocalCluster.start(servers)
   const daemon = await cluster.startDaemon('--port', '0', '--host', '0.0.0.0')
   await daemon.printed(/Warning: 0\.0\.0\.0 is reached by other machines/)
   await daemon.printed(/"host":"0\.0\.0\.0","msg":"listening beyond this machine without a cluster secret"/)
 })
 
 test('at a root without a cluster it says so, and is ready as soon as there is one', async () => {
-  const { zkServers: servers } = await RealCluster.start()
-  const daemon = startCommand('backpack-replicator', [servers, '/later'])
+  const { connectString } = servers.zooKeeper
+  const daemon = startCommand('backpack-replicator', [connectString, '/later'])
   await daemon.printed(/There is no cluster at \/later on \S+: is the root right\?/)
   expect(daemon.stdout).not.toContain('ready')
-  const tree = await ZooKeeperTree.open({ servers, root: '/later' })
+  const tree = await ZooKeeperTree.open({ servers: connectString, root: '/later' })
   await initCluster(tree, { queueKey: 'later', queueServers: [] })
   await tree.close()
   await daemon.printed(/Replicator is ready!/)
 })
 
 test('Ctrl-C ends it with 0 too', async () => {
-  const cluster = await RealCluster.start()
+  const cluster = await LocalCluster.start(servers)
   const daemon = await cluster.startDaemon()
   daemon.kill('SIGINT')
   expect((await daemon.ended()).code).toBe(0)

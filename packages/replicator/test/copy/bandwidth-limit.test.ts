@@ -1,7 +1,7 @@
+import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { BandwidthLimit } from '../../src/copy/bandwidth-limit.js'
-import { SmallCluster } from '../helpers/small-cluster.js'
 
 /** A clock that only goes on when somebody sleeps. */
 function virtualClock() {
@@ -64,7 +64,7 @@ test.each([
 ])(
   'a replicator copies no more %s blobs than its limit allows in the time that passed',
   async (_, count, bytes) => {
-    const cluster = await SmallCluster.start({ proxied: ['2'] })
+    const cluster = await LocalCluster.start({ proxied: ['2'] })
     const bytesPerSecond = 2_000_000
     for (let at = 0; at < count; at++) await cluster.upload(`blob-${at}`, patternBytes(bytes, at))
     const startedAtMs = performance.now()

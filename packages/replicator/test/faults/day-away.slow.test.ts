@@ -4,7 +4,7 @@ import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
-import { QueueCluster } from '../helpers/queue-cluster.js'
+import { acknowledgedWrites, type Writes } from '../helpers/acknowledged-writes.js'
 
 const tasksPerTargetMax = fullFaults ? 10_000 : 200
 const uploads = 5 * tasksPerTargetMax
@@ -17,38 +17,38 @@ test.each([
   ['more is uploaded than is kept for it', { tasksPerTargetMax }],
   ['it fails for longer than tasks are kept for it', { failingMsMax: 1_000 }],
 ])('a node that is away while %s costs bounded memory and catches up', async (_, limits) => {
-  const cluster = await QueueCluster.start({ limits })
+  const writes = await acknowledgedWrites(2, { queueLimits: limits })
+  const { cluster } = writes
   const repairLimits = { lookEveryMs: 100, retryMsMin: 100, retryMsMax: 1_000 }
   const replicator = await cluster.replicate({ repairEveryMs: 24 * 3_600_000, repairLimits })
-  const [, away] = cluster.stores
-  if (away === undefined) throw new Error('There is no second store')
-  await each(before, (number) => cluster.put(`before/${number}`))
-  await cluster.untilEverywhere()
-  await cluster.untilDrained()
-  const emptyBytes = await usedMemory(cluster)
+  const away = cluster.store('2')
+  await each(before, (number) => writes.put(`before/${number}`))
+  await writes.untilEverywhere()
+  await cluster.drained()
+  const emptyBytes = await usedMemory(writes)
 
   await away.stop()
   const needsRepair = async () => Object.keys((await cluster.queue.figures()).needsRepair).includes('2')
   let number = 0
-  while (!(await needsRepair())) await each(100, () => cluster.put(`away/${number++}`))
+  while (!(await needsRepair())) await each(100, () => writes.put(`away/${number++}`))
   // Each server of the queue finds out by itself.
-  await each(100, () => cluster.put(`away/${number++}`))
-  const boundBytes = await usedMemory(cluster)
+  await each(100, () => writes.put(`away/${number++}`))
+  const boundBytes = await usedMemory(writes)
   const { total } = await cluster.queue.figures()
   if ('tasksPerTargetMax' in limits) expect(total).toBe(tasksPerTargetMax)
-  await each(uploads, () => cluster.put(`away/${number++}`))
+  await each(uploads, () => writes.put(`away/${number++}`))
   await each(before, async (at) => {
-    if (at % 3 === 1) await cluster.put(`before/${at}`, 'overwritten')
-    if (at % 3 === 2) await cluster.delete(`before/${at}`)
+    if (at % 3 === 1) await writes.put(`before/${at}`, 'overwritten')
+    if (at % 3 === 2) await writes.remove(`before/${at}`)
   })
-  const most = await usedMemory(cluster)
+  const most = await usedMemory(writes)
   expect(most).toBeLessThan(boundBytes + mebibyte)
   expect((await cluster.queue.figures()).total).toBe(total)
 
   await away.restart()
   const caughtUp = async () => !(await needsRepair()) && (await cluster.queue.figures()).total === 0
   await until(caughtUp, 'it needs no repair and no task', limitMs)
-  expect(await cluster.wrongAt(away)).toEqual([])
+  expect(await writes.wrongAt('2')).toEqual([])
   const { repaired, parked } = await replicator.stats()
   expect(repaired).toBeGreaterThanOrEqual(number - total)
   expect(parked).toBe(0)
@@ -68,8 +68,8 @@ async function each(count: number, work: (number: number) => Promise<void>): Pro
 }
 
 /** Of the queue's server that uses most. */
-async function usedMemory(cluster: QueueCluster): Promise<number> {
-  const used = cluster.redises.map(async ({ port }) => {
+async function usedMemory({ redis }: Writes): Promise<number> {
+  const used = redis.map(async ({ port }) => {
     const client = new Redis({ host: '127.0.0.1', port })
     onTestFinished(() => client.disconnect())
     const info = await client.info('memory')

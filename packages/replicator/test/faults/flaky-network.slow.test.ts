@@ -1,10 +1,10 @@
 // Every task ends, whatever the network does to the connections it is done over.
+import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
+import type { Weather } from '@backpack/test-cluster/weather-proxy'
 import { expect, test } from 'vitest'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom, type SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { hashOf, SmallCluster } from '../helpers/small-cluster.js'
-import type { Weather } from '../helpers/weather-proxy.js'
 
 const ids = ['1', '2', '3']
 
@@ -26,12 +26,12 @@ function storm(random: SeededRandom): Weather {
 test('all tasks end well over a network that cuts connections at random', async () => {
   const random = printedRandom('flaky network')
   const count = faultCount('tasks over a flaky network', { short: 1_000, full: 10_000 })
-  const cluster = await SmallCluster.start({
+  const cluster = await LocalCluster.start({
     shards: { '1': ids },
     proxied: ids,
     store: { durability: 'os' },
     // A large blob may need dozens of attempts before a connection lasts long enough.
-    backoffMostMs: 2_000,
+    queueLimits: { backoffMostMs: 2_000 },
   })
   const blobs = Array.from({ length: count / 2 }, (_, at) => ({
     name: `blob ${at}`,

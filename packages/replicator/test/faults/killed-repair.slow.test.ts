@@ -1,28 +1,28 @@
 // A replicator that is killed in the middle of a repair: another one goes on, and copies only the rest.
-import { askRepair, openTree, repairRequestCodec, repairStateCodec } from '@backpack/cluster-model'
+import { askRepair, repairRequestCodec, repairStateCodec } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
-import { expect, onTestFinished, test } from 'vitest'
+import { LocalCluster } from '@backpack/test-cluster/local-cluster'
+import { sharedServers } from '@backpack/test-cluster/shared-servers'
+import { expect, test } from 'vitest'
 import { contentsOf } from '../repair/store-nodes.js'
-import { RealCluster, useServers } from '../helpers/real-cluster.js'
 
-useServers({ redis: 1 })
+const servers = sharedServers({ redis: 1 })
 
 const photos = 300
 const sizeBytes = 20_000
 const takeoverMs = 60_000
 
 test('SIGKILL of the leader: the other replicator ends the repair, and nothing is copied twice', async () => {
-  const cluster = await RealCluster.start()
-  const [one, two] = cluster.stores as [(typeof cluster.stores)[0], (typeof cluster.stores)[0]]
-  const tree = await openTree({ zookeeper: cluster.zkServers, root: cluster.root })
-  onTestFinished(() => tree.close())
+  const cluster = await LocalCluster.start(servers)
+  const [one, two] = [cluster.store('1'), cluster.store('2')]
+  const { tree } = cluster
   // Slow enough to be killed in the middle.
   const daemons = await Promise.all([1, 2].map(() => cluster.startDaemon('4', '--bandwidth', '300kb')))
   const stateOf = async () => {
     const node = await tree.get('/repair-state/1')
     return node && repairStateCodec.decode('', node.data)
   }
-  const isKnown = () => cluster.stores.every(({ store }) => store.lineage.report().node !== undefined)
+  const isKnown = () => [one, two].every(({ store }) => store.lineage.report().node !== undefined)
   await until(async () => isKnown() && (await stateOf())?.phase === 'done', 'all are known', takeoverMs)
   for (let number = 0; number < photos; number++)
     await one.store.put(`n${number}`, Buffer.alloc(sizeBytes, number))
@@ -42,8 +42,6 @@ test('SIGKILL of the leader: the other replicator ends the repair, and nothing i
   expect(last).toMatchObject({ equal: true, failed: 0 })
   expect(last!.by.pid).not.toBe(leader.pid)
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
-  const { volumes } = await two.store.stats()
-  const usedBytes = volumes.reduce((sum, volume) => sum + volume.sizeBytes, 0)
   // Only copies that were under way when the leader was killed may be there twice.
-  expect(usedBytes).toBeLessThan((photos + 20) * (sizeBytes + 128) + 64 * 1024)
+  expect(await cluster.usedBytes('2')).toBeLessThan((photos + 20) * (sizeBytes + 128) + 64 * 1024)
 }, 300_000)

@@ -1,18 +1,17 @@
 // A replicator that is killed at any point leaves nothing undone that another one does not do.
+import { LocalCluster } from '@backpack/test-cluster/local-cluster'
+import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { expect, test } from 'vitest'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { RealCluster, useServers } from '../helpers/real-cluster.js'
-import { untilDrained } from '../helpers/small-cluster.js'
 
-useServers({ redis: 2 })
+const servers = sharedServers({ redis: 2 })
 
 test('SIGKILL in the middle of copies: all tasks end after a restart, and nothing is stored twice', async () => {
   const random = printedRandom('killed replicator')
   const rounds = faultCount('kills', { short: 2, full: 30 })
-  const cluster = await RealCluster.start(['1', '2', '3'])
-  const [, second] = cluster.stores
+  const cluster = await LocalCluster.start({ ...servers, shards: { '1': ['1', '2', '3'] } })
   const names: string[] = []
   let totalBytes = 0
   for (let round = 0; round < rounds; round++) {
@@ -22,22 +21,20 @@ test('SIGKILL in the middle of copies: all tasks end after a restart, and nothin
       const data = patternBytes(random.between(1, 30_000), at)
       totalBytes += data.length
       names.push(`blob-${round}-${at}`)
-      await cluster.upload(`blob-${round}-${at}`, data)
+      await cluster.upload(`blob-${round}-${at}`, data, { to: ['2', '3'] })
       if (at === killAfter) daemon.kill('SIGKILL')
     }
     await daemon.ended()
   }
   await cluster.startDaemon()
   // Leases of those that were killed end first; a queue server's later turn may come after them.
-  await untilDrained(cluster.queue, 150_000)
+  await cluster.drained(150_000)
   expect(await cluster.queue.figures()).toMatchObject({ parked: 0, total: 0 })
   for (const name of names) {
-    const [first, ...copies] = await cluster.etags(name)
+    const [first, ...copies] = await Promise.all(['1', '2', '3'].map((id) => cluster.read(id, name)))
     expect(first).toBeDefined()
     expect(copies, name).toEqual([first, first])
   }
-  const stats = await second?.store.stats()
-  const usedBytes = stats?.volumes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) ?? 0
   // A needle needs less than 128 bytes beside its data.
-  expect(usedBytes).toBeLessThan(totalBytes + names.length * 128 + 64 * 1024)
+  expect(await cluster.usedBytes('2')).toBeLessThan(totalBytes + names.length * 128 + 64 * 1024)
 }, 600_000)

@@ -4,7 +4,7 @@ import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import type { Replicator } from '../../src/index.js'
-import { QueueCluster } from '../helpers/queue-cluster.js'
+import { acknowledgedWrites, type Writes } from '../helpers/acknowledged-writes.js'
 
 const blobs = fullFaults ? 1_000 : 100
 const rounds = fullFaults ? 60 : 4
@@ -18,37 +18,39 @@ const longMs = 180_000
 
 const mishaps = ['killed', 'emptied', 'back with old data'] as const
 
-async function putSeveral(cluster: QueueCluster, prefix: string, count = blobs): Promise<void> {
+async function putSeveral(writes: Writes, prefix: string, count = blobs): Promise<void> {
   const names = Array.from({ length: count }, (_, number) => `${prefix}/${number}`)
   const worker = async () => {
-    for (let name = names.pop(); name !== undefined; name = names.pop()) await cluster.put(name)
+    for (let name = names.pop(); name !== undefined; name = names.pop()) await writes.put(name)
   }
   await Promise.all(Array.from({ length: atOnce }, worker))
 }
 
-async function spoil(cluster: QueueCluster, server: number, mishap: string, snapshot: string): Promise<void> {
-  const redis = cluster.redises[server]
+async function spoil(writes: Writes, server: number, mishap: string, snapshot: string): Promise<void> {
+  const redis = writes.redis[server]
   if (mishap === 'killed') await redis?.kill()
   else if (mishap === 'emptied') await redis?.restartEmpty()
   else await redis?.restartFrom(snapshot)
 }
 
 test.each(mishaps)('a Redis %s while tasks are waiting costs no copy', async (mishap) => {
-  const cluster = await QueueCluster.start({ ids: ['1', '2', '3'] })
-  const snapshot = cluster.redises[0]?.snapshot() ?? ''
-  await putSeveral(cluster, 'waiting')
+  const writes = await acknowledgedWrites(2, { shards: { '1': ['1', '2', '3'] } })
+  const { cluster } = writes
+  const snapshot = writes.redis[0]?.snapshot() ?? ''
+  await putSeveral(writes, 'waiting')
   expect(await cluster.queue.figures()).toMatchObject({ total: 2 * blobs })
-  await spoil(cluster, 0, mishap, snapshot)
+  await spoil(writes, 0, mishap, snapshot)
   await cluster.replicate()
-  await cluster.untilEverywhere()
+  await writes.untilEverywhere()
 })
 
 test.each(mishaps)(
   'a Redis %s together with the replicator that has the tasks costs no copy',
   async (mishap) => {
-    const cluster = await QueueCluster.start()
-    const snapshot = cluster.redises[0]?.snapshot() ?? ''
-    await putSeveral(cluster, 'in its hands')
+    const writes = await acknowledgedWrites(2)
+    const { cluster } = writes
+    const snapshot = writes.redis[0]?.snapshot() ?? ''
+    await putSeveral(writes, 'in its hands')
     // It dies with them: they are neither completed nor renewed again.
     const claims = await cluster.queue.claim({ limit: 2 * blobs, leaseMs: 1_000 })
     expect(claims.length).toBeGreaterThan(blobs / 2)
@@ -56,47 +58,50 @@ test.each(mishaps)(
       claims.map(({ id }) => id),
       1_000,
     )
-    await spoil(cluster, 0, mishap, snapshot)
+    await spoil(writes, 0, mishap, snapshot)
     await cluster.replicate()
-    await cluster.untilEverywhere()
+    await writes.untilEverywhere()
   },
 )
 
 test('tasks that were finished and come back with old data make no needles, whatever became of their blobs', async () => {
-  const cluster = await QueueCluster.start()
-  await putSeveral(cluster, 'finished')
-  await putSeveral(cluster, 'overwritten')
-  await putSeveral(cluster, 'deleted')
-  const snapshots = cluster.redises.map((redis) => redis.snapshot())
+  const writes = await acknowledgedWrites(2)
+  const { cluster } = writes
+  await putSeveral(writes, 'finished')
+  await putSeveral(writes, 'overwritten')
+  await putSeveral(writes, 'deleted')
+  const snapshots = writes.redis.map((redis) => redis.snapshot())
   const replicator = await cluster.replicate()
-  await cluster.untilDrained()
+  await cluster.drained()
   for (let number = 0; number < blobs; number++) {
-    await cluster.put(`overwritten/${number}`, 'anew')
-    await cluster.delete(`deleted/${number}`)
+    await writes.put(`overwritten/${number}`, 'anew')
+    await writes.remove(`deleted/${number}`)
   }
-  await cluster.untilDrained()
-  await cluster.untilEverywhere()
-  const before = await cluster.volumeBytes()
+  await cluster.drained()
+  await writes.untilEverywhere()
+  const usedBytes = () => Promise.all(['1', '2'].map((id) => cluster.usedBytes(id)))
+  const before = await usedBytes()
   const { closed, copied } = await replicator.stats()
-  for (const [server, redis] of cluster.redises.entries()) {
+  for (const [server, redis] of writes.redis.entries()) {
     await redis.restartFrom(snapshots[server] ?? '')
-    await cluster.untilDrained()
+    await cluster.drained()
   }
   const after = await replicator.stats()
   expect([after.copied - copied, after.closed - closed >= 3 * blobs]).toEqual([0, true])
-  expect(await cluster.volumeBytes()).toEqual(before)
-  expect(await Promise.all(cluster.stores.map((store) => cluster.wrongAt(store)))).toEqual([[], []])
+  expect(await usedBytes()).toEqual(before)
+  expect([await writes.wrongAt('1'), await writes.wrongAt('2')]).toEqual([[], []])
 })
 
 test('whatever happens to one Redis after the other while uploads run, no blob stays without its copies', async () => {
-  const cluster = await QueueCluster.start({ redis: 3 })
+  const writes = await acknowledgedWrites(3)
+  const { cluster } = writes
   let replicator: Replicator = await cluster.replicate({ leaseMs })
   let [number, isOver, slowestMs, looked, needed] = [0, false, 0, 0, 0]
   const upload = async () => {
     while (!isOver) {
       const mayUpload = () => isOver || number < Math.max(looked + aheadMax, needed)
       await until(mayUpload, 'what was uploaded is looked for', longMs)
-      await cluster.put(`mishaps/${number++}`)
+      await writes.put(`mishaps/${number++}`)
     }
   }
   const spoilAll = async () => {
@@ -104,25 +109,25 @@ test('whatever happens to one Redis after the other while uploads run, no blob s
       const goal = number + 50
       // A round gets its uploads, however far ahead they are.
       needed = goal + 50
-      const snapshot = cluster.redises[round % 3]?.snapshot() ?? ''
+      const snapshot = writes.redis[round % 3]?.snapshot() ?? ''
       await until(() => number >= goal, 'uploads run')
       if (round % 2 === 1) await replicator.close()
-      await spoil(cluster, round % 3, mishaps[round % mishaps.length] ?? '', snapshot)
+      await spoil(writes, round % 3, mishaps[round % mishaps.length] ?? '', snapshot)
       await until(() => number >= goal + 50, 'uploads go on')
       if (round % 2 === 1) replicator = await cluster.replicate({ leaseMs })
       const startedAtMs = performance.now()
       // Before the next one: what is on two servers of three must not lose both.
-      const names = [...cluster.acknowledged.keys()].slice(looked)
-      await cluster.untilEverywhere(names)
+      const names = [...writes.etags.keys()].slice(looked)
+      await writes.untilEverywhere(names)
       looked += names.length
       slowestMs = Math.max(slowestMs, performance.now() - startedAtMs)
-      if (cluster.redises[round % 3]?.running !== true) await cluster.redises[round % 3]?.restart()
+      if (writes.redis[round % 3]?.running !== true) await writes.redis[round % 3]?.restart()
     }
     isOver = true
   }
   await Promise.all([upload(), upload(), spoilAll()])
-  await cluster.untilEverywhere()
-  await cluster.untilDrained()
+  await writes.untilEverywhere()
+  await cluster.drained()
   console.log(
     `${rounds} mishaps, ${number} uploads; all copies at most ${Math.round(slowestMs)} ms after one`,
   )

@@ -1,10 +1,10 @@
 // A repair copies small photos in few requests. The copies are the same as those that are made one by one.
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { until } from '@backpack/test-cluster/until'
+import { LocalCluster, type LocalClusterOptions, versionOf } from '@backpack/test-cluster/local-cluster'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { SmallCluster, type SmallClusterOptions, versionOf } from '../helpers/small-cluster.js'
 
 const repairsSoon = { repairEveryMs: 50, repairLimits: { lookEveryMs: 20 } }
 const clusterSecret = 'the secret of this cluster'
@@ -12,8 +12,8 @@ const hourMs = 3_600_000
 const headers = { 'cache-control': 'max-age=5', 'x-amz-meta-by': 'voil\u00c3\u00a0' }
 
 /** Different photos, all on node 1. */
-async function filledCluster(options: SmallClusterOptions = {}): Promise<[SmallCluster, string[]]> {
-  const cluster = await SmallCluster.start(options)
+async function filledCluster(options: LocalClusterOptions = {}): Promise<[LocalCluster, string[]]> {
+  const cluster = await LocalCluster.start(options)
   const { store } = cluster.store('1')
   const put = (name: string, data: Buffer, more = {}) =>
     store.put(name, data, { version: BigInt(`0x${versionOf(hourMs)}`), contentType: 'image/png', ...more })
@@ -25,7 +25,7 @@ async function filledCluster(options: SmallClusterOptions = {}): Promise<[SmallC
   return [cluster, [...names, 'with-details', 'large', 'half']]
 }
 
-async function untilEqual(cluster: SmallCluster, names: readonly string[], to: string): Promise<void> {
+async function untilEqual(cluster: LocalCluster, names: readonly string[], to: string): Promise<void> {
   const { store } = cluster.store(to)
   await until(async () => (await store.head(names.at(-1) ?? '')) !== undefined, 'the last photo is there')
   await until(async () => {
@@ -41,12 +41,12 @@ async function untilEqual(cluster: SmallCluster, names: readonly string[], to: s
   }
 }
 
-async function postsTo(cluster: SmallCluster, id: string): Promise<number> {
+async function postsTo(cluster: LocalCluster, id: string): Promise<number> {
   const text = await (await fetch(`${cluster.store(id).url}/-/metrics`)).text()
   return Number(/^backpack_requests_total\{method="POST",status="200"\} (\d+)$/m.exec(text)?.[1] ?? 0)
 }
 
-async function putsTo(cluster: SmallCluster, id: string): Promise<number> {
+async function putsTo(cluster: LocalCluster, id: string): Promise<number> {
   const text = await (await fetch(`${cluster.store(id).url}/-/metrics`)).text()
   return Number(/^backpack_requests_total\{method="PUT",status="201"\} (\d+)$/m.exec(text)?.[1] ?? 0)
 }

@@ -2,13 +2,13 @@
 import { addBucket } from '@backpack/cluster-model'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { type ClusterPlan, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { expect } from 'vitest'
 import type { Bucket } from '../../../src/bucket/bucket.js'
-import { type ClusterPlan, smallCluster } from '../../helpers/small-cluster.js'
 import { backpackCluster } from '../backpack-cluster.js'
 
 export interface Summary {

@@ -1,6 +1,6 @@
 // A proxy before a store, which can do to connections what networks do to them.
-import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import type { Socket } from 'node:net'
+import { TcpProxy } from './tcp-proxy.js'
 
 export interface Weather {
   /** Called for each connection: after how many bytes it is cut, both ways together; undefined: never. */
