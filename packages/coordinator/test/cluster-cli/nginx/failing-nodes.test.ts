@@ -97,7 +97,9 @@ test('a node takes the request and says nothing: the next one is asked', async (
   const silent = await startSilent()
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('here'))
-  const edge = await startTier({}, snapshotOf({ 1: [silent, node] }))
+  const edge = await startTier({}, snapshotOf({ 1: [silent, node] }), (text) =>
+    text.replace('proxy_read_timeout 10s;', 'proxy_read_timeout 3s;'),
+  )
   expect((await ask(edge.port, '/1:a')).status).toBe(200)
   expect(silent.asked).toEqual(['GET /a HTTP/1.1'])
 })

@@ -1,83 +1,8 @@
-// The text itself, for models of every kind, some of them hostile; each is shown to a real nginx -t.
-import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+// The text itself, for models of every kind, some of them hostile.
 import { describe, expect, test } from 'vitest'
-import { checkText } from '../../../src/cluster-cli/nginx/configuration-file.js'
 import { generateNginx } from '../../../src/cluster-cli/nginx/generate-nginx.js'
-import type { NginxOptions } from '../../../src/cluster-cli/nginx/nginx-options.js'
 import { type NginxTier, nginxTiers } from '../../../src/cluster-cli/nginx/nginx-tiers.js'
-import { nginxOptions, shardOf, snapshotOf } from './snapshots.js'
-
-const work = commonTemporaryDirectory()
-
-const node = (port: number, host = '127.0.0.1') => ({ host, port })
-const some = [node(9001), node(9002)]
-
-function optionsIn(options: Partial<NginxOptions> = {}): NginxOptions {
-  return nginxOptions({
-    listen: ['127.0.0.1:18080'],
-    workDirectory: work,
-    cacheDirectory: `${work}/cache`,
-    ...options,
-  })
-}
-
-function addressesFor(tier: NginxTier): Partial<NginxOptions> {
-  if (tier === 'frontend') return { caches: some }
-  if (tier === 'cache') return { resizers: some }
-  return tier === 'resizer' ? { storage: some } : {}
-}
-
-describe('nginx -t finds fine, without a warning', () => {
-  const many = Object.fromEntries(Array.from({ length: 1_000 }, (_, index) => [String(index), some]))
-  const named = Object.fromEntries(
-    Array.from({ length: 300 }, (_, index) => [`shard-${index}_of-the-cluster`, some]),
-  )
-
-  test.each(nginxTiers)('the tier %s, in a work directory', async (tier) => {
-    const { text } = generateNginx(snapshotOf({ 1: some }), optionsIn({ tier, ...addressesFor(tier) }))
-    expect(await checkText(text)).toEqual({ verdict: 'fine', remarks: '' })
-  })
-
-  test.each<[string, ReturnType<typeof snapshotOf>]>([
-    ['no shards', snapshotOf({})],
-    ['a shard without nodes', snapshotOf({ 1: [] })],
-    ['only one node', snapshotOf({ 1: [node(9001)] })],
-    ['three shards of two', snapshotOf({ 1: some, 2: some, 3: some })],
-    ['a node twice', snapshotOf({ 1: [node(9001), node(9001)] })],
-    ['IPv6 addresses', snapshotOf({ 1: [node(9001, '::1'), node(9002, 'fd00::5')] })],
-    [
-      'ids that nginx has a meaning for',
-      snapshotOf({ default: some, include: some, volatile: some, hostnames: some }),
-    ],
-    [
-      'ids that differ in case',
-      snapshotOf({ a: some, A: some, 'a-2': some, aB: some, AB: some, Ab: some, ab: some }),
-    ],
-    [
-      'the longest ids',
-      snapshotOf({ ['1'.repeat(32)]: some, ['x'.repeat(32)]: some, ['_'.repeat(32)]: some }),
-    ],
-    ['a thousand shards', snapshotOf(many)],
-    ['hundreds of named shards', snapshotOf(named)],
-  ])('a model of %s', async (_, snapshot) => {
-    const { text } = generateNginx(snapshot, optionsIn())
-    expect(await checkText(text)).toEqual({ verdict: 'fine', remarks: '' })
-  })
-
-  test.each<[string, Partial<NginxOptions>]>([
-    [
-      'names and several ports',
-      { serverNames: ['a.example.com', '*.b.example.com'], listen: ['18080', '[::1]:18081'] },
-    ],
-    ['a path with spaces', { cacheDirectory: `${work}/a; b {c} 'd'` }],
-    ['the smallest cache', { cacheSizeBytes: 1, cacheValidSeconds: 1 }],
-    ['a huge cache', { cacheSizeBytes: 20 * 2 ** 40 }],
-    ['a pid file of its own', { pidFile: `${work}/other.pid` }],
-  ])('a cache with %s', async (_, options) => {
-    const { text } = generateNginx(snapshotOf({}), optionsIn({ tier: 'cache', resizers: some, ...options }))
-    expect(await checkText(text)).toEqual({ verdict: 'fine', remarks: '' })
-  })
-})
+import { addressesFor, nginxOptions, node, shardOf, snapshotOf, some } from './snapshots.js'
 
 describe('hostile values of the model', () => {
   const injections = [
@@ -103,16 +28,16 @@ describe('hostile values of the model', () => {
 
   test.each(injections)('a node at the host %j is left out, with a warning', async (host) => {
     const shards = new Map([['1', shardOf('1', [node(9001, host), node(9002)])]])
-    const { text, warnings } = generateNginx({ shards }, optionsIn())
-    expect(text).toBe(generateNginx(snapshotOf({ 1: [node(9002)] }), optionsIn()).text)
+    const { text, warnings } = generateNginx({ shards }, nginxOptions())
+    expect(text).toBe(generateNginx(snapshotOf({ 1: [node(9002)] }), nginxOptions()).text)
     expect(warnings).toHaveLength(1)
     expect(warnings[0]).toContain('A node of shard 1 is left out')
     expect(warnings[0]).not.toMatch(/[\u0000-\u001f]/)
   })
 
   test.each([0, -1, 65_536, 1.5, Number.NaN])('a node at the port %d is left out', (port) => {
-    const { text } = generateNginx(snapshotOf({ 1: [node(port), node(9002)] }), optionsIn())
-    expect(text).toBe(generateNginx(snapshotOf({ 1: [node(9002)] }), optionsIn()).text)
+    const { text } = generateNginx(snapshotOf({ 1: [node(port), node(9002)] }), nginxOptions())
+    expect(text).toBe(generateNginx(snapshotOf({ 1: [node(9002)] }), nginxOptions()).text)
   })
 
   test.each([...injections, '1.2', '1:2', '~x', 'x'.repeat(33)])(
@@ -123,28 +48,28 @@ describe('hostile values of the model', () => {
         ['1', shardOf('1', some)],
       ])
       const allowed = id === '-x'
-      const { text, warnings } = generateNginx({ shards }, optionsIn())
-      if (!allowed) expect(text).toBe(generateNginx(snapshotOf({ 1: some }), optionsIn()).text)
+      const { text, warnings } = generateNginx({ shards }, nginxOptions())
+      if (!allowed) expect(text).toBe(generateNginx(snapshotOf({ 1: some }), nginxOptions()).text)
       expect(warnings).toHaveLength(allowed ? 0 : 1)
     },
   )
 })
 
 test('the same model in another order gives the same text, nodes keep theirs', () => {
-  const one = generateNginx(snapshotOf({ a10: some, a9: some, B: some, b: some }), optionsIn()).text
+  const one = generateNginx(snapshotOf({ a10: some, a9: some, B: some, b: some }), nginxOptions()).text
   const shards = new Map(['b', 'a9', 'B', 'a10'].map((id) => [id, shardOf(id, some)]))
-  expect(generateNginx({ shards }, optionsIn()).text).toBe(one)
+  expect(generateNginx({ shards }, nginxOptions()).text).toBe(one)
   expect(one.indexOf('127.0.0.1:9001')).toBeLessThan(one.indexOf('127.0.0.1:9002'))
 })
 
 test('sizes of shards and daemons that come and go do not change the text', () => {
   const shard = { ...shardOf('1', some), capacityBytes: 5, currentBytes: 4, readOnly: true }
-  const text = generateNginx({ shards: new Map([['1', shard]]) }, optionsIn()).text
-  expect(text).toBe(generateNginx(snapshotOf({ 1: some }), optionsIn()).text)
+  const text = generateNginx({ shards: new Map([['1', shard]]) }, nginxOptions()).text
+  expect(text).toBe(generateNginx(snapshotOf({ 1: some }), nginxOptions()).text)
 })
 
 test('the numbers of the recipe are in it', () => {
-  const { text } = generateNginx(snapshotOf({ 1: some }), optionsIn())
+  const { text } = generateNginx(snapshotOf({ 1: some }), nginxOptions())
   for (const part of [
     'upstream backpack-shard-1 {',
     'server 127.0.0.1:9001 max_fails=3 fail_timeout=5s;',
@@ -188,7 +113,7 @@ test('with a work directory all that nginx writes is below it, without one it is
 
 test.each(nginxTiers)('the worker processes of the tier %s share what they know of each server', (tier) => {
   const snapshot = snapshotOf({ 1: some, 2: some })
-  const { text } = generateNginx(snapshot, optionsIn({ tier, ...addressesFor(tier) }))
+  const { text } = generateNginx(snapshot, nginxOptions({ tier, ...addressesFor(tier) }))
   const groups = text.match(/^ *upstream .*\{\n.*/gm) ?? []
   expect(groups.length).toBeGreaterThan(0)
   for (const group of groups) expect(group).toMatch(/\n *zone \S+ \S+;$/)
@@ -196,10 +121,10 @@ test.each(nginxTiers)('the worker processes of the tier %s share what they know 
 
 test('each tier waits longer than the one behind it may take for all its tries', () => {
   const read = (tier: NginxTier) => {
-    const { text } = generateNginx(snapshotOf({}), optionsIn({ tier, ...addressesFor(tier) }))
+    const { text } = generateNginx(snapshotOf({}), nginxOptions({ tier, ...addressesFor(tier) }))
     return Number(/proxy_read_timeout (\d+)s;/.exec(text)?.[1])
   }
-  const { text } = generateNginx(snapshotOf({}), optionsIn())
+  const { text } = generateNginx(snapshotOf({}), nginxOptions())
   const tries = Number(/proxy_next_upstream_timeout (\d+)s;/.exec(text)?.[1])
   const waits = [tries + read('storage'), read('resizer'), read('cache'), read('frontend')]
   // The connection to one that is dead comes before.
@@ -208,10 +133,10 @@ test('each tier waits longer than the one behind it may take for all its tries',
 })
 
 test('warnings say which shard has no nodes, and that there is no shard', () => {
-  expect(generateNginx(snapshotOf({ 1: some, 7: [] }), optionsIn()).warnings).toEqual([
+  expect(generateNginx(snapshotOf({ 1: some, 7: [] }), nginxOptions()).warnings).toEqual([
     'Shard 7 has no nodes: its photos are answered with 503',
   ])
-  expect(generateNginx(snapshotOf({}), optionsIn()).warnings).toEqual([
+  expect(generateNginx(snapshotOf({}), nginxOptions()).warnings).toEqual([
     'The model has no shards: every photo is answered with 404',
   ])
 })
@@ -219,6 +144,6 @@ test('warnings say which shard has no nodes, and that there is no shard', () => 
 test.each(['frontend', 'cache', 'resizer'] as const)(
   'the tier %s without addresses behind it throws TypeError',
   (tier) => {
-    expect(() => generateNginx(snapshotOf({}), optionsIn({ tier }))).toThrow(TypeError)
+    expect(() => generateNginx(snapshotOf({}), nginxOptions({ tier }))).toThrow(TypeError)
   },
 )

@@ -161,5 +161,5 @@ test('a cache that keeps all it may gives nobody what a signature opened, nor a 
   expect(await statusOf()).toBe(403)
   expect(await statusOf({ headers })).toBe(200)
   expect((await ask(cache.port, `/get/2/${key}`)).status).toBe(200)
-  expect(keysOf(cache)).toEqual([`http://127.0.0.1:${gateway.gatewayPort}/get/2/${key}`])
+  await expect.poll(() => keysOf(cache)).toEqual([`http://127.0.0.1:${gateway.gatewayPort}/get/2/${key}`])
 })

@@ -4,11 +4,11 @@ import type { ClusterSnapshot, ClusterWatch } from '@backpack/cluster-model'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
+import { setTimeout } from 'node:timers/promises'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { followModel } from '../../../src/cluster-cli/nginx/follow-model.js'
 import { KeptConfiguration } from '../../../src/cluster-cli/nginx/kept-configuration.js'
-import { nginxOptions, snapshotOf } from './snapshots.js'
+import { nginxOptions, snapshotOf, unresolvableHost } from './snapshots.js'
 import { startTier } from './start-tier.js'
 import { ask, putOn } from './blob-requests.js'
 
@@ -76,7 +76,10 @@ test('the running nginx follows the model: a shard comes, moves, and goes, witho
   const following = followModel(watch, (snapshot) => kept.bringUpTo(snapshot), { signal: ending.signal })
   const statuses = new Set<number>()
   const load = (async () => {
-    while (!ending.signal.aborted) statuses.add((await ask(edge.port, '/1:a')).status)
+    while (!ending.signal.aborted) {
+      statuses.add((await ask(edge.port, '/1:a')).status)
+      await setTimeout(2)
+    }
   })()
   const poll = (target: string) => {
     return expect.poll(async () => {
@@ -113,7 +116,8 @@ test('many changes at once make one reload, changes of sizes none', async () => 
   await expect.poll(() => worked.length).toBe(1)
   for (let id = 2; id <= 50; id++) {
     watch.become(modelOf({ 1: [first], [id]: [first] }))
-    await setImmediate()
+    // Lets the follower react, but lets no timer fire, however slow the machine is.
+    await Promise.resolve()
   }
   await expect.poll(() => worked.at(-1)).toBe(watch.snapshot)
   watch.become({ ...watch.snapshot, daemons: [] })
@@ -129,7 +133,7 @@ test('what nginx refuses does not replace the file, and is said once', async () 
   const { first, edge, kept } = await startEdge()
   expect(await kept.bringUpTo(modelOf({ 1: [first] }))).toBe(true)
   const before = readFileSync(edge.configPath, 'utf8')
-  const refused = modelOf({ 1: [{ host: 'no-such-host.invalid', port: 9001 }] })
+  const refused = modelOf({ 1: [{ host: unresolvableHost, port: 9001 }] })
   expect(await kept.bringUpTo(refused)).toBe(false)
   expect(await kept.bringUpTo(refused)).toBe(false)
   expect(readFileSync(edge.configPath, 'utf8')).toBe(before)

@@ -1,83 +1,15 @@
-// `backpack-cluster nginx` as it is typed: what it prints, writes, refuses and follows.
-import { StoreNode } from '@backpack/test-cluster/store-node'
-import { addServer, addShard, FileTree, initCluster } from '@backpack/cluster-model'
-import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { runBackpackCluster } from '../../../src/cli/main.js'
-import { ask, putOn } from './blob-requests.js'
-
-interface Run {
-  readonly exitCode: unknown
-  readonly stdout: string
-  readonly stderr: string
-}
-
-/** Runs the command in this process to its end. */
-async function run(...args: string[]): Promise<Run> {
-  const printed = { stdout: '', stderr: '' }
-  const spies = (['stdout', 'stderr'] as const).map((stream) =>
-    vi.spyOn(process[stream], 'write').mockImplementation((text) => {
-      printed[stream] += String(text)
-      return true
-    }),
-  )
-  try {
-    await runBackpackCluster(['node', 'backpack-cluster', 'nginx', ...args], '0.0.0')
-    return { exitCode: process.exitCode, ...printed }
-  } finally {
-    process.exitCode = undefined
-    for (const spy of spies) spy.mockRestore()
-  }
-}
-
-/** A cluster in a file, with one shard on each of the nodes. */
-async function describeCluster(nodes: readonly StoreNode[]): Promise<{ file: string; tree: FileTree }> {
-  const file = join(temporaryDirectory(), 'cluster.json')
-  const tree = await FileTree.open({ path: file })
-  onTestFinished(() => tree.close())
-  await initCluster(tree, { queueKey: 'queue', queueServers: [{ host: '127.0.0.1', port: 6379 }] })
-  for (const [index, node] of nodes.entries()) await addShardOn(tree, String(index + 1), node)
-  return { file, tree }
-}
-
-async function addShardOn(tree: FileTree, id: string, node: StoreNode): Promise<void> {
-  await addServer(tree, { id, url: `http://${node.host}:${node.port}`, ifExists: 'refuse' })
-  await addShard(tree, { id, nodes: [id], capacityBytes: 2 ** 30, ifExists: 'refuse' })
-}
+// `backpack-cluster nginx` as it is typed: what it prints and refuses. Nothing here needs nginx.
+import { expect, test } from 'vitest'
+import { describeCluster, run } from './run-nginx-command.js'
+import { node } from './snapshots.js'
 
 test('prints the configuration of the model, and nothing else on standard output', async () => {
-  const node = await StoreNode.start()
-  const { file } = await describeCluster([node])
+  const { file } = await describeCluster([node(9001)])
   const { exitCode, stdout, stderr } = await run('--file', file)
   expect([exitCode, stderr]).toEqual([0, ''])
   expect(stdout).toContain('upstream backpack-shard-1 {')
-  expect(stdout).toContain(`server 127.0.0.1:${node.port} max_fails=3 fail_timeout=5s;`)
+  expect(stdout).toContain('server 127.0.0.1:9001 max_fails=3 fail_timeout=5s;')
   expect(stdout).toContain('listen 8080;')
-})
-
-test('what it writes is served, with everything of nginx in the work directory', async () => {
-  const node = await StoreNode.start()
-  await putOn(node, '/a?b', Buffer.from('here'))
-  const { file } = await describeCluster([node])
-  const nginx = await NginxProcess.start(({ directory, port }) => {
-    return `pid "${directory}/nginx.pid"; events {} http { access_log off; server { listen 127.0.0.1:${port}; return 204; } }`
-  })
-  onTestFinished(() => nginx.close())
-  await nginx.stop()
-  const place = ['--work-dir', nginx.directory, '--output', nginx.configPath, '--check']
-  const { exitCode, stdout, stderr } = await run(
-    '--file',
-    file,
-    '--listen',
-    `127.0.0.1:${nginx.port}`,
-    ...place,
-  )
-  expect([exitCode, stdout, stderr]).toEqual([0, '', `${nginx.configPath} is written.\n`])
-  await nginx.restart()
-  expect((await ask(nginx.port, '/1:a?b')).body.toString()).toBe('here')
 })
 
 test('the tiers in front need no tree', async () => {
@@ -131,21 +63,6 @@ test.each<[string[], string]>([
   expect(stderr).toContain(reason)
 })
 
-test('--check: what nginx refuses is neither printed nor written', async () => {
-  const directory = temporaryDirectory()
-  const output = join(directory, 'nginx.conf')
-  writeFileSync(output, 'as it was')
-  const bad = ['--tier', 'frontend', '--caches', 'no-such-host.invalid:1', '--work-dir', directory, '--check']
-  const printed = await run(...bad)
-  expect([printed.exitCode, printed.stdout]).toEqual([1, ''])
-  expect(printed.stderr).toContain('nothing is printed')
-  const written = await run(...bad, '--output', output)
-  expect(written.exitCode).toBe(1)
-  expect(written.stderr).toContain(`${output} is left as it was`)
-  expect(written.stderr).toContain('host not found in upstream')
-  expect(readFileSync(output, 'utf8')).toBe('as it was')
-})
-
 test('warns of a shard without nodes and of a cluster without shards', async () => {
   const { file } = await describeCluster([])
   const { exitCode, stderr } = await run('--file', file)
@@ -153,27 +70,4 @@ test('warns of a shard without nodes and of a cluster without shards', async () 
     0,
     'Warning: The model has no shards: every photo is answered with 404.\n',
   ])
-})
-
-test('--watch lets a running nginx follow the model until Ctrl-C', async () => {
-  const [first, second] = [await StoreNode.start(), await StoreNode.start()]
-  await putOn(first, '/a', Buffer.from('of the first'))
-  await putOn(second, '/a', Buffer.from('of the second'))
-  const { file, tree } = await describeCluster([first])
-  const nginx = await NginxProcess.start(({ directory, port }) => {
-    return `pid "${directory}/nginx.pid"; events {} http { access_log off; server { listen 127.0.0.1:${port}; return 204; } }`
-  })
-  onTestFinished(() => nginx.close())
-  const place = ['--work-dir', nginx.directory, '--output', nginx.configPath]
-  const listen = ['--listen', `127.0.0.1:${nginx.port}`]
-  const running = run('--file', file, '--watch', ...listen, ...place)
-  const answer = async (target: string) => (await ask(nginx.port, target)).body.toString()
-  await expect.poll(() => answer('/1:a')).toBe('of the first')
-  await addShardOn(tree, '2', second)
-  await expect.poll(() => answer('/2:a')).toBe('of the second')
-  process.emit('SIGINT')
-  const { exitCode, stdout, stderr } = await running
-  expect([exitCode, stdout]).toEqual([0, ''])
-  expect(stderr).toContain('nginx reloads.')
-  expect(existsSync(nginx.configPath)).toBe(true)
 })

@@ -1,9 +1,8 @@
 // The headers that a photo keeps pass through every tier, and no tier keeps it beyond its end.
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'
-import { until } from '@backpack/test-cluster/until'
 import { readFileSync } from 'node:fs'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { smallGateway } from '../../gateway/small-gateway.js'
 import { ask } from './blob-requests.js'
 import { keysOf } from './cached-keys.js'
@@ -22,6 +21,12 @@ const kept = {
 }
 const own = 'public, max-age=60'
 const hourMs = 3_600_000
+
+/** Stops the clock of the stores, which run in this process, so that no photo expires before the test moves it. */
+function freezeDate(): void {
+  vi.useFakeTimers({ toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+}
 
 /** Frontend, cache, resizer and storage, each before the next. */
 async function startTiers(
@@ -44,7 +49,8 @@ test('every tier gives the headers of a photo, whole, in part, to HEAD, smaller 
   await node.store.put('plain.jpg', photo)
   await node.store.put('five-minutes.jpg', photo, { headers: { 'cache-control': 'max-age=300' } })
   await node.store.put('ending.jpg', photo, { expiresAtMs: Date.now() + hourMs })
-  for (const { port } of Object.values(await startTiers(node))) {
+  const tiers = await startTiers(node)
+  for (const { port } of Object.values(tiers)) {
     const answers = [
       await ask(port, '/1:a.jpg'),
       await ask(port, '/1:a.jpg'),
@@ -61,8 +67,7 @@ test('every tier gives the headers of a photo, whole, in part, to HEAD, smaller 
     expect((await ask(port, '/1:five-minutes.jpg')).headers['cache-control']).toBe('max-age=300')
     expect((await ask(port, '/1:ending.jpg')).headers['cache-control']).toMatch(/^max-age=300$|^no-cache$/)
   }
-  const { resizer } = await startTiers(node)
-  const small = await ask(resizer.port, '/1:a.jpg?w=100')
+  const small = await ask(tiers.resizer.port, '/1:a.jpg?w=100')
   expect(small.headers).toMatchObject({ ...kept, 'cache-control': own })
   expect(imageSize(small.body).width).toBe(100)
 })
@@ -109,18 +114,17 @@ test('no tier keeps a photo beyond its end, nor its smaller pictures', async () 
   const tiers = await startTiers(node)
   const { port } = tiers.frontend
   const targets = ['/1:a.jpg', '/1:a.jpg?w=100']
-  const secondsLeft = 4
+  const secondsLeft = 1
+  freezeDate()
   await node.store.put('a.jpg', photo, {
     expiresAtMs: Date.now() + secondsLeft * 1000,
     contentType: 'image/jpeg',
   })
-  const [first] = await Promise.all(targets.map((target) => ask(port, target)))
-  expect(first?.status).toBe(200)
-  const seconds = /^max-age=(\d+)$/.exec(first?.headers['cache-control'] ?? '')?.[1]
-  expect(Number(seconds)).toBeLessThanOrEqual(secondsLeft + 1)
-  for (const target of targets) {
-    await until(async () => (await ask(port, target)).status === 410, `${target} is gone`)
-  }
+  const responses = await Promise.all(targets.map((target) => ask(port, target)))
+  for (const { status, headers } of responses)
+    expect([status, headers['cache-control']]).toEqual([200, `max-age=${secondsLeft}`])
+  vi.setSystemTime(Date.now() + (secondsLeft + 1) * 1000)
+  for (const target of targets) await expect.poll(async () => (await ask(port, target)).status).toBe(410)
 })
 
 test('a photo with a later end is cached, and browsers ask for it each time', async () => {
@@ -136,7 +140,7 @@ test('a photo with a later end is cached, and browsers ask for it each time', as
   }
   expect(await told()).toEqual(['MISS', own])
   expect(await told()).toEqual(['HIT', 'no-cache'])
-  expect(keysOf(cache)).toEqual(['/1:a.jpg'])
+  await expect.poll(() => keysOf(cache)).toEqual(['/1:a.jpg'])
   expect(node.store.gets.count).toBe(1)
 })
 
@@ -146,7 +150,9 @@ test('a cache before a gateway keeps none beyond its end either', async () => {
     tier: 'cache',
     storage: [{ host: '127.0.0.1', port: gateway.gatewayPort }],
   })
-  await gateway.node('11').store.put('a', photo, { expiresAtMs: Date.now() + 3_000 })
+  freezeDate()
+  await gateway.node('11').store.put('a', photo, { expiresAtMs: Date.now() + 1_000 })
   expect((await ask(cache.port, '/get/1/a')).status).toBe(200)
-  await until(async () => (await ask(cache.port, '/get/1/a')).status === 404, 'it is gone')
+  vi.setSystemTime(Date.now() + 2_000)
+  await expect.poll(async () => (await ask(cache.port, '/get/1/a')).status).toBe(404)
 })

@@ -86,49 +86,51 @@ test('a photo is never made larger', async () => {
   expect(imageSize(answer.body)).toEqual(imageSize(png))
 })
 
-test.each(['?w=1', '?w=9', '?w=10', '?w=999', '?w=1000', '?w=1999', '?w=2000', '?w=1&h=2000', '?h=1'])(
-  'the sizes %s are allowed',
-  async (query) => {
-    const { node, resizer } = await startEdge()
-    await putOn(node, '/a.png', png)
-    expect((await ask(resizer.port, `/1:a.png${query}`)).status).toBe(200)
-  },
-)
-
-test.each([
-  '?w=0',
-  '?w=2001',
-  '?w=20000',
-  '?w=010',
-  '?h=0',
-  '?h=9999',
-  '?w=10&h=0',
-  '?w=2001&h=10',
-  '?w=99999999999999999999',
-])('the sizes %s are refused with 400, and nothing is fetched for them', async (query) => {
+test('sizes from 1 to 2000 are allowed', async () => {
+  const queries = ['?w=1', '?w=9', '?w=10', '?w=999', '?w=1000', '?w=1999', '?w=2000', '?w=1&h=2000', '?h=1']
   const { node, resizer } = await startEdge()
   await putOn(node, '/a.png', png)
-  expect((await ask(resizer.port, `/1:a.png${query}`)).status).toBe(400)
+  for (const query of queries) expect((await ask(resizer.port, `/1:a.png${query}`)).status, query).toBe(200)
+})
+
+test('other sizes are refused with 400, and nothing is fetched for them', async () => {
+  const queries = [
+    '?w=0',
+    '?w=2001',
+    '?w=20000',
+    '?w=010',
+    '?h=0',
+    '?h=9999',
+    '?w=10&h=0',
+    '?w=2001&h=10',
+    '?w=99999999999999999999',
+  ]
+  const { node, resizer } = await startEdge()
+  await putOn(node, '/a.png', png)
+  for (const query of queries) expect((await ask(resizer.port, `/1:a.png${query}`)).status, query).toBe(400)
   expect(node.store.gets.count).toBe(0)
 })
 
-test.each([
-  '?w=',
-  '?w=1.5',
-  '?w=-1',
-  '?w=10&h=',
-  '?h=10&w=10',
-  '?w=10&x=1',
-  '?x=1&w=10',
-  '?W=10',
-  '?w=10&h=10&',
-  '??',
-  '?w=10?',
-  '?width=10',
-])('the query %s is part of the name', async (query) => {
+test('a query that is no size is part of the name', async () => {
+  const queries = [
+    '?w=',
+    '?w=1.5',
+    '?w=-1',
+    '?w=10&h=',
+    '?h=10&w=10',
+    '?w=10&x=1',
+    '?x=1&w=10',
+    '?W=10',
+    '?w=10&h=10&',
+    '??',
+    '?w=10?',
+    '?width=10',
+  ]
   const { node, resizer } = await startEdge()
-  await putOn(node, `/a.png${query}`, png)
-  expect((await ask(resizer.port, `/1:a.png${query}`)).body.equals(png)).toBe(true)
+  for (const query of queries) {
+    await putOn(node, `/a.png${query}`, png)
+    expect((await ask(resizer.port, `/1:a.png${query}`)).body.equals(png), query).toBe(true)
+  }
   expect((await ask(resizer.port, '/1:a.png')).status).toBe(404)
 })
 

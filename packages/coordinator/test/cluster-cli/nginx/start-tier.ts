@@ -10,6 +10,7 @@ import { nginxOptions, snapshotOf } from './snapshots.js'
 export async function startTier(
   options: Partial<NginxOptions>,
   snapshot: Pick<ClusterSnapshot, 'shards'> = snapshotOf({}),
+  edit: (text: string) => string = (text) => text,
 ): Promise<NginxProcess> {
   const nginx = await NginxProcess.start(({ directory, port }) => {
     const place = {
@@ -17,7 +18,7 @@ export async function startTier(
       workDirectory: directory,
       cacheDirectory: join(directory, 'cache'),
     }
-    return generateNginx(snapshot, nginxOptions({ ...place, ...options })).text
+    return edit(generateNginx(snapshot, nginxOptions({ ...place, ...options })).text)
   })
   onTestFinished(() => nginx.close())
   return nginx

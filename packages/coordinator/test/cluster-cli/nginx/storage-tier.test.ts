@@ -86,65 +86,70 @@ test('HEAD is answered as GET is, without a body', async () => {
   expect(answer).toMatchObject({ status: 200, headers: { 'content-length': '5' }, body: Buffer.alloc(0) })
 })
 
-test.each(['PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'PROPFIND'])(
-  '%s is refused with 403',
-  async (method) => {
-    const node = await StoreNode.start()
-    await putOn(node, '/a', Buffer.from('here'))
-    const edge = await startTier({}, snapshotOf({ 1: [node] }))
-    const body = Buffer.alloc(8 * 2 ** 20)
+test('methods other than GET and HEAD are refused with 403', async () => {
+  const node = await StoreNode.start()
+  await putOn(node, '/a', Buffer.from('here'))
+  const edge = await startTier({}, snapshotOf({ 1: [node] }))
+  for (const method of ['PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'PROPFIND']) {
     const answers = [
       await ask(edge.port, '/1:a', { method }),
-      await ask(edge.port, '/1:b', { method, body: body.subarray(0, 1000) }),
+      await ask(edge.port, '/1:b', { method, body: Buffer.alloc(1000) }),
       await ask(edge.port, '/unknown:b', { method }),
     ]
-    expect(answers.map(({ status }) => status)).toEqual([403, 403, 403])
-    expect((await ask(node.port, '/a')).status).toBe(200)
-    expect((await ask(node.port, '/b')).status).toBe(404)
-  },
-)
+    expect(
+      answers.map(({ status }) => status),
+      method,
+    ).toEqual([403, 403, 403])
+    expect((await ask(node.port, '/a')).status, method).toBe(200)
+    expect((await ask(node.port, '/b')).status, method).toBe(404)
+  }
+})
 
-test.each([
-  '/',
-  '/a',
-  '/1',
-  '/1:',
-  '/2:a',
-  '/01:a',
-  '/1%3Aa',
-  '/%31:a',
-  '//1:a',
-  '/x/1:a',
-  '/:a',
-  '/1 :a'.replace(' ', '%20'),
-  '/?1:a',
-  '/-:a',
-  '/backpack-shard-1:a',
-  '/default:a',
-])('%s names no shard: 404', async (target) => {
+test('a target that names no shard gets 404', async () => {
+  const targets = [
+    '/',
+    '/a',
+    '/1',
+    '/1:',
+    '/2:a',
+    '/01:a',
+    '/1%3Aa',
+    '/%31:a',
+    '//1:a',
+    '/x/1:a',
+    '/:a',
+    '/1%20:a',
+    '/?1:a',
+    '/-:a',
+    '/backpack-shard-1:a',
+    '/default:a',
+  ]
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('here'))
   const edge = await startTier({}, snapshotOf({ 1: [node], 7: [] }))
-  expect((await ask(edge.port, target)).status).toBe(404)
+  for (const target of targets) expect((await ask(edge.port, target)).status, target).toBe(404)
 })
 
-test.each([
-  'stats',
-  'stats?x=1',
-  '%73tats',
-  's%74at%73?x',
-  '-/live',
-  '-/metrics',
-  '-/stats?x',
-  '%2D/metrics',
-  '%2d%2Fmetrics',
-  '-%2Flive',
-])("a store's own page %s is not shown outside", async (name) => {
+test("a store's own pages are not shown outside", async () => {
+  const names = [
+    'stats',
+    'stats?x=1',
+    '%73tats',
+    's%74at%73?x',
+    '-/live',
+    '-/metrics',
+    '-/stats?x',
+    '%2D/metrics',
+    '%2d%2Fmetrics',
+    '-%2Flive',
+  ]
   const node = await StoreNode.start()
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
-  const answer = await ask(edge.port, `/1:${name}`)
-  expect(answer.status).toBe(404)
-  expect(answer.body.toString()).toContain('nginx')
+  for (const name of names) {
+    const answer = await ask(edge.port, `/1:${name}`)
+    expect(answer.status, name).toBe(404)
+    expect(answer.body.toString(), name).toContain('nginx')
+  }
 })
 
 test('ids of every kind lead to their own shard', async () => {

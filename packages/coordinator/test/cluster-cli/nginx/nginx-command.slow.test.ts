@@ -1,0 +1,70 @@
+// `backpack-cluster nginx` with a real nginx: what it writes, checks and follows.
+import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
+import { StoreNode } from '@backpack/test-cluster/store-node'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { ask, putOn } from './blob-requests.js'
+import { addShardOn, describeCluster, run } from './run-nginx-command.js'
+import { unresolvableHost } from './snapshots.js'
+
+test('what it writes is served, with everything of nginx in the work directory', async () => {
+  const node = await StoreNode.start()
+  await putOn(node, '/a?b', Buffer.from('here'))
+  const { file } = await describeCluster([node])
+  const nginx = await NginxProcess.start(({ directory, port }) => {
+    return `pid "${directory}/nginx.pid"; events {} http { access_log off; server { listen 127.0.0.1:${port}; return 204; } }`
+  })
+  onTestFinished(() => nginx.close())
+  await nginx.stop()
+  const place = ['--work-dir', nginx.directory, '--output', nginx.configPath, '--check']
+  const { exitCode, stdout, stderr } = await run(
+    '--file',
+    file,
+    '--listen',
+    `127.0.0.1:${nginx.port}`,
+    ...place,
+  )
+  expect([exitCode, stdout, stderr]).toEqual([0, '', `${nginx.configPath} is written.\n`])
+  await nginx.restart()
+  expect((await ask(nginx.port, '/1:a?b')).body.toString()).toBe('here')
+})
+
+test('--check: what nginx refuses is neither printed nor written', async () => {
+  const directory = temporaryDirectory()
+  const output = join(directory, 'nginx.conf')
+  writeFileSync(output, 'as it was')
+  const bad = ['--tier', 'frontend', '--caches', `${unresolvableHost}:1`, '--work-dir', directory, '--check']
+  const printed = await run(...bad)
+  expect([printed.exitCode, printed.stdout]).toEqual([1, ''])
+  expect(printed.stderr).toContain('nothing is printed')
+  const written = await run(...bad, '--output', output)
+  expect(written.exitCode).toBe(1)
+  expect(written.stderr).toContain(`${output} is left as it was`)
+  expect(written.stderr).toContain('host not found in upstream')
+  expect(readFileSync(output, 'utf8')).toBe('as it was')
+})
+
+test('--watch lets a running nginx follow the model until Ctrl-C', async () => {
+  const [first, second] = [await StoreNode.start(), await StoreNode.start()]
+  await putOn(first, '/a', Buffer.from('of the first'))
+  await putOn(second, '/a', Buffer.from('of the second'))
+  const { file, tree } = await describeCluster([first])
+  const nginx = await NginxProcess.start(({ directory, port }) => {
+    return `pid "${directory}/nginx.pid"; events {} http { access_log off; server { listen 127.0.0.1:${port}; return 204; } }`
+  })
+  onTestFinished(() => nginx.close())
+  const place = ['--work-dir', nginx.directory, '--output', nginx.configPath]
+  const listen = ['--listen', `127.0.0.1:${nginx.port}`]
+  const running = run('--file', file, '--watch', ...listen, ...place)
+  const answer = async (target: string) => (await ask(nginx.port, target)).body.toString()
+  await expect.poll(() => answer('/1:a')).toBe('of the first')
+  await addShardOn(tree, '2', second)
+  await expect.poll(() => answer('/2:a')).toBe('of the second')
+  process.emit('SIGINT')
+  const { exitCode, stdout, stderr } = await running
+  expect([exitCode, stdout]).toEqual([0, ''])
+  expect(stderr).toContain('nginx reloads.')
+  expect(existsSync(nginx.configPath)).toBe(true)
+})
