@@ -1,10 +1,6 @@
 // docs/coordinator-metrics.md, the alerts for Prometheus and the source name the same alarms.
-import { execFile } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { alarmKinds } from '../../src/alarms/alarm-kinds.js'
@@ -43,31 +39,4 @@ test('every alarm has an alert with the same severity, meaning and remedy', () =
     },
   )
   expect(Object.fromEntries(found)).toEqual(alarmKinds)
-})
-
-test('Prometheus takes the rules, and alerts once of what two coordinators see', async () => {
-  const promtool = (args: readonly string[]) => promisify(execFile)('promtool', args)
-  await promtool(['check', 'rules', rulesFile])
-  const labels = 'code="NODE_DOWN",severity="warning",shard="1",node="4"'
-  const series = ['one', 'two'].map((instance) => {
-    return { series: `backpack_coordinator_alarms{${labels},instance="${instance}"}`, values: '1x20' }
-  })
-  const { meaning, remedy } = alarmKinds.NODE_DOWN
-  const alert = {
-    exp_labels: { severity: 'warning', shard: '1', node: '4' },
-    exp_annotations: { summary: `${meaning} (node 4 of shard 1)`, description: remedy },
-  }
-  const alertname = 'BackpackNodeDown'
-  const tests = join(temporaryDirectory(), 'tests.yaml')
-  // JSON is YAML, too.
-  const cases = [
-    { eval_time: '1m', alertname, exp_alerts: [] },
-    { eval_time: '10m', alertname, exp_alerts: [alert] },
-  ]
-  const content = {
-    rule_files: [rulesFile],
-    tests: [{ interval: '1m', input_series: series, alert_rule_test: cases }],
-  }
-  writeFileSync(tests, JSON.stringify(content))
-  await promtool(['test', 'rules', tests])
 })

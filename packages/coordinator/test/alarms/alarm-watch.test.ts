@@ -2,7 +2,7 @@
 import { nodePastCodec, registerDaemon } from '@backpack/cluster-model'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
-import { type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
+import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Alarm } from '../../src/alarms/alarm.js'
 
@@ -40,41 +40,42 @@ test('a node that goes down has an alarm, and all photos of its shard have too f
   const cluster = await wellCluster()
   for (const name of ['a', 'b', 'c']) await send(cluster.port, 'PUT', `/${name}`, { body: 'meow' })
   await send(cluster.port, 'GET', '/1:a')
-  await until(async () => (await show(cluster)).shards[0]?.photos === 3, 'the photos are counted')
-  expect(await show(cluster)).toMatchObject({
-    alarms: [],
-    underReplicated: 0,
-    traffic: { uploads: 3, reads: 1 },
-  })
-  expect(await metrics(cluster)).toContain('backpack_coordinator_under_replicated_photos 0\n')
+  await expect
+    .poll(() => show(cluster))
+    .toMatchObject({
+      alarms: [],
+      underReplicated: 0,
+      shards: [{ photos: 3 }],
+      traffic: { uploads: 3, reads: 1 },
+    })
+  await expect.poll(() => metrics(cluster)).toContain('backpack_coordinator_under_replicated_photos 0\n')
 
   await cluster.node('12').stop()
-  await untilSeen(cluster, '12', 'down')
-  // An upload during a round of statistics counts twice for a moment.
-  await until(async () => (await show(cluster)).shards[0]?.photos === 3, 'the count has settled')
-  const { alarms, underReplicated, shards } = await show(cluster)
-  expect(alarms).toMatchObject([
-    { code: 'NODE_DOWN', shard: '1', node: '12', sinceMs: expect.any(Number) as number },
-  ])
-  expect([underReplicated, shards[0]?.underReplicated]).toEqual([3, 3])
-  const text = await metrics(cluster)
-  expect(text).toContain(
+  await expect
+    .poll(() => show(cluster))
+    .toMatchObject({
+      alarms: [{ code: 'NODE_DOWN', shard: '1', node: '12', sinceMs: expect.any(Number) as number }],
+      underReplicated: 3,
+      shards: [{ photos: 3, underReplicated: 3 }],
+    })
+  for (const line of [
     'backpack_coordinator_alarms{code="NODE_DOWN",severity="warning",shard="1",node="12"} 1\n',
-  )
-  expect(text).toContain('backpack_coordinator_under_replicated_photos 3\n')
-  expect(text).toContain('backpack_coordinator_shard_under_replicated_photos{shard="1"} 3\n')
+    'backpack_coordinator_under_replicated_photos 3\n',
+    'backpack_coordinator_shard_under_replicated_photos{shard="1"} 3\n',
+  ])
+    await expect.poll(() => metrics(cluster)).toContain(line)
 
   await cluster.node('12').restart()
-  await until(async () => (await codes(cluster)).length === 0, 'the alarm ends')
-  expect((await show(cluster)).underReplicated).toBe(0)
+  await expect.poll(() => show(cluster)).toMatchObject({ alarms: [], underReplicated: 0 })
 })
 
 test('what replicators write about a node is shown', async () => {
   const cluster = await wellCluster()
   await cluster.tree.create('/lineage', Buffer.alloc(0))
   await cluster.tree.create('/lineage/11', nodePastCodec.encode({ problem: 'misplaced', sinceMs: 7 }))
-  await until(async () => (await codes(cluster)).length > 0, 'there is an alarm')
-  expect((await show(cluster)).alarms).toMatchObject([{ code: 'NODE_MISPLACED', node: '11', sinceMs: 7 }])
+  await expect
+    .poll(() => show(cluster))
+    .toMatchObject({ alarms: [{ code: 'NODE_MISPLACED', node: '11', sinceMs: 7 }] })
 })
 
 test('/-/ready names what is wrong, and stays 200 while the coordinator can work', async () => {
@@ -91,11 +92,12 @@ test('parked copies count as missing', async () => {
   const { queue } = cluster
   const task = { op: 'copy', shard: '1', path: '/a', version: undefined, from: ['11'], to: '12' } as const
   await queue.push([task])
-  expect((await show(cluster)).underReplicated).toBe(1)
+  await expect.poll(() => show(cluster)).toMatchObject({ underReplicated: 1 })
   const [claim] = await queue.claim({ limit: 1, leaseMs: 60_000 })
   await queue.park(claim!.id, 'no source has it')
-  const { alarms, underReplicated } = await show(cluster)
-  expect([alarms.map(({ code }) => code), underReplicated]).toEqual([['TASKS_PARKED'], 1])
+  await expect
+    .poll(() => show(cluster))
+    .toMatchObject({ alarms: [{ code: 'TASKS_PARKED' }], underReplicated: 1 })
 })
 
 test('listeners hear of an alarm once when it lasts, and when it ends', async () => {

@@ -1,14 +1,18 @@
 // The choice of a shard under steady uploads: shards whose node is slow or fails are left, and get their part back when it
 // is well again; soft and hard limits of free space, with stores that really fill up.
+// The long form uploads in real time. The short form has a simulated clock, so that the speed of the machine decides nothing.
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { codeOf } from '@backpack/protocol'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
-import { randomBytes } from 'node:crypto'
-import { expect, onTestFinished, test } from 'vitest'
+import { randomBytes, randomUUID } from 'node:crypto'
+import { setTimeout } from 'node:timers/promises'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { fullFaults } from '@backpack/test-cluster/fault-count'
+import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
+import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { until } from '@backpack/test-cluster/until'
 import type { Coordinator } from '../../src/coordinator.js'
-import { delayingProxy, refusingProxy } from '../helpers/sick-proxies.js'
+import { delayingProxy, refusingProxy, type SickProxy } from '../helpers/sick-proxies.js'
 
 const photoBytes = 8_000
 /** What a store takes beside the blob's bytes, at most. */
@@ -18,58 +22,35 @@ const delayMs = 200
 const leftWithinMs = 15_000
 const backWithinMs = 60_000
 /** A part is counted over so many first copies of a shard that is well, by what came in during so long at most. */
-const countedMin = 150
+const countedMin = fullFaults ? 150 : 40
 /** So many while they are sick: over all the tries whether they are still. */
-const sickMin = fullFaults ? 5_000 : 500
+const sickMin = fullFaults ? 5_000 : 100
+/** The simulated time between two uploads. */
+const stepMs = 200
 const rounds = fullFaults ? 3 : 1
 const limitMs = rounds * 600_000
 
-interface Uploads {
-  /** First copies by shard since the last call. */
-  take(): Map<string, number>
-  stop(): Promise<void>
-}
-
-/** Uploads without a pause between, a few at once. Failed ones are for the coordinator to have tried elsewhere. */
-function uploadSteadily(coordinator: Coordinator): Uploads {
-  const ended = new AbortController()
-  let counts = new Map<string, number>()
-  let number = 0
-  const workers = Array.from({ length: 4 }, async () => {
-    while (!ended.signal.aborted) {
-      const { shardId } = await coordinator.put(`steady/${number++}`, randomBytes(photoBytes))
+/** Uploads steadily until the healthy shard has `healthyMin` first copies. Gives the first copies by shard. */
+async function countUploads(coordinator: Coordinator, healthyMin: number): Promise<Map<string, number>> {
+  const counts = new Map<string, number>()
+  const upload = async () => {
+    while ((counts.get('1') ?? 0) < healthyMin) {
+      const { shardId } = await coordinator.put(`steady/${randomUUID()}`, randomBytes(photoBytes))
       counts.set(shardId, (counts.get(shardId) ?? 0) + 1)
-      await new Promise((resolve) => setTimeout(resolve, 20))
+      if (fullFaults) await setTimeout(20)
+      else vi.advanceTimersByTime(stepMs)
     }
-  })
-  return {
-    take: () => {
-      const taken = counts
-      counts = new Map()
-      return taken
-    },
-    stop: async () => {
-      ended.abort()
-      await Promise.all(workers)
-    },
   }
+  await Promise.all(Array.from({ length: fullFaults ? 4 : 1 }, upload))
+  return counts
 }
 
 /** What each shard got for one first copy of the healthy shard. */
 async function parts(
-  uploads: Uploads,
+  coordinator: Coordinator,
   healthyMin = countedMin,
 ): Promise<{ slow: number; failing: number; shown: string }> {
-  uploads.take()
-  const counts = new Map<string, number>()
-  await until(
-    () => {
-      for (const [id, count] of uploads.take()) counts.set(id, (counts.get(id) ?? 0) + count)
-      return (counts.get('1') ?? 0) >= healthyMin
-    },
-    `${healthyMin} first copies went to the healthy shard`,
-    limitMs,
-  )
+  const counts = await countUploads(coordinator, healthyMin)
   const [healthy, slow, failing] = ['1', '2', '3'].map((id) => counts.get(id) ?? 0) as [
     number,
     number,
@@ -84,28 +65,26 @@ test.each([1, 2])(
   { timeout: limitMs },
   async (nodesPerShard) => {
     const { coordinator, slow, failing } = await sickCluster(nodesPerShard)
-    const uploads = uploadSteadily(coordinator)
-    onTestFinished(() => uploads.stop())
-    await untilParts(uploads, ({ slow, failing }) => slow > 0.5 && failing > 0.5, 'all are well at first')
+    await untilParts(coordinator, ({ slow, failing }) => slow > 0.5 && failing > 0.5, 'all are well at first')
     for (let round = 1; round <= rounds; round++) {
       for (const proxy of [slow, failing]) proxy.setSick(true)
       const left = await untilParts(
-        uploads,
+        coordinator,
         ({ slow, failing }) => slow < 0.1 && failing < 0.1,
         'both are left',
       )
       // The median: a stall of this process makes the healthy shard look slow for a moment.
       const samples = [
-        await parts(uploads, sickMin),
-        await parts(uploads, sickMin),
-        await parts(uploads, sickMin),
+        await parts(coordinator, sickMin),
+        await parts(coordinator, sickMin),
+        await parts(coordinator, sickMin),
       ]
       const stillLeft = samples.sort(
         (one, other) => Math.max(one.slow, one.failing) - Math.max(other.slow, other.failing),
       )[1]!
       for (const proxy of [slow, failing]) proxy.setSick(false)
       const back = await untilParts(
-        uploads,
+        coordinator,
         ({ slow, failing }) => slow > 0.5 && failing > 0.5,
         'both are back',
       )
@@ -123,22 +102,17 @@ test.each([1, 2])(
 
 /** Counts again and again; gives the time from the call to the end of the first count for which it holds. */
 async function untilParts(
-  uploads: Uploads,
+  coordinator: Coordinator,
   holds: (parts: { slow: number; failing: number }) => boolean,
   what: string,
 ): Promise<{ tookMs: number; shown: string }> {
   const startedAtMs = performance.now()
-  let shown = ''
-  await until(
-    async () => {
-      const counted = await parts(uploads)
-      shown = counted.shown
-      return holds(counted)
-    },
-    `${what} (last: ${shown})`,
-    limitMs,
-  )
-  return { tookMs: performance.now() - startedAtMs, shown }
+  for (;;) {
+    const counted = await parts(coordinator)
+    const tookMs = performance.now() - startedAtMs
+    if (holds(counted)) return { tookMs, shown: counted.shown }
+    if (tookMs > limitMs) throw new Error(`Waited in vain until ${what} (last: ${counted.shown})`)
+  }
 }
 
 function show(tookMs: number): string {
@@ -147,14 +121,36 @@ function show(tookMs: number): string {
 
 /** Shard 1 is well; the first node of shard 2 can be made slow, that of shard 3 made to fail. */
 async function sickCluster(nodesPerShard: number) {
-  const slow = await delayingProxy((await StoreNode.start({ id: '21' })).url, delayMs)
+  if (!fullFaults) {
+    vi.useFakeTimers({ toFake: ['performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+  }
+  const slowNode = await StoreNode.start({ id: '21' })
+  const slow = await (fullFaults ? delayingProxy(slowNode.url, delayMs) : clockAdvancingProxy(slowNode))
+  const random = new SeededRandom(1)
   const failing = await refusingProxy((await StoreNode.start({ id: '31' })).url)
   const { coordinator } = await smallCluster({
     nodesPerShard: [nodesPerShard, nodesPerShard, nodesPerShard],
     otherNodes: { 21: slow.url, 31: failing.url },
-    limits: { probeFailedEveryMs: 1_000 },
+    limits: fullFaults ? { probeFailedEveryMs: 1_000 } : {},
+    options: { random: () => random.next() },
   })
   return { coordinator, slow, failing }
+}
+
+/** While it is sick, each upload through it takes `delayMs` of simulated time. */
+async function clockAdvancingProxy({ port }: StoreNode): Promise<SickProxy> {
+  let isSick = false
+  const { url } = await TcpProxy.start(
+    () => port,
+    (client, store) => {
+      client.on('data', (data: Buffer) => {
+        if (isSick && /^(?:PUT|POST) \//.test(data.toString('latin1', 0, 6))) vi.advanceTimersByTime(delayMs)
+      })
+      client.pipe(store).pipe(client)
+    },
+  )
+  return { url, setSick: (value) => (isSick = value) }
 }
 
 test('a shard below the soft limit is written only when nothing better exists, one below the hard limit never', {

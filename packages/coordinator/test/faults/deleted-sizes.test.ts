@@ -13,7 +13,7 @@ const cacheValidSeconds = 2
 const atOnce = 5
 
 test('no node or tier serves a size of a deleted photo, except the cache for its time', async () => {
-  const count = faultCount('photos deleted while their sizes are asked for', { short: 30, full: 1_000 })
+  const count = faultCount('photos deleted while their sizes are asked for', { short: 10, full: 1_000 })
   const { coordinator, photos, nodes, get, images } = await smallImages()
   const cache = await startTier({
     tier: 'cache',
@@ -42,7 +42,7 @@ test('no node or tier serves a size of a deleted photo, except the cache for its
     for (const target of [`${path}?w=10`, `${link}&w=10`]) expect((await cached(target)).status).toBe(200)
     expect(await holders('w=10')).toBe(2)
     const meanwhile = Promise.all([get(`${path}?w=20`), cached(`${path}?w=30`)])
-    await setTimeout(number % 23)
+    await setTimeout((number * 7) % 23)
     await (inBucket ? photos.delete(key) : coordinator.delete('1', key))
     const after = await Promise.all([get(`${path}?w=10`), get(`${path}?w=20`), cached(`${link}&w=10`)])
     expect(after.map(({ status }) => status)).toEqual([gone, gone, gone])

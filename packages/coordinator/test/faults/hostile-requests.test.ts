@@ -103,7 +103,7 @@ test.each<Listener>(['gateway', 'plain'])(
   'hostile requests to the %s listener do no harm',
   async (listener) => {
     const random = printedRandom(`hostile requests, ${listener}`)
-    const total = faultCount(`hostile requests to the ${listener} listener`, { short: 1_000, full: 10_000 })
+    const total = faultCount(`hostile requests to the ${listener} listener`, { short: 400, full: 10_000 })
     const { gateway, outside } = await hostileGateway()
     const port = listener === 'gateway' ? gateway.gatewayPort : gateway.port
     const alive = listener === 'gateway' ? '/ping/' : '/-/live'

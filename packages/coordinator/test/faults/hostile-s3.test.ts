@@ -12,7 +12,7 @@ import { hostileBodies, hostileHead } from './hostile/hostile-s3.js'
 
 test('hostile requests to the S3 listener do no harm', async () => {
   const random = printedRandom('hostile requests, S3')
-  const total = faultCount('hostile requests to the S3 listener', { short: 600, full: 10_000 })
+  const total = faultCount('hostile requests to the S3 listener', { short: 250, full: 10_000 })
   const { s3, ask, storedNames } = await smallS3({ lists: true })
   const outside = { path: join(temporaryDirectory(), 'secret.txt'), relative: 'secret.txt' }
   writeFileSync(outside.path, 'this stands outside')

@@ -44,7 +44,7 @@ async function expectAll(bucket: Bucket, count: number): Promise<void> {
 }
 
 test('one run imports all files, and the nodes of each shard have equal digests', async () => {
-  const count = faultCount('files in one import', { short: 3_000, full: 1_000_000 })
+  const count = faultCount('files in one import', { short: 1_100, full: 1_000_000 })
   const root = await makeFiles(count)
   const { env, photos, node } = await movingCluster({ nodesPerShard: [2, 2] })
   const startMs = performance.now()
@@ -63,7 +63,7 @@ test('one run imports all files, and the nodes of each shard have equal digests'
 })
 
 test('an import goes on after Ctrl-C and a kill, and waits for stores that start again', async () => {
-  const count = 2_000
+  const count = faultCount('files in an interrupted import', { short: 600, full: 2_000 })
   const root = await makeFiles(count)
   const { env, photos, node } = await movingCluster({ nodesPerShard: [1] })
   const store = node('11')
@@ -76,21 +76,23 @@ test('an import goes on after Ctrl-C and a kill, and waits for stores that start
     )
     return running
   }
-  const interrupted = await importUntil(100)
+  const interrupted = await importUntil(count / 20)
   interrupted.kill('SIGINT')
   expect(await interrupted.ended()).toMatchObject({
     code: 130,
     stderr: expect.stringContaining('again to go on') as string,
   })
-  const killed = await importUntil(500)
+  const killed = await importUntil(count / 4)
   killed.kill('SIGKILL')
   await killed.ended()
-  const last = await importUntil(1_000)
+  const last = await importUntil(count / 2)
   await store.stop()
   await store.restart()
   expect(await last.ended()).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/there already\nEqual on both sides: 2,000 photos/) as string,
+    stdout: expect.stringContaining(
+      `there already\nEqual on both sides: ${count.toLocaleString('en-US')} photos`,
+    ) as string,
   })
   await expectAll(photos, count)
 })

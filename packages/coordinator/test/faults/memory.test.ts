@@ -61,7 +61,7 @@ async function download(port: number, name: string): Promise<string> {
 }
 
 test('1 GiB goes in, to two nodes, and out again within 150 MB above idle', async () => {
-  const sizeBytes = (fullFaults ? 1024 : 64) * mebibyte
+  const sizeBytes = (fullFaults ? 1024 : 32) * mebibyte
   const directory = temporaryDirectory()
   const file = join(directory, 'tree.json')
   const spoolDirectory = join(directory, 'spool')

@@ -1,4 +1,5 @@
-// Hundreds of slow clients against each listener: they are closed by the limits, and a good client does not notice them.
+// Many slow clients against each listener: they are closed by the limits, and a good client does not notice them.
+import { setTimeout } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'
@@ -9,12 +10,15 @@ import { aclLine, authorizationOf, type SmallGateway, smallGateway } from '../ga
 import { watchAccepted } from '../helpers/accepted-sockets.js'
 import { type SlowClient, slowReader, slowSender } from './slow-client.js'
 
-const clients = fullFaults ? 500 : 150
+/** Thirty are enough for one of each kind. */
+const clients = fullFaults ? 500 : 30
 const mebibyte = 1024 * 1024
 /** More than the kernel takes on both sides; a store reads all of it before it answers, for every third client. */
 const largeBytes = 16 * mebibyte
 const small = patternBytes(64 * 1024)
-const normalRequests = 200
+const normalRequests = fullFaults ? 200 : 10
+/** Only the long form measures the good client without a pause. */
+const goodPauseMs = fullFaults ? 0 : 50
 const tickMs = fullFaults ? 1_000 : 250
 /** Gigabytes are read before the last of them has an answer to be slow with: on a busy machine that takes minutes. */
 const patienceMs = fullFaults ? 400_000 : 150_000
@@ -89,6 +93,7 @@ async function goodRequests(
     const answer = await send(port, 'GET', path, { headers })
     timesMs.push(performance.now() - startedAtMs)
     expect([answer.status, answer.body.equals(small)]).toEqual([200, true])
+    if (goodPauseMs > 0) await setTimeout(goodPauseMs)
   }
   return timesMs
 }

@@ -110,7 +110,7 @@ test('bytes, pixels, frames and memory have limits, and the next picture is made
 })
 
 test('work that takes too long is ended, and past the queue the answer is 503', async () => {
-  const { photos, get } = await smallImages({ limits: { workMs: 2_000, waitingMax: 1 } })
+  const { photos, get } = await smallImages({ limits: { workMs: 1_000, waitingMax: 1 } })
   await photos.put('slow.svg', slowDrawing)
   const answers = await Promise.all(
     [1, 2, 3, 4, 5, 6].map((more) => get(`/photos/slow.svg?w=${1_990 + more}`)),
@@ -122,7 +122,10 @@ test('work that takes too long is ended, and past the queue the answer is 503', 
 })
 
 test('the sizes of one slow picture leave a process and places in the queue to others', async () => {
-  const { photos, get } = await smallImages({ limits: { workers: 2, waitingMax: 2, waitMs: 30_000 } })
+  const { photos, get } = await smallImages(
+    { limits: { workers: 2, waitingMax: 2 } },
+    { limits: { drainMs: 50 } },
+  )
   await photos.put('slow.svg', slowDrawing)
   await photos.put('a', await jpegOf(400, 200))
   const slow = [1, 2, 3, 4, 5].map((more) => shown(get(`/photos/slow.svg?w=${1_990 + more}`)))

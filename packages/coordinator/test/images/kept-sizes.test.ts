@@ -6,7 +6,6 @@ import { thumbHashToAverageRGBA } from 'thumbhash'
 import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
 import type { ImageFacts } from '../../src/image-options.js'
-import { startTier } from '../cluster-cli/nginx/start-tier.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
 
 test('a size is made once for all who ask, found by any image server at any node, and goes with its original', async () => {
@@ -33,8 +32,8 @@ test('a size is made once for all who ask, found by any image server at any node
   expect([(await get(target)).status, (await send(port, 'GET', target)).status]).toEqual([404, 404])
 })
 
-test('AVIF takes over when it is ready, also behind the generated tiers, which keep the formats apart', async () => {
-  const { coordinator, get, images } = await smallImages()
+test('AVIF takes over when it is ready', async () => {
+  const { coordinator, get } = await smallImages()
   await coordinator.put('cat.jpg', await jpegOf(400, 200))
   const first = await get('/1:cat.jpg?w=100', takesAvif)
   expect([await shown(first), first.headers.vary, first.headers['cache-control']]).toEqual([
@@ -46,22 +45,6 @@ test('AVIF takes over when it is ready, also behind the generated tiers, which k
     async () => (await shown(get('/1:cat.jpg?w=100', takesAvif))) === 'avif 100x50',
     'AVIF is served',
   )
-  const cache = await startTier({ tier: 'cache', images: [{ host: '127.0.0.1', port: images.port }] })
-  const { port } = await startTier({ tier: 'frontend', caches: [cache.address] })
-  for (const [state, more] of [
-    ['MISS', ''],
-    ['HIT', ',text/plain'],
-  ]) {
-    for (const [format, { Accept }] of Object.entries({
-      avif: takesAvif,
-      webp: takesWebp,
-      jpeg: { Accept: '*/*' },
-    })) {
-      const answer = await send(port, 'GET', '/1:cat.jpg?w=100', { headers: { Accept: Accept + more } })
-      const { vary, 'x-backpack-cache': said } = answer.headers
-      expect([await shown(answer), vary, said]).toEqual([`${format} 100x50`, 'Accept', state])
-    }
-  }
 })
 
 test('with presets an upload is measured, and its sizes are made ahead', async () => {

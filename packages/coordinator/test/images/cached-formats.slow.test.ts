@@ -1,0 +1,27 @@
+// The image server behind a real nginx.
+import { send } from '@backpack/test-cluster/http-request'
+import { expect, test } from 'vitest'
+import { startTier } from '../cluster-cli/nginx/start-tier.js'
+import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
+
+test('the generated tiers cache each format of a variant separately', async () => {
+  const { coordinator, get, images } = await smallImages()
+  await coordinator.put('cat.jpg', await jpegOf(400, 200))
+  await expect.poll(() => shown(get('/1:cat.jpg?w=100', takesAvif))).toBe('avif 100x50')
+  const cache = await startTier({ tier: 'cache', images: [{ host: '127.0.0.1', port: images.port }] })
+  const { port } = await startTier({ tier: 'frontend', caches: [cache.address] })
+  for (const [state, more] of [
+    ['MISS', ''],
+    ['HIT', ',text/plain'],
+  ]) {
+    for (const [format, { Accept }] of Object.entries({
+      avif: takesAvif,
+      webp: takesWebp,
+      jpeg: { Accept: '*/*' },
+    })) {
+      const answer = await send(port, 'GET', '/1:cat.jpg?w=100', { headers: { Accept: Accept + more } })
+      const { vary, 'x-backpack-cache': said } = answer.headers
+      expect([await shown(answer), vary, said]).toEqual([`${format} 100x50`, 'Accept', state])
+    }
+  }
+})
