@@ -14,6 +14,7 @@ export type TreeKind = (typeof treeKinds)[number]
 const sessionTimeoutMs = 10_000
 
 export interface TreeHome {
+  readonly kind: TreeKind
   /** Of the present test: another place for each. */
   readonly address: TreeAddress
   readonly zooKeeper: ZooKeeperEnsemble
@@ -38,6 +39,7 @@ export function useTreeHome(kind: TreeKind): TreeHome {
     await Promise.all(opened.splice(0).map((tree) => tree.close()))
   })
   const home = {
+    kind,
     get address(): TreeAddress {
       return kind === 'file'
         ? { file: join(directory, `cluster-${places}.json`) }

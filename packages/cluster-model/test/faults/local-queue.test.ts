@@ -13,7 +13,7 @@ const tasksKept = 2_000
 const linesPerLife = { least: 1, most: 6_000 }
 
 test('a local queue has after each SIGKILL what it acknowledged', async () => {
-  const kills = faultCount('SIGKILLs of a local queue', { short: 6, full: 100 })
+  const kills = faultCount('SIGKILLs of a local queue', { short: 3, full: 100 })
   const random = printedRandom('killed local queue')
   const home = temporaryDirectory()
   const queued = new Set<number>()

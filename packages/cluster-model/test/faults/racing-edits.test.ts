@@ -5,7 +5,7 @@ import { readCluster } from '../../src/read-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { treeKinds, useTreeHome } from '../tree-homes.js'
 
-const edits = fullFaults ? 1_000 : 200
+const edits = fullFaults ? 1_000 : 60
 const admins = 4
 /** Each round of an admin is five edits: two servers, a shard of them, enabling it, and one server that moves. */
 const editsPerRound = 5

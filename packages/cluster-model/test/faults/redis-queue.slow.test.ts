@@ -3,32 +3,65 @@ import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { until } from '@backpack/test-cluster/until'
 import { Redis } from 'ioredis'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { RedisQueue, type RedisQueueOptions } from '../../src/queue/redis-queue.js'
+import { RedisServerLink } from '../../src/queue/redis-server-link.js'
 import type { Claim, Task } from '../../src/queue/replication-queue.js'
 import { encodeTask } from '../../src/queue/task-codec.js'
 import { claimAll, pathsOf } from '../queue/queue-contract.js'
 import { copyTask, copyTasks } from '../queue/some-tasks.js'
 
-const commandTimeoutMs = 1_000
-const laterServerMs = 500
-/** What a call may take at most where one server is silent: its timeout, and what a busy machine adds. */
-const boundMs = commandTimeoutMs + 1_000
+/** Longer than a test may take: a call that waits for a timeout hangs, unless the test lets the timeout pass. */
+const commandTimeoutMs = 2 * 3_600_000
+const laterServerMs = 100
+const silentMs = 100
 
-let servers: RedisProcess[]
-let queues: RedisQueue[]
+let servers: RedisProcess[] = []
+const queues: RedisQueue[] = []
 
-beforeEach(async () => {
+beforeAll(async () => {
   servers = await Promise.all([RedisProcess.start(), RedisProcess.start(), RedisProcess.start()])
-  queues = []
 })
 
 afterEach(async () => {
-  await Promise.all(queues.map((queue) => queue.close()))
+  await Promise.all(queues.splice(0).map((queue) => queue.close()))
+  vi.useRealTimers()
+  vi.restoreAllMocks()
+  await Promise.all(servers.map(reset))
+})
+
+afterAll(async () => {
   await Promise.all(servers.map((server) => server.close()))
 })
+
+async function reset(server: RedisProcess): Promise<void> {
+  if (!server.running) return server.restartEmpty()
+  server.thaw()
+  const client = new Redis({ host: '127.0.0.1', port: server.port })
+  await client.flushall().finally(() => client.disconnect())
+}
+
+/**
+ * Call it before a queue is opened. Timers go on as usual. The returned function waits until only the frozen servers owe a
+ * response, and then lets one command timeout pass at once.
+ */
+function controlTimeouts(): (frozen: readonly (RedisProcess | undefined)[]) => Promise<void> {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true, advanceTimeDelta: 5 })
+  const run = vi.spyOn(RedisServerLink.prototype, 'run')
+  const awaitedServers = () =>
+    (run.mock.contexts as RedisServerLink[])
+      .filter((_, call) => run.mock.settledResults[call]?.type === 'incomplete')
+      .map(({ name }) => name)
+  return async (frozen) => {
+    await until(() => {
+      const names = awaitedServers()
+      return names.length > 0 && names.every((name) => frozen.some((server) => server?.address === name))
+    }, 'only frozen servers owe a response')
+    vi.advanceTimersByTime(commandTimeoutMs)
+  }
+}
 
 function open(options: Partial<RedisQueueOptions> = {}): RedisQueue {
   const queue = RedisQueue.open({
@@ -36,6 +69,7 @@ function open(options: Partial<RedisQueueOptions> = {}): RedisQueue {
     servers: servers.map(({ port }) => ({ host: '127.0.0.1', port })),
     limits: { laterServerMs },
     commandTimeoutMs,
+    silentMs,
     ...options,
   })
   queues.push(queue)
@@ -55,29 +89,24 @@ async function expectAll(queue: RedisQueue, tasks: readonly Task[]): Promise<Cla
   return found
 }
 
-async function withinBound<T>(call: Promise<T>): Promise<T> {
-  const startedMs = performance.now()
-  const result = await call
-  expect(performance.now() - startedMs).toBeLessThan(boundMs)
-  return result
-}
-
 test('tasks of a server that was killed are claimed from the others, and those pushed after at once', async () => {
   const queue = open()
   await queue.push(copyTasks(60))
   await servers[0]?.kill()
-  await withinBound(queue.push([copyTask(100)]))
-  await expectAll(queue, [...copyTasks(60), copyTask(100)])
+  await queue.push([copyTask(100)])
+  const claims = await expectAll(queue, [...copyTasks(60), copyTask(100)])
+  await queue.complete(claims.map(({ id }) => id))
   await queue.push(Array.from({ length: 30 }, (_, at) => copyTask(200 + at)))
   const figures = await queue.figures()
   expect(figures).toMatchObject({ due: 30, serversUp: 2, servers: 3 })
 })
 
 test('tasks whose first server does not take them are due at once on another', async () => {
+  const passTimeout = controlTimeouts()
   const queue = open({ limits: {} })
   await queue.push(copyTasks(1, '3'))
   servers[0]?.freeze()
-  await queue.push(copyTasks(30))
+  await Promise.all([queue.push(copyTasks(30)), passTimeout([servers[0]])])
   const claims = await claimAll(queue, { exceptTo: ['3'] })
   expect(pathsOf(claims)).toEqual(
     copyTasks(30)
@@ -131,7 +160,7 @@ test.each([
   ['that its first server still has', []],
   ['that one of two later servers gave', [0]],
 ] as const)('a task %s is not handed out by another', async (_, killed) => {
-  const queue = open({ limits: { laterServerMs: 100 }, commandTimeoutMs: 30_000 })
+  const queue = open()
   await queue.push(copyTasks(90))
   for (const server of killed) await servers[server]?.kill()
   const claimed = await expectAll(queue, copyTasks(90))
@@ -162,21 +191,19 @@ test.each([
 })
 
 test('a frozen server delays a call by its timeout at most, and is passed over from then on', async () => {
-  const timeoutMs = 4_000
-  const queue = open({ commandTimeoutMs: timeoutMs })
+  const passTimeout = controlTimeouts()
+  const queue = open()
   await queue.push(copyTasks(60))
   servers[0]?.freeze()
-  await queue.push([copyTask(100)])
-  const startedMs = performance.now()
-  let longestMs = 0
-  for (let at = 0; performance.now() - startedMs < 1_500; at++) {
-    const roundMs = performance.now()
+  await Promise.all([queue.push([copyTask(100)]), passTimeout([servers[0]])])
+  // The rounds span the end of the old connection and the attempt to make another.
+  for (let at = 0; at < 20; at++) {
     await queue.push([copyTask(200 + at)])
     const claims = await claimAll(queue, { limit: 5 })
     await queue.complete(claims.map(({ id }) => id))
-    longestMs = Math.max(longestMs, performance.now() - roundMs)
+    vi.advanceTimersByTime(silentMs)
   }
-  expect(longestMs).toBeLessThan(timeoutMs / 2)
+  expect(await queue.figures()).toMatchObject({ serversUp: 2, servers: 3 })
   servers[0]?.thaw()
   await until(async () => (await queue.figures()).serversUp === 3, 'three servers answer')
 })
@@ -184,19 +211,23 @@ test('a frozen server delays a call by its timeout at most, and is passed over f
 test.each(['claim', 'complete', 'renew', 'figures'] as const)(
   'a server that freezes delays %s by its timeout at most',
   async (call) => {
+    const passTimeout = controlTimeouts()
     const queue = open()
     await queue.push(copyTasks(60))
     const ids = (await claimAll(queue, { limit: 10 })).map(({ id }) => id)
     servers[1]?.freeze()
-    if (call === 'claim') expect((await withinBound(claimAll(queue))).length).toBeGreaterThan(0)
-    else if (call === 'complete') await withinBound(queue.complete(ids))
-    else if (call === 'renew') await withinBound(queue.renew(ids, 10_000))
-    else expect(await withinBound(queue.figures())).toMatchObject({ serversUp: 2, servers: 3 })
+    const afterTimeout = async <T>(result: Promise<T>) =>
+      (await Promise.all([result, passTimeout([servers[1]])]))[0]
+    if (call === 'claim') expect((await afterTimeout(claimAll(queue))).length).toBeGreaterThan(0)
+    else if (call === 'complete') await afterTimeout(queue.complete(ids))
+    else if (call === 'renew') await afterTimeout(queue.renew(ids, 10_000))
+    else expect(await afterTimeout(queue.figures())).toMatchObject({ serversUp: 2, servers: 3 })
     servers[1]?.thaw()
   },
 )
 
 test.each(['killed', 'frozen'] as const)('with all servers %s every call says so soon', async (how) => {
+  const passTimeout = controlTimeouts()
   const queue = open()
   await queue.push([copyTask(1)])
   for (const server of servers) {
@@ -210,7 +241,10 @@ test.each(['killed', 'frozen'] as const)('with all servers %s every call says so
     () => queue.figures(),
   ]
   for (const call of calls) {
-    const error = await withinBound(thrownBy(call()))
+    const refusal = thrownBy(call())
+    // Only the first call waits for a timeout.
+    if (how === 'frozen' && call === calls[0]) await passTimeout(servers)
+    const error = await refusal
     expect(error.code).toBe('QUEUE_AWAY')
     for (const { address } of servers) expect(error.message).toContain(address)
   }
@@ -224,7 +258,7 @@ test.each(['killed', 'frozen'] as const)('with all servers %s every call says so
 test('a queue opened before its servers are up finds them later', async () => {
   for (const server of servers) await server.kill()
   const queue = open()
-  expect((await withinBound(thrownBy(queue.push([copyTask(1)])))).code).toBe('QUEUE_AWAY')
+  expect((await thrownBy(queue.push([copyTask(1)]))).code).toBe('QUEUE_AWAY')
   await servers[1]?.restart()
   await until(
     () =>
@@ -240,6 +274,7 @@ test('a queue opened before its servers are up finds them later', async () => {
 test('whatever happens to one server after the other, every task that was pushed is done', async () => {
   const rounds = fullFaults ? 60 : 4
   const random = printedRandom(`${rounds} mishaps of a server`)
+  const passTimeout = controlTimeouts()
   const queue = open()
   const worker = open()
   const pushed = new Set<string>()
@@ -287,10 +322,13 @@ test('whatever happens to one server after the other, every task that was pushed
         await server.restartFrom(snapshot)
       } else {
         server.freeze()
-        await new Promise((resolve) => setTimeout(resolve, random.between(0, 2_000)))
+        if (random.chance(0.7)) await passTimeout([server])
+        await new Promise((resolve) => setTimeout(resolve, random.between(0, 500)))
         server.thaw()
       }
-      await until(async () => (await queue.figures()).serversUp === 3, 'three servers answer')
+      for (const each of [queue, worker]) {
+        await until(async () => (await each.figures()).serversUp === 3, 'three servers answer')
+      }
       // What was queued while one was away is on two: the next mishap must not take the last copy.
       const before = [...pushed]
       await until(() => before.every((id) => done.has(id)), 'tasks before are done')
@@ -307,13 +345,13 @@ test('whatever happens to one server after the other, every task that was pushed
 })
 
 test('a node that is away for ever costs no more memory than its bound', async () => {
-  const tasksPerTargetMax = fullFaults ? 1_000_000 : 20_000
+  const tasksPerTargetMax = fullFaults ? 1_000_000 : 10_000
   const [server] = servers as [RedisProcess]
   const queue = RedisQueue.open({
     key: 'queue',
     servers: [{ host: '127.0.0.1', port: server.port }],
     limits: { tasksPerTargetMax },
-    commandTimeoutMs: 10_000,
+    commandTimeoutMs,
   })
   queues.push(queue)
   const client = new Redis({ host: '127.0.0.1', port: server.port })

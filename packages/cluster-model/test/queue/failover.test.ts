@@ -11,6 +11,8 @@ const servers = new TestServers(2)
 test('after a failover the queue finds the new primary', async () => {
   const [primary, replica] = [servers.client(0), servers.client(1)]
   const [primaryPort = 0, replicaPort = 0] = servers.addresses.map(({ port }) => port)
+  // By default a primary waits five seconds for more replicas before the first sync.
+  await primary.config('SET', 'repl-diskless-sync-delay', 0)
   await replica.replicaof('127.0.0.1', primaryPort)
   await until(async () => (await replica.info('replication')).includes('link_status:up'), 'it follows')
   let target = primaryPort
@@ -27,13 +29,11 @@ test('after a failover the queue finds the new primary', async () => {
   })
   target = replicaPort
   await expect
-    .poll(
-      () =>
-        queue.push([copyTask(2)]).then(
-          () => 'taken',
-          () => 'refused',
-        ),
-      { timeout: 60_000 },
+    .poll(() =>
+      queue.push([copyTask(2)]).then(
+        () => 'taken',
+        () => 'refused',
+      ),
     )
     .toBe('taken')
   expect(await claimSoon(queue, 2)).toHaveLength(2)

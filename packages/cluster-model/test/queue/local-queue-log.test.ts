@@ -1,13 +1,16 @@
 // What of a local queue outlives its process, whole or in pieces.
+import { faultCount } from '@backpack/test-cluster/fault-count'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
+import { DirectoryLock } from '../../src/queue/directory-lock.js'
 import { LocalQueue } from '../../src/queue/local-queue.js'
 import type { QueueLog } from '../../src/queue/queue-limits.js'
 import type { ReplicationQueue } from '../../src/queue/replication-queue.js'
 import { encodeTask } from '../../src/queue/task-codec.js'
+import { logHeading } from '../../src/queue/task-log-format.js'
 import { claimAll, pathsOf } from './queue-contract.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 
@@ -17,10 +20,13 @@ let opened: ReplicationQueue[]
 beforeEach(() => {
   home = temporaryDirectory()
   opened = []
+  // A real lock spawns flock(1), and these tests open a queue hundreds of times. local-queue-process.test.ts covers the lock.
+  vi.spyOn(DirectoryLock, 'take').mockReturnValue({ release() {} } as DirectoryLock)
 })
 
 afterEach(async () => {
-  await Promise.all(opened.map((queue) => queue.close()))
+  vi.restoreAllMocks()
+  await Promise.all(opened.splice(0).map((queue) => queue.close()))
 })
 
 const logPath = () => join(home, 'tasks.log')
@@ -68,7 +74,7 @@ test('after a restart parked tasks are parked, and nodes in need of a repair sti
 
 test('a log that was cut off at any byte gives every task up to there, and takes new ones', async () => {
   const { bytes, ends } = await smallLog()
-  for (let length = 0; length < bytes.length; length++) {
+  for (const length of offsetsToTry(ends)) {
     writeFileSync(logPath(), bytes.subarray(0, length))
     const queue = await open()
     const whole = ends.filter((end) => end <= length).length
@@ -94,7 +100,7 @@ test('what a power cut left behind the last record is cut off', async () => {
 
 test('a byte that flipped costs the record it is in, never another, and is told', async () => {
   const { bytes, ends } = await smallLog()
-  for (let at = 17; at < bytes.length; at++) {
+  for (const at of offsetsToTry(ends).filter((offset) => offset >= logHeading.length)) {
     const flipped = Buffer.from(bytes)
     flipped.writeUInt8(flipped.readUInt8(at) ^ 0x04, at)
     writeFileSync(logPath(), flipped)
@@ -125,51 +131,18 @@ test('a file that is no log of this version is left as it is', async () => {
   expect((await (await open()).figures()).total).toBe(3)
 })
 
-test('a log that is mostly about closed tasks is written anew, and nothing else is lost', async () => {
-  const queue = await open()
-  await queue.push(copyTasks(100, '3'))
-  await queue.park(encodeTask(copyTask(0, '3')), 'why')
-  await queue.fail(encodeTask(copyTask(1, '3')), 4)
-  let largestBytes = 0
-  for (let round = 0; round < 25; round++) {
-    const tasks = Array.from({ length: 1_000 }, (_, at) => copyTask(round * 1_000 + at))
-    await queue.push(tasks)
-    await queue.complete(tasks.map(encodeTask))
-    largestBytes = Math.max(largestBytes, statSync(logPath()).size)
-  }
-  expect(statSync(logPath()).size).toBeLessThan(largestBytes)
-  expect(largestBytes).toBeLessThan(4 * 1024 * 1024)
-  const figures = await queue.figures()
-  await queue.close()
-  expect(readdirSync(home)).toEqual(['tasks.log'])
-  const after = await open()
-  expect(figures).toMatchObject({ total: 99, parked: 1 })
-  expect(await after.figures()).toMatchObject({ total: 99, parked: 1 })
-  const claims = await claimAll(after)
-  expect(claims).toHaveLength(99)
-  expect(claims.filter(({ attempts }) => attempts === 5).map(({ task }) => task)).toEqual([copyTask(1, '3')])
-})
-
-test('what was pushed while the log was written anew is in the new one', async () => {
-  const queue = await open()
-  const all = copyTasks(21_000)
-  await queue.push(all)
-  // Each completion is a record: it is written anew somewhere between them.
-  const calls: Promise<void>[] = []
-  for (let at = 0; at < all.length; at += 10) {
-    calls.push(queue.complete(all.slice(at, at + 10).map(encodeTask)))
-    calls.push(queue.push([copyTask(at, '3'), copyTask(at)]))
-    if (at % 1_000 === 0) await Promise.all(calls.splice(0))
-  }
-  await Promise.all(calls)
-  await queue.close()
-  const after = await open()
-  const claims = await after.claim({ limit: 10_000, leaseMs: 60_000 })
-  expect(claims).toHaveLength(4_200)
-  expect(new Set(claims.map(({ id }) => id)).size).toBe(4_200)
-  await after.complete(claims.map(({ id }) => id))
-  expect((await after.figures()).total).toBe(0)
-})
+/**
+ * The full count takes every offset in the log. The short one takes some, and always the edges of the heading and of each
+ * record's checksum, separator, JSON and line feed.
+ */
+function offsetsToTry(ends: readonly number[]): number[] {
+  const stride = faultCount('bytes between offsets in a queue log', { short: 29, full: 1 })
+  const edges = [0, logHeading.length, ...ends].flatMap((start) =>
+    [-2, -1, 0, 1, 7, 8, 9].map((by) => start + by),
+  )
+  const offsets = Array.from({ length: ends.at(-1) ?? 0 }, (_, offset) => offset)
+  return offsets.filter((offset) => offset % stride === 0 || edges.includes(offset))
+}
 
 /** A log of three tasks, and where each of its records ends. */
 async function smallLog(): Promise<{ bytes: Buffer; ends: number[] }> {

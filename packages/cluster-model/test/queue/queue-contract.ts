@@ -14,10 +14,13 @@ export interface QueueHome {
   open(limits: QueueLimitOptions): Promise<readonly [ReplicationQueue, ReplicationQueue]>
 }
 
-const shortLimits = { laterServerMs: 200, backoffFirstMs: 40, backoffMostMs: 80 }
-const longMs = 60_000
+const longMs = 600_000
+/** Copies that are due on later servers use up the rounds of a small claim, so a test asks for them where they matter. */
+const defaultLimits = { laterServerMs: longMs, backoffFirstMs: 40, backoffMostMs: 80 }
 /** To be waited for. It may end before the next call comes: what is to be seen while it lasts takes longMs. */
-const shortMs = 300
+const shortMs = 40
+/** All three servers have had their turn within 2 * shortMs. */
+const quickTurns = { laterServerMs: shortMs / 4 }
 
 export function testQueueContract(name: string, home: QueueHome): void {
   const opened: ReplicationQueue[] = []
@@ -25,7 +28,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
   async function open(
     limits: QueueLimitOptions = {},
   ): Promise<readonly [ReplicationQueue, ReplicationQueue]> {
-    const queues = await home.open({ ...shortLimits, ...limits })
+    const queues = await home.open({ ...defaultLimits, ...limits })
     opened.push(...queues)
     return queues
   }
@@ -74,7 +77,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
     })
 
     test('a task that was completed never comes again', async () => {
-      const [queue, other] = await open({ laterServerMs: 100 })
+      const [queue, other] = await open(quickTurns)
       await queue.push([copyTask(1)])
       const [claim] = await claimAll(queue, { leaseMs: shortMs })
       await other.complete([claim?.id ?? ''])
@@ -145,7 +148,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
     })
 
     test('a lease that is renewed holds on', async () => {
-      const [queue, other] = await open({ laterServerMs: 50 })
+      const [queue, other] = await open(quickTurns)
       await queue.push([copyTask(1)])
       const [claim] = await claimAll(queue, { leaseMs: shortMs })
       await queue.renew([claim?.id ?? ''], longMs)
@@ -206,7 +209,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
     })
 
     test('a parked task is set aside with its reason until it is retried', async () => {
-      const [queue, other] = await open({ laterServerMs: 50 })
+      const [queue, other] = await open(quickTurns)
       await queue.push([copyTask(1)])
       const [claim] = await claimAll(queue)
       await queue.fail(claim?.id ?? '', 4)
@@ -217,7 +220,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(parked).toMatchObject({ id: claim?.id, task: copyTask(1), reason: 'no source has it' })
       expect(Math.abs((parked?.parkedAtMs ?? 0) - Date.now())).toBeLessThan(longMs)
       await queue.push([copyTask(2)])
-      await waitForAge(queue, 200)
+      await waitForAge(queue, 2 * shortMs)
       expect(pathsOf(await claimAll(queue))).toEqual(['/photos/2.jpg'])
 
       expect(await other.retry()).toBe(1)
@@ -287,11 +290,11 @@ export function testQueueContract(name: string, home: QueueHome): void {
     })
 
     test('a node that has failed too long needs a repair at its next task', async () => {
-      const [queue, other] = await open({ failingMsMax: 100 })
+      const [queue, other] = await open({ failingMsMax: shortMs })
       await queue.markTarget('2', 'failing')
       // Younger than the failure, by the clock of the queue.
       await queue.push([copyTask(1, '3')])
-      await waitForAge(queue, 150)
+      await waitForAge(queue, 2 * shortMs)
       await other.markTarget('2', 'failing')
       expect((await queue.figures()).needsRepair).toEqual({})
       await queue.push([copyTask(2)])
@@ -312,11 +315,11 @@ export function testQueueContract(name: string, home: QueueHome): void {
       ['is said to answer', (queue: ReplicationQueue) => queue.markTarget('2', 'answering')],
       ['has had a task done', (queue: ReplicationQueue) => queue.complete([encodeTask(copyTask(7))])],
     ])('a node that failed and %s needs no repair', async (_, answer) => {
-      const [queue, other] = await open({ failingMsMax: 100 })
-      await queue.push([copyTask(1)])
+      const [queue, other] = await open({ failingMsMax: shortMs })
       await queue.markTarget('2', 'failing')
+      await queue.push([copyTask(1, '3')])
       await answer(other)
-      await waitForAge(queue, 150)
+      await waitForAge(queue, 2 * shortMs)
       await queue.push([copyTask(2)])
       const { needsRepair, total } = await queue.figures()
       expect({ needsRepair, total }).toEqual({ needsRepair: {}, total: 2 })
@@ -362,15 +365,14 @@ export function testQueueContract(name: string, home: QueueHome): void {
     test('two that claim at once never hold one task together', async () => {
       const random = printedRandom(`${name}: claims at once`)
       const [one, two] = await open({ laterServerMs: 30, backoffFirstMs: 5, backoffMostMs: 20 })
-      const count = 300
+      const count = 120
       const tasks = Array.from({ length: count }, (_, at) => copyTask(at, String(random.between(2, 5))))
       const left = new Set(tasks.map(encodeTask))
       const held = new Set<string>()
       /** From here on it may come again: servers close a task one after the other. */
       const closed = new Set<string>()
-      const push = async (queue: ReplicationQueue) => {
-        for (let from = 0; from < count; from += 25) await queue.push(tasks.slice(from, from + 25))
-      }
+      // Before the first claim: a task that has not reached all servers yet may be handed out twice.
+      await one.push(tasks)
       const work = async (queue: ReplicationQueue) => {
         while (left.size > 0) {
           const claims = await claimAll(queue, { limit: random.between(1, 12) })
@@ -391,7 +393,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
           }
         }
       }
-      await Promise.all([push(one), work(one), work(one), work(two), work(two)])
+      await Promise.all([work(one), work(one), work(two), work(two)])
       expect((await one.figures()).total).toBe(0)
     })
 

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { Order, Reply } from './queue-child.js'
 
+let main: string | undefined
+
 export class QueueProcess {
   readonly #process: LineProcess
 
@@ -20,7 +22,7 @@ export class QueueProcess {
     { fileBytesMax }: { fileBytesMax?: number } = {},
   ): Promise<QueueProcess> {
     const limit = fileBytesMax === undefined ? '' : `ulimit -S -f ${Math.ceil(fileBytesMax / 1024)}; `
-    const main = bundleSource(join(import.meta.dirname, 'queue-child.ts'))
+    main ??= bundleSource(join(import.meta.dirname, 'queue-child.ts'))
     const args = ['-c', `${limit}exec "$@"`, 'bash', process.execPath, main]
     const child = new QueueProcess(new LineProcess('bash', args))
     onTestFinished(() => child.kill())

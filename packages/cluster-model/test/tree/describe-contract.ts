@@ -1,5 +1,5 @@
 import { type TreeKind, useTreeHome } from '../tree-homes.js'
-import { describeClosing, describeEphemerals } from './lifetime-contract.js'
+import { describeClosing, describeEphemerals, describeKilledProcess } from './lifetime-contract.js'
 import { describeNodes, describeRaces } from './tree-contract.js'
 import { describeTurns, describeWatches } from './watch-contract.js'
 
@@ -12,4 +12,6 @@ export function describeContract(kind: TreeKind): void {
   describeWatches(home)
   describeClosing(home)
   describeTurns(home)
+  // For ZooKeeper this is in zookeeper-model.slow.test.ts.
+  if (kind === 'file') describeKilledProcess(home)
 }

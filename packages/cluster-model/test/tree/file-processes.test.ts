@@ -13,6 +13,8 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { FileTree } from '../../src/tree/file-tree.js'
+import { operationMs } from '../../src/tree/tree-rules.js'
+import { freezeClock } from '../freeze-clock.js'
 import { bytes, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
 
@@ -87,10 +89,10 @@ test('a process in another container keeps its lock and its nodes as long as it 
   touch([...filesOf('owner'), ...filesOf('lock'), ...filesOf('writer')], new Date(0))
   const tree = await open()
   expect(await tree.get('/turn')).toMatchObject({ ephemeral: 'foreign' })
-  await expect(tree.create('/queue', bytes(''))).rejects.toMatchObject({
-    code: 'TREE_AWAY',
-    details: { pid: child.pid },
-  })
+  const clock = freezeClock()
+  const refused = tree.create('/queue', bytes(''))
+  clock.advance(operationMs)
+  await expect(refused).rejects.toMatchObject({ code: 'TREE_AWAY', details: { pid: child.pid } })
   await child.kill()
   touch([...filesOf('owner'), ...filesOf('lock'), ...filesOf('writer')], new Date())
   const next = await open()

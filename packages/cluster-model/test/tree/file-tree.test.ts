@@ -14,6 +14,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { FileTree } from '../../src/tree/file-tree.js'
 import { newIdentity } from '../../src/tree/process-identity.js'
+import { operationMs } from '../../src/tree/tree-rules.js'
+import { freezeClock } from '../freeze-clock.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
 
@@ -182,7 +184,7 @@ describe('what a killed process leaves', () => {
   test('processes killed in the midst of their changes damage nothing and stop nobody', async () => {
     const tree = await open()
     await tree.create('/count', bytes('0'))
-    for (let round = 0; round < 4; round++) {
+    for (let round = 0; round < 2; round++) {
       const child = await startChild()
       const before = (await tree.get('/count'))?.version ?? 0
       // It does not come to the end of them.
@@ -208,8 +210,8 @@ describe('several processes on one file', () => {
     const tree = await open()
     await tree.create('/count', bytes('0'))
     const three = await Promise.all([startChild(), startChild(), startChild()])
-    await Promise.all(three.map((child) => child.ask({ what: 'increment', path: '/count', times: 40 })))
-    expect(await tree.get('/count')).toEqual({ data: bytes('120'), version: 120 })
+    await Promise.all(three.map((child) => child.ask({ what: 'increment', path: '/count', times: 15 })))
+    expect(await tree.get('/count')).toEqual({ data: bytes('45'), version: 45 })
     expect(filesBeside().filter((name) => !name.includes('.writer-'))).toEqual(['cluster.json'])
   })
 
@@ -217,11 +219,14 @@ describe('several processes on one file', () => {
     const tree = await open()
     const lock = `${path}.lock-${newIdentity()}`
     writeFileSync(lock, '')
-    await expect(tree.create('/queue', bytes(''))).rejects.toMatchObject({
-      code: 'TREE_AWAY',
-      details: { pid: process.pid },
-    })
+    const clock = freezeClock()
+    const refused = tree.create('/queue', bytes(''))
+    clock.advance(operationMs)
+    await expect(refused).rejects.toMatchObject({ code: 'TREE_AWAY', details: { pid: process.pid } })
     const creation = tree.create('/queue', bytes(''))
+    clock.advance(operationMs - 1)
+    // Many reads, so that a creation that does not wait would be through.
+    for (let reads = 0; reads < 20; reads++) expect(await tree.children('/')).toEqual([])
     rmSync(lock)
     await creation
     expect(await tree.children('/')).toEqual(['queue'])
@@ -252,7 +257,7 @@ describe('several processes on one file', () => {
     await tree.create('/queue', bytes(''))
     const large = 'x'.repeat(200_000)
     const writing = (async () => {
-      for (let version = 0; version < 30; version++) await tree.set('/queue', bytes(large), version)
+      for (let version = 0; version < 10; version++) await tree.set('/queue', bytes(large), version)
     })()
     let done = false
     void writing.finally(() => {

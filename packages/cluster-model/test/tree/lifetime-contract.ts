@@ -2,6 +2,7 @@
 import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
+import { keepNode } from '../../src/tree/keep-node.js'
 import type { TreeHome } from '../tree-homes.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
@@ -26,24 +27,32 @@ export function describeEphemerals(home: TreeHome): void {
       await tree.create('/fleeting', bytes(''), { ephemeral: true })
       await expect(tree.create('/fleeting/child', bytes(''))).rejects.toThrow(TypeError)
     })
+  })
+}
 
-    test('an ephemeral node of a process that was killed goes, and whoever watches is told', async () => {
-      const tree = await home.open()
-      const child = await TreeProcess.start(home.address)
-      await child.create('/lasting', 'x')
-      await child.create('/fleeting', 'y', { ephemeral: true })
-      expect(await textOf(tree, '/fleeting')).toBe('y')
-      const node = counter()
-      const root = counter()
-      tree.watchNode('/fleeting', node.tell)
-      tree.watchChildren('/', root.tell)
-      await tree.get('/fleeting')
-      await child.kill()
-      await until(() => node.told > 0 && root.told > 0, 'the watches are told')
-      expect(await tree.children('/')).toEqual(['lasting'])
-      await tree.create('/fleeting', bytes('z'))
-      expect(await textOf(tree, '/fleeting')).toBe('z')
-    })
+/** Apart from the rest, because ZooKeeper needs a whole session timeout to notice. */
+export function describeKilledProcess(home: TreeHome): void {
+  test('a process that was killed loses its ephemeral nodes: whoever watches is told, and its turn goes to the next', async () => {
+    const tree = await home.open()
+    const child = await TreeProcess.start(home.address)
+    await child.create('/lasting', 'x')
+    await child.create('/fleeting', 'y', { ephemeral: true })
+    await child.takeTurn('/turn')
+    const turn = keepNode(tree, '/turn', bytes('next'))
+    await turn.tried()
+    expect(turn.held()).toBe(false)
+    expect(await textOf(tree, '/fleeting')).toBe('y')
+    const node = counter()
+    const root = counter()
+    tree.watchNode('/fleeting', node.tell)
+    tree.watchChildren('/', root.tell)
+    await tree.get('/fleeting')
+    await child.kill()
+    await until(() => node.told > 0 && root.told > 0, 'the watches are told')
+    await until(() => turn.held(), 'the next holds the turn')
+    expect(await tree.children('/')).toEqual(['lasting', 'turn'])
+    await tree.create('/fleeting', bytes('z'))
+    expect(await textOf(tree, '/fleeting')).toBe('z')
   })
 }
 

@@ -54,15 +54,17 @@ function standIns(): number {
 }
 
 test('the number of the socket is held while the link is lost, and nothing after that', async () => {
+  // Trees of earlier files in this process may hold some.
+  const before = standIns()
   const tree = await openAndLose()
-  expect(standIns()).toBeGreaterThan(0)
+  expect(standIns()).toBeGreaterThan(before)
   await comeBack(tree)
-  expect(standIns()).toBe(0)
+  expect(standIns()).toBe(before)
   zooKeeper.proxy.cut({ refuse: true })
   await until(() => tree.state === 'away', 'the loss is noticed')
-  expect(standIns()).toBeGreaterThan(0)
+  expect(standIns()).toBeGreaterThan(before)
   await tree.close()
-  expect(standIns()).toBe(0)
+  expect(standIns()).toBe(before)
 })
 
 test('sockets that are opened after a link was lost are heard once it is back', async () => {

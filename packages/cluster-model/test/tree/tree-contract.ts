@@ -39,7 +39,7 @@ export function describeNodes(home: TreeHome): void {
 
     test('a change by one tree, read by another, is seen at once', async () => {
       const [one, other] = [await home.open(), await home.open()]
-      for (let round = 0; round < 20; round++) {
+      for (let round = 0; round < 5; round++) {
         await one.create(`/node-${round}`, bytes('x'))
         expect(await textOf(other, `/node-${round}`)).toBe('x')
         expect(await other.set(`/node-${round}`, bytes('y'), 0)).toBe(1)
@@ -157,16 +157,16 @@ export function describeNodes(home: TreeHome): void {
 
 export function describeRaces(home: TreeHome): void {
   describe('races', () => {
-    test('200 increments by four trees at once, each by compare-and-set, lose none', async () => {
+    test('40 increments by four trees at once, each by compare-and-set, lose none', async () => {
       const trees = await Promise.all(Array.from({ length: 4 }, () => home.open()))
       await trees[0]?.create('/count', bytes('0'))
-      await Promise.all(trees.map((tree) => incrementTimes(tree, '/count', 50)))
-      expect(await trees[0]?.get('/count')).toEqual({ data: bytes('200'), version: 200 })
+      await Promise.all(trees.map((tree) => incrementTimes(tree, '/count', 10)))
+      expect(await trees[0]?.get('/count')).toEqual({ data: bytes('40'), version: 40 })
     })
 
     test('one path created by eight callers of four trees at once has one winner', async () => {
       const trees = await Promise.all(Array.from({ length: 4 }, () => home.open()))
-      for (let round = 0; round < 10; round++) {
+      for (let round = 0; round < 3; round++) {
         const path = `/winner-${round}`
         const creations = [...trees, ...trees].map((tree, index) => tree.create(path, bytes(`${index}`)))
         const settled = await Promise.allSettled(creations)

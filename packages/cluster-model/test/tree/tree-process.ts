@@ -6,10 +6,15 @@ import { onTestFinished } from 'vitest'
 import type { TreeAddress } from '../../src/tree/open-tree.js'
 import type { Order, Reply } from './tree-child.js'
 
+let main: string | undefined
+
+function bundledChild(): string {
+  main ??= bundleSource(join(import.meta.dirname, 'tree-child.ts'))
+  return main
+}
+
 export class TreeProcess {
-  readonly #process = new LineProcess(process.execPath, [
-    bundleSource(join(import.meta.dirname, 'tree-child.ts')),
-  ])
+  readonly #process = new LineProcess(process.execPath, [bundledChild()])
 
   /** Resolves once its tree is open. Killed when the test ends, if it still runs; it also ends when this process does. */
   static async start(address: TreeAddress, options: object = {}): Promise<TreeProcess> {

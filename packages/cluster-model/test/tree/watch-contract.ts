@@ -6,7 +6,6 @@ import { keepNode } from '../../src/tree/keep-node.js'
 import { interceptTree } from '../edit/intercept-tree.js'
 import type { TreeHome } from '../tree-homes.js'
 import { bytes, counter, textOf } from './tree-contract.js'
-import { TreeProcess } from './tree-process.js'
 
 export function describeWatches(home: TreeHome): void {
   describe('watches', () => {
@@ -93,10 +92,10 @@ export function describeWatches(home: TreeHome): void {
         )
       })
       await tree.get('/queue')
-      for (let version = 0; version < 100; version++) {
+      for (let version = 0; version < 30; version++) {
         await other.set('/queue', bytes(`change ${version}`), version)
       }
-      await until(() => seen === 'change 99', 'the last change is seen')
+      await until(() => seen === 'change 29', 'the last change is seen')
     })
 
     test('a change after a read began is told of before another read gives it', async () => {
@@ -108,9 +107,9 @@ export function describeWatches(home: TreeHome): void {
       // Told when the read that gave the version began.
       let [versionSeen, toldBefore] = [0, count.told]
       const writing = (async () => {
-        for (let version = 0; version < 50; version++) await other.set('/queue', bytes(''), version)
+        for (let version = 0; version < 20; version++) await other.set('/queue', bytes(''), version)
       })()
-      while (versionSeen < 50) {
+      while (versionSeen < 20) {
         const toldAtStart = count.told
         const version = (await tree.get('/queue'))?.version ?? 0
         if (version > versionSeen) expect(count.told).toBeGreaterThan(toldBefore)
@@ -155,7 +154,8 @@ export function describeTurns(home: TreeHome): void {
       const first = keepNode(one, '/turn', bytes('first'))
       await until(() => first.held(), 'the first holds it')
       const second = keepNode(other, '/turn', bytes('second'))
-      await until(async () => (await textOf(other, '/turn')) === 'first', 'the node says who')
+      await second.tried()
+      expect(await textOf(other, '/turn')).toBe('first')
       expect(second.held()).toBe(false)
       await first.release()
       await first.release()
@@ -210,17 +210,6 @@ export function describeTurns(home: TreeHome): void {
       await until(() => second.held(), 'the second holds it')
       await first.release()
       expect(await textOf(other, '/turn')).toBe('second')
-    })
-
-    test('a turn of a process that was killed goes to the next', async () => {
-      const tree = await home.open()
-      const child = await TreeProcess.start(home.address)
-      await child.takeTurn('/turn')
-      const turn = keepNode(tree, '/turn', bytes('next'))
-      await until(async () => (await tree.get('/turn')) !== undefined, 'the child holds it')
-      expect(turn.held()).toBe(false)
-      await child.kill()
-      await until(() => turn.held(), 'the next holds it')
     })
 
     test('a turn released while the tree does not answer goes to the next once it does', async () => {

@@ -28,25 +28,28 @@ test('three trees of three servers, the leader killed, go on: sets are kept, the
     if (leader === undefined) throw new Error('There is no leader')
     let version = 0
     const increment = async () => {
-      try {
-        version = await tree.set('/count', bytes(String(version + 1)), version)
-      } catch (error) {
-        expect(error).toMatchObject({ code: 'TREE_AWAY' })
-        return false
-      }
-      return true
+      version = await tree.set('/count', bytes(String(version + 1)), version)
     }
-    for (let round = 0; round < 20; round++) expect(await increment()).toBe(true)
+    for (let round = 0; round < 20; round++) await increment()
     await ensemble.kill(leader)
-    await until(increment, 'sets go on')
-    for (let round = 0; round < 20; round++) expect(await increment()).toBe(true)
+    try {
+      await increment()
+    } catch (error) {
+      // The election took longer than a call may. The set was made once or not at all.
+      expect(error).toMatchObject({ code: 'TREE_AWAY' })
+      const acknowledged = version
+      await until(async () => {
+        version = (await tree.get('/count'))?.version ?? -1
+        return true
+      }, 'the tree is back')
+      expect([acknowledged, acknowledged + 1]).toContain(version)
+    }
+    for (let round = 0; round < 20; round++) await increment()
     await until(() => trees.every(({ state }) => state === 'connected'), 'all are connected')
-    // One that was not answered may have been made: then it was made once, and said so at the next.
     expect(await tree.get('/count')).toEqual({ data: bytes(String(version)), version })
     await other.create('/other', bytes('x'))
     await until(async () => (await textOf(tree, '/other')) === 'x', 'the others see it')
     await until(() => turns.filter((turn) => turn.held()).length === 1, 'one has the turn')
-    await ensemble.restart(leader)
   } finally {
     await Promise.all(trees.map((tree) => tree.close()))
   }

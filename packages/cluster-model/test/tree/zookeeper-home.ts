@@ -84,7 +84,7 @@ export function useZooKeeper(): ZooKeeperHome {
 }
 
 /** Of a session that has ended by itself meanwhile there is nothing to take over. */
-export async function takeOverAndClose(
+async function takeOverAndClose(
   servers: string,
   { id, password }: { readonly id: string; readonly password: string },
 ): Promise<void> {

@@ -1,5 +1,6 @@
 import { until } from '@backpack/test-cluster/until'
-import { describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test } from 'vitest'
+import { freezeClock } from '../freeze-clock.js'
 import { bytes, textOf } from './tree-contract.js'
 import { isStopped, lastingSessionMs, useZooKeeper } from './zookeeper-home.js'
 
@@ -7,6 +8,9 @@ const zooKeeper = useZooKeeper()
 const openThroughProxy = () => zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
 
 describe('a change whose answer is lost', () => {
+  // Otherwise a change gives up when a busy machine needs more than three seconds to reconnect.
+  beforeEach(() => void freezeClock())
+
   for (const lose of ['request', 'answer'] as const) {
     test(`a set is made once, the ${lose} lost`, async () => {
       const tree = await openThroughProxy()

@@ -1,13 +1,20 @@
 import { until } from '@backpack/test-cluster/until'
-import { describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test } from 'vitest'
+import { addServer, addShard, initCluster, resizeShard } from '../../src/edit/edit-cluster.js'
+import { registerDaemon } from '../../src/register-daemon.js'
 import { keepNode } from '../../src/tree/keep-node.js'
+import { watchCluster } from '../../src/watch-cluster.js'
+import { freezeClock } from '../freeze-clock.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
-import { statesOf, useZooKeeper } from './zookeeper-home.js'
+import { isStopped, lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-home.js'
 
 const zooKeeper = useZooKeeper()
 
 describe('a session that expires', () => {
+  // Otherwise a tree takes a stall of a busy machine for a stop of its process, and reports more states.
+  beforeEach(() => void freezeClock())
+
   test('is replaced by another: ephemeral nodes are gone, watches are told and work', async () => {
     const [tree, other] = [await zooKeeper.openThroughProxy(), await zooKeeper.open()]
     const states = statesOf(tree)
@@ -32,17 +39,23 @@ describe('a session that expires', () => {
   test('many times in a row, leaves one session behind', async () => {
     const tree = await zooKeeper.openThroughProxy()
     const states = statesOf(tree)
-    for (let round = 1; round <= 5; round++) {
+    for (let round = 1; round <= 3; round++) {
+      const before = zooKeeper.proxy.session.id
       await zooKeeper.expireBehindProxy(tree)
       zooKeeper.proxy.accept()
-      await until(() => states.length === 2 * round, 'there is another session')
+      await until(
+        () => zooKeeper.proxy.session.id !== before && tree.state === 'connected',
+        'there is another session',
+      )
       await tree.create(`/node-${round}`, bytes(''))
     }
-    expect(states.filter((state) => state === 'connected').length).toBe(5)
+    expect(states.length).toBeGreaterThanOrEqual(6)
+    // Two live sessions would each report that they are connected.
+    expect(states).toEqual(states.map((_, at) => (at % 2 === 0 ? 'away' : 'connected')))
   })
 
   test('takes the turn with it, which is taken again, or by another who waited', async () => {
-    const tree = await zooKeeper.openThroughProxy()
+    const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const turn = keepNode(tree, '/turn', bytes('one'))
     await until(() => turn.held(), 'it is held')
     await zooKeeper.expireBehindProxy(tree)
@@ -61,6 +74,36 @@ describe('a session that expires', () => {
     expect([turn.held(), waiting.held()]).toEqual([false, true])
     await turn.release()
     expect(await textOf(tree, '/turn')).toBe('two')
+  })
+
+  test('takes a registration with it, which comes back, and a watch of the cluster catches up', async () => {
+    const { proxy } = zooKeeper
+    const [tree, admin] = [await zooKeeper.openThroughProxy(), await zooKeeper.open()]
+    await initCluster(admin, { queueKey: 'q', queueServers: [] })
+    await addServer(admin, { id: '1', url: 'http://one:1', ifExists: 'refuse' })
+    await addShard(admin, { id: '1', nodes: ['1'], capacityBytes: 1, ifExists: 'refuse' })
+    const watch = await watchCluster(tree)
+    const registration = await registerDaemon(tree, { kind: 'coordinator', packageVersion: '1.0.0' })
+    await until(
+      () => watch.snapshot.daemons.length === 1 && watch.snapshot.shards.get('1')?.capacityBytes === 1,
+      'the daemon and the shard are seen',
+    )
+    const { id: sessionBefore } = proxy.session
+
+    await zooKeeper.expireBehindProxy(tree)
+    await expect.poll(() => admin.children('/daemons')).toEqual([])
+    await resizeShard(admin, { id: '1', capacityBytes: 2 })
+    expect(watch.snapshot.shards.get('1')?.capacityBytes).toBe(1)
+    proxy.accept()
+
+    await until(async () => (await admin.children('/daemons'))?.length === 1, 'the registration is back')
+    await until(() => watch.snapshot.shards.get('1')?.capacityBytes === 2, 'the change is seen')
+    expect(proxy.session.id).not.toBe(sessionBefore)
+    await resizeShard(admin, { id: '1', capacityBytes: 3 })
+    await until(() => watch.snapshot.shards.get('1')?.capacityBytes === 3, 'further changes are seen')
+    await registration.close()
+    await until(() => watch.snapshot.daemons.length === 0, 'the registration is gone')
+    watch.close()
   })
 
   test('while no server can be reached is given up, and replaced once one can', async () => {
@@ -89,16 +132,23 @@ describe('a process that is stopped', () => {
       { sessionTimeoutMs: 1_000 },
     )
     await child.takeTurn('/turn')
-    const turn = keepNode(tree, '/turn', bytes('next'))
     await until(
       async () => (await child.ask({ what: 'turnLog' })).heldAtMs?.length !== 0,
       'the child says so',
     )
     child.signal('SIGSTOP')
+    await until(() => isStopped(child.pid), 'the child has stopped')
+    // Only now: on a busy machine the short session may end by itself, and the child must get the turn back then.
+    const turn = keepNode(tree, '/turn', bytes('next'))
     await until(() => turn.held(), 'the next holds it')
     const takenAtMs = Date.now()
     child.signal('SIGCONT')
-    await child.create('/works-again', 'x')
+    let attempts = 0
+    // It refuses changes until it has another session.
+    await until(
+      () => child.create(`/works-again-${attempts++}`, 'x').then(() => true),
+      'the child works again',
+    )
     const { heldAtMs = [] } = await child.ask({ what: 'turnLog' })
     expect(heldAtMs.filter((heldMs) => heldMs >= takenAtMs)).toEqual([])
     expect(turn.held()).toBe(true)

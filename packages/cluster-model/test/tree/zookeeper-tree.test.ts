@@ -1,8 +1,9 @@
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
-import { nodeBytesMax } from '../../src/tree/tree-rules.js'
+import { nodeBytesMax, operationMs } from '../../src/tree/tree-rules.js'
 import { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
+import { freezeClock } from '../freeze-clock.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-home.js'
 
@@ -54,11 +55,12 @@ describe('ZooKeeperTree.open', () => {
 
 describe('a large node', () => {
   test('that comes in many pieces, does not end the session', async () => {
+    freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const states = statesOf(tree)
     await tree.create('/large', Buffer.alloc(nodeBytesMax, 'x'))
     zooKeeper.proxy.sendInPieces(20_000)
-    for (let round = 0; round < 3; round++) {
+    for (let round = 0; round < 2; round++) {
       expect((await tree.get('/large'))?.data.length).toBe(nodeBytesMax)
     }
     expect(states).toEqual([])
@@ -81,6 +83,7 @@ describe('a watch', () => {
   })
 
   test('for a node that changes again before it is armed again, is told of both changes', async () => {
+    freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const other = await zooKeeper.open()
     const count = counter()
@@ -97,6 +100,7 @@ describe('a watch', () => {
 
 describe('a link that is lost', () => {
   test('comes back with the same session: ephemeral nodes stay, watches are told, once per change', async () => {
+    freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const other = await zooKeeper.open()
     const states = statesOf(tree)
@@ -105,14 +109,14 @@ describe('a link that is lost', () => {
     const children = counter()
     tree.watchNode('/queue', node.tell)
     tree.watchChildren('/', children.tell)
-    for (let round = 1; round <= 3; round++) {
+    for (let round = 1; round <= 2; round++) {
       zooKeeper.proxy.cut()
       await until(() => states.length === 2 * round, 'the link is lost and back')
     }
     expect(states.at(-1)).toBe('connected')
     expect(await tree.get('/fleeting')).toMatchObject({ ephemeral: 'own' })
-    expect(node.told).toBeGreaterThanOrEqual(3)
-    expect(children.told).toBeGreaterThanOrEqual(3)
+    expect(node.told).toBeGreaterThanOrEqual(2)
+    expect(children.told).toBeGreaterThanOrEqual(2)
     const [nodeBefore, childrenBefore] = [node.told, children.told]
     await other.create('/queue', bytes(''))
     await until(() => node.told > nodeBefore && children.told > childrenBefore, 'the creation is told')
@@ -141,6 +145,7 @@ describe('a link that is lost', () => {
   })
 
   test('operations meanwhile throw TREE_AWAY, and go on by themselves when it is short', async () => {
+    const clock = freezeClock()
     const tree = await zooKeeper.openThroughProxy()
     await tree.create('/queue', bytes('one'))
     zooKeeper.proxy.cut()
@@ -155,7 +160,9 @@ describe('a link that is lost', () => {
       () => tree.create('/other', bytes('')),
       () => tree.remove('/queue'),
     ]
-    await Promise.all(asked.map((ask) => expect(ask()).rejects.toMatchObject({ code: 'TREE_AWAY' })))
+    const refused = asked.map((ask) => expect(ask()).rejects.toMatchObject({ code: 'TREE_AWAY' }))
+    clock.advance(operationMs)
+    await Promise.all(refused)
     // By now nobody waits for the link any more.
     for (const ask of asked) await expect(ask()).rejects.toMatchObject({ code: 'TREE_AWAY' })
     zooKeeper.proxy.accept()

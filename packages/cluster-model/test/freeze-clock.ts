@@ -1,0 +1,16 @@
+import { onTestFinished, vi } from 'vitest'
+
+export interface FrozenClock {
+  advance(ms: number): void
+}
+
+/**
+ * Stops performance.now() until the test ends. Timers go on. So no deadline of a tree passes because the machine is busy, and a
+ * test can let one pass at once.
+ */
+export function freezeClock(): FrozenClock {
+  let nowMs = Math.ceil(performance.now())
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => now.mockRestore())
+  return { advance: (ms) => void (nowMs += ms) }
+}

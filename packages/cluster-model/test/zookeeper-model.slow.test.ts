@@ -1,0 +1,21 @@
+// The suites that other files run on a file tree. They share one ZooKeeper server, whose start costs more than most of them.
+import { describe } from 'vitest'
+import { describeEdits } from './edit/edit-cluster-contract.js'
+import { describeBucketImports } from './edit/import-buckets-contract.js'
+import { describeRegistrations } from './watch/register-daemon-contract.js'
+import { describeAclWatches } from './watch/watch-acls-contract.js'
+import { describeClusterWatches } from './watch/watch-cluster-contract.js'
+import { describeWatchedFolders } from './watch/watched-folder-contract.js'
+import { useTreeHome } from './tree-homes.js'
+import { describeKilledProcess } from './tree/lifetime-contract.js'
+
+describe('in a ZooKeeper tree', () => {
+  const home = useTreeHome('zookeeper')
+  describeEdits(home)
+  describeBucketImports(home)
+  describeRegistrations(home)
+  describeAclWatches(home)
+  describeClusterWatches(home)
+  describeWatchedFolders(home)
+  describeKilledProcess(home)
+})
