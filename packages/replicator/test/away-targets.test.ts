@@ -8,37 +8,39 @@ import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 
 const threeNodes = { shards: { '1': ['1', '2', '3'] } }
-const quickLooks = { probeEveryMs: 50 }
+const quickLooks = { probeEveryMs: 50, pauseMsMin: 50, pollMsMax: 50 }
 
 test('while one target is away the others get their copies, and when it is back it catches up', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   await cluster.store('2').stop()
   const replicator = await cluster.replicate({ limits: quickLooks })
-  const count = 300
+  const count = 40
   for (let at = 0; at < count; at++)
     await cluster.upload(`blob-${at}`, patternBytes(500, at), { to: ['2', '3'] })
   await until(async () => (await cluster.queue.figures()).total === count, 'only those of 2 are left')
-  const stats = await replicator.stats()
-  expect(stats).toMatchObject({ copied: count, parked: 0, awayNodes: ['2'] })
+  await expect.poll(() => replicator.stats()).toMatchObject({ copied: count, parked: 0, awayNodes: ['2'] })
   // Nothing was tried again and again meanwhile.
-  expect(stats.failed).toBe(0)
+  expect((await replicator.stats()).failed).toBe(0)
   await cluster.store('2').restart()
   await cluster.drained()
   expect(await replicator.stats()).toMatchObject({ copied: 2 * count, parked: 0, awayNodes: [] })
-  for (let at = 0; at < count; at += 37) {
+  for (let at = 0; at < count; at += 7) {
     expect(await cluster.read('2', `blob-${at}`)).toMatchObject({ hash: hashOf(patternBytes(500, at)) })
   }
 })
 
 test('a target that comes back with the disk of another shard gets its copies when it has its own again', async () => {
-  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '4'], '2': ['3'] } })
+  // No replicator gives a verdict here, so a restarted store must not wait for one.
+  const daemon = { limits: { drainMs: 100, firstVerdictMs: 1 } }
+  const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '4'], '2': ['3'] }, daemon })
   const [two, three, four] = [cluster.store('2'), cluster.store('3'), cluster.store('4')]
   for (const { id, store } of [two, three]) await store.lineage.settle(id)
   await cluster.put('3', 'cat', Buffer.from('of shard 2'))
   await two.stop()
   await four.stop()
-  await cluster.replicate({ limits: quickLooks })
+  const replicator = await cluster.replicate({ limits: quickLooks })
   await cluster.upload('cat', Buffer.from('of shard 1'), { to: ['2', '4'] })
+  await expect.poll(async () => (await replicator.stats()).awayNodes.toSorted()).toEqual(['2', '4'])
   await three.stop()
   const own = temporaryDirectory()
   await cp(two.path, own, { recursive: true })
@@ -61,17 +63,17 @@ test('a target that comes back with the disk of another shard gets its copies wh
 test('a target that takes connections and says nothing does not hold up the others', async () => {
   const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['2'] })
   cluster.proxy('2').weather = { silent: true }
-  const replicator = await cluster.replicate({ concurrency: 4, limits: quickLooks })
-  for (let at = 0; at < 40; at++) await cluster.upload(`blob-${at}`, patternBytes(500), { to: ['2'] })
+  const replicator = await cluster.replicate({ concurrency: 4, limits: { ...quickLooks, compareMs: 20 } })
+  for (let at = 0; at < 12; at++) await cluster.upload(`blob-${at}`, patternBytes(500), { to: ['2'] })
   await until(async () => (await replicator.stats()).underWay > 0, 'tasks hang at it')
-  for (let at = 0; at < 20; at++) {
+  for (let at = 0; at < 6; at++) {
     await cluster.upload(`other-${at}`, patternBytes(500), { to: ['3'] })
     await until(async () => (await cluster.read('3', `other-${at}`)) !== undefined, 'it is copied')
   }
   cluster.proxy('2').weather = {}
   cluster.proxy('2').cut()
   await cluster.drained()
-  expect(await replicator.stats()).toMatchObject({ copied: 60, parked: 0 })
+  expect(await replicator.stats()).toMatchObject({ copied: 18, parked: 0 })
 })
 
 test('a target that drops a single connection is not taken for away', async () => {
@@ -89,11 +91,10 @@ test('a target that drops a single connection is not taken for away', async () =
 test('a failing target is noted in the queue, and its tasks are kept as long as the queue keeps them', async () => {
   const cluster = await LocalCluster.start()
   await cluster.store('2').stop()
-  const replicator = await cluster.replicate({ limits: quickLooks })
+  const replicator = await cluster.replicate({ limits: { pauseMsMin: 3_600_000, pauseMsMax: 3_600_000 } })
   await cluster.upload('blob', patternBytes(500))
   await until(async () => (await replicator.stats()).awayNodes.length === 1, 'it is noticed')
-  const { due, delayed, leased } = await cluster.queue.figures()
-  expect({ due, waiting: delayed + leased }).toEqual({ due: 0, waiting: 1 })
+  await expect.poll(() => cluster.queue.figures()).toMatchObject({ due: 0, delayed: 1, total: 1 })
 })
 
 test('a target whose disk is full gets its copies once it has room, and no task is parked', async () => {

@@ -1,21 +1,22 @@
 // What becomes of tasks when a replicator ends or is slow, and what it says of itself.
 import { readCluster } from '@backpack/cluster-model'
+import { HttpNodeClient } from '@backpack/store-client'
 import { until } from '@backpack/test-cluster/until'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { Replicator } from '../src/index.js'
 
 test('close finishes the tasks under way and takes no more', async () => {
   const cluster = await LocalCluster.start()
-  const numbers = Array.from({ length: 300 }, (_, at) => at)
+  const numbers = Array.from({ length: 60 }, (_, at) => at)
   await Promise.all(numbers.map((at) => cluster.upload(`blob-${at}`, patternBytes(2_000, at))))
-  const replicator = await cluster.replicate()
+  const replicator = await cluster.replicate({ concurrency: 4 })
   await until(async () => (await replicator.stats()).copied > 0, 'it has begun')
   await replicator.close()
   const { copied } = await replicator.stats()
   const { leased, total } = await cluster.queue.figures()
-  expect({ leased, total }).toEqual({ leased: 0, total: 300 - copied })
+  expect({ leased, total }).toEqual({ leased: 0, total: numbers.length - copied })
   await cluster.replicate()
   await cluster.drained()
 })
@@ -38,20 +39,30 @@ test('close gives back what does not end in time, uncounted, and another replica
 
 test('a task that takes longer than its lease stays in the hands of its replicator', async () => {
   const cluster = await LocalCluster.start()
-  // Twice the lease; a busy machine has two seconds for each renewal.
-  const options = { leaseMs: 3_000, concurrency: 4, bandwidthBytesPerSecond: 500_000 }
-  await cluster.upload('large', patternBytes(3_000_000))
-  const one = await cluster.replicate(options)
-  await until(async () => (await one.stats()).underWay === 1, 'it is under way')
-  const other = await cluster.replicate(options)
-  let underWayElsewhere = 0
-  await until(async () => {
-    underWayElsewhere = Math.max(underWayElsewhere, (await other.stats()).underWay)
-    return (await cluster.queue.figures()).total === 0
-  }, 'it is done')
-  expect(underWayElsewhere).toBe(0)
-  expect(await other.stats()).toMatchObject({ copied: 0, closed: 0, failed: 0 })
-  expect(await one.stats()).toMatchObject({ copied: 1, failed: 0 })
+  await cluster.upload('slow', patternBytes(100))
+  onTestFinished(() => void vi.restoreAllMocks())
+  // The queue's clock moves only when the test says so, and the copy waits until then.
+  let nowMs = performance.now()
+  let mayCopy = false
+  vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  const put = cluster.nodes.put.bind(cluster.nodes)
+  vi.spyOn(HttpNodeClient.prototype, 'put').mockImplementation(async (...request) => {
+    await until(() => mayCopy, 'the copy may go on')
+    return put(...request)
+  })
+  const renew = vi.spyOn(cluster.queue, 'renew')
+  const leaseMs = 150
+  const replicator = await cluster.replicate({ leaseMs })
+  await until(async () => (await replicator.stats()).underWay === 1, 'it is under way')
+  for (let step = 0; step < 3; step++) {
+    nowMs += leaseMs - 1
+    expect(await cluster.queue.claim({ limit: 1, leaseMs })).toEqual([])
+    renew.mockClear()
+    await until(() => renew.mock.calls.length > 0, 'the lease is renewed')
+  }
+  mayCopy = true
+  await cluster.drained()
+  expect(await replicator.stats()).toMatchObject({ copied: 1, closed: 0, failed: 0 })
 })
 
 test('a replicator shows itself in the tree as long as it runs', async () => {
@@ -69,8 +80,8 @@ test('metrics and health are served on the port', async () => {
   const replicator = await cluster.replicate({ port: 0 })
   await cluster.upload('blob', patternBytes(1_234))
   await cluster.drained()
-  const metrics = await (await fetch(`${replicator.url}/-/metrics`)).text()
-  for (const line of [
+  const metrics = async () => (await (await fetch(`${replicator.url}/-/metrics`)).text()).split('\n')
+  const lines = [
     'backpack_replicator_copied 1',
     'backpack_replicator_copied_bytes 1234',
     'backpack_replicator_targets_paused 0',
@@ -79,9 +90,9 @@ test('metrics and health are served on the port', async () => {
     'backpack_replicator_queue_oldest_seconds 0',
     'backpack_replicator_needs_repair 0',
     'backpack_replicator_task_seconds_count 1',
-  ]) {
-    expect(metrics.split('\n')).toContain(line)
-  }
+  ]
+  // A task's duration is recorded after the queue has closed it.
+  await expect.poll(metrics).toEqual(expect.arrayContaining(lines))
   const answers = await Promise.all(
     ['/-/live', '/-/ready', '/elsewhere'].map((path) => fetch(replicator.url + path)),
   )

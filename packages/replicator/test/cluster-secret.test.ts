@@ -4,7 +4,9 @@ import { until } from '@backpack/test-cluster/until'
 import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
+import { replicatorLimits } from '../src/index.js'
 
+const streamedBytes = replicatorLimits.memoryBodyBytesMax + 1
 const clusterSecret = 'the secret of this cluster'
 const daemon = { clusterSecret, refuseUnsignedReads: true }
 
@@ -16,8 +18,8 @@ function versionOfNow(): string {
 describe.each([
   { sizeBytes: 4, known: false },
   { sizeBytes: 4, known: true },
-  { sizeBytes: 6_000_000, known: false },
-  { sizeBytes: 6_000_000, known: true },
+  { sizeBytes: streamedBytes, known: false },
+  { sizeBytes: streamedBytes, known: true },
 ])(
   'with the secret a blob of $sizeBytes bytes, the UUIDs of the stores known: $known',
   ({ sizeBytes, known }) => {
@@ -66,7 +68,7 @@ describe('a store with a new disk, while the model has the UUID of the old one',
     await setStoreUuid(cluster.tree, '2', '00000000-0000-4000-8000-000000000000')
     await cluster.put('1', 'missed', patternBytes(1_000, 1), { version: '0196f0a1b2c30001' })
     // Regular repairs come too late for this test, and so does the second try of one that failed.
-    const options = { repairEveryMs: 3_600_000, repairLimits: { lookEveryMs: 20 } }
+    const options = { repairEveryMs: 2 ** 40, repairLimits: { lookEveryMs: 20 } }
     const limits = { pauseMsMin: 3_600_000, pauseMsMax: 3_600_000 }
     const replicator = await cluster.replicate({ clusterSecret, limits, ...options })
     // Another photo, so that only a repair can bring the missed one.

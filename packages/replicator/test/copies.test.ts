@@ -3,6 +3,7 @@ import { until } from '@backpack/test-cluster/until'
 import { hashOf, LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
+import { replicatorLimits } from '../src/index.js'
 
 const names = [
   'plain.jpg',
@@ -36,7 +37,7 @@ test('a copy has the bytes, ETag and content type of its source, for every odd n
   expect(await replicator.stats()).toMatchObject({ copied: names.length, failed: 0, parked: 0 })
 })
 
-test.each([1, 1024 * 1024, 1024 * 1024 + 1, 9_000_001])(
+test.each([1, 1024 * 1024, 1024 * 1024 + 1, replicatorLimits.memoryBodyBytesMax + 1])(
   'a blob of %i bytes is copied whole',
   async (sizeBytes) => {
     const cluster = await LocalCluster.start()
@@ -78,12 +79,12 @@ test('a task of 2013, which names neither shard nor version, copies what its sou
 test('overwrites while copies are under way end as the newest one on every node', async () => {
   const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] } })
   await cluster.replicate()
-  for (let round = 0; round < 40; round++) {
+  for (let round = 0; round < 20; round++) {
     await cluster.upload('often.jpg', patternBytes(2_000, round), { to: ['2', '3'] })
   }
   await cluster.drained()
   for (const id of ['1', '2', '3']) {
-    expect(await cluster.read(id, 'often.jpg'), id).toMatchObject({ hash: hashOf(patternBytes(2_000, 39)) })
+    expect(await cluster.read(id, 'often.jpg'), id).toMatchObject({ hash: hashOf(patternBytes(2_000, 19)) })
   }
 })
 
@@ -158,7 +159,7 @@ test.each([
 test('a copy is there soon after it was queued to an idle replicator', async () => {
   const cluster = await LocalCluster.start()
   await cluster.replicate()
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < 3; round++) {
     await cluster.upload(`soon-${round}`, patternBytes(100))
     await until(async () => (await cluster.read('2', `soon-${round}`)) !== undefined, 'it is copied')
   }

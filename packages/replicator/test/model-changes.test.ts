@@ -36,7 +36,7 @@ test.each([
 
 test('a task for a node that the model does not know yet waits for it', async () => {
   const cluster = await LocalCluster.start()
-  const replicator = await cluster.replicate()
+  const replicator = await cluster.replicate({ limits: { freshModelMs: 0 } })
   const version = await cluster.put('1', 'blob', patternBytes(100))
   await cluster.queue.push([cluster.copyTask('blob', { to: '3', shard: '3', version })])
   await until(async () => (await replicator.stats()).failed > 0, 'it was tried')
@@ -68,7 +68,7 @@ test('no task is closed by a model with a problem', async () => {
 
 test('a node that moved to another address gets its copies there', async () => {
   const cluster = await LocalCluster.start({ shards: { '1': ['1', '2'], '2': ['3'] } })
-  const replicator = await cluster.replicate({ limits: { probeEveryMs: 50 } })
+  const replicator = await cluster.replicate({ limits: { probeEveryMs: 50, pollMsMax: 50 } })
   await cluster.store('2').stop()
   await cluster.upload('blob', patternBytes(100))
   await until(async () => (await replicator.stats()).awayNodes.length === 1, 'it is away')

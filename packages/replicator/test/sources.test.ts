@@ -17,6 +17,13 @@ function damaged(chunk: Buffer): Buffer {
   return changed
 }
 
+function queueNowhere(cluster: LocalCluster, count: number): Promise<void> {
+  const version = versionOf(0)
+  return cluster.queue.push(
+    Array.from({ length: count }, (_, at) => cluster.copyTask(`nowhere-${at}`, { version })),
+  )
+}
+
 test('a source that lost its copy is passed over for another node of the shard', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   await cluster.replicate()
@@ -55,7 +62,7 @@ test('a source that is away is passed over, and its node is noticed as away', as
   await cluster.queue.push([cluster.copyTask('away.jpg', { from: ['1'], to: '2', version })])
   await cluster.drained()
   expect(await cluster.read('2', 'away.jpg')).toMatchObject({ hash: hashOf(patternBytes(100)) })
-  expect((await replicator.stats()).awayNodes).toEqual(['1'])
+  await expect.poll(async () => (await replicator.stats()).awayNodes).toEqual(['1'])
 })
 
 test('a task whose only source is away is never parked, and done soon after that is back', async () => {
@@ -112,27 +119,26 @@ test('a blob that is damaged at its only source is not copied, and its task is p
   expect(parked?.reason).toMatch(/^No source gives the blob: 1: .*checksum/)
 })
 
-test('tasks whose blob is nowhere are parked with the nodes that were asked, and do not slow others', async () => {
+test('tasks whose blob is nowhere are parked with the nodes that were asked', async () => {
   const cluster = await LocalCluster.start(threeNodes)
-  const version = await cluster.put('1', 'other.jpg', patternBytes(100))
-  const nowhere = Array.from({ length: 200 }, (_, at) => {
-    return cluster.copyTask(`nowhere-${at}`, { from: ['1'], to: '2', version })
-  })
-  await cluster.queue.push(nowhere)
-  const attempts = 4
+  const [count, attempts] = [5, 4]
+  await queueNowhere(cluster, count)
   const replicator = await cluster.replicate({ limits: { attemptsWithoutSource: attempts } })
-  await cluster.queue.push([cluster.copyTask('other.jpg', { version })])
-  await until(async () => (await cluster.read('2', 'other.jpg')) !== undefined, 'it is copied')
-  // They fail again, seconds later: the other one did not wait for that.
-  expect((await cluster.queue.figures()).parked).toBeLessThan(nowhere.length)
-  await until(async () => (await cluster.queue.figures()).parked === nowhere.length, 'all are parked')
+  await until(async () => (await cluster.queue.figures()).parked === count, 'all are parked')
   const [parked] = await cluster.queue.parked(1)
   expect(parked?.reason).toBe('No node has the blob: 1 answers 404; 3 answers 404')
-  expect(await replicator.stats()).toMatchObject({
-    copied: 1,
-    failed: attempts * nowhere.length,
-    parked: nowhere.length,
-  })
+  expect(await replicator.stats()).toMatchObject({ copied: 0, failed: attempts * count, parked: count })
+})
+
+test('tasks that wait for their next attempt do not delay others', async () => {
+  const queueLimits = { backoffFirstMs: 3_600_000, backoffMostMs: 3_600_000 }
+  const cluster = await LocalCluster.start({ queueLimits })
+  const count = 20
+  await queueNowhere(cluster, count)
+  const replicator = await cluster.replicate({ concurrency: 4 })
+  await cluster.upload('other.jpg', patternBytes(100))
+  await expect.poll(() => replicator.stats()).toMatchObject({ copied: 1, failed: count, parked: 0 })
+  expect(await cluster.read('2', 'other.jpg')).toBeDefined()
 })
 
 test('a parked task is done after a retry once its blob is there', async () => {

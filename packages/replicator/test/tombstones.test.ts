@@ -60,7 +60,7 @@ test('while a node is away, the time stands still, and the replicator says why',
   const reason = async () => (await replicator.stats()).tombstonesStay['1']
   await until(async () => (await reason()) !== undefined, 'there is a reason')
   await compareSome(replicator)
-  expect(await reason()).toMatch(/^store 3 (does not answer|was not compared)/)
+  await expect.poll(reason).toMatch(/^store 3 (does not answer|was not compared)/)
   expect(cluster.store('1').store.tombstones.safeBeforeMs).toBe(0)
   await cluster.store('3').restart()
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'all know a time')
@@ -126,7 +126,9 @@ test('beside a store of an earlier release nothing may go, and tombstones are co
   const replicator = await cluster.replicate(often)
   await until(async () => (await cluster.read('2', 'deleted')) === 'deleted', 'the tombstone is copied')
   await compareSome(replicator)
-  expect((await replicator.stats()).tombstonesStay['1']).toBe('store 2 is of an earlier release')
+  await expect
+    .poll(async () => (await replicator.stats()).tombstonesStay['1'])
+    .toBe('store 2 is of an earlier release')
   expect(safeTimes(cluster)).toEqual([0, 0])
   cluster.earlierStores.get('2')?.upgrade()
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'both know a time')
@@ -139,7 +141,9 @@ test('a store of an earlier release may join when others have dropped tombstones
   const replicator = await cluster.replicate(often)
   await compareSome(replicator)
   expect(await cluster.read('1', 'deleted')).toBeUndefined()
-  expect((await replicator.stats()).tombstonesStay['1']).toBe('store 2 is of an earlier release')
+  await expect
+    .poll(async () => (await replicator.stats()).tombstonesStay['1'])
+    .toBe('store 2 is of an earlier release')
 })
 
 test('a task from before the time is closed if no node has anything of its photo', async () => {

@@ -39,6 +39,7 @@ export interface LocalClusterOptions extends Omit<StoreNodeOptions, 'id'> {
   readonly zooKeeper?: ZooKeeperEnsemble
   /** Hold the queue, under a new key. Default: a local queue. */
   readonly redis?: readonly RedisProcess[]
+  /** By default, a failed task is due again after 20 ms. */
   readonly queueLimits?: Parameters<typeof model.LocalQueue.open>[0]['limits']
 }
 
@@ -172,7 +173,8 @@ export class LocalCluster {
   }
 
   async #openQueue(): Promise<model.ReplicationQueue> {
-    const { redis, queueLimits: limits } = this.#options
+    const { redis, queueLimits } = this.#options
+    const limits = { backoffFirstMs: 20, ...queueLimits }
     const timeouts = { commandTimeoutMs: patientMs, silentMs: 200 }
     const queue = redis
       ? model.RedisQueue.open({ key: this.queueKey, servers: this.#queueServers(), limits, ...timeouts })

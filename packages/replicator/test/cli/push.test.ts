@@ -43,13 +43,21 @@ test('it needs no ZooKeeper, and one Redis server of several', async () => {
 
 test('it fails when no server takes the task, and when an argument is wrong', async () => {
   const dead = `127.0.0.1:${await freePort()}`
-  const away = await push('zk:1', '/backpack', dead, 'queue', '1', '2', '/cat.jpg')
+  const away = await push(servers.zooKeeper.connectString, '/backpack', dead, 'queue', '1', '2', '/cat.jpg')
   expect(away).toMatchObject({ code: 1, stdout: '' })
   expect(away.stderr).toContain('QUEUE_AWAY')
-  const wrong = await push('zk:1', '/backpack', 'nowhere', 'queue', '1,', 'a b', 'cat.jpg')
+  const wrong = await push(
+    servers.zooKeeper.connectString,
+    '/backpack',
+    'nowhere',
+    'queue',
+    '1,',
+    'a b',
+    'cat.jpg',
+  )
   expect(wrong).toMatchObject({ code: 2, stdout: '' })
   for (const name of ['redis-servers', 'from', 'to', 'path']) expect(wrong.stderr).toContain(`${name}: must`)
-  expect(await push('zk:1', '/backpack')).toMatchObject({
+  expect(await push(servers.zooKeeper.connectString, '/backpack')).toMatchObject({
     code: 1,
     stdout:
       'Usage: backpack-replicator-push <zk_servers> </zk/root> <redis servers> <redis key> <from,from> <to> </path>\n',

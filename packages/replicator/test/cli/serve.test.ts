@@ -1,11 +1,12 @@
 // `backpack-replicator` as users start it, against a real ZooKeeper and a real Redis.
 import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
 import { initCluster, ZooKeeperTree } from '@backpack/cluster-model'
-import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { type CommandResult, runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
-import { expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 
 const servers = sharedServers({ redis: 1 })
@@ -13,8 +14,15 @@ const servers = sharedServers({ redis: 1 })
 const usage = 'Usage: backpack-replicator <zk_servers> </zk/root> [concurrency] [options]\n'
 
 function replicator(...args: readonly string[]) {
-  return runCommand('backpack-replicator', args)
+  return runHosted('backpack-replicator', args)
 }
+
+// The daemon takes ten seconds to give up, so it runs beside the other tests.
+let withoutZooKeeper: Promise<CommandResult>
+beforeAll(async () => {
+  withoutZooKeeper = runCommand('backpack-replicator', [`127.0.0.1:${await freePort()}`, '/backpack'])
+  return () => withoutZooKeeper
+})
 
 test('the daemon says that it started, copies, and ends with 0 on SIGTERM', async () => {
   const cluster = await LocalCluster.start(servers)
@@ -31,6 +39,9 @@ test('the daemon says that it started, copies, and ends with 0 on SIGTERM', asyn
     '30d',
   )
   expect(daemon.stdout).toContain('Replicator is ready!\n')
+  // Otherwise the first comparison of the nodes may copy the blob before its task does.
+  for (const { store } of cluster.stores.values())
+    await expect.poll(() => store.lineage.report().node).toBeDefined()
   await cluster.upload('cat?.jpg', patternBytes(10_000))
   await cluster.drained()
   expect(await cluster.read('2', 'cat?.jpg')).toEqual(await cluster.read('1', 'cat?.jpg'))
@@ -42,7 +53,7 @@ test('the daemon says that it started, copies, and ends with 0 on SIGTERM', asyn
 })
 
 test('a cluster secret that cannot be read stops it before it asks anybody', async () => {
-  const place = ['127.0.0.1:1', '/root']
+  const place = [`127.0.0.1:${await freePort()}`, '/root']
   const ended = await replicator(...place, '--cluster-secret-file', '/does/not/exist')
   expect(ended).toMatchObject({ code: 1, stdout: '' })
   expect(ended.stderr).toContain('The cluster secret cannot be read from /does/not/exist: ENOENT.')
@@ -55,7 +66,7 @@ test('it warns when others can reach it and there is no secret', async () => {
   await daemon.printed(/"host":"0\.0\.0\.0","msg":"listening beyond this machine without a cluster secret"/)
 })
 
-test('at a root without a cluster it says so, and is ready as soon as there is one', async () => {
+test('at a root without a cluster it says so, is ready as soon as there is one, and ends with 0 on Ctrl-C', async () => {
   const { connectString } = servers.zooKeeper
   const daemon = startCommand('backpack-replicator', [connectString, '/later'])
   await daemon.printed(/There is no cluster at \/later on \S+: is the root right\?/)
@@ -64,23 +75,18 @@ test('at a root without a cluster it says so, and is ready as soon as there is o
   await initCluster(tree, { queueKey: 'later', queueServers: [] })
   await tree.close()
   await daemon.printed(/Replicator is ready!/)
-})
-
-test('Ctrl-C ends it with 0 too', async () => {
-  const cluster = await LocalCluster.start(servers)
-  const daemon = await cluster.startDaemon()
   daemon.kill('SIGINT')
   expect((await daemon.ended()).code).toBe(0)
 })
 
 test('without its arguments it prints its usage and exits 1', async () => {
   expect(await replicator()).toMatchObject({ code: 1, stdout: usage })
-  expect(await replicator('one:2181')).toMatchObject({ code: 1, stdout: usage })
+  expect(await replicator(servers.zooKeeper.connectString)).toMatchObject({ code: 1, stdout: usage })
 })
 
 test('what is wrong with its options is said all at once, with exit code 2', async () => {
   const { code, stderr } = await replicator(
-    'one:2181',
+    servers.zooKeeper.connectString,
     'root',
     'many',
     '--bandwidth',
@@ -93,12 +99,13 @@ test('what is wrong with its options is said all at once, with exit code 2', asy
   expect(code).toBe(2)
   for (const name of ['zk-root', 'concurrency', 'bandwidth', 'repair-every', 'keep-tombstones'])
     expect(stderr).toContain(`${name}: must`)
-  expect(await replicator('one:2181', '/root', '--brandwidth', '1mb')).toMatchObject({ code: 2 })
+  expect(await replicator(servers.zooKeeper.connectString, '/root', '--brandwidth', '1mb')).toMatchObject({
+    code: 2,
+  })
 })
 
 test('it says so when ZooKeeper is away', async () => {
-  const port = await freePort()
-  const { code, stderr } = await replicator(`127.0.0.1:${port}`, '/backpack')
+  const { code, stderr } = await withoutZooKeeper
   expect(code).toBe(1)
   expect(stderr).toContain('Is ZooKeeper running')
 })

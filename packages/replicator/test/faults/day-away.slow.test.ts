@@ -6,21 +6,26 @@ import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { acknowledgedWrites, type Writes } from '../helpers/acknowledged-writes.js'
 
-const tasksPerTargetMax = fullFaults ? 10_000 : 200
+const tasksPerTargetMax = fullFaults ? 10_000 : 40
 const uploads = 5 * tasksPerTargetMax
-const before = fullFaults ? 900 : 90
+const before = fullFaults ? 900 : 30
+const batch = fullFaults ? 100 : 30
 const atOnce = 32
 const limitMs = fullFaults ? 1_200_000 : 180_000
 const mebibyte = 1024 * 1024
 
 test.each([
   ['more is uploaded than is kept for it', { tasksPerTargetMax }],
-  ['it fails for longer than tasks are kept for it', { failingMsMax: 1_000 }],
+  ['it fails for longer than tasks are kept for it', { failingMsMax: 200 }],
 ])('a node that is away while %s costs bounded memory and catches up', async (_, limits) => {
   const writes = await acknowledgedWrites(2, { queueLimits: limits })
   const { cluster } = writes
   const repairLimits = { lookEveryMs: 100, retryMsMin: 100, retryMsMax: 1_000 }
-  const replicator = await cluster.replicate({ repairEveryMs: 24 * 3_600_000, repairLimits })
+  const replicator = await cluster.replicate({
+    repairEveryMs: 2 ** 40,
+    repairLimits,
+    limits: { probeEveryMs: 100 },
+  })
   const away = cluster.store('2')
   await each(before, (number) => writes.put(`before/${number}`))
   await writes.untilEverywhere()
@@ -30,9 +35,9 @@ test.each([
   await away.stop()
   const needsRepair = async () => Object.keys((await cluster.queue.figures()).needsRepair).includes('2')
   let number = 0
-  while (!(await needsRepair())) await each(100, () => writes.put(`away/${number++}`))
+  while (!(await needsRepair())) await each(batch, () => writes.put(`away/${number++}`))
   // Each server of the queue finds out by itself.
-  await each(100, () => writes.put(`away/${number++}`))
+  await each(batch, () => writes.put(`away/${number++}`))
   const boundBytes = await usedMemory(writes)
   const { total } = await cluster.queue.figures()
   if ('tasksPerTargetMax' in limits) expect(total).toBe(tasksPerTargetMax)

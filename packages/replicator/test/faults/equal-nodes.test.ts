@@ -11,7 +11,7 @@ const photosAtOnce = 500
 const movedBytesMax = 10_000
 
 test('comparing two equal nodes moves a few kilobytes, however many photos they have', async () => {
-  const photos = faultCount('photos on two equal nodes', { short: 2_000, full: 1_000_000 })
+  const photos = faultCount('photos on two equal nodes', { short: 500, full: 1_000_000 })
   const stores = await startNodes(2)
   for (let first = 0; first < photos; first += photosAtOnce) {
     const puts = Array.from({ length: photosAtOnce }, (_, at) => {

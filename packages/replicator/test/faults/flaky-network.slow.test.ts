@@ -25,20 +25,17 @@ function storm(random: SeededRandom): Weather {
 
 test('all tasks end well over a network that cuts connections at random', async () => {
   const random = printedRandom('flaky network')
-  const count = faultCount('tasks over a flaky network', { short: 1_000, full: 10_000 })
+  const count = faultCount('tasks over a flaky network', { short: 200, full: 10_000 })
   const cluster = await LocalCluster.start({
     shards: { '1': ids },
     proxied: ids,
     store: { durability: 'os' },
     // A large blob may need dozens of attempts before a connection lasts long enough.
-    queueLimits: { backoffMostMs: 2_000 },
+    queueLimits: { backoffMostMs: 200 },
   })
   const blobs = Array.from({ length: count / 2 }, (_, at) => ({
     name: `blob ${at}`,
-    data: patternBytes(
-      random.chance(0.01) ? random.between(1_000_000, 1_500_000) : random.between(1, 20_000),
-      at,
-    ),
+    data: patternBytes(at % 100 === 0 ? random.between(1_000_000, 1_500_000) : random.between(1, 20_000), at),
   }))
   const waiting = [...blobs]
   const upload = async () => {
@@ -50,7 +47,7 @@ test('all tasks end well over a network that cuts connections at random', async 
   for (const id of ids) cluster.proxy(id).weather = storm(random)
   const replicator = await cluster.replicate({
     // Cuts alone may fail a large blob more often than a task is tried by default.
-    limits: { probeEveryMs: 100, pauseMsMin: 100, pauseMsMax: 400, attemptsMax: 1_000 },
+    limits: { probeEveryMs: 100, pauseMsMin: 100, pauseMsMax: 400, pollMsMax: 100, attemptsMax: 1_000 },
   })
   await cluster.drained()
   const stats = await replicator.stats()

@@ -17,7 +17,7 @@ test('SIGKILL of the leader: the other replicator ends the repair, and nothing i
   const [one, two] = [cluster.store('1'), cluster.store('2')]
   const { tree } = cluster
   // Slow enough to be killed in the middle.
-  const daemons = await Promise.all([1, 2].map(() => cluster.startDaemon('4', '--bandwidth', '300kb')))
+  const daemons = await Promise.all([1, 2].map(() => cluster.startDaemon('4', '--bandwidth', '3mb')))
   const stateOf = async () => {
     const node = await tree.get('/repair-state/1')
     return node && repairStateCodec.decode('', node.data)
@@ -27,11 +27,11 @@ test('SIGKILL of the leader: the other replicator ends the repair, and nothing i
   for (let number = 0; number < photos; number++)
     await one.store.put(`n${number}`, Buffer.alloc(sizeBytes, number))
 
+  const leader = JSON.parse((await tree.get('/repairs/1'))!.data.toString()) as { pid: number }
+  const killed = daemons.find(({ pid }) => pid === leader.pid)
   const { path } = await askRepair(tree, { shard: '1', node: undefined, dryRun: false })
   const copied = async () => (await two.store.stats()).keyMap.names
   await until(async () => (await copied()) > photos / 4, 'the repair is under way', takeoverMs)
-  const leader = JSON.parse((await tree.get('/repairs/1'))!.data.toString()) as { pid: number }
-  const killed = daemons.find(({ pid }) => pid === leader.pid)
   killed?.kill('SIGKILL')
   await killed?.ended()
   expect(await copied()).toBeLessThan(photos)

@@ -2,7 +2,7 @@
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { expect, test } from 'vitest'
-import { faultCount } from '@backpack/test-cluster/fault-count'
+import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 
@@ -11,13 +11,18 @@ const servers = sharedServers({ redis: 2 })
 test('SIGKILL in the middle of copies: all tasks end after a restart, and nothing is stored twice', async () => {
   const random = printedRandom('killed replicator')
   const rounds = faultCount('kills', { short: 2, full: 30 })
-  const cluster = await LocalCluster.start({ ...servers, shards: { '1': ['1', '2', '3'] } })
+  const cluster = await LocalCluster.start({
+    ...servers,
+    shards: { '1': ['1', '2', '3'] },
+    queueLimits: fullFaults ? {} : { laterServerMs: 500 },
+  })
+  const perRound = fullFaults ? 100 : 30
   const names: string[] = []
   let totalBytes = 0
   for (let round = 0; round < rounds; round++) {
     const daemon = await cluster.startDaemon('8')
-    const killAfter = random.between(1, 90)
-    for (let at = 0; at < 100; at++) {
+    const killAfter = random.between(1, perRound - 10)
+    for (let at = 0; at < perRound; at++) {
       const data = patternBytes(random.between(1, 30_000), at)
       totalBytes += data.length
       names.push(`blob-${round}-${at}`)
@@ -26,6 +31,8 @@ test('SIGKILL in the middle of copies: all tasks end after a restart, and nothin
     }
     await daemon.ended()
   }
+  // A pause ends the leases on a target, which otherwise last half a minute.
+  if (!fullFaults) for (const id of ['2', '3']) await cluster.queue.pauseTarget(id, 1)
   await cluster.startDaemon()
   // Leases of those that were killed end first; a queue server's later turn may come after them.
   await cluster.drained(150_000)

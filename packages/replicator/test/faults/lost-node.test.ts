@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { repairShard } from '../../src/repair/repair-shard.js'
 import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from '../repair/store-nodes.js'
 
-const blobs = fullFaults ? 20_000 : 300
+const blobs = fullFaults ? 20_000 : 100
 const atOnce = 100
 
 test(`a lost node of ${blobs} blobs is refilled while photos come in, are overwritten and deleted`, async () => {

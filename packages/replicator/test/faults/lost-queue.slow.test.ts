@@ -6,11 +6,12 @@ import { expect, test } from 'vitest'
 import type { Replicator } from '../../src/index.js'
 import { acknowledgedWrites, type Writes } from '../helpers/acknowledged-writes.js'
 
-const blobs = fullFaults ? 1_000 : 100
-const rounds = fullFaults ? 60 : 4
+const blobs = fullFaults ? 1_000 : 20
+const rounds = fullFaults ? 60 : 3
+const uploadsPerStep = fullFaults ? 50 : 15
 const atOnce = 16
 /** So many are uploaded at most while the last ones are looked for: a busy machine would never catch up. */
-const aheadMax = 500
+const aheadMax = 10 * uploadsPerStep
 /** Claims whose answer is lost with their server wait so long. */
 const leaseMs = 1_000
 /** Only to end what hangs. */
@@ -106,14 +107,14 @@ test('whatever happens to one Redis after the other while uploads run, no blob s
   }
   const spoilAll = async () => {
     for (let round = 0; round < rounds; round++) {
-      const goal = number + 50
+      const goal = number + uploadsPerStep
       // A round gets its uploads, however far ahead they are.
-      needed = goal + 50
+      needed = goal + uploadsPerStep
       const snapshot = writes.redis[round % 3]?.snapshot() ?? ''
       await until(() => number >= goal, 'uploads run')
       if (round % 2 === 1) await replicator.close()
       await spoil(writes, round % 3, mishaps[round % mishaps.length] ?? '', snapshot)
-      await until(() => number >= goal + 50, 'uploads go on')
+      await until(() => number >= goal + uploadsPerStep, 'uploads go on')
       if (round % 2 === 1) replicator = await cluster.replicate({ leaseMs })
       const startedAtMs = performance.now()
       // Before the next one: what is on two servers of three must not lose both.

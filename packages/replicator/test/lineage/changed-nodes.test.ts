@@ -6,9 +6,17 @@ import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { RepairLoopOptions } from '../../src/repair/repair-loop.js'
 import { begin, snapshotOf } from '../repair/loop-of-stores.js'
-import { contentsOf, hoursAgo, type NodeOptions, openClient, startNodes } from '../repair/store-nodes.js'
+import {
+  contentsOf,
+  hoursAgo,
+  type NodeOptions,
+  openClient,
+  openHeldClient,
+  startNodes,
+} from '../repair/store-nodes.js'
 
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 1_100
@@ -16,14 +24,14 @@ const copyAgeMs = 1_100
 /** Reads wait for a replicator, however long that takes. */
 const patient = { daemon: { limits: { drainMs: 100, firstVerdictMs: 3_600_000 } } }
 
-async function settledShard(count: number, options?: NodeOptions) {
+async function settledShard(count: number, options?: NodeOptions, loopOptions?: Partial<RepairLoopOptions>) {
   const nodes = (await startNodes(count, options)) as [StoreNode, StoreNode, ...StoreNode[]]
   for (const { store } of nodes) {
     for (const name of ['a', 'b']) await store.put(name, Buffer.from(`photo ${name}`), { version: 7n << 16n })
   }
   const { openTree, start, ...rest } = await begin(nodes)
   const tree = await openTree()
-  const { reports, loop } = start(tree)
+  const { reports, loop } = start(tree, loopOptions)
   const pastOf = async (id: string) => {
     const node = await tree.get(`/lineage/${id}`)
     return node && nodePastCodec.decode('', node.data)
@@ -120,7 +128,7 @@ test.each([
   const statuses = new Set<number>()
   const read = async () => {
     statuses.add((await fetch(`${two.url}/a`)).status)
-    return statuses.has(410) && (await settled())
+    return statuses.has(410) && !two.store.lineage.inDoubt && (await settled())
   }
   await until(read, 'the node knows of the delete')
   expect([...statuses].filter((status) => status !== 502 && status !== 410)).toEqual([])
@@ -205,6 +213,10 @@ test('a node that was put back answers if no other node can', async () => {
   await cp(two.path, backup, { recursive: true, preserveTimestamps: true })
   await one.stop()
   await putBack(two, backup)
+  // A silent node counts as unreachable after ten seconds.
+  const now = performance.now.bind(performance)
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 10_000)
+  onTestFinished(() => clock.mockRestore())
   await until(async () => (await fetch(`${two.url}/b`)).status === 200, 'the node answers')
 })
 
@@ -214,7 +226,8 @@ test.each([
 ])(
   '%s damaged photos are replaced from the other node when somebody notices the damage',
   async (_, count) => {
-    const { nodes } = await settledShard(2)
+    const { client, release } = openHeldClient()
+    const { nodes } = await settledShard(2, {}, { nodes: client })
     const [one, two] = nodes
     const names = Array.from({ length: count }, (_each, at) => `damaged/${at}`)
     for (const { store } of nodes)
@@ -227,6 +240,7 @@ test.each([
     }
     for (const name of names)
       await expect(two.store.get(name)).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
+    release()
     const isHealed = async () => (await two.store.stats()).damagedBlobs.count === 0
     await until(isHealed, 'all photos are sound')
     expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
@@ -259,7 +273,7 @@ test('while a node has the disk of another shard, the others keep their tombston
   watch.snapshot = snapshotOf({ '1': nodes.slice(0, 3), '2': nodes.slice(3) })
   const { loop, reports } = start(await openTree(), { repairEveryMs: 50 })
   await until(() => reports.filter(({ shard }) => shard === '1').length > 4, 'the shard was compared')
-  expect(loop.tombstonesStay['1']).toBe('server 3 has the disk of another shard')
+  await expect.poll(() => loop.tombstonesStay['1']).toBe('server 3 has the disk of another shard')
   expect([one, two].map(({ store }) => store.tombstones.safeBeforeMs)).toEqual([0, 0])
 })
 

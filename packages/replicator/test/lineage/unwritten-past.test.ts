@@ -1,17 +1,16 @@
 import type { NodePast } from '@backpack/cluster-model'
 import { ClusterError, silentLog } from '@backpack/protocol'
-import { HttpNodeClient } from '@backpack/store-client'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
 import { ShardPast } from '../../src/lineage/shard-past.js'
-import { startNodes } from '../repair/store-nodes.js'
+import { openHeldClient, startNodes } from '../repair/store-nodes.js'
 
 test('what could not be written to the tree is written at the next look, also if nothing changes', async () => {
   const nodes = (await startNodes(2)).map(({ id, url }) => {
     const { hostname: host, port } = new URL(url)
     return { id, url: url.replace(/\/$/, ''), host, port: Number(port) }
   })
-  const client = new HttpNodeClient()
+  const { client, release } = openHeldClient()
   const written = new Map<string, NodePast>()
   let failures = 0
   const past = new ShardPast('1', {
@@ -31,14 +30,12 @@ test('what could not be written to the tree is written at the next look, also if
     onNeed: () => undefined,
     log: silentLog,
   })
-  onTestFinished(async () => {
-    await past.close()
-    await client.close()
-  })
+  onTestFinished(() => past.close())
   await past.follow({ nodes })
   const problems = () => nodes.map(({ id }) => written.get(id)?.problem)
   await until(() => problems().every((problem) => problem === 'new'), 'both are new')
   await past.settle(past.begin())
   expect([failures, problems()]).toEqual([2, ['new', 'new']])
+  release()
   await until(() => problems().every((problem) => problem === undefined), 'both are known')
 })

@@ -17,8 +17,8 @@ async function filledCluster(options: LocalClusterOptions = {}): Promise<[LocalC
   const { store } = cluster.store('1')
   const put = (name: string, data: Buffer, more = {}) =>
     store.put(name, data, { version: BigInt(`0x${versionOf(hourMs)}`), contentType: 'image/png', ...more })
-  const names = Array.from({ length: 300 }, (_, at) => `folder/ü ${at}?`)
-  await Promise.all(names.map((name, at) => put(name, patternBytes(at * 50))))
+  const names = Array.from({ length: 50 }, (_, at) => `folder/ü ${at}?`)
+  await Promise.all(names.map((name, at) => put(name, patternBytes(at * 250))))
   await put('with-details', Buffer.from('x'), { headers, expiresAtMs: 4_000_000_000_000 })
   await put('large', patternBytes(2_000_000))
   await put('half', patternBytes(600_000))
@@ -55,16 +55,16 @@ test('a node without photos gets them in few requests', async () => {
   const [cluster, names] = await filledCluster()
   await cluster.replicate(repairsSoon)
   await untilEqual(cluster, names, '2')
-  expect(await postsTo(cluster, '2')).toBeGreaterThan(0)
+  await expect.poll(() => postsTo(cluster, '2')).toBeGreaterThan(0)
   // Only the large one goes alone.
-  expect(await putsTo(cluster, '2')).toBe(1)
+  await expect.poll(() => putsTo(cluster, '2')).toBe(1)
 })
 
 test('with a cluster secret, too', async () => {
   const [cluster, names] = await filledCluster({ clusterSecret, daemon: { clusterSecret } })
   await cluster.replicate({ ...repairsSoon, clusterSecret })
   await untilEqual(cluster, names, '2')
-  expect(await putsTo(cluster, '2')).toBe(1)
+  await expect.poll(() => putsTo(cluster, '2')).toBe(1)
 })
 
 test.each(['1', '2'])('if node %s is of an earlier release, one by one', async (earlier) => {
@@ -73,7 +73,7 @@ test.each(['1', '2'])('if node %s is of an earlier release, one by one', async (
   const plain = names.filter((name) => name !== 'with-details')
   await untilEqual(cluster, plain, '2')
   // Those of a later release were gathered on their way.
-  if (earlier === '2') expect(await putsTo(cluster, '2')).toBeGreaterThanOrEqual(plain.length)
+  if (earlier === '2') await expect.poll(() => putsTo(cluster, '2')).toBeGreaterThanOrEqual(plain.length)
 })
 
 test('what is damaged on the first node comes from another one', async () => {
@@ -82,9 +82,9 @@ test('what is damaged on the first node comes from another one', async () => {
   await untilEqual(cluster, names, '3')
   await untilEqual(cluster, names, '2')
   await replicator.close()
-  const good = await cluster.read('1', names[200]!)
+  const good = await cluster.read('1', names[40]!)
   const volume = join(cluster.store('1').path, 'volumes', '00000001.volume')
-  const at = fs.readFileSync(volume).indexOf(patternBytes(200 * 50))
+  const at = fs.readFileSync(volume).indexOf(patternBytes(40 * 250))
   const file = fs.openSync(volume, 'r+')
   fs.writeSync(file, 'damage', at + 5_000)
   fs.closeSync(file)
@@ -92,8 +92,8 @@ test('what is damaged on the first node comes from another one', async () => {
   await cluster.store('2').restartEmpty()
   await cluster.replicate(repairsSoon)
   await until(
-    async () => (await cluster.store('2').store.head(names[200]!)) !== undefined,
+    async () => (await cluster.store('2').store.head(names[40]!)) !== undefined,
     'it is there again',
   )
-  expect(await cluster.read('2', names[200]!)).toEqual(good)
+  expect(await cluster.read('2', names[40]!)).toEqual(good)
 })

@@ -62,7 +62,8 @@ export async function begin(nodes: readonly StoreNode[]) {
       queue,
       nodes: client,
       copyTask: copies.copyTask,
-      repairEveryMs: neverMs,
+      // The first round comes at a random time within this period.
+      repairEveryMs: 2 ** 40,
       keepTombstonesMs: 1,
       log: { info() {}, warn() {} },
       onReport: (report) => reports.push(report),

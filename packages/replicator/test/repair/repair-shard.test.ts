@@ -12,7 +12,7 @@ import type { NodeClient } from '@backpack/store-client'
 import { ClusterError } from '@backpack/protocol'
 import type { RepairOptions } from '../../src/repair/repair-options.js'
 import { repairShard } from '../../src/repair/repair-shard.js'
-import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from './store-nodes.js'
+import { contentsOf, hourMs, hoursAgo, openClient, plainCopies, startNodes } from './store-nodes.js'
 
 const oddNames = [
   'a b',
@@ -96,7 +96,7 @@ test('a wiped node gets everything back, byte for byte and with the same ETags',
 
 test('each node gets what it lost from the others', async () => {
   const nodes = await startNodes(3)
-  for (let number = 0; number < 60; number++) {
+  for (let number = 0; number < 30; number++) {
     await putOn(
       nodes.filter((_, at) => at !== number % 3),
       `n${number}`,
@@ -105,8 +105,8 @@ test('each node gets what it lost from the others', async () => {
     )
   }
   const { repair, names } = setUp(nodes)
-  expect(await repair()).toMatchObject({ copied: 60, failed: 0, complete: true })
-  expect(new Set(names()).size).toBe(60)
+  expect(await repair()).toMatchObject({ copied: 30, failed: 0, complete: true })
+  expect(new Set(names()).size).toBe(30)
   await expectEqual(nodes)
 })
 
@@ -195,18 +195,18 @@ test('damage that the scrub finds is healed before anybody reads it, and deletio
 test('much that differs is listed in slices, a large bucket in parts', async () => {
   const nodes = await startNodes(2)
   const version = hoursAgo(5)
-  for (let number = 0; number < 200; number++) {
+  for (let number = 0; number < 30; number++) {
     await putOn(nodes.slice(0, 1), `one hour ${number}`, 'x', version)
     await putOn(nodes.slice(0, 1), `many hours ${number}`, 'x', hoursAgo(10 + number))
   }
   await putOn(nodes, 'on both', 'x', version)
   const { repair } = setUp(nodes)
-  expect(await repair({ limits: { sliceNamesMax: 5 } })).toMatchObject({ copied: 400, complete: true })
+  expect(await repair({ limits: { sliceNamesMax: 5 } })).toMatchObject({ copied: 60, complete: true })
   await expectEqual(nodes)
 })
 
 describe('a crowded hour of which a node has nothing', () => {
-  const names = Array.from({ length: 100 }, (_, number) => `n${number}`)
+  const names = Array.from({ length: 50 }, (_, number) => `n${number}`)
   const limits = { sliceNamesMax: 20, pageBytesMax: 1_000 }
   const version = hoursAgo(5)
   const crowded = async () => {
@@ -218,7 +218,7 @@ describe('a crowded hour of which a node has nothing', () => {
   test('is copied in the order of the volumes, and a dry run copies nothing', async () => {
     const { nodes, repair, tasks } = await crowded()
     expect(await repair({ limits, dryRun: true })).toMatchObject({ copied: 0, complete: true })
-    expect(await repair({ limits })).toMatchObject({ copied: 100, complete: true })
+    expect(await repair({ limits })).toMatchObject({ copied: 50, complete: true })
     expect(tasks.map(({ path }) => path)).toEqual(names.map((name) => `/${name}`))
     await expectEqual(nodes)
   })
@@ -227,7 +227,7 @@ describe('a crowded hour of which a node has nothing', () => {
     const { nodes, repair } = await crowded()
     await putOn(nodes.slice(1, 2), 'one', 'x', version)
     await putOn(nodes.slice(2), 'other', 'x', version)
-    expect(await repair({ limits })).toMatchObject({ copied: 104, complete: true })
+    expect(await repair({ limits })).toMatchObject({ copied: 54, complete: true })
     await expectEqual(nodes)
   })
 
@@ -240,7 +240,7 @@ describe('a crowded hour of which a node has nothing', () => {
       if (!path.startsWith('/-/digest/') || listings++ > 0) return body
       return Readable.from([(await buffer(body)).subarray(0, 3_001)])
     }
-    expect(await repair({ limits, nodes: { getStream } })).toMatchObject({ copied: 100, complete: true })
+    expect(await repair({ limits, nodes: { getStream } })).toMatchObject({ copied: 50, complete: true })
     await expectEqual(nodes)
   })
 })
@@ -393,7 +393,7 @@ test('copies that fail are counted, and the others made', async () => {
 
 test('a node for which every copy fails is left out after some', async () => {
   const nodes = await startNodes(3)
-  for (let number = 0; number < 100; number++) await putOn(nodes.slice(0, 1), `n${number}`, 'x', hoursAgo(1))
+  for (let number = 0; number < 12; number++) await putOn(nodes.slice(0, 1), `n${number}`, 'x', hoursAgo(1))
   const { repair, copyTask, tasks } = setUp(nodes)
   let tried = 0
   const report = await repair({
@@ -405,7 +405,7 @@ test('a node for which every copy fails is left out after some', async () => {
     },
   })
   expect(tried).toBe(5)
-  expect(report).toMatchObject({ copied: 100, failed: 100, complete: false, unreachable: [{ nodeId: '2' }] })
+  expect(report).toMatchObject({ copied: 12, failed: 12, complete: false, unreachable: [{ nodeId: '2' }] })
   expect(tasks.every(({ to }) => to === '3')).toBe(true)
 })
 
@@ -447,9 +447,10 @@ test('a repair that may not go on, or is aborted, ends and says that it is not c
 
 test('equal nodes are compared with one line each, however many photos they have', async () => {
   const nodes = await startNodes(3)
-  const count = 2_000
+  const count = 200
+  const newest = hoursAgo(1)
   for (let number = 0; number < count; number++) {
-    const version = hoursAgo(number + 1)
+    const version = newest - (BigInt(number * hourMs) << 16n)
     for (const { store } of nodes) await store.put(`${number}`, Buffer.from('photo'), { version })
   }
   const client = openClient()

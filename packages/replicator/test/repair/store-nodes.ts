@@ -4,6 +4,7 @@ import { HttpNodeClient } from '@backpack/store-client'
 import { nameOfPath } from '@backpack/protocol'
 import type { Store, StoreOptions } from '@backpack/store'
 import { StoreNode, type StoreNodeOptions } from '@backpack/test-cluster/store-node'
+import { until } from '@backpack/test-cluster/until'
 import { onTestFinished } from 'vitest'
 import type { CopyTask } from '../../src/repair/repair-tasks.js'
 
@@ -31,6 +32,20 @@ export function openClient(): HttpNodeClient {
   const client = new HttpNodeClient({ readsInDoubt: true })
   onTestFinished(() => client.close())
   return client
+}
+
+/** A store holds each lineage request for seconds. This client's requests wait until release() instead, and only briefly after that. */
+export function openHeldClient() {
+  const client = openClient()
+  const getJson = client.getJson.bind(client)
+  let isReleased = false
+  client.getJson = async (node, target, signal) => {
+    const held = /\?wait=[1-9]\d*$/
+    if (held.test(target))
+      await until(() => isReleased || signal?.aborted === true, 'the request is released')
+    return getJson(node, target.replace(held, '?wait=50'), signal)
+  }
+  return { client, release: () => void (isReleased = true) }
 }
 
 /** Copies as a replicator does, without its care; `tasks` remembers what it was asked. */
