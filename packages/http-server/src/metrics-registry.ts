@@ -1,7 +1,9 @@
 // Prometheus metrics of a daemon. The counts are kept elsewhere and copied here at each scrape.
-import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client'
+import { collectDefaultMetrics, Counter, Gauge, type Metric, Registry } from 'prom-client'
 import type { AnswerCounts } from './answer-counts.js'
 import { measureEventLoopLag, neverMs } from './event-loop-lag.js'
+
+let processRegistry: Registry | undefined
 
 export class MetricsRegistry {
   readonly registry = new Registry()
@@ -13,8 +15,7 @@ export class MetricsRegistry {
   /** The prefix comes before every name. */
   constructor(prefix: string) {
     this.#prefix = prefix
-    collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: neverMs })
-    measureEventLoopLag(this.registry)
+    for (const metric of processMetrics()) this.registry.registerMetric(metric)
   }
 
   get contentType(): string {
@@ -71,4 +72,19 @@ export class MetricsRegistry {
     }
     return gauge
   }
+}
+
+/**
+ * All daemons of a process share these. prom-client cannot stop its histograms and observers, so a set for each daemon would keep its
+ * memory and timers after the daemon has ended.
+ */
+function processMetrics(): Metric[] {
+  if (processRegistry === undefined) {
+    const register = new Registry()
+    collectDefaultMetrics({ register, eventLoopMonitoringPrecision: neverMs })
+    measureEventLoopLag(register)
+    processRegistry = register
+  }
+  const registry = processRegistry
+  return registry.getMetricsAsArray().flatMap(({ name }) => registry.getSingleMetric(name) ?? [])
 }
