@@ -52,7 +52,13 @@ async function serve(options: ClusterArguments, signal: AbortSignal): Promise<vo
     say(`${((performance.now() - startedAtMs) / 1000).toFixed(1).padStart(6)} s  ${step}`)
   }
   say('Starting a cluster')
-  await using cluster = await TestCluster.start({ ...options, s3: true, signal, onStep: sayStep })
+  await using cluster = await TestCluster.start({
+    ...options,
+    s3: true,
+    commands: 'separate',
+    signal,
+    onStep: sayStep,
+  })
   sayStep('ready')
   sayBlock(describeAddresses(cluster))
   if (cluster.gateways.size > 0) await guardShard(cluster)

@@ -1,17 +1,21 @@
-// Runs the commands that describe a cluster in ZooKeeper, as admins do: each in its own short-lived process.
+// Runs the commands that describe a cluster in ZooKeeper, with the arguments that admins give.
 import { runProgram } from '../servers/run-program.js'
 import type { ResolvedOptions } from './cluster-options.js'
+import { SharedCommandProcess } from './shared-command-process.js'
 import { findProgram } from './workspace-programs.js'
 
 export class ClusterCommands {
-  readonly #zookeeper: string
+  readonly #zookeeper: () => string
   readonly #root: string
   readonly #options: ResolvedOptions
+  readonly #shared: SharedCommandProcess | undefined
 
-  constructor(zookeeper: string, root: string, options: ResolvedOptions) {
+  /** `zookeeper` returns the addresses, which are known only when ZooKeeper has started. */
+  constructor(zookeeper: () => string, root: string, options: ResolvedOptions) {
     this.#zookeeper = zookeeper
     this.#root = root
     this.#options = options
+    this.#shared = options.commands === 'shared' ? new SharedCommandProcess(options.env) : undefined
   }
 
   /**
@@ -19,12 +23,12 @@ export class ClusterCommands {
    * fails.
    */
   of2013(name: string, ...args: readonly string[]): Promise<string> {
-    return this.#run(name, [this.#zookeeper, this.#root, ...args])
+    return this.#run(name, [this.#zookeeper(), this.#root, ...args])
   }
 
   /** As of2013(), for `backpack-cluster`. */
   admin(...args: readonly string[]): Promise<string> {
-    return this.#run('backpack-cluster', [...args, '--zookeeper', this.#zookeeper, '--root', this.#root])
+    return this.#run('backpack-cluster', [...args, '--zookeeper', this.#zookeeper(), '--root', this.#root])
   }
 
   async init(queueKey: string, redisServers: string): Promise<void> {
@@ -44,10 +48,15 @@ export class ClusterCommands {
     await this.of2013('backpack-coordinator-enable-shard', id)
   }
 
+  async close(): Promise<void> {
+    await this.#shared?.close()
+  }
+
   async #run(name: string, args: readonly string[]): Promise<string> {
     const { env, signal } = this.#options
-    const command = [findProgram(name).path, ...args]
-    const { exitCode, stdout, stderr } = await runProgram(process.execPath, command, { env, signal })
+    const { path } = findProgram(name)
+    const { exitCode, stdout, stderr } = await (this.#shared?.run(path, args) ??
+      runProgram(process.execPath, [path, ...args], { env, signal }))
     if (exitCode !== 0)
       throw new Error(`${name} ${args.join(' ')} ended with ${exitCode}:\n${stderr}${stdout}`)
     return stdout

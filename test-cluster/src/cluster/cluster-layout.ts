@@ -1,7 +1,5 @@
 // Decides which store is on which server, and which stores make a shard. Pure.
 
-const storesPerServer = 3
-
 export interface ClusterLayout {
   /** Ids of the stores of each server: [[1, 2, 3], [4, 5, 6]]. */
   readonly storesOfServers: readonly (readonly number[])[]
@@ -9,13 +7,16 @@ export interface ClusterLayout {
   readonly shards: Readonly<Record<string, readonly number[]>>
 }
 
-/** With two servers: the cluster of the 2013 README. With three: that of the talk, with every photo on every server. */
-export function layOut(servers: number): ClusterLayout {
+/**
+ * Each server has one store of each shard. Three shards on two servers are the cluster of the 2013 README, on three servers that of
+ * the talk.
+ */
+export function layOut({ servers, shardCount }: { servers: number; shardCount: number }): ClusterLayout {
   const storesOfServers = Array.from({ length: servers }, (_, server) =>
-    Array.from({ length: storesPerServer }, (_, place) => server * storesPerServer + place + 1),
+    Array.from({ length: shardCount }, (_, place) => server * shardCount + place + 1),
   )
   const shards = Object.fromEntries(
-    Array.from({ length: storesPerServer }, (_, place) => [
+    Array.from({ length: shardCount }, (_, place) => [
       String(place + 1),
       storesOfServers.map((stores) => stores[place] ?? 0),
     ]),

@@ -3,15 +3,17 @@
 export interface TestClusterOptions {
   /** 2: the layout of the 2013 README (six stores, two copies). 3: that of the talk (nine stores, three copies). Default: 2. */
   readonly servers?: 2 | 3
+  /** Each shard has one store on each server, so fewer shards start faster. Default: 3. */
+  readonly shardCount?: 1 | 2 | 3
   /** Default: 1 with two servers, 3 with three. */
   readonly zookeepers?: 1 | 3
   /** Gets the addresses of ZooKeeper, and returns those that coordinators and replicators use, such as a proxy's. */
   readonly wayToZooKeeper?: (servers: string) => Promise<string>
   /** Redis servers of the queue. Default: one on each server. */
   readonly redises?: 1 | 2 | 3
-  /** On each server. Default: 1. */
+  /** In the whole cluster. Default: one on each server. */
   readonly coordinators?: number
-  /** On each server. Default: 1. */
+  /** In the whole cluster. Default: one on each server. */
   readonly replicators?: number
   /** Of each shard. Default: 100gb. */
   readonly shardCapacity?: string
@@ -41,6 +43,8 @@ export interface TestClusterOptions {
   readonly env?: Readonly<Record<string, string>>
   /** 'none': starts only ZooKeeper, Redis and stores, and leaves ZooKeeper empty. Default: 'enabled'. */
   readonly shards?: 'enabled' | 'read-only' | 'none'
+  /** 'shared': all commands run in turn in one process. 'separate': each has its own, as for an admin. Default: 'shared'. */
+  readonly commands?: 'shared' | 'separate'
   /** Each server's output goes to a file of its name in this directory. The directory is created when missing, and stays. */
   readonly logDirectory?: string
   /** Ends a start that is under way. Everything is stopped again, and start() rejects with the signal's reason. */
@@ -53,9 +57,10 @@ const countMax = 10
 
 /** Throws TypeError. */
 export function resolveOptions(options: TestClusterOptions) {
-  const { servers = 2, coordinators = 1, replicators = 1 } = options
+  const { servers = 2, shardCount = 3, coordinators = servers, replicators = servers } = options
   const { zookeepers = servers === 3 ? 3 : 1, redises = servers } = options
   requireOneOf('servers', servers, [2, 3])
+  requireOneOf('shardCount', shardCount, [1, 2, 3])
   requireOneOf('zookeepers', zookeepers, [1, 3])
   requireOneOf('redises', redises, [1, 2, 3])
   for (const [name, count] of Object.entries({ coordinators, replicators })) {
@@ -66,6 +71,7 @@ export function resolveOptions(options: TestClusterOptions) {
   return {
     ...options,
     servers,
+    shardCount,
     zookeepers,
     redises,
     coordinators,
@@ -76,6 +82,7 @@ export function resolveOptions(options: TestClusterOptions) {
     replicatorArguments: options.replicatorArguments ?? [],
     env: { ...process.env, ...secretOf(options), ...options.env },
     shards: options.shards ?? 'enabled',
+    commands: options.commands ?? 'shared',
     onStep: options.onStep ?? (() => undefined),
   }
 }

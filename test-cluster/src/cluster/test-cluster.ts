@@ -1,7 +1,6 @@
 // A whole cluster on this machine, made of real processes: ZooKeeper, Redis, stores, coordinators, replicators. The commands of
 // 2013 describe it. This process itself never talks to ZooKeeper.
 import type { RedisProcess } from '../servers/redis-process.js'
-import { until } from '../helpers/until.js'
 import { allSettled } from './all-settled.js'
 import { ClusterClient, type HttpAnswer, type HttpQuestion, pathOf } from './cluster-client.js'
 import { ClusterCommands } from './cluster-commands.js'
@@ -12,6 +11,7 @@ import { ClusterParts, found } from './cluster-parts.js'
 import type { CoordinatorStats, Uploaded } from './coordinator-answers.js'
 import type { Daemon } from './daemon.js'
 import type { Gateway } from './gateway.js'
+import { pollUntil } from './poll-until.js'
 import type { ServerGroup } from './server-group.js'
 
 /** These limits only end what hangs. They are long, because a busy machine takes its time. */
@@ -24,12 +24,14 @@ export class TestCluster implements AsyncDisposable {
   readonly queueKey = 'backpack-queue'
   readonly #options: ResolvedOptions
   readonly #parts: ClusterParts
+  readonly #commands: ClusterCommands
   readonly #client = new ClusterClient()
   readonly #shards = new Map<string, readonly number[]>()
 
   private constructor(options: ResolvedOptions) {
     this.#options = options
     this.#parts = new ClusterParts(options)
+    this.#commands = new ClusterCommands(() => this.zookeeperServers, this.root, options)
   }
 
   /**
@@ -40,7 +42,7 @@ export class TestCluster implements AsyncDisposable {
     const { signal } = resolved
     signal?.throwIfAborted()
     const cluster = new TestCluster(resolved)
-    const abort = () => void cluster.#parts.close()
+    const abort = () => void cluster.#stop()
     signal?.addEventListener('abort', abort)
     try {
       await cluster.#startAll()
@@ -166,14 +168,15 @@ export class TestCluster implements AsyncDisposable {
     return this.#client.ask(url, question)
   }
 
-  /** Resolves when every store of the shard gives the blob with the same ETag. Rejects after `limitMs`. */
+  /** Resolves when every store of the shard has the blob with the same ETag. Rejects after `limitMs`. */
   async untilCopied(shardId: string, name: string, limitMs = copiedMs): Promise<void> {
     const copied = async () => {
-      const answers = await Promise.all(this.nodesOf(shardId).map((id) => this.getFrom(id, name)))
+      const question = { method: 'HEAD', path: pathOf(name) } as const
+      const answers = await Promise.all(this.nodesOf(shardId).map((id) => this.ask(this.store(id), question)))
       const etags = new Set(answers.map(({ headers }) => headers['etag']))
       return etags.size === 1 && answers.every(({ status }) => status === 200)
     }
-    await until(copied, `${name} is on each node of shard ${shardId}`, limitMs)
+    await pollUntil(copied, `${name} is on each node of shard ${shardId}`, limitMs)
   }
 
   /** The `/stats` of a coordinator. */
@@ -242,7 +245,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Leaves no process and no file. Idempotent. */
   async close(): Promise<void> {
-    await this.#parts.close()
+    await this.#stop()
     await this.#client.close()
   }
 
@@ -250,9 +253,13 @@ export class TestCluster implements AsyncDisposable {
     await this.close()
   }
 
+  async #stop(): Promise<void> {
+    await allSettled([this.#commands.close(), this.#parts.close()])
+  }
+
   async #startAll(): Promise<void> {
-    const { servers, shards, coordinators, replicators, onStep } = this.#options
-    const layout = layOut(servers)
+    const { servers, shards, coordinators, onStep } = this.#options
+    const layout = layOut(this.#options)
     onStep('ZooKeeper, Redis and stores')
     await this.#parts.startBase(layout.storesOfServers)
     for (const [id, nodes] of Object.entries(layout.shards)) this.#shards.set(id, nodes)
@@ -260,11 +267,16 @@ export class TestCluster implements AsyncDisposable {
     onStep('backpack-coordinator-init')
     await this.#commands.init(this.queueKey, this.redisServers)
     onStep('coordinators')
-    await allSettled(
-      range(coordinators * servers).map((id) =>
-        this.#parts.startCoordinator(id, serverOf(id, servers), this.root),
-      ),
+    const starts = range(coordinators).map((id) =>
+      this.#parts.startCoordinator(id, serverOf(id, servers), this.root),
     )
+    // Coordinators follow the model at once. Replicators would notice a new shard only after some seconds.
+    await allSettled([...starts, this.#describeShards().then(() => this.#startReplicators())])
+    await this.#untilShardsKnown()
+  }
+
+  async #describeShards(): Promise<void> {
+    const { shards, onStep } = this.#options
     onStep('backpack-coordinator-add-server, for each store')
     await allSettled([...this.stores].map(([id, { url }]) => this.#commands.addServer(id, url)))
     onStep('backpack-coordinator-add-shard, for each shard')
@@ -273,17 +285,14 @@ export class TestCluster implements AsyncDisposable {
       onStep('backpack-coordinator-enable-shard, for each shard')
       await allSettled([...this.#shards].map(([id]) => this.#commands.enableShard(id)))
     }
-    onStep('replicators')
-    await allSettled(
-      range(replicators * servers).map((id) =>
-        this.#parts.startReplicator(id, serverOf(id, servers), this.root),
-      ),
-    )
-    await this.#untilShardsKnown()
   }
 
-  get #commands(): ClusterCommands {
-    return new ClusterCommands(this.zookeeperServers, this.root, this.#options)
+  async #startReplicators(): Promise<void> {
+    const { servers, replicators, onStep } = this.#options
+    onStep('replicators')
+    await allSettled(
+      range(replicators).map((id) => this.#parts.startReplicator(id, serverOf(id, servers), this.root)),
+    )
   }
 
   async #untilShardsKnown(): Promise<void> {
@@ -294,7 +303,7 @@ export class TestCluster implements AsyncDisposable {
         const stats = await this.statsOf(id)
         return stats.total_shards === this.#shards.size && stats.writable_shards >= writable
       }
-      await until(known, `${name} knows every shard`, noticedMs)
+      await pollUntil(known, `${name} knows every shard`, noticedMs)
     }
   }
 }
