@@ -1,9 +1,10 @@
-import { runCommand } from '@backpack/test-cluster/run-command'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { expect, test } from 'vitest'
 
 test('a cluster secret that cannot be read stops the daemon before it asks anybody', async () => {
-  const place = ['127.0.0.1:1', '/root', '127.0.0.1', '0']
-  const ended = await runCommand('backpack-coordinator', [
+  const place = [`127.0.0.1:${await freePort()}`, '/root', '127.0.0.1', '0']
+  const ended = await runHosted('backpack-coordinator', [
     ...place,
     '--cluster-secret-file',
     '/does/not/exist',

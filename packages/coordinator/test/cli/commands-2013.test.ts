@@ -41,14 +41,12 @@ async function expectOutput(stdout: string, name: keyof typeof usages, ...args: 
   expect(await run(name, ...args)).toEqual({ code: 0, stdout, stderr: '' })
 }
 
+const addServer = (id: number) =>
+  run('add-server', String(id), `http://${id < 3 ? 'one' : 'two'}:${10_000 + id}`)
+
 async function setUpShards(): Promise<void> {
   await run('init', 'backpack-queue', 'one:13001,two:13002')
-  // Several admins at once: none of it is lost.
-  await Promise.all(
-    [1, 2, 3, 4].map((id) =>
-      run('add-server', String(id), `http://${id < 3 ? 'one' : 'two'}:${10_000 + id}`),
-    ),
-  )
+  for (const id of [1, 2, 3, 4]) await addServer(id)
   await run('add-shard', '1', '1,3', '100gb')
 }
 
@@ -89,13 +87,15 @@ describe('the walk-through of 2013', () => {
     await expectOutput(dumpedShards, 'dump-shards')
     await expectOutput('Shard 1 is read-only now\n', 'disable-shard', '1')
     await expectOutput('Queue info updated!\n', 'set-queue', 'backpack-queue', 'one:13001,two:13003')
-  }, 180_000)
+  })
 
-  test('leaves no session behind', async () => {
+  test('loses no edit of several admins at once, and leaves no session behind', async () => {
     const expired = async () => /^zk_stale_sessions_expired\t(\d+)$/m.exec(await ask('mntr'))?.[1]
     const before = await expired()
     expect(before).toBeDefined()
-    await setUpShards()
+    await run('init', 'backpack-queue', 'one:13001,two:13002')
+    await Promise.all([1, 2, 3, 4].map(addServer))
+    expect(await run('add-shard', '1', '1,2,3,4', '100gb')).toMatchObject({ code: 0 })
     await run('add-server', '1', 'nonsense')
     // A command that is over has said so; ZooKeeper writes it down before it counts.
     await until(async () => /^zk_global_sessions\t0$/m.test(await ask('mntr')), 'every session has ended')
@@ -214,13 +214,13 @@ test.each([
 })
 
 test('before init every command but init says so', async () => {
-  const results = await Promise.all([
-    run('add-server', '1', 'http://one:1'),
-    run('enable-shard', '1'),
-    run('dump-shards'),
-    run('print-stats'),
-    run('set-queue', 'q', 'one:1,two:2'),
-  ])
+  const results = [
+    await run('add-server', '1', 'http://one:1'),
+    await run('enable-shard', '1'),
+    await run('dump-shards'),
+    await run('print-stats'),
+    await run('set-queue', 'q', 'one:1,two:2'),
+  ]
   for (const { code, stdout, stderr } of results) {
     expect(stderr).toMatch(/not initialised/)
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' })

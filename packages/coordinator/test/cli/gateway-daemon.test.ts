@@ -50,9 +50,8 @@ async function started(
   ...options: string[]
 ): Promise<{ daemon: RunningCommand; port: number; plainPort: number }> {
   const daemon = startCommand(bin, [...args(), ...options])
-  const [, plain, port] = await daemon.printed(
-    /coordinator is ready!\nListening to http:\/\/\S+:(\d+)\/\nGateway: http:\/\/\S+:(\d+)\/\n/,
-  )
+  const [, plain] = await daemon.printed(/coordinator is ready!\nListening to http:\/\/\S+:(\d+)\/\n/)
+  const [, port] = await daemon.printed(/^Gateway: http:\/\/\S+:(\d+)\/\n/m)
   return { daemon, port: Number(port), plainPort: Number(plain) }
 }
 
@@ -109,13 +108,7 @@ test('a port in use is said in a line', async () => {
   expect([code, stderr]).toEqual([1, expect.stringContaining(`Port ${port} of 127.0.0.1 is in use`)])
 })
 
-test('a gateway that others can reach without HTTPS is warned of', async () => {
-  configure('address: ":0"')
-  const { daemon } = await started()
-  await daemon.printed(/Warning: \S+ listens on all addresses of this machine without HTTPS/)
-})
-
-test('a gateway that others can reach is warned of shards without an ACL, and of a missing cluster secret', async () => {
+test('a gateway that others can reach is warned of missing HTTPS, ACLs and cluster secret', async () => {
   await runHosted(`${bin}-add-server`, [...place, '9', `http://127.0.0.1:${await freePort()}`])
   await runHosted(`${bin}-add-shard`, [...place, '9', '9', '100gb'])
   const openShards =
@@ -123,6 +116,7 @@ test('a gateway that others can reach is warned of shards without an ACL, and of
   const noSecret = 'Warning: stores do not ask who writes to them'
   configure('address: ":0"')
   const { daemon } = await started()
+  await daemon.printed(/Warning: \S+ listens on all addresses of this machine without HTTPS/)
   await daemon.printed(openShards)
   await daemon.printed(/Warning: stores do not ask who writes to them: .* --cluster-secret-file/)
   const secretFile = join(temporaryDirectory(), 'secret')

@@ -62,6 +62,8 @@ test('coordinator, replicator and commands log in, by options or the environment
   }
   const port = await portOf(startCommand('backpack-coordinator', [...place, '127.0.0.1', '0', ...options]))
   const where = ['--zookeeper', place[0] ?? '', '--root', place[1] ?? '']
+  // Until it has logged in to Redis, the coordinator makes all copies itself.
+  await expect.poll(async () => jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({ ready: true })
   const headers = { 'X-Backpack-Copies': '1' }
   expect((await send(port, 'PUT', '/cat.jpg', { body: 'meow', headers })).status).toBe(200)
   const shown = await runHosted('backpack-cluster', ['queue', 'show', '--json', ...where, ...options])

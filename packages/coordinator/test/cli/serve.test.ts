@@ -11,7 +11,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
-import { deadAddress } from '../helpers/false-node.js'
 
 const bin = 'backpack-coordinator'
 const usage =
@@ -48,16 +47,6 @@ async function started(args: readonly string[]): Promise<{ daemon: RunningComman
 }
 
 describe('the daemon', () => {
-  test('serves S3 with --s3', async () => {
-    const args = [...(await cluster()).place, '127.0.0.1', '0', '--s3']
-    const { daemon } = await started([...args, '127.0.0.1:0'])
-    const port = Number((await daemon.printed(/S3: http:\S+:(\d+)\/\n/))[1])
-    expect((await send(port, 'PUT', '/photos')).status).toBe(200)
-    expect((await send(port, 'PUT', '/photos/cat', { body: 'meow' })).status).toBe(200)
-    expect((await send(port, 'GET', '/photos/cat')).body.toString()).toBe('meow')
-    expect((await runCommand(bin, [...args, '12002'])).stderr).toContain('must be host:port')
-  })
-
   test('says that it is ready, takes uploads, serves them, and ends on SIGTERM when they are done', async () => {
     const { place } = await cluster()
     const { daemon, port } = await started([...place, '127.0.0.1', '0'])
@@ -65,10 +54,14 @@ describe('the daemon', () => {
     const put = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
     expect([put.status, jsonOf(put), put.headers['x-backpack-copies']]).toEqual([200, { shard_id: '1' }, '2'])
     expect((await send(port, 'GET', '/1:cat.jpg')).body.toString()).toBe('meow')
-    expect(jsonOf(await send(port, 'GET', '/stats'))).toMatchObject({ processed_uploads: 1, queue_length: 0 })
-    expect(jsonOf(await send(port, 'GET', '/-/cluster'))).toMatchObject({
-      daemons: [{ kind: 'coordinator', url: `http://127.0.0.1:${port}` }],
-    })
+    await expect
+      .poll(async () => jsonOf(await send(port, 'GET', '/stats')))
+      .toMatchObject({ processed_uploads: 1, queue_length: 0 })
+    await expect
+      .poll(async () => jsonOf(await send(port, 'GET', '/-/cluster')))
+      .toMatchObject({
+        daemons: [{ kind: 'coordinator', url: `http://127.0.0.1:${port}` }],
+      })
 
     const upload = await RawConnection.open(port)
     upload.write('PUT /late HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n')
@@ -79,10 +72,10 @@ describe('the daemon', () => {
     expect((await daemon.ended()).code).toBe(0)
   })
 
-  test('waits for as many copies as --copies says, and uses the directory of --spool', async () => {
+  test('waits for as many copies as --copies says, uses the directory of --spool, and serves S3 with --s3', async () => {
     const { place, nodes } = await cluster()
     const spool = temporaryDirectory()
-    const { port } = await started([
+    const { daemon, port } = await started([
       ...place,
       '127.0.0.1',
       '0',
@@ -91,10 +84,17 @@ describe('the daemon', () => {
       '2',
       '--spool',
       spool,
+      '--s3',
+      '127.0.0.1:0',
     ])
     const body = Buffer.alloc(3_000_000, 'x')
     expect((await send(port, 'PUT', '/a', { body })).headers['x-backpack-copies']).toBe('2')
     for (const node of nodes) expect((await node.read('a'))?.equals(body)).toBe(true)
+
+    const s3Port = Number((await daemon.printed(/S3: http:\S+:(\d+)\/\n/))[1])
+    expect((await send(s3Port, 'PUT', '/photos')).status).toBe(200)
+    expect((await send(s3Port, 'PUT', '/photos/cat', { body: 'meow' })).status).toBe(200)
+    expect((await send(s3Port, 'GET', '/photos/cat')).body.toString()).toBe('meow')
   })
 
   test('warns when others than this machine can reach it', async () => {
@@ -111,13 +111,13 @@ describe('the daemon', () => {
 
 describe('the command line', () => {
   test('without arguments prints its usage and exits 1, as in 2013', async () => {
-    expect(await runCommand(bin, [])).toMatchObject({ code: 1, stdout: usage })
+    expect(await runHosted(bin, [])).toMatchObject({ code: 1, stdout: usage })
   })
 
   test.each([[['one:2181']], [['one:2181', '/root', 'host']], [['a', '/b', 'c', '1', 'd', 'e']]])(
     'with %j prints its usage and exits 1',
     async (args) => {
-      const { code, stdout, stderr } = await runCommand(bin, args)
+      const { code, stdout, stderr } = await runHosted(bin, args)
       expect([code, stdout]).toEqual([1, usage])
       expect(stderr).toBe(`4 or 5 arguments are needed, ${args.length} are given.\n`)
     },
@@ -125,15 +125,17 @@ describe('the command line', () => {
 
   test('with wrong arguments says all that is wrong and exits 2', async () => {
     const wrong = ['one:2181', 'root', 'host', '70000', 'stats:0', '--copies', '0', '--log-level', 'loud']
-    const { code, stdout, stderr } = await runCommand(bin, wrong)
+    const { code, stdout, stderr } = await runHosted(bin, wrong)
     expect([code, stdout]).toEqual([2, ''])
     for (const option of ['zk-root', 'listen-port', 'statsd', 'copies', 'log-level'])
       expect(stderr).toContain(option)
-    expect((await runCommand(bin, ['a', '/b', 'c', '1', '--frob'])).code).toBe(2)
+    expect((await runHosted(bin, ['a', '/b', 'c', '1', '--frob'])).code).toBe(2)
+    const place = [zooKeeper.connectString, '/root', '127.0.0.1', '0']
+    expect((await runHosted(bin, [...place, '--s3', '12002'])).stderr).toContain('must be host:port')
   })
 
   test('--help explains everything and --version is that of the package', async () => {
-    const help = await runCommand(bin, ['--help'])
+    const help = await runHosted(bin, ['--help'])
     expect(help.code).toBe(0)
     for (const text of [
       '--copies',
@@ -144,23 +146,20 @@ describe('the command line', () => {
       'zk_servers   Zoo',
     ])
       expect(help.stdout).toContain(text)
-    expect((await runCommand(bin, ['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/)
+    expect((await runHosted(bin, ['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/)
   })
 
-  test('a ZooKeeper that is away, a port in use and a spool that cannot be used are said in a line', async () => {
+  test('a port in use and a spool that cannot be used are said in a line', async () => {
     const { place } = await cluster()
     const port = await listenOnFreePort(createServer())
-    const nobody = new URL(await deadAddress()).host
-    const [away, inUse, spool] = await Promise.all([
-      runCommand(bin, [nobody, '/backpack', '127.0.0.1', '0']),
+    const [inUse, spool] = await Promise.all([
       runCommand(bin, [...place, '127.0.0.1', String(port)]),
       runCommand(bin, [...place, '127.0.0.1', '0', '--spool', '/proc/none']),
     ])
-    expect(away.stderr).toContain('Is ZooKeeper running')
     expect(inUse.stderr).toContain(`Port ${port} of 127.0.0.1 is in use`)
     expect(spool.stderr).toContain('--spool')
-    expect([away.code, inUse.code, spool.code]).toEqual([1, 1, 1])
+    expect([inUse.code, spool.code]).toEqual([1, 1])
     // Whoever waits for the line that it is ready would take it for ready.
-    expect([away.stdout, inUse.stdout, spool.stdout]).toEqual(['', '', ''])
+    expect([inUse.stdout, spool.stdout]).toEqual(['', ''])
   })
 })

@@ -1,6 +1,7 @@
 import { type CommandResult } from '@backpack/test-cluster/run-command'
+import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { readCluster } from '@backpack/cluster-model'
+import { addServer, readCluster } from '@backpack/cluster-model'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { adminToken, BucketCluster, bucketFile, readerToken, writerToken } from './bucket-cluster.js'
 
@@ -209,17 +210,18 @@ describe('bucket show', () => {
   })
 })
 
-test.each([
-  ['shard', 'list'],
-  ['shard', 'list', '--json'],
-  ['stats', '--json'],
-  ['status', '--json'],
-  ['status'],
-])('%s %s shows no ACL', async (...args) => {
+test('lists, statistics and status show no ACL', async () => {
   await importAll()
-  const result = await cluster.run(args)
-  expect(result.code).toBe(0)
-  expect(result.stdout).not.toMatch(/writer|\*\*\*/)
-  expectNoToken(result)
-  if (args[0] === 'shard') expect(result.stdout).toContain('acl')
+  // `status` asks every server. These addresses need no name server, and refuse at once.
+  await cluster.edit(async (tree) => {
+    for (const id of (await readCluster(tree)).servers.keys())
+      await addServer(tree, { id, url: `http://127.0.0.1:${await freePort()}`, ifExists: 'update' })
+  })
+  for (const command of ['shard list', 'shard list --json', 'stats --json', 'status --json', 'status']) {
+    const result = await cluster.run(command.split(' '))
+    expect(result.code, command).toBe(0)
+    expect(result.stdout, command).not.toMatch(/writer|\*\*\*/)
+    expectNoToken(result)
+    if (command.startsWith('shard')) expect(result.stdout).toContain('acl')
+  }
 })

@@ -53,8 +53,13 @@ test('each line says what is wrong and what to do; a script gets the same', asyn
   expect(of('cluster secret')).toMatchObject([
     { state: 'fail', says: 'Store 2 has none, and others have one' },
   ])
-  expect(of('zookeeper')).toMatchObject([{ state: 'ok' }, { state: 'warn' }])
-  expect(of('zookeeper')[0]?.says).toMatch(/ is standalone: answers in /)
+  const [, averageMs] = / is standalone: answers in ([\d.]+) ms/.exec(of('zookeeper')[0]?.says ?? '') ?? []
+  expect(averageMs).toBeDefined()
+  // On a busy machine ZooKeeper really is slow.
+  expect(of('zookeeper')).toMatchObject([
+    { state: Number(averageMs) > 100 ? 'warn' : 'ok' },
+    { state: 'warn' },
+  ])
   expect(of('queue').map(({ state }) => state)).toEqual(['ok', 'fail'])
   expect(of('queue')[1]?.says).toContain(dead)
   for (const { state, remedy } of findings) expect(remedy === undefined).toBe(state === 'ok')

@@ -1,6 +1,7 @@
 // `backpack-cluster server replace` and `server drain`, with real stores and a real replicator.
 import { beginDrain, readCluster } from '@backpack/cluster-model'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { patientLimits } from '@backpack/test-cluster/small-cluster'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -47,20 +48,20 @@ test('the disk of another server, and the only copy of a shard, are refused', as
   await one.store.put('a', Buffer.from('a'), { version })
   await startReplicator()
   await run('server', 'remove', '3')
-  await run('server', 'add', '1', 'http://127.0.0.1:1', '--update')
+  await run('server', 'add', '1', `http://127.0.0.1:${await freePort()}`, '--update')
   const other = await run('server', 'replace', '2', one.url)
   expect(other).toMatchObject({ code: 1, stdout: '' })
   expect(other.stderr).toBe(
     `The store at ${one.url} has the photos of server 1.\nStart it with an empty directory.\n`,
   )
   await run('shard', 'add', '1', '2', '1gb', '--update')
-  const only = await run('server', 'replace', '2', 'http://127.0.0.1:2')
+  const only = await run('server', 'replace', '2', `http://127.0.0.1:${await freePort()}`)
   expect(only).toMatchObject({ code: 1, stdout: '' })
   expect(only.stderr).toContain('Server 2 has the only copy of shard 1')
 })
 
-test('a server leaves when the others have all of its photos', async () => {
-  const { tree, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
+test('a server leaves when the others have all of its photos, also those uploaded meanwhile', async () => {
+  const { tree, queue, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
   const [one, , three] = nodes as [StoreNode, StoreNode, StoreNode]
   await startReplicator()
   await three.store.put('only here', Buffer.from('a'), { version })
@@ -70,7 +71,22 @@ test('a server leaves when the others have all of its photos', async () => {
   expect(planned.stdout).toContain('server 1 lacks 1 photo\n  server 2 lacks 1 photo\n')
   expect(await one.read('only here')).toBeUndefined()
 
+  // One node takes each photo at once. The others get it through the queue.
+  const coordinator = await Coordinator.open({ cluster: tree, queue, copies: 1, limits: patientLimits })
+  onTestFinished(() => coordinator.close())
+  const names: string[] = []
+  let hasLeft = false
+  const upload = async () => {
+    for (let number = 0; !hasLeft || number < 50; number++) {
+      await coordinator.put(`n${number}`, Buffer.from('photo'))
+      names.push(`n${number}`)
+      await new Promise((resolve) => setTimeout(resolve, 25))
+    }
+  }
+  const uploads = upload()
   const drained = await run('server', 'drain', '3')
+  hasLeft = true
+  await uploads
   expect(drained).toEqual({
     code: 0,
     stdout:
@@ -80,37 +96,15 @@ test('a server leaves when the others have all of its photos', async () => {
   })
   expect((await one.read('only here'))?.toString()).toBe('a')
   expect((await readCluster(tree)).shards.get('1')).toMatchObject({ nodes: [{ id: '1' }, { id: '2' }] })
-  expect(await run('server', 'drain', '3')).toMatchObject({ code: 0 })
-  expect(await run('server', 'remove', '3')).toMatchObject({ code: 0 })
-})
-
-test('what is uploaded while a server leaves is on the others, too', async () => {
-  const { tree, queue, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
-  await startReplicator()
-  // One node takes each photo at once. The others get it through the queue.
-  const coordinator = await Coordinator.open({ cluster: tree, queue, copies: 1 })
-  onTestFinished(() => coordinator.close())
-  const names: string[] = []
-  let hasLeft = false
-  const upload = async () => {
-    for (let number = 0; !hasLeft || number < 50; number++) {
-      await coordinator.put(`n${number}`, Buffer.from('photo'))
-      names.push(`n${number}`)
-      await new Promise((resolve) => setTimeout(resolve, 5))
-    }
-  }
-  const uploads = upload()
-  const drained = await run('server', 'drain', '3')
-  hasLeft = true
-  await uploads
-  expect(drained).toMatchObject({ code: 0, stderr: '' })
-  await nodes[2]?.stop()
+  await three.stop()
   for (const { id, store } of nodes.slice(0, 2)) {
     const lacksNone = async () =>
       !(await Promise.all(names.map((name) => store.get(name)))).includes(undefined)
     await until(lacksNone, `server ${id} has every photo`)
   }
   expect((await queue.figures()).parked).toBe(0)
+  expect(await run('server', 'drain', '3')).toMatchObject({ code: 0 })
+  expect(await run('server', 'remove', '3')).toMatchObject({ code: 0 })
 })
 
 test('a server that had begun to leave when the command was interrupted leaves at the next try', async () => {

@@ -37,13 +37,14 @@ function readLink(link: string, { method, token }: { method: string; token: stri
     names: query.map(([name]) => name),
     path,
     user: url.searchParams.get('user'),
-    secondsLeft: Number(url.searchParams.get('expires')) - Date.now() / 1000,
+    expiresAtSeconds: Number(url.searchParams.get('expires')),
     valid: isSignatureOf(new Secret(token), signedText({ method, path, query }), signature),
   }
 }
 
 describe('sign', () => {
   test("prints a link with the token of the shard's ACL", async () => {
+    const beforeSeconds = Math.floor(Date.now() / 1000)
     const { code, stdout, stderr } = await sign([
       '--method',
       'GET',
@@ -58,14 +59,15 @@ describe('sign', () => {
     ])
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
     expect(stdout).toMatch(/^\/get\/b1\/hi\.txt\?expires=\d{10}&user=writer&signature=[0-9a-f]{128}\n$/)
-    const { secondsLeft, ...link } = readLink(stdout, { method: 'GET', token: writerToken })
+    const { expiresAtSeconds, ...link } = readLink(stdout, { method: 'GET', token: writerToken })
     expect(link).toEqual({
       names: ['expires', 'user', 'signature'],
       path: '/get/b1/hi.txt',
       user: 'writer',
       valid: true,
     })
-    expect(Math.abs(secondsLeft - 3600)).toBeLessThan(60)
+    expect(expiresAtSeconds - 3600).toBeGreaterThanOrEqual(beforeSeconds)
+    expect(expiresAtSeconds - 3600).toBeLessThanOrEqual(Math.ceil(Date.now() / 1000))
   })
 
   test.each([
@@ -121,11 +123,10 @@ describe('sign', () => {
     const lines = [` ${writerToken} `, ` ${writerToken} \n`, ` ${writerToken} \r\n`]
     // As Notepad and PowerShell save it.
     const saved = (['utf8', 'utf16le'] as const).map((encoding) => Buffer.from(`\ufeff${lines[2]}`, encoding))
-    const results = [
-      ...[...lines, ...saved].map((input) => backpackCluster([...args, '--token-file', '-'], { input })),
-      backpackCluster([...args, '--token-file', cluster.write('token', lines[1] ?? '')]),
-    ]
-    for (const { code, stdout, stderr } of await Promise.all(results)) {
+    const results = [await backpackCluster([...args, '--token-file', cluster.write('token', lines[1] ?? '')])]
+    for (const input of [...lines, ...saved])
+      results.push(await backpackCluster([...args, '--token-file', '-'], { input }))
+    for (const { code, stdout, stderr } of results) {
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
       expect(readLink(stdout, { method: 'GET', token: ` ${writerToken} ` }).valid).toBe(true)
     }

@@ -12,6 +12,7 @@ import {
 } from '@backpack/cluster-model'
 import { startDaemon, Store } from '@backpack/store'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { patientLimits } from '@backpack/test-cluster/small-cluster'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -27,6 +28,7 @@ const file = join(directory, 'cluster.json')
 const closers: (() => Promise<unknown>)[] = []
 let tree: ClusterTree
 let queue: LocalQueue
+let coordinator: Coordinator
 
 async function startStore(id: string): Promise<void> {
   const store = await Store.open({ path: join(directory, `store-${id}`), reserveBytes: 0 })
@@ -54,7 +56,7 @@ beforeAll(async () => {
   await addShard(tree, { id: '1', nodes: ['11', '12'], capacityBytes: 2 ** 30, ifExists: 'refuse' })
   await setShardWritable(tree, { id: '1', writable: true })
   queue = await LocalQueue.open({ directory: join(directory, 'queue') })
-  const coordinator = await Coordinator.open({ cluster: tree, queue, clusterSecret })
+  coordinator = await Coordinator.open({ cluster: tree, queue, clusterSecret, limits: patientLimits })
   closers.push(
     () => queue.close(),
     () => coordinator.close(),
@@ -130,11 +132,16 @@ describe('queue retry', () => {
     await queue.park(claims[0]!.id, 'a test')
   }
 
-  async function setAdmins(acl: readonly object[]): Promise<void> {
+  async function setAdmins(acl: readonly { user: string; token: string; flags: number }[]): Promise<void> {
     const data = Buffer.from(JSON.stringify({ acl, flags: 0, 'max-size': 0, 'max-key-num': 0 }))
     const present = await tree.get(treePaths.adminAcl)
     if (present === undefined) await tree.create(treePaths.adminAcl, data)
     else await tree.set(treePaths.adminAcl, data, present.version)
+    const knownUsers = () => {
+      const { adminAccess } = coordinator.snapshot
+      return typeof adminAccess === 'object' ? [...adminAccess.users.keys()] : []
+    }
+    await expect.poll(knownUsers).toEqual(acl.map(({ user }) => user))
   }
 
   test('is signed by the first administrator of the model, where there are any', async () => {
@@ -152,9 +159,8 @@ describe('queue retry', () => {
 
   test('is refused where nobody may administer, and shows no token', async () => {
     await setAdmins([{ user: 'mary', token, flags: 2 }])
-    // Until the coordinator has seen the list, it lets in the administrator of before.
-    await expect.poll(async () => (await retry()).code).toBe(1)
-    const { stderr } = await retry()
+    const { code, stderr } = await retry()
+    expect(code).toBe(1)
     expect(stderr).toContain('it answers 403')
     expect(stderr).not.toContain(token)
   })

@@ -56,12 +56,12 @@ function run(...args: string[]): Promise<CommandResult> {
   return backpackCluster([...args, '--file', file])
 }
 
-/** A shard of a node that serves, one that does not yet, and one that never answers. */
-async function setUpShard(): Promise<void> {
+/** A shard of a node that serves, one that does not yet, and one that is down: by default it refuses connections. */
+async function setUpShard(downUrl?: string): Promise<void> {
   const up = await listen((_request, response) => response.end())
   const starting = await listen((_request, response) => response.writeHead(503).end())
-  const silent = await listen(() => undefined)
-  for (const [index, url] of [up, starting, silent].entries()) {
+  const down = downUrl ?? `http://127.0.0.1:${await freePort()}`
+  for (const [index, url] of [up, starting, down].entries()) {
     await addServer(tree, { id: String(index + 1), url, ifExists: 'refuse' })
   }
   await addShard(tree, { id: '1', nodes: ['1', '2', '3'], capacityBytes: 100, ifExists: 'refuse' })
@@ -85,7 +85,8 @@ async function startCoordinator(): Promise<string[]> {
 }
 
 test('status shows which nodes are up, the queue and the daemons', async () => {
-  await setUpShard()
+  const silent = await listen(() => undefined)
+  await setUpShard(silent)
   await startCoordinator()
   const { code, stdout, stderr } = await run('status')
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' })

@@ -1,59 +1,24 @@
 // `backpack-cluster undelete` through the coordinator of an embedded cluster, whose shard has an access list.
-import {
-  addBucket,
-  addServer,
-  addShard,
-  type ClusterTree,
-  initCluster,
-  LocalQueue,
-  openTree,
-  setShardWritable,
-  treePaths,
-} from '@backpack/cluster-model'
+import { addBucket, treePaths } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
+import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
-import { StoreNode } from '@backpack/test-cluster/store-node'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import { patientLimits } from '@backpack/test-cluster/small-cluster'
+import { coordinate } from '@backpack/test-cluster/small-cluster'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { Coordinator } from '../../src/coordinator.js'
+import { expect, test } from 'vitest'
 import { backpackCluster } from './backpack-cluster.js'
 
 const name = 'pets/../a cat?.jpg'
 
-interface EmbeddedCluster {
-  readonly tree: ClusterTree
-  readonly nodes: readonly StoreNode[]
-  readonly coordinator: Coordinator
-  run(...args: string[]): ReturnType<typeof backpackCluster>
-}
-
-async function embeddedCluster(): Promise<EmbeddedCluster> {
-  const directory = temporaryDirectory()
-  const file = join(directory, 'cluster.json')
-  const tree = await openTree({ file })
-  await initCluster(tree, { queueKey: 'q', queueServers: [] })
-  const nodes: StoreNode[] = []
-  for (const id of ['11', '12']) {
-    const node = await StoreNode.start({ id })
-    nodes.push(node)
-    await addServer(tree, { id, url: node.url, ifExists: 'refuse' })
-  }
-  await addShard(tree, { id: '1', nodes: ['11', '12'], capacityBytes: 2 ** 30, ifExists: 'refuse' })
-  await setShardWritable(tree, { id: '1', writable: true })
-  const queue = await LocalQueue.open({ directory: join(directory, 'queue') })
-  const coordinator = await Coordinator.open({ cluster: tree, queue, copies: 2, limits: patientLimits })
-  onTestFinished(async () => {
-    await coordinator.close()
-    await queue.close()
-    await tree.close()
-  })
-  const run = (...args: string[]) => backpackCluster(['undelete', ...args, '--file', file])
-  return { tree, nodes, coordinator, run }
+async function embeddedCluster() {
+  const cluster = await LocalCluster.start({ shards: { 1: ['11', '12'] } })
+  const coordinator = await coordinate(cluster, { copies: 2 })
+  const run = (...args: string[]) => backpackCluster(['undelete', ...args, '--file', cluster.treeFile])
+  return { tree: cluster.tree, nodes: [...cluster.stores.values()], coordinator, run }
 }
 
 test('lists, chooses and brings back a photo of a shard that takes signed writes only', async () => {
@@ -145,6 +110,9 @@ test.each([
   { args: ['1:a', '--version', '7'], says: 'version: must be 16 hex digits' },
   { args: ['1:a', '--list', '--version', '019b7ca990700007'], says: 'version: not with --list' },
 ])('$args is refused', async ({ args, says }) => {
-  const { run } = await embeddedCluster()
-  expect(await run(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(says) as string })
+  const file = join(temporaryDirectory(), 'cluster.json')
+  expect(await backpackCluster(['undelete', ...args, '--file', file])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(says) as string,
+  })
 })

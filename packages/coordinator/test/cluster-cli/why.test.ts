@@ -11,6 +11,7 @@ import {
 } from '@backpack/cluster-model'
 import { startDaemon, Store } from '@backpack/store'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { patientLimits } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
 import { join } from 'node:path'
 import { pino } from 'pino'
@@ -49,15 +50,24 @@ beforeAll(async () => {
     await addShard(tree, { id, nodes, capacityBytes, ifExists: 'refuse' })
     await setShardWritable(tree, { id, writable: true })
   }
-  coordinator = await Coordinator.open({ cluster: tree, queue: { directory: join(directory, 'queue') } })
+  coordinator = await Coordinator.open({
+    cluster: tree,
+    queue: { directory: join(directory, 'queue') },
+    limits: { ...patientLimits, sizesEveryMs: 500 },
+  })
   closers.push(() => coordinator.close())
   url = (await coordinator.listen({ host: '127.0.0.1', port: 0 })).url.replace(/\/$/, '')
   await coordinator.put(name, Buffer.from('meow'), { shardId: '1', copies: 2 })
   await until(async () => {
     const answer = await fetch(`${url}/-/explain`)
-    const { shards } = (await answer.json()) as { shards: { nodes: { usedBytes: number | null }[] }[] }
-    return shards.every(({ nodes }) => nodes.every(({ usedBytes }) => usedBytes !== null))
-  }, 'the coordinator has asked all nodes')
+    const { shards } = (await answer.json()) as { shards: { nodes: { blobs: number | null }[] }[] }
+    return (
+      shards
+        .flatMap(({ nodes }) => nodes.map(({ blobs }) => blobs ?? 'unknown'))
+        .sort()
+        .join() === '0,0,1,1'
+    )
+  }, 'the coordinator has the figures of all nodes, with the photo')
 })
 
 afterAll(async () => {

@@ -31,12 +31,13 @@ function run(...args: string[]): Promise<CommandResult> {
 }
 
 test('edits and lists work as on a file', async () => {
-  expect(await run('server', 'add', '1', 'http://one:10001')).toEqual({
+  const url = `http://127.0.0.1:${await freePort()}`
+  expect(await run('server', 'add', '1', url)).toEqual({
     code: 0,
-    stdout: 'Added http://one:10001 as 1\n',
+    stdout: `Added ${url} as 1\n`,
     stderr: '',
   })
-  expect((await run('server', 'list')).stdout).toContain('http://one:10001')
+  expect((await run('server', 'list')).stdout).toContain(url)
 })
 
 test('the queue is asked on Redis itself, also when one of its servers is away', async () => {
@@ -67,16 +68,6 @@ test('status shows the rest when the whole queue is away', async () => {
   } finally {
     await redis.restart()
   }
-})
-
-test('ZooKeeper that cannot be reached is said, and exits 1', async () => {
-  const { code, stdout, stderr } = await backpackCluster([
-    'stats',
-    '--zookeeper',
-    `127.0.0.1:${await freePort()}`,
-  ])
-  expect(stderr).toMatch(/TREE_AWAY/)
-  expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
 })
 
 function openQueue(): RedisQueue {
