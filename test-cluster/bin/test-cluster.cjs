@@ -1,4 +1,7 @@
 #!/usr/bin/env node
 'use strict'
 
-import('../dist/cli/main.js').then((main) => main.runTestCluster(process.argv.slice(2)))
+const built = '../dist/cli/main.js'
+import(built).then((/** @type {typeof import('../src/cli/main.js')} */ main) =>
+  main.runTestCluster(process.argv.slice(2)),
+)

@@ -2,6 +2,9 @@
 'use strict'
 
 const threads = '8'
+const built = '../dist/embedded/main.js'
 
 if (process.env.UV_THREADPOOL_SIZE === undefined) process.env.UV_THREADPOOL_SIZE = threads
-import('../dist/embedded/main.js').then((main) => main.runEmbedded(process.argv))
+import(built).then((/** @type {typeof import('../src/embedded/main.js')} */ main) =>
+  main.runEmbedded(process.argv),
+)

@@ -1,4 +1,3 @@
-// @ts-check
 // Fetches every image over HTTP and compares it with its file.
 
 import { readdirSync, statSync } from 'node:fs'

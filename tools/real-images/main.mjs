@@ -1,4 +1,3 @@
-// @ts-check
 // `npm run real-images`: puts thousands of real images into a store by its command line. Then it fetches every one over HTTP and
 // compares it byte by byte. Nothing is installed. Downloads stay in tools/.cache/real-images.
 

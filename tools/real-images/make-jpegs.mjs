@@ -1,4 +1,3 @@
-// @ts-check
 // Makes JPEGs of the size of photos, 20 to 200 KB, from the PNG files.
 
 import { createHash } from 'node:crypto'

@@ -1,4 +1,3 @@
-// @ts-check
 // Runs the store as its users do: by the command line, in its own processes.
 
 import { spawn } from 'node:child_process'

@@ -1,4 +1,3 @@
-// @ts-check
 // Downloads Debian packages and unpacks them into folders. Nothing is installed, so this needs no rights.
 
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'

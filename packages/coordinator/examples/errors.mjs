@@ -2,10 +2,10 @@
 import { smallCluster } from './small-cluster.mjs'
 
 const { coordinator, stores, close } = await smallCluster()
-const refusedWith = (work) =>
+const refusedWith = (/** @type {Promise<unknown>} */ work) =>
   work.then(
     () => 'nothing',
-    (error) => error.code,
+    (/** @type {{ code: string }} */ error) => error.code,
   )
 
 const meow = Buffer.from('meow')
@@ -17,8 +17,8 @@ const { shardId } = await coordinator.put('a', meow)
 console.log('a blob that is not there:', await coordinator.get(shardId, 'b'))
 
 // One store away: reads and uploads go on. Both away: trying again later may help.
-await stores[0].close()
+await stores[0]?.close()
 console.log('one store away:', await refusedWith(coordinator.put('c', meow)))
-await stores[1].close()
+await stores[1]?.close()
 console.log('both stores away:', await refusedWith(coordinator.head(shardId, 'a')))
 await close()

@@ -10,11 +10,13 @@ const put = await coordinator.put('cats/tom.jpg', Buffer.from('meow'), {
 })
 console.log(`stored in shard ${put.shardId}: ${put.copies} copies`)
 for (const store of stores) {
-  const { etag } = await store.head('cats/tom.jpg')
-  console.log('a store has it with the same ETag:', etag === put.etag)
+  const info = await store.head('cats/tom.jpg')
+  console.log('a store has it with the same ETag:', info?.etag === put.etag)
 }
 
-const { blob, body } = await coordinator.get(put.shardId, 'cats/tom.jpg')
+const found = await coordinator.get(put.shardId, 'cats/tom.jpg')
+if (found === undefined) throw new Error('The photo is missing')
+const { blob, body } = found
 console.log(`got ${blob.sizeBytes} bytes of ${blob.contentType}:`, (await body.toArray()).toString())
 
 // To overwrite, say which shard has the photo already.

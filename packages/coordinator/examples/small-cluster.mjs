@@ -15,15 +15,14 @@ import { pino } from 'pino'
 
 export async function smallCluster() {
   const path = await mkdtemp(join(tmpdir(), 'backpack-'))
-  const log = pino({ level: 'silent' })
+  const serving = { host: '127.0.0.1', port: 0, log: pino({ level: 'silent' }) }
   const stores = await Promise.all(['a', 'b'].map((name) => Store.open({ path: join(path, name) })))
-  const serve = (store) => startDaemon({ store, host: '127.0.0.1', port: 0, log })
-  const daemons = await Promise.all(stores.map(serve))
+  const daemons = await Promise.all(stores.map((store) => startDaemon({ store, ...serving })))
 
   const tree = await openTree({ file: join(path, 'tree.json') })
   await initCluster(tree, { queueKey: 'backpack', queueServers: [] })
-  await addServer(tree, { id: '1', url: daemons[0].url, ifExists: 'refuse' })
-  await addServer(tree, { id: '2', url: daemons[1].url, ifExists: 'refuse' })
+  for (const [at, { url }] of daemons.entries())
+    await addServer(tree, { id: `${at + 1}`, url, ifExists: 'refuse' })
   await addShard(tree, { id: '1', nodes: ['1', '2'], capacityBytes: 2 ** 30, ifExists: 'refuse' })
   await setShardWritable(tree, { id: '1', writable: true })
 

@@ -1,4 +1,6 @@
 #!/usr/bin/env node
 'use strict'
 
-require('../dist/launch.cjs').launch((cli, version) => cli.runPush(process.argv, version))
+/** @type {import('../../command-line/src/launch.cjs').Launcher<typeof import('../src/cli/main.js')>} */
+const { launch } = module.require('../dist/launch.cjs')
+launch((cli, version) => cli.runPush(process.argv, version))

@@ -6,10 +6,10 @@ import { Store } from '@backpack/store'
 
 const path = await mkdtemp(join(tmpdir(), 'backpack-'))
 const store = await Store.open({ path: join(path, 'one') })
-const refusedWith = (work) =>
+const refusedWith = (/** @type {Promise<unknown>} */ work) =>
   work.then(
     () => 'nothing',
-    (error) => error.code,
+    (/** @type {{ code: string }} */ error) => error.code,
   )
 
 const first = await store.put('album.json', Buffer.from('[1]'), { ifNoneMatch: '*' })
@@ -22,7 +22,9 @@ console.log('changed after somebody else, refused with', await refusedWith(late)
 
 // A copy on another store keeps version and ETag, so that both agree on which blob is newer.
 const replica = await Store.open({ path: join(path, 'two') })
-const { info, data } = await store.get('album.json')
+const found = await store.get('album.json')
+if (found === undefined) throw new Error('The album is missing')
+const { info, data } = found
 const copy = await replica.put(info.name, data, { version: info.version })
 console.log('the copy has the same ETag:', copy.etag === info.etag)
 console.log('copied again, created:', (await replica.put(info.name, data, { version: info.version })).created)

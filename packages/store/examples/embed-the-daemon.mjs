@@ -16,10 +16,10 @@ console.log('PUT', put.status)
 const got = await fetch(url, { headers: { Range: 'bytes=0-1' } })
 console.log('GET', got.status, got.headers.get('content-range'), await got.text())
 
-console.log('directly:', (await store.head('cats/tom.jpg')).sizeBytes, 'bytes')
+console.log('directly:', (await store.head('cats/tom.jpg'))?.sizeBytes, 'bytes')
 
 const metrics = await fetch(new URL('-/metrics', daemon.url))
-console.log((await metrics.text()).match(/^backpack_names \d+$/m)[0])
+console.log((await metrics.text()).match(/^backpack_names \d+$/m)?.[0])
 
 // On SIGTERM: finish what is under way, then let the directory go.
 await daemon.drain()

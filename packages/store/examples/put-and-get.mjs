@@ -12,7 +12,8 @@ const stored = await store.put('cats/tom.jpg', photo, { contentType: 'image/jpeg
 console.log(`stored ${stored.name}: ${stored.sizeBytes} bytes, ETag ${stored.etag}`)
 
 const found = await store.get('cats/tom.jpg')
-console.log(`got ${found.data.length} bytes of ${found.info.contentType}: ${found.data}`)
+if (found !== undefined)
+  console.log(`got ${found.data.length} bytes of ${found.info.contentType}: ${found.data}`)
 
 console.log('a blob that is not there:', await store.get('cats/jerry.jpg'))
 

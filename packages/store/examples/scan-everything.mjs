@@ -20,6 +20,7 @@ console.log(`seen ${seen} names, saved the cursor ${cursor}`)
 
 let bytes = 0
 for await (const { info, data } of store.scan({ after: cursor, withData: true })) {
+  if (data === undefined) continue
   bytes += data.length
   console.log(`${info.name}: ${data.length} bytes`)
 }

@@ -16,12 +16,12 @@ function* tenMegabytes() {
 const { sizeBytes } = await store.put('film.mov', Readable.from(tenMegabytes()))
 console.log(`stored ${sizeBytes} bytes`)
 
-const { data } = await store.get('film.mov', { range: { start: 65_536, end: 65_542 } })
-console.log(`bytes 65536 to 65542: ${data}`)
+const range = await store.get('film.mov', { range: { start: 65_536, end: 65_542 } })
+console.log(`bytes 65536 to 65542: ${range?.data}`)
 
 const hash = createHash('sha256')
-const { stream } = await store.getStream('film.mov')
-await pipeline(stream, hash)
+const whole = await store.getStream('film.mov')
+if (whole !== undefined) await pipeline(whole.stream, hash)
 const expected = createHash('sha256')
 for (const part of tenMegabytes()) expected.update(part)
 console.log('the stream has the same hash:', hash.digest('hex') === expected.digest('hex'))

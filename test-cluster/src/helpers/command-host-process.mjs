@@ -1,4 +1,3 @@
-// @ts-check
 // Runs commands of this workspace one after the other in one process: `node command-host-process.mjs`. Each line of standard
 // input is an order, each line of standard output an answer. Every command gets its own arguments, environment and streams.
 import { Console } from 'node:console'
@@ -20,8 +19,6 @@ import { Readable, Writable } from 'node:stream'
  */
 
 const { stdin, stdout } = process
-// Under npx the commands print other lines. They check this variable only once.
-delete process.env['npm_lifecycle_event']
 
 const requireFile = createRequire(import.meta.url)
 const lookAgainMs = 1
@@ -31,6 +28,8 @@ async function run({ path, args, env, cwd, input }) {
   const before = process.getActiveResourcesInfo().length
   const [out, err] = [new Text(), new Text()]
   process.env = env
+  // Under npx the commands print other lines. They check this variable only once, so one command would decide for all.
+  delete process.env['npm_lifecycle_event']
   process.argv = [process.execPath, path, ...args]
   process.exitCode = undefined
   process.chdir(cwd)
@@ -66,6 +65,12 @@ async function launch(path) {
 class Text extends Writable {
   /** @type {Buffer[]} */
   #chunks = []
+
+  constructor() {
+    super()
+    // pino writes straight to descriptor 1, among the responses of this process, unless the stream has its own write().
+    this.write = this.write.bind(this)
+  }
 
   get text() {
     return Buffer.concat(this.#chunks).toString()

@@ -1,7 +1,10 @@
 // A process that starts a server and makes a directory, says which, and waits to be killed. It uses what was built.
 import { readFileSync } from 'node:fs'
-import { ServerProcess, TemporaryDirectory } from '../../dist/index.js'
 
+/** @type {typeof import('../../src/index.js')} */
+const { ServerProcess, TemporaryDirectory } = await import(
+  new URL('../../dist/index.js', import.meta.url).href
+)
 const directory = new TemporaryDirectory()
 const server = new ServerProcess('bash', ['-c', 'sleep 1000 & echo "started $!"; wait'], {
   cwd: directory.path,
