@@ -1,61 +1,43 @@
 // The daemons of a measured cluster: ZooKeeper, two Redis servers, stores in shards, a replicator and a coordinator. Each has its
 // own process and is started as a user starts it.
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { setTimeout as delay } from 'node:timers/promises'
-import { RedisProcess, ZooKeeperEnsemble } from '../../../test-cluster/dist/index.js'
+import { workspaceRoot } from '../../setup/commands.mjs'
 import { probe } from '../store/load/http-client.mjs'
 import { startBackpack } from '../store/servers/backpack.mjs'
-import { freePort, runProgram, startServer, waitUntilReady } from '../store/servers/child.mjs'
+import { freePort, runProgram, startServer, untilListening, waitUntilReady } from '../store/servers/child.mjs'
+import { RedisProcess, ZooKeeperEnsemble } from '../test-cluster.mjs'
+/** @import { Scope, Server } from '../types.js' */
 
 const root = '/bench'
-const readyMs = 30_000
 const commandMs = 30_000
 const drainMs = 120_000
 const storedMs = 300_000
 const pollMs = 50
-const workspace = fileURLToPath(new URL('../../../', import.meta.url))
 
 /**
- * Starts everything but the coordinator, and describes it in ZooKeeper. The shards are writable.
- * @param {{ work: string, shards: Readonly<Record<string, readonly number[]>>, durability?: 'sync' | 'os',
- *   withReplicator?: boolean, checkout?: string }} settings
- *   `shards`: the stores of each one, counted from 1. `durability`: of every store. `checkout`: whose programs run, by default
- *   those of this one.
+ * Starts everything but the coordinator, and describes it in ZooKeeper. The shards are writable. `shards` has the stores of each
+ * one, counted from 1. `checkout` says whose programs run.
+ * @param {{ work: string, shards: Record<string, number[]>, durability?: 'sync' | 'os', withReplicator?: boolean,
+ *   checkout?: string }} settings @param {Scope} scope
  */
-export async function startBase({ work, shards, durability = 'sync', withReplicator = true, checkout }) {
-  const stops = []
-  const zookeeper = await ZooKeeperEnsemble.start()
-  stops.push(() => zookeeper.close())
-  const redises = [await RedisProcess.start(), await RedisProcess.start()]
-  stops.push(...redises.map((redis) => () => redis.close()))
+export async function startBase(settings, scope) {
+  const { work, shards, durability = 'sync', withReplicator = true, checkout = workspaceRoot } = settings
+  const zookeeper = await scope.use(ZooKeeperEnsemble.start())
+  const redises = [await scope.use(RedisProcess.start()), await scope.use(RedisProcess.start())]
+  /** @type {Server[]} */
   const stores = []
   for (const id of Object.values(shards).flat().sort())
-    stores.push(await startBackpack({ data: join(work, `store-${id}`), durability, root: checkout }))
-  stops.push(...stores.map((store) => () => store.stop()))
-  await describeCluster(zookeeper, { redises, stores, shards, checkout })
-  const pids = [...zookeeper.ids.map((id) => zookeeper.pidOf(id)), ...redises.map(({ pid }) => pid)]
-  if (withReplicator) {
-    const replicator = await startReplicator(zookeeper, [], checkout)
-    pids.push(replicator.pid)
-    stops.push(() => replicator.stop())
-  }
-  return {
-    zookeeper,
-    stores,
-    pids: [...pids, ...stores.flatMap((store) => store.pids)],
-    async stop() {
-      for (const stop of stops.reverse()) await stop()
-    },
-  }
-}
-
-async function describeCluster(zookeeper, { redises, stores, shards, checkout }) {
-  const command = (name, ...args) => {
-    const bin = binOf('packages/coordinator', `backpack-coordinator-${name}`, checkout)
-    const whole = [bin, zookeeper.connectString, root, ...args]
-    return runProgram(process.execPath, whole, { timeoutMs: commandMs })
-  }
+    stores.push(
+      await scope.use(startBackpack({ data: join(work, `store-${id}`), durability, root: checkout })),
+    )
+  const { connectString } = zookeeper
+  /** @param {string} name @param {string} [folder] */
+  const binOf = (name, folder = 'coordinator') =>
+    join(checkout, 'packages', folder, 'bin', `backpack-${name}.cjs`)
+  /** @param {string} name @param {string[]} args */
+  const command = (name, ...args) =>
+    runProgram(process.execPath, [binOf(`coordinator-${name}`), connectString, root, ...args], commandMs)
   await command('init', 'bench-queue', redises.map(({ address }) => address).join(','))
   for (const [index, { port }] of stores.entries())
     await command('add-server', String(index + 1), `http://127.0.0.1:${port}`)
@@ -63,69 +45,59 @@ async function describeCluster(zookeeper, { redises, stores, shards, checkout })
     await command('add-shard', shardId, nodes.join(','), '100gb')
     await command('enable-shard', shardId)
   }
+
+  /** Runs `backpack-cluster …`. @param {string[]} args */
+  function administer(...args) {
+    const where = ['--zookeeper', connectString, '--root', root]
+    return runProgram(process.execPath, [binOf('cluster'), ...args, ...where], commandMs)
+  }
+
+  /** @param {string[]} options follow the four arguments of 2013 */
+  async function startCoordinator(...options) {
+    const port = await freePort()
+    const args = [binOf('coordinator'), connectString, root, '127.0.0.1', String(port), ...options]
+    return scope.use(untilListening(startServer(process.execPath, args), { port, label: 'coordinator' }))
+  }
+
+  /** Returns its pid. @param {string[]} options */
+  async function startReplicator(...options) {
+    const child = startServer(process.execPath, [
+      binOf('replicator', 'replicator'),
+      connectString,
+      root,
+      ...options,
+    ])
+    scope.defer(child.stop)
+    await waitUntilReady(child, 'replicator', async () => child.output().includes('Replicator started!'))
+    return child.pid
+  }
+
+  const pids = [...zookeeper.ids.map((id) => zookeeper.pidOf(id)), ...redises.map(({ pid }) => pid)]
+  if (withReplicator) pids.push(await startReplicator())
+  pids.push(...stores.flatMap((store) => store.pids))
+  return { stores, pids, administer, startCoordinator, startReplicator }
 }
 
-/** Runs `backpack-cluster …` on the cluster of `zookeeper`. */
-export async function administer(zookeeper, ...args) {
-  const where = ['--zookeeper', zookeeper.connectString, '--root', root]
-  const whole = [binOf('packages/coordinator', 'backpack-cluster'), ...args, ...where]
-  return runProgram(process.execPath, whole, { timeoutMs: commandMs })
-}
-
-/** @param {{ args?: readonly string[], checkout?: string }} [settings] `args` follow the four of 2013 */
-export async function startCoordinator(zookeeper, { args = [], checkout } = {}) {
-  const port = await freePort()
-  const bin = binOf('packages/coordinator', 'backpack-coordinator', checkout)
-  const whole = [bin, zookeeper.connectString, root, '127.0.0.1', String(port), ...args]
-  const server = startServer(process.execPath, whole)
-  await waitUntilReady(server, async () => (await probe(port, '-/ready')).status === 200, {
-    timeoutMs: readyMs,
-    what: 'coordinator',
-  })
-  return { port, pids: [server.pid], label: 'coordinator', stop: () => server.stop() }
-}
-
-/** @param {readonly string[]} [options] of its command line */
-export async function startReplicator(zookeeper, options = [], checkout = workspace) {
-  const bin = binOf('packages/replicator', 'backpack-replicator', checkout)
-  const server = startServer(process.execPath, [bin, zookeeper.connectString, root, ...options])
-  await waitUntilReady(server, async () => server.output().includes('Replicator started!'), {
-    timeoutMs: readyMs,
-    what: 'replicator',
-  })
-  return server
-}
-
-/** What a coordinator reports of the queue. */
-async function queueFigures(port) {
-  const { body } = await probe(port, '-/cluster')
-  return JSON.parse(body.toString()).queue.figures
-}
-
-/** Waits until all copies are made. Returns how long that took, in ms. */
+/** Waits until all copies are made. @param {number} port of a coordinator */
 export async function untilDrained(port) {
-  const startedMs = performance.now()
-  while ((await queueFigures(port)).total > 0) {
-    if (performance.now() - startedMs > drainMs) throw new Error('the queue did not drain')
+  const endsMs = performance.now() + drainMs
+  while (JSON.parse(String((await probe(port, '-/cluster')).body)).queue.figures.total > 0) {
+    if (performance.now() > endsMs) throw new Error('the queue did not drain')
     await delay(pollMs)
   }
-  return performance.now() - startedMs
 }
 
-/** How many photos a store has taken since its start. */
+/** How many photos a store has taken since its start. @param {number} port @returns {Promise<number>} */
 export async function storedCount(port) {
   const { body } = await probe(port, '-/stats')
   return JSON.parse(body.toString()).puts.count
 }
 
+/** @param {number} port @param {number} count */
 export async function untilStored(port, count) {
   const endsMs = performance.now() + storedMs
   while ((await storedCount(port)) < count) {
     if (performance.now() > endsMs) throw new Error(`the node did not get ${count} photos in time`)
     await delay(pollMs)
   }
-}
-
-function binOf(folder, bin, checkout = workspace) {
-  return join(checkout, folder, 'bin', `${bin}.cjs`)
 }

@@ -1,18 +1,15 @@
 // The simplest proxy in Node: node:http in front, an undici pool behind, no queue, no choice, no retry. Arguments: its own port,
 // the port of the store, and the prefix to remove from names.
 import { createServer } from 'node:http'
-import { createRequire } from 'node:module'
-import { fileURLToPath } from 'node:url'
+import { Pool } from 'undici'
 
-const require = createRequire(fileURLToPath(new URL('../../package.json', import.meta.url)))
-const { Pool } = require('undici')
 const [listenPort, storePort, prefix = ''] = process.argv.slice(2)
 const pool = new Pool(`http://127.0.0.1:${storePort}`, { connections: 64 })
 
 createServer((request, response) => {
-  const { method, url, headers } = request
+  const { method = 'GET', url = '/', headers } = request
   const path = url.startsWith(`/${prefix}`) ? `/${url.slice(prefix.length + 1)}` : url
-  const body = method === 'PUT' ? request : undefined
+  const body = method === 'PUT' ? request : null
   const length = headers['content-length']
   const sent = length === undefined ? {} : { 'content-length': length }
   pool
@@ -20,7 +17,5 @@ createServer((request, response) => {
       response.writeHead(statusCode, answered)
       return response
     })
-    .catch((error) => {
-      response.destroy(error)
-    })
+    .catch((/** @type {Error} */ error) => response.destroy(error))
 }).listen(Number(listenPort), '127.0.0.1')

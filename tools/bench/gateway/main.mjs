@@ -1,7 +1,8 @@
 // `npm run bench:gateway`: measures what access control and signatures cost. It compares reads and uploads through the gateway
 // with those through the coordinator's listener of 2013. Both are in one process. ZooKeeper, Redis and the replicator are real
 // and at work.
-import { runBench } from '../cluster/run-bench.mjs'
+import { loadOptions } from '../cluster/options.mjs'
+import { runBench } from '../run-bench.mjs'
 import { measureGets, measurePuts } from './rows.mjs'
 import { startSystem } from './system.mjs'
 
@@ -11,8 +12,9 @@ CPU is user and system time of the coordinator's process by /proc, divided by re
 to the system when to sync (--durability os): the disk is not what is measured.`
 
 await runBench({
-  name: 'bench:gateway',
+  ...loadOptions('bench:gateway'),
   footnote,
+  programs: () => ['wrk', 'redis', 'zookeeper'],
   startSystem,
-  measure: async (context) => [...(await measureGets(context)), ...(await measurePuts(context))],
+  measure: async (context) => ({ lines: [...(await measureGets(context)), ...(await measurePuts(context))] }),
 })

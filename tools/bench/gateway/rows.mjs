@@ -1,111 +1,97 @@
 // The rows of the table: reads of blobs in memory, and uploads while the copies are made.
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { blobBytes, runStride } from '../store/blobs.mjs'
-import { fillOverHttp, warmAll } from '../store/load/fill.mjs'
+import { blobBytes, runStride, writePool } from '../store/blobs.mjs'
+import { fillOverHttp, readOverHttp } from '../store/load/fill.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
-import { compare } from '../store/report/row.mjs'
+import { compare, cpu, speed } from '../store/report/row.mjs'
 import { fillBucket, s3LinesOf } from './s3-targets.mjs'
-import { guardedShard, openShard } from './system.mjs'
 import { lineOf, writeTargets } from './targets.mjs'
+import { range } from '../lists.mjs'
+/** @import { ClusterContext, Goal, Runs } from '../types.js' */
 
 const goals = { get: { most: 1.4 }, put: { most: 1.2 }, s3: { most: 1.5 } }
 /** More than any contender reaches, because each name is uploaded only once. */
 const uploadsPerSecondMax = 10_000
 
+/** @typedef {ClusterContext & { system: Awaited<ReturnType<typeof import('./system.mjs').startSystem>> }} Context */
+
+/** @param {Context} context */
 export async function measureGets(context) {
   const { system, say, work, pool, connections, seconds, blobs } = context
   say('\n• GET')
-  for (const { port } of [openShard, guardedShard].flatMap((shardId) => system.storesOf(shardId))) {
+  for (const { port } of system.stores) {
     await fillOverHttp({ port, pool, count: blobs })
-    await warmAll({ port, count: blobs })
+    await readOverHttp(port, range(blobs))
   }
-  await fillBucket({ s3: system.s3, pool, count: blobs })
-  const s3 = s3LinesOf(system.s3, pool)
-  const contenders = [
-    { key: 'plain', server: system.plain, line: lineOf.plainGet },
-    { key: 'link', server: system.gateway, line: lineOf.linkGet },
-    { key: 'header', server: system.gateway, line: lineOf.headerGet },
-    { key: 'open', server: system.gateway, line: lineOf.openGet },
-    { key: 's3-header', server: system.s3, line: s3.headerGet },
-    { key: 's3-open', server: system.s3, line: s3.openGet },
-  ].map((contender) => ({ ...contender, targets: join(work, `get-${contender.key}`) }))
-  const measure = ({ server, targets, line }, round) => {
-    writeTargets(targets, { line, count: blobs })
-    return measureLoad({
-      server,
-      load: {
-        script: 'wrk-targets.lua',
-        connections,
-        threads: 1,
-        seconds,
-        args: [targets, 'GET', 'random', round + 1, '-', 0],
-      },
-      folder: work,
-      say,
-      bytesPerAnswerMin: blobBytes,
-    })
+  await fillBucket({ port: system.s3.port, pool, count: blobs })
+  const s3 = s3LinesOf(system.s3.port, pool)
+  const contenders = {
+    plain: { server: system.plain, line: lineOf.plainGet },
+    link: { server: system.gateway, line: lineOf.linkGet },
+    header: { server: system.gateway, line: lineOf.headerGet },
+    open: { server: system.gateway, line: lineOf.openGet },
+    s3Header: { server: system.s3, line: s3.headerGet },
+    s3Open: { server: system.s3, line: s3.openGet },
   }
-  const runs = await measureAll(context, contenders, measure)
+  const targets = join(work, 'get')
+  const runs = await interleave(
+    contenders,
+    { runs: context.runs, warmUp: true },
+    ({ server, line }, round) => {
+      writeTargets(targets, { line, count: blobs })
+      const args = [targets, 'GET', 'random', round + 1, '-', 0]
+      const load = { connections, seconds, args, bytesPerAnswerMin: blobBytes }
+      return measureLoad(context, server, { script: 'wrk-targets.lua', ...load })
+    },
+  )
   return [
-    ...compareBoth('/get by a signed link', { runs, ours: 'link', goal: goals.get }),
-    ...compareBoth('/get signed by a header', { runs, ours: 'header', goal: goals.get }),
-    ...compareBoth('/get of a shard without an ACL', { runs, ours: 'open' }),
-    ...compareBoth('S3 GET signed by a header', { runs, ours: 's3-header', goal: goals.s3 }),
-    ...compareBoth('S3 GET, anonymous', { runs, ours: 's3-open', goal: goals.s3 }),
+    ...compareBoth('/get by a signed link', runs.link, runs.plain, goals.get),
+    ...compareBoth('/get signed by a header', runs.header, runs.plain, goals.get),
+    ...compareBoth('/get of a shard without an ACL', runs.open, runs.plain),
+    ...compareBoth('S3 GET signed by a header', runs.s3Header, runs.plain, goals.s3),
+    ...compareBoth('S3 GET, anonymous', runs.s3Open, runs.plain, goals.s3),
   ]
 }
 
+/** @param {Context} context */
 export async function measurePuts(context) {
   const { system, say, work, pool, connections, seconds } = context
   say('\n• PUT')
-  const bodies = join(work, 'bodies')
+  const bodies = writePool(context)
   const targets = join(work, 'put')
-  writeFileSync(bodies, Buffer.concat(pool))
-  const s3 = s3LinesOf(system.s3, pool)
-  const contenders = [
-    { key: 'plain', server: system.plain, line: lineOf.plainPut },
-    { key: 'link', server: system.gateway, line: lineOf.linkPut },
-    { key: 'header', server: system.gateway, line: lineOf.headerPut },
-    { key: 's3-header', server: system.s3, line: s3.headerPut },
-    { key: 's3-link', server: system.s3, line: s3.linkPut },
-  ]
+  const s3 = s3LinesOf(system.s3.port, pool)
+  const contenders = {
+    plain: { server: system.plain, line: lineOf.plainPut },
+    link: { server: system.gateway, line: lineOf.linkPut },
+    header: { server: system.gateway, line: lineOf.headerPut },
+    s3Header: { server: system.s3, line: s3.headerPut },
+    s3Link: { server: system.s3, line: s3.linkPut },
+  }
   let started = 0
-  const measure = ({ server, line }) =>
-    measureLoad({
-      server,
-      load: { script: 'wrk-targets.lua', connections, threads: 1, seconds },
-      folder: work,
-      say,
-      prepare: async () => {
-        writeTargets(targets, { line, first: ++started * runStride, count: seconds * uploadsPerSecondMax })
-        await system.untilDrained()
-        syncDisks()
-        return { args: [targets, 'PUT', 'once', started, bodies, blobBytes] }
-      },
-    })
-  const runs = await measureAll(context, contenders, measure)
+  const runs = await interleave(contenders, { runs: context.runs, warmUp: true }, ({ server, line }) => {
+    const prepare = async () => {
+      writeTargets(targets, { line, first: ++started * runStride, count: seconds * uploadsPerSecondMax })
+      await system.untilDrained()
+      syncDisks()
+      return [targets, 'PUT', 'once', started, bodies, blobBytes]
+    }
+    return measureLoad(context, server, { script: 'wrk-targets.lua', connections, seconds, prepare })
+  })
   return [
-    ...compareBoth('/upload by a signed link', { runs, ours: 'link', goal: goals.put }),
-    ...compareBoth('/upload signed by a header', { runs, ours: 'header', goal: goals.put }),
-    ...compareBoth('S3 PUT with a signed body', { runs, ours: 's3-header', goal: goals.s3 }),
-    ...compareBoth('S3 PUT by a signed link', { runs, ours: 's3-link', goal: goals.s3 }),
+    ...compareBoth('/upload by a signed link', runs.link, runs.plain, goals.put),
+    ...compareBoth('/upload signed by a header', runs.header, runs.plain, goals.put),
+    ...compareBoth('S3 PUT with a signed body', runs.s3Header, runs.plain, goals.s3),
+    ...compareBoth('S3 PUT by a signed link', runs.s3Link, runs.plain, goals.s3),
   ]
 }
 
-/** Runs one warming round, then those that count. */
-async function measureAll({ runs }, contenders, measure) {
-  const all = await interleave({ contenders, rounds: runs + 1, measure })
-  return new Map([...all].map(([key, each]) => [key, each.slice(1)]))
-}
-
-function compareBoth(work, { runs, ours, goal }) {
+/** @param {string} work @param {Runs<'cpuUs' | 'perSecond'>} ours @param {typeof ours} theirs @param {Goal} [goal] */
+function compareBoth(work, ours, theirs, goal) {
   const key = /get/i.test(work) ? 'get' : 'put'
-  const pair = { ours: runs.get(ours), theirs: runs.get('plain'), against: 'the plain listener' }
   return [
-    compare({ key, work: `${work}: CPU`, unit: 'µs CPU', field: 'cpuUs', goal }, pair),
-    compare({ key, work: `${work}: requests/s`, unit: 'per s', field: 'perSecond' }, pair),
+    compare({ key, work: `${work}: CPU`, ...cpu, goal }, { ours, theirs }, 'the plain listener'),
+    compare({ key, work: `${work}: requests/s`, ...speed }, { ours, theirs }, 'the plain listener'),
   ]
 }

@@ -1,116 +1,94 @@
-// `npm run bench:store`: measures the store beside nginx and the 2013 package, and prints a table of ratios. A missed goal is a
-// figure, not a failure. The exit code is 1 only when a row could not be measured.
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { sayError } from '../../setup/console.mjs'
+// `npm run bench:store`: measures the store beside nginx and the 2013 package, and prints a table of ratios.
 import { SetupError } from '../../setup/setup-error.mjs'
-import { blobBytes, makeBodyPool } from './blobs.mjs'
-import { fileSystemType, loadAverage, machineFacts } from './measure/machine-facts.mjs'
-import { switchOnProfiles } from './measure/profile.mjs'
-import { parseOptions, usage } from './options.mjs'
-import { ensurePrograms } from './programs.mjs'
+import { required } from '../lists.mjs'
+import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
+import { withScope } from '../scope.mjs'
+import { blobBytes } from './blobs.mjs'
+import { fileSystemType } from './measure/machine-facts.mjs'
+import { measureRedis } from './redis-bytes.mjs'
 import { formatTable } from './report/table.mjs'
-import { rows } from './rows/all-rows.mjs'
-import { killChildren } from './servers/child.mjs'
+import { measureColdGets } from './rows/cold-get.mjs'
+import { measureCompaction } from './rows/compact.mjs'
+import { measureAgainstEarlier } from './rows/earlier.mjs'
+import { measureAgainstOriginal, measureHotGets } from './rows/hot-get.mjs'
+import { measureLargeGets, measureLargePuts } from './rows/large.mjs'
+import { measureMixed } from './rows/mixed-get.mjs'
+import { measureIndexedPuts, measurePages } from './rows/names.mjs'
+import { measureColdOpen, measureWarmOpen } from './rows/open-store.mjs'
+import { measureGroupCommit, measureUnsyncedPuts } from './rows/put.mjs'
+import { measureScan } from './rows/scan-store.mjs'
+import { measureTable } from './rows/table-memory.mjs'
+/** @import { Measure, ProgramName } from '../types.js' */
 
-const footnote = `ours, theirs: medians over the runs; ratio: median of the ratios of each round (A B A B …), ours / theirs.
-CPU is user and system time of the server's processes from /proc, divided by requests.`
-const rowKeys = rows.map(({ key }) => key)
-
-try {
-  process.exitCode = await main(process.argv.slice(2))
-} catch (error) {
-  sayError(error)
-  process.exitCode = 1
-} finally {
-  killChildren()
+/** In the order of the table. @type {Record<string, { measure: Measure, programs?: ProgramName[] }>} */
+const rows = {
+  hot: { measure: measureHotGets, programs: ['wrk', 'nginx', 'vmtouch'] },
+  original: { measure: measureAgainstOriginal, programs: ['wrk', 'redis', 'vmtouch'] },
+  cold: { measure: measureColdGets, programs: ['wrk', 'nginx'] },
+  mixed: { measure: measureMixed, programs: ['vmtouch'] },
+  put: { measure: measureUnsyncedPuts, programs: ['wrk', 'nginx'] },
+  sync: { measure: measureGroupCommit, programs: ['wrk'] },
+  'large-get': { measure: measureLargeGets, programs: ['nginx'] },
+  'large-put': { measure: measureLargePuts, programs: ['nginx'] },
+  compact: { measure: measureCompaction },
+  earlier: { measure: measureAgainstEarlier },
+  names: { measure: measurePages },
+  'names-put': { measure: measureIndexedPuts },
+  open: { measure: measureWarmOpen },
+  'open-cold': { measure: measureColdOpen },
+  scan: { measure: measureScan },
+  table: { measure: measureTable },
+  redis: { measure: measureRedis, programs: ['redis'] },
+}
+const defaults = {
+  only: Object.keys(rows).join(','),
+  blobs: '200000',
+  names: '20000000',
+  runs: '5',
+  seconds: '8',
 }
 
-async function main(args) {
-  const options = readOptions(args)
-  if (options.help) {
-    process.stdout.write(`${usage.replace('{rows}', rowKeys.join(','))}\n`)
-    return 0
-  }
-  if (options.profile) switchOnProfiles()
-  const say = (text) => (options.json ? process.stderr : process.stdout).write(`${text}\n`)
-  const chosen = rows.filter(({ key }) => options.only.includes(key))
-  await ensurePrograms([...new Set(chosen.flatMap(({ programs }) => programs))], say)
-  const work = makeWorkFolder(options.directory)
-  endOnSignals(() => removeWorkFolder(work, options.directory))
-  try {
-    const facts = { ...machineFacts(work), loadAverage: loadAverage() }
-    const settings = {
-      blobs: options.blobs,
-      blobBytes,
-      names: options.names,
-      runs: options.runs,
-      seconds: options.seconds,
+await runBench({
+  usage: `Usage: npm run bench:store -- [options]
+  --only ROWS       some rows only, such as hot,cold,put (all: ${defaults.only})
+  --blobs N         blobs per system, 20 KB each (200000)
+  --names N         in the store whose names are listed (20000000)
+  --runs N          rounds; a figure is the median over them (5)
+  --seconds N       length of one run (8)
+  --directory DIR   work here and keep the data for the next time (a temporary directory, removed at the end)
+  --earlier DIR     compare the rows earlier and open with the store in this checkout, which must be built`,
+  footnote: `ours, theirs: medians over the runs; ratio: median of the ratios of each round (A B A B …), ours / theirs.
+CPU is user and system time of the server's processes from /proc, divided by requests.`,
+  flags: { ...defaults, directory: undefined, earlier: undefined },
+  parse: (values) => ({
+    ...rowOptions(values, rows),
+    blobs: wholeNumber(values, 'blobs', 2_000, 9_999_999),
+    names: wholeNumber(values, 'names', 10_000, 99_999_999),
+    runs: wholeNumber(values, 'runs', 1, 40),
+    seconds: wholeNumber(values, 'seconds', 1, 60),
+  }),
+  programs: ({ only }) => [...new Set(only.flatMap((key) => required(rows[key]).programs ?? []))],
+  settings: ({ blobs, names, runs, seconds }) => ({ blobs, blobBytes, names, runs, seconds }),
+  async startSystem({ work }) {
+    if (fileSystemType(work) !== 'tmpfs') return
+    const advice = 'Name a folder on a disk with --directory.'
+    throw new SetupError(`${work} is in memory (tmpfs): there would be no disk to measure.`, advice)
+  },
+  async measure(context) {
+    const lines = []
+    const failures = []
+    for (const [key, { measure }] of Object.entries(rows).filter(([key]) => context.only.includes(key))) {
+      context.say(`\n• ${key}`)
+      try {
+        const measured = await withScope((scope) => measure(context, scope))
+        lines.push(...measured)
+        context.say(formatTable(measured))
+      } catch (error) {
+        const { message, stack } = error instanceof Error ? error : new Error(String(error))
+        failures.push({ key, reason: message })
+        context.say(`✗ ${key} could not be measured: ${stack}`)
+      }
     }
-    say(
-      Object.entries({ ...facts, ...settings })
-        .map(([name, value]) => `${name}: ${value}`)
-        .join('\n'),
-    )
-    const context = { work, pool: makeBodyPool(), say, earlier: options.earlier, ...settings }
-    const { lines, failures } = await measureRows(chosen, context)
-    if (options.json)
-      process.stdout.write(`${JSON.stringify({ facts, settings, lines, failures }, undefined, 2)}\n`)
-    else say(`\n${formatTable(lines)}\n\n${footnote}`)
-    return failures.length === 0 ? 0 : 1
-  } finally {
-    removeWorkFolder(work, options.directory)
-  }
-}
-
-async function measureRows(chosen, context) {
-  const lines = []
-  const failures = []
-  for (const { key, measure } of chosen) {
-    context.say(`\n• ${key}`)
-    try {
-      const measured = await measure(context)
-      lines.push(...measured)
-      context.say(formatTable(measured))
-    } catch (error) {
-      failures.push({ key, reason: String(error.message ?? error) })
-      context.say(`✗ ${key} could not be measured: ${error.stack ?? error}`)
-    }
-  }
-  return { lines, failures }
-}
-
-function readOptions(args) {
-  try {
-    return parseOptions(args, rowKeys)
-  } catch (error) {
-    throw new SetupError(error.message, usage.replace('{rows}', rowKeys.join(',')), { cause: error })
-  }
-}
-
-function makeWorkFolder(directory) {
-  if (directory !== undefined) mkdirSync(directory, { recursive: true })
-  const work = directory === undefined ? mkdtempSync(join(tmpdir(), 'backpack-bench-')) : resolve(directory)
-  const type = fileSystemType(work)
-  if (type !== 'tmpfs') return work
-  removeWorkFolder(work, directory)
-  throw new SetupError(
-    `${work} is in memory (tmpfs): there would be no disk to measure.`,
-    'Name a folder on a disk with --directory.',
-  )
-}
-
-function removeWorkFolder(work, directory) {
-  if (directory === undefined) rmSync(work, { recursive: true, force: true })
-}
-
-function endOnSignals(cleanUp) {
-  for (const signal of ['SIGINT', 'SIGTERM']) {
-    process.once(signal, () => {
-      killChildren()
-      cleanUp()
-      process.exit(130)
-    })
-  }
-}
+    return { lines, failures }
+  },
+})

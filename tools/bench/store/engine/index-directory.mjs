@@ -4,25 +4,27 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:f
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { blobBytes, blobName } from '../blobs.mjs'
+/** @import * as Parts from './engine-parts.js' */
 
 const volumeBytesMax = 3500 * 2 ** 20
 const blockPayloadBytesMax = 2 ** 20
 const storeId = 1
 const nothing = Buffer.alloc(0)
 
-/** Writes `DIR/volumes` for blobs 0 … count − 1 of 20 KB. Returns the number of volumes. */
-export function writeIndexDirectory({ parts, directory, count }) {
+/** Writes blobs 0 … count − 1 of 20 KB. @param {typeof Parts} parts @param {string} directory @param {number} count */
+export function writeIndexDirectory(parts, directory, count) {
   mkdirSync(join(directory, 'volumes'), { recursive: true })
-  let next = 0
-  let volumeId = 0
-  while (next < count) next = writeVolume({ parts, directory, volumeId: ++volumeId, first: next, count })
-  return volumeId
+  for (let first = 0, volumeId = 1; first < count; volumeId++)
+    first = writeVolume(parts, { directory, volumeId, first, count })
 }
 
-function writeVolume({ parts, directory, volumeId, first, count }) {
-  const superblock = { format: 2, volumeId, storeId, salt: randomBytes(16), createdAtMs: Date.now() }
+/** @param {typeof Parts} parts @param {{ directory: string, volumeId: number, first: number, count: number }} volume */
+function writeVolume(parts, { directory, volumeId, first, count }) {
+  const format = /** @type {const} */ (2)
+  const superblock = { format, volumeId, storeId, salt: randomBytes(16), createdAtMs: Date.now() }
   const indexFile = openSync(join(directory, 'volumes', parts.indexFileName(volumeId)), 'w')
   writeSync(indexFile, parts.encodeIndexHeader(superblock))
+  /** @type {Buffer[]} */
   let block = []
   let payloadBytes = 0
   let endBytes = parts.superblockBytes
@@ -57,7 +59,7 @@ function writeVolume({ parts, directory, volumeId, first, count }) {
         endSeconds: 0,
         detailsChecksum: 0,
       },
-      superblock.format,
+      format,
     )
     if (payloadBytes + record.length > blockPayloadBytesMax) flush()
     block.push(record)

@@ -2,7 +2,8 @@
 // data directory.
 import { pathToFileURL } from 'node:url'
 
-const [modulePath, path] = process.argv.slice(2)
+const [modulePath = '', path = ''] = process.argv.slice(2)
+/** @type {typeof import('@backpack/store')} */
 const { Store } = await import(pathToFileURL(modulePath).href)
 const store = await Store.open({ path, readOnly: true })
 const startedAtMs = performance.now()
@@ -11,7 +12,7 @@ let blobs = 0
 let bytes = 0
 for await (const { data } of store.scan({ withData: true })) {
   blobs++
-  bytes += data.length
+  bytes += data?.length ?? 0
 }
 const seconds = (performance.now() - startedAtMs) / 1000
 const { user, system } = process.cpuUsage(cpuBefore)

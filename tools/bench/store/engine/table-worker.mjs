@@ -4,8 +4,10 @@ import { createRequire } from 'node:module'
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { blobName } from '../blobs.mjs'
+import { required } from '../../lists.mjs'
 
-const [bundlePath, ...counts] = process.argv.slice(2)
+const [bundlePath = '', ...counts] = process.argv.slice(2)
+/** @type {typeof import('./engine-parts.js')} */
 const { NameHash, TableKeyMap } = createRequire(import.meta.url)(bundlePath)
 const lengthBytes = 20_536
 const blobsPerVolume = 170_000
@@ -28,6 +30,7 @@ for (const count of counts.map(Number)) {
 }
 process.stdout.write(JSON.stringify(results))
 
+/** @param {number} number */
 function publish(number) {
   const name = Buffer.from(blobName(number), 'latin1')
   const volumeId = 1 + Math.floor(number / blobsPerVolume)
@@ -35,7 +38,7 @@ function publish(number) {
   const entry = { volumeId, offsetBytes, lengthBytes, tombstone: false }
   const publications = [{ name, entry, replaces: undefined }]
   const startedAtMs = performance.now()
-  table.publish(publications, { volumeId, endBytes: offsetBytes + lengthBytes })
+  table.publish(publications)
   const tookMs = performance.now() - startedAtMs
   // Subtracts the time spent waiting for a core since the last look: a busy machine causes that, not the table.
   if (tookMs > pauseMs) pauseMs = Math.max(pauseMs, tookMs - (waitedForCoreMs() - waitedMs))
@@ -49,7 +52,7 @@ function waitedForCoreMs() {
 
 /** Heap and array buffers after a garbage collection: what this process really holds. */
 function heldBytes() {
-  globalThis.gc()
+  required(globalThis.gc)()
   const { heapUsed, arrayBuffers } = process.memoryUsage()
   return heapUsed + arrayBuffers
 }

@@ -1,75 +1,72 @@
 // Fills a server with blobs over HTTP, and compares the bytes of random ones.
+import { range } from '../../lists.mjs'
 import { blobBody, blobBytes, blobName } from '../blobs.mjs'
-import { deleteRequest, HttpConnection, getRequest, putRequestHead } from './http-client.mjs'
+import { HttpConnection, requestHead } from './http-client.mjs'
+/** @import { Blobs, Pool } from '../../types.js' */
 
 const fillConnections = 32
 const spotChecks = 200
 
-/** PUTs blobs first … first + count − 1. Throws on the first answer that is not 200, 201 or 204. */
-export async function fillOverHttp({ port, pool, first = 0, count, connections = fillConnections }) {
-  let next = first
-  const end = first + count
-  await Promise.all(
-    Array.from({ length: Math.min(connections, count) }, async () => {
-      const connection = await HttpConnection.open(port)
-      while (next < end) {
-        const number = next++
-        const { status } = await connection.send(
-          putRequestHead(port, blobName(number), blobBytes),
-          blobBody(pool, number),
-        )
-        if (![200, 201, 204].includes(status)) throw new Error(`PUT ${blobName(number)} answered ${status}`)
-      }
-      connection.close()
-    }),
-  )
-}
-
-/** DELETEs the blobs with these numbers. Throws on the first answer that is not 200 or 204. */
-export function deleteOverHttp({ port, numbers }) {
-  return overHttp(port, numbers, async (connection, name) => {
-    const { status } = await connection.send(deleteRequest(port, name))
-    if (![200, 204].includes(status)) throw new Error(`DELETE ${name} answered ${status}`)
+/** Throws unless each PUT succeeds. @param {Blobs & { pool: Pool, headerOf?: (number: number) => string }} blobs */
+export function fillOverHttp({ port, pool, first, count, headerOf }) {
+  return overHttp(port, range(count, first), async (connection, number) => {
+    const head = requestHead(
+      'PUT',
+      port,
+      blobName(number),
+      `Content-Length: ${blobBytes}\r\n${headerOf?.(number) ?? ''}`,
+    )
+    const { status } = await connection.send(head, blobBody(pool, number))
+    if (![200, 201, 204].includes(status)) throw new Error(`PUT ${blobName(number)} answered ${status}`)
   })
 }
 
-/** Reads the blobs with these numbers once, in order. Throws when one is not there. */
-export function readOverHttp({ port, numbers }) {
-  return overHttp(port, numbers, async (connection, name) => {
-    const { status, body } = await connection.send(getRequest(port, name))
+/** Throws unless each DELETE succeeds. @param {number} port @param {number[]} numbers */
+export function deleteOverHttp(port, numbers) {
+  return overHttp(port, numbers, async (connection, number) => {
+    const { status } = await connection.send(requestHead('DELETE', port, blobName(number)))
+    if (![200, 204].includes(status)) throw new Error(`DELETE ${blobName(number)} answered ${status}`)
+  })
+}
+
+/** Reads blobs once, in order, which also warms the server's caches. @param {number} port @param {number[]} numbers */
+export function readOverHttp(port, numbers) {
+  return overHttp(port, numbers, async (connection, number) => {
+    const { status, body } = await connection.send(requestHead('GET', port, blobName(number)))
     if (status !== 200 || body.length !== blobBytes)
-      throw new Error(`GET ${name} answered ${status}, ${body.length} bytes`)
+      throw new Error(`GET ${blobName(number)} answered ${status}, ${body.length} bytes`)
   })
 }
 
-async function overHttp(port, numbers, send) {
-  let next = 0
-  await Promise.all(
-    Array.from({ length: Math.min(fillConnections, numbers.length) }, async () => {
-      const connection = await HttpConnection.open(port)
-      while (next < numbers.length) await send(connection, blobName(numbers[next++]))
-      connection.close()
-    }),
-  )
+/** Compares the bytes of random blobs. Throws when they differ. @param {Blobs & { pool: Pool, checks?: number }} blobs */
+export function spotCheck({ port, pool, first = 0, count, checks = spotChecks }) {
+  const numbers = range(checks).map(() => first + Math.floor(Math.random() * count))
+  return checkBodies(port, numbers, (number) => blobBody(pool, number))
 }
 
-/** Reads every blob once. After that all are in the page cache, and every file that a server keeps open is open. */
-export function warmAll({ port, first = 0, count }) {
-  return readOverHttp({ port, numbers: Array.from({ length: count }, (_, at) => first + at) })
-}
-
-/** Compares the bytes of random blobs. Throws when they differ. */
-export async function spotCheck({ port, pool, first = 0, count, checks = spotChecks }) {
-  const connection = await HttpConnection.open(port)
-  try {
-    for (let check = 0; check < checks; check++) {
-      const number = first + Math.floor(Math.random() * count)
-      const { status, body } = await connection.send(getRequest(port, blobName(number)))
-      if (status !== 200) throw new Error(`GET ${blobName(number)} answered ${status}`)
-      if (!body.equals(blobBody(pool, number)))
-        throw new Error(`GET ${blobName(number)} answered other bytes than were stored`)
-    }
-  } finally {
-    connection.close()
+/** @param {number} port @param {number[]} numbers @param {(number: number) => Buffer} bodyOf */
+export function checkBodies(port, numbers, bodyOf) {
+  /** @type {Send} */
+  const check = async (connection, number) => {
+    const { status, body } = await connection.send(requestHead('GET', port, blobName(number)))
+    if (status !== 200 || !body.equals(bodyOf(number)))
+      throw new Error(`GET ${blobName(number)} answered ${status}, or other bytes than were stored`)
   }
+  return overHttp(port, numbers, check, 1)
+}
+
+/** @typedef {(connection: HttpConnection, number: number) => Promise<void>} Send */
+
+/** @param {number} port @param {number[]} numbers @param {Send} send */
+async function overHttp(port, numbers, send, connections = fillConnections) {
+  const queue = numbers.values()
+  const work = async () => {
+    const connection = await HttpConnection.open(port)
+    try {
+      for (const number of queue) await send(connection, number)
+    } finally {
+      connection.close()
+    }
+  }
+  await Promise.all(range(Math.min(connections, numbers.length)).map(work))
 }

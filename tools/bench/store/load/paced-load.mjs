@@ -1,65 +1,63 @@
 // Sends GETs at a fixed rate, whatever the server does. Latency counts from the moment a request was due, so that a stall shows
 // in every request that it held up.
-import { performance } from 'node:perf_hooks'
+import { range, required } from '../../lists.mjs'
 import { blobBytes } from '../blobs.mjs'
-import { HttpConnection, getRequest } from './http-client.mjs'
+import { HttpConnection, requestHead } from './http-client.mjs'
 
+const connections = 64
+const perSecond = 2_000
 const backlogMax = 10_000
+/** If p99 is above this without any disturbance, other programs decide the latencies. */
+export const calmP99Ms = 10
+export const busyNote = 'no verdict: other programs keep the machine too busy for latencies'
+export const paceNote = `${perSecond} requests/s on ${connections} connections`
+
+/** @typedef {{ name: string, latenciesMs: number[] }} PacedRequest its latency is appended to `latenciesMs` */
 
 /**
- * @param {{ port: number, connections: number, perSecond: number, seconds: number,
- *   next: (sequence: number) => { name: string, kind: string } }} load
- * @returns {Promise<Map<string, number[]>>} latencies in ms by kind; throws on a wrong answer or when the server falls
- *   far behind
+ * Throws on a wrong response, or when the server falls far behind.
+ * @param {number} port @param {number} seconds @param {(sequence: number) => PacedRequest} next
  */
-export async function runPacedLoad({ port, connections, perSecond, seconds, next }) {
-  const idle = await Promise.all(Array.from({ length: connections }, () => HttpConnection.open(port)))
-  const all = [...idle]
-  const latencies = new Map()
+export async function runPacedLoad(port, seconds, next) {
+  const all = await Promise.all(range(connections).map(() => HttpConnection.open(port)))
+  const idle = [...all]
+  /** @type {(PacedRequest & { dueMs: number })[]} */
   const waiting = []
   const startedMs = performance.now()
   const total = Math.floor(perSecond * seconds)
   let due = 0
   let answered = 0
-
-  const load = Promise.withResolvers?.() ?? withResolvers()
-  const send = async (connection, { name, kind, dueMs }) => {
-    const { status, body } = await connection.send(getRequest(port, name))
-    if (status !== 200 || body.length !== blobBytes) throw new Error(`GET ${name} answered ${status}`)
-    const list = latencies.get(kind) ?? []
-    list.push(performance.now() - dueMs)
-    latencies.set(kind, list)
-    idle.push(connection)
-    if (++answered === total) load.resolve()
-    else dispatch()
-  }
-  const dispatch = () => {
-    while (idle.length > 0 && waiting.length > 0) send(idle.pop(), waiting.shift()).catch(load.reject)
-  }
-  const tick = () => {
-    const dueNow = Math.min(total, Math.floor(((performance.now() - startedMs) / 1000) * perSecond))
-    while (due < dueNow) waiting.push({ ...next(due), dueMs: startedMs + (due++ / perSecond) * 1000 })
-    if (waiting.length > backlogMax) load.reject(new Error(`${waiting.length} requests wait: too slow`))
-    dispatch()
-  }
-  const timer = setInterval(tick, 1)
-  try {
-    await load.promise
-    return latencies
-  } finally {
+  /** @type {NodeJS.Timeout | undefined} */
+  let timer
+  await new Promise((resolve, reject) => {
+    const send = async () => {
+      const [connection, { name, latenciesMs, dueMs }] = [required(idle.pop()), required(waiting.shift())]
+      const { status, body } = await connection.send(requestHead('GET', port, name))
+      if (status !== 200 || body.length !== blobBytes) throw new Error(`GET ${name} answered ${status}`)
+      latenciesMs.push(performance.now() - dueMs)
+      idle.push(connection)
+      if (++answered === total) resolve(undefined)
+      else dispatch()
+    }
+    const dispatch = () => {
+      while (idle.length > 0 && waiting.length > 0) send().catch(reject)
+    }
+    const tick = async () => {
+      const dueNow = Math.min(total, Math.floor(((performance.now() - startedMs) / 1000) * perSecond))
+      while (due < dueNow) waiting.push({ ...next(due), dueMs: startedMs + (due++ / perSecond) * 1000 })
+      if (waiting.length > backlogMax) throw new Error(`${waiting.length} requests wait: too slow`)
+      dispatch()
+    }
+    timer = setInterval(() => tick().catch(reject), 1)
+  }).finally(() => {
     clearInterval(timer)
     for (const connection of all) connection.close()
-  }
+  })
 }
 
-function withResolvers() {
-  const made = {}
-  made.promise = new Promise((resolve, reject) => Object.assign(made, { resolve, reject }))
-  return made
-}
-
-/** The value below which `share` (0..1) of the values lie. */
-export function percentile(values, share) {
-  const sorted = Float64Array.from(values).sort()
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]
+/** The median and the 99th percentile; 0 without values. @param {number[]} latenciesMs */
+export function percentiles(latenciesMs) {
+  const sorted = Float64Array.from(latenciesMs).sort()
+  const below = (/** @type {number} */ share) => sorted[Math.floor(sorted.length * share)] ?? 0
+  return { p50Ms: below(0.5), p99Ms: below(0.99) }
 }

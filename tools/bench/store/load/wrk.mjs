@@ -2,44 +2,34 @@
 import { fileURLToPath } from 'node:url'
 import { runProgram } from '../servers/child.mjs'
 
+const threads = 1
 const settleMs = 30_000
 
 /**
- * @param {{ script: 'wrk-get.lua' | 'wrk-put.lua' | 'wrk-targets.lua', port: number, connections: number, threads: number,
- * seconds: number,
- *   prefix?: string, args: (string | number)[] }} load `prefix` stands before each name; `args` follow, then the threads.
- * @returns requests, seconds, bytes, latencies in µs, wraps and errors
+ * @typedef {object} Load
+ * @property {'wrk-get.lua' | 'wrk-put.lua' | 'wrk-targets.lua'} script
+ * @property {number} connections
+ * @property {number} seconds
+ * @property {string | undefined} [prefix] stands before each name
+ * @property {(string | number)[]} [args] of the script, between the prefix and the number of threads
  */
-export async function runWrk({ script, port, connections, threads, seconds, prefix = '', args }) {
+
+/** @param {number} port @param {Load} load */
+export async function runWrk(port, { script, connections, seconds, prefix = '', args = [] }) {
   const scriptPath = fileURLToPath(new URL(script, import.meta.url))
   const host = `127.0.0.1:${port}`
-  const output = await runProgram(
-    'wrk',
-    [
-      `-t${threads}`,
-      `-c${connections}`,
-      `-d${seconds}s`,
-      '--timeout',
-      '10s',
-      '-s',
-      scriptPath,
-      `http://${host}/`,
-      '--',
-      host,
-      prefix,
-      ...args.map(String),
-      String(threads),
-    ],
-    { timeoutMs: seconds * 1000 + settleMs },
-  )
-  const match = /^RESULT (\{.*\})$/m.exec(output)
-  if (match === null) throw new Error(`wrk printed no result:\n${output}`)
-  const { requests, durationUs, bytes, p50Us, p99Us, wraps, ...errors } = JSON.parse(match[1])
+  const options = [`-t${threads}`, `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', scriptPath]
+  const whole = [...options, `http://${host}/`, '--', host, prefix, ...args, threads].map(String)
+  const output = await runProgram('wrk', whole, seconds * 1000 + settleMs)
+  const match = /^RESULT (\{.*\})$/m.exec(output)?.[1]
+  if (match === undefined) throw new Error(`wrk printed no result:\n${output}`)
+  /** @type {Record<'requests' | 'durationUs' | 'bytes' | 'p50Us' | 'p99Us' | 'wraps', number> & Record<string, number>} */
+  const { requests, durationUs, bytes, p50Us, p99Us, wraps, ...errors } = JSON.parse(match)
   return { requests, seconds: durationUs / 1e6, bytes, p50Us, p99Us, wraps, errors }
 }
 
-/** The reason why a wrk run is void, or undefined. */
-export function wrkFaultReason(result, { bytesPerAnswerMin = 0 } = {}) {
+/** The reason why a wrk run is void, or undefined. @param {Awaited<ReturnType<typeof runWrk>>} result */
+export function wrkFaultReason(result, bytesPerAnswerMin = 0) {
   const faults = Object.entries(result.errors).filter(([, count]) => count > 0)
   if (faults.length > 0)
     return `wrk saw ${faults.map(([kind, count]) => `${count} ${kind} errors`).join(', ')}`

@@ -1,7 +1,7 @@
 // Counts the reads of the device that holds a folder, from /proc/diskstats.
 import { readFileSync, statSync } from 'node:fs'
 
-/** `{ device, reads, readBytes }` so far of the device under `path`. Undefined when it has no entry (overlay, tmpfs). */
+/** The reads so far of the device under `path`. Undefined when it has no entry (overlay, tmpfs). @param {string} path */
 export function readDiskStats(path) {
   const { dev } = statSync(path)
   const major = ((dev >> 8) & 0xfff) >>> 0

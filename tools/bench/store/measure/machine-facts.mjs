@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 import { readDiskStats } from './disk.mjs'
 
+/** @param {string} folder */
 export function machineFacts(folder) {
   return {
     cores: cpus().length,
@@ -16,24 +17,19 @@ export function machineFacts(folder) {
     nginx: firstLine('nginx', ['-v']),
     wrk: firstLine('wrk', ['-v']),
     redis: firstLine('redis-server', ['--version']),
+    loadAverage: Number(readFileSync('/proc/loadavg', 'latin1').split(' ', 1)[0]),
   }
 }
 
-/** The type of the file system that holds the folder, such as `ext2/ext3` (as stat names ext4) or `tmpfs`. */
+/** The type of its file system, such as `ext2/ext3` (as stat names ext4) or `tmpfs`. @param {string} folder */
 export function fileSystemType(folder) {
   return execFileSync('stat', ['-f', '-c', '%T', folder], { encoding: 'utf8' }).trim()
 }
 
-/** The load average of the last minute: a benchmark on a busy machine should show it. */
-export function loadAverage() {
-  return Number(readFileSync('/proc/loadavg', 'latin1').split(' ', 1)[0])
-}
-
+/** @param {string} command @param {string[]} args */
 function firstLine(command, args) {
   const { stdout, stderr, error } = spawnSync(command, args, { encoding: 'utf8' })
   if (error) return 'absent'
-  return `${stdout}${stderr}`
-    .split('\n', 1)[0]
-    .replace(/ Copyright.*/, '')
-    .replace(/^nginx version: /, '')
+  const [line = ''] = `${stdout}${stderr}`.split('\n', 1)
+  return line.replace(/ Copyright.*/, '').replace(/^nginx version: /, '')
 }

@@ -9,28 +9,24 @@ const shrinkBytesMax = 8 * 1024 * 1024
 /** How many device reads per request other programs may cause while ours are all from memory. */
 const hotDeviceReadsMax = 0.01
 
-/** One field of /proc/meminfo, in bytes. */
-export function readMemInfo(field) {
-  const match = new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(readFileSync('/proc/meminfo', 'latin1'))
-  if (match === null) throw new Error(`/proc/meminfo has no ${field}`)
+/** One field of a file in /proc, in bytes. @param {string} file @param {string} field */
+export function readProcBytes(file, field) {
+  const match = new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(readFileSync(`/proc/${file}`, 'latin1'))
+  if (match === null) throw new Error(`/proc/${file} has no ${field}`)
   return Number(match[1]) * 1024
-}
-
-/** The memory of a process. Of pages that it shares with others, only its part counts. */
-export function readPssBytes(pid) {
-  return Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'latin1'))[1]) * 1024
 }
 
 /** How many bytes of files the kernel caches, and how many of them are locked. */
 export function readPageCache() {
-  return { cachedBytes: readMemInfo('Cached'), lockedBytes: readMemInfo('Mlocked') }
+  return { cachedBytes: readProcBytes('meminfo', 'Cached'), lockedBytes: readProcBytes('meminfo', 'Mlocked') }
 }
 
 /**
  * The reason why a hot run is void, or undefined. After an eviction the run was not hot. When its files are locked, pages of
  * other programs may go. Then only unlocked pages count.
+ * @param {ReturnType<typeof readPageCache>} before @param {typeof before} after @param {boolean} locked
  */
-export function evictionReason(before, after, { locked, deviceReads = 0 }) {
+export function evictionReason(before, after, locked, deviceReads = 0) {
   const field = locked ? 'lockedBytes' : 'cachedBytes'
   const lostBytes = before[field] - after[field]
   if (lostBytes > shrinkBytesMax) {
@@ -49,10 +45,11 @@ export function syncDisks() {
 /**
  * Drops the kernel's caches. As root it drops everything (`inodes`: also inodes and folder entries). Otherwise it drops the pages
  * of each file in `folders` (`dd iflag=nocache`). Says which it was.
+ * @param {string[]} folders
  */
 export function dropCaches(folders, { inodes = true } = {}) {
   syncDisks()
-  if (process.getuid() === 0) {
+  if (process.getuid?.() === 0) {
     try {
       const what = inodes ? '3' : '1'
       writeFileSync('/proc/sys/vm/drop_caches', what)
@@ -61,14 +58,14 @@ export function dropCaches(folders, { inodes = true } = {}) {
       // A container may not allow this. Then it goes file by file.
     }
   }
-  for (const folder of folders) dropFolder(folder)
+  for (const path of folders.flatMap((folder) => listFiles(folder)))
+    if (statSync(path).size > 0) execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
   return 'posix_fadvise per file; inodes and folder entries stay in memory'
 }
 
-function dropFolder(folder) {
-  for (const entry of readdirSync(folder, { withFileTypes: true, recursive: true })) {
-    const path = join(entry.parentPath ?? entry.path, entry.name)
-    if (!entry.isFile() || statSync(path).size === 0) continue
-    execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
-  }
+/** All regular files below a folder whose names match. @param {string} folder */
+export function listFiles(folder, pattern = /./) {
+  return readdirSync(folder, { withFileTypes: true, recursive: true })
+    .filter((entry) => entry.isFile() && pattern.test(entry.name))
+    .map((entry) => join(entry.parentPath, entry.name))
 }

@@ -23,6 +23,8 @@ const parts = {
   'rest of Node': /./,
 }
 
+/** @typedef {{ pid: string, part: string, name: string }} Sample */
+
 let isOn = false
 
 /** Call it before any daemon starts. */
@@ -39,7 +41,7 @@ export function profileFlags() {
     : []
 }
 
-/** Returns the function that ends the profile, and prints it. */
+/** Returns the function that ends the profile, and prints it. @param {number[]} pids */
 export async function startProfile(pids) {
   if (!isOn) return async () => {}
   const folder = mkdtempSync(join(tmpdir(), 'backpack-profile-'))
@@ -53,7 +55,7 @@ export async function startProfile(pids) {
     await ended
     try {
       const samples = readSamples(file)
-      for (const [pid, count] of ranked(samples, (sample) => sample.pid)) {
+      for (const [pid, count] of ranked(samples, 'pid')) {
         if (count < shareMin * samples.length) break
         const own = samples.filter((sample) => sample.pid === pid)
         process.stderr.write(`  ${programOf(pid)}, ${percent(count, samples)} of all: ${describe(own)}\n`)
@@ -64,33 +66,40 @@ export async function startProfile(pids) {
   }
 }
 
+/** @param {string} file */
 function readSamples(file) {
-  const options = { encoding: 'utf8', maxBuffer: 2 ** 28 }
+  const options = /** @type {const} */ ({ encoding: 'utf8', maxBuffer: 2 ** 28 })
   const text = execFileSync('perf', ['script', '-i', file, '-F', 'pid,ip,sym,dso'], options)
-  return [...text.matchAll(/^ *(\d+) +\w+ (.*) \((.*)\)$/gm)].map(([, pid, symbol, path]) => {
+  return [...text.matchAll(/^ *(\d+) +\w+ (.*) \((.*)\)$/gm)].map(([, pid = '', symbol = '', path = '']) => {
     const library = path.endsWith('.map') ? '[JIT]' : basename(path)
-    const part = Object.keys(parts).find((key) => parts[key].test(`${library} ${symbol}`))
+    const [part = ''] =
+      Object.entries(parts).find(([, pattern]) => pattern.test(`${library} ${symbol}`)) ?? []
     const name = symbol === '[unknown]' ? library : symbol.replace(/ \S*\//, ' ')
     return { pid, part, name: name.slice(0, 70) }
   })
 }
 
+/** @param {Sample[]} samples */
 function describe(samples) {
-  const shares = (field) =>
-    ranked(samples, (sample) => sample[field]).map(([key, count]) => `${percent(count, samples)} ${key}`)
+  const shares = (/** @type {keyof Sample} */ field) =>
+    ranked(samples, field).map(([key, count]) => `${percent(count, samples)} ${key}`)
   return [shares('part').join(', '), ...shares('name').slice(0, functionsShown)].join('\n    ')
 }
 
-function ranked(samples, keyOf) {
+/** @param {Sample[]} samples @param {keyof Sample} field */
+function ranked(samples, field) {
+  /** @type {Map<string, number>} */
   const counts = new Map()
-  for (const key of samples.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1)
+  for (const { [field]: key } of samples) counts.set(key, (counts.get(key) ?? 0) + 1)
   return [...counts].sort((a, b) => b[1] - a[1])
 }
 
+/** @param {number} count @param {Sample[]} samples */
 function percent(count, samples) {
   return `${((100 * count) / samples.length).toFixed(1)} %`
 }
 
+/** @param {string} pid */
 function programOf(pid) {
   const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')
   return words.find((word) => /\.[cm]js$/.test(word)) ?? words[0]

@@ -1,29 +1,39 @@
 // One measured run of wrk: CPU of the server, device reads, page cache, and whether the run counts.
 import { setTimeout as delay } from 'node:timers/promises'
+import { blobBytes } from '../blobs.mjs'
 import { runWrk, wrkFaultReason } from '../load/wrk.mjs'
 import { readDiskStats } from './disk.mjs'
 import { evictionReason, readPageCache, syncDisks } from './memory.mjs'
 import { readCpu, readDeviceBytes, readMachineBusyUs } from './process-cpu.mjs'
 import { startProfile } from './profile.mjs'
+/** @import { Server, Session } from '../../types.js' */
 
 const attemptsMax = 4
 /** A server may write its index after the last answer. So its CPU is read this long after the load has ended. */
 const settleMs = 1_200
 
 /**
- * Runs `prepare` and then the load. Repeats both when the run is void, up to four runs in all.
- * @param {{ server: { port: number, pids: number[], label: string }, load: object, folder: string,
- *   say: (text: string) => void, bytesPerAnswerMin?: number, hot?: 'locked' | 'cached' | undefined,
- *   prepare?: (attempt: number) => Promise<object | void>, finish?: (requests: number) => Promise<void> }} options `prepare` may
- *   return changes to the load; `finish` waits for work that follows the answers, and its time counts; `hot`
- *   makes a run void that was not served from memory
- * @returns the run's figures, with `voids`: the reasons of the attempts that were thrown away
+ * @typedef {object} Hooks
+ * @property {number} [bytesPerAnswerMin]
+ * @property {'locked' | 'cached'} [hot] makes a run void that was not served from memory
+ * @property {() => Promise<(string | number)[] | void>} [prepare] may return the arguments of the script
+ * @property {(requests: number) => Promise<unknown>} [finish] waits for work that follows the responses; its time counts
+ * @typedef {import('../load/wrk.mjs').Load & Hooks} Load
+ * @typedef {Omit<Server, 'stop'>} Target
  */
-export async function measureLoad({ server, load, say, prepare = async () => {}, ...rest }) {
+
+/** GETs of blobs 0 … blobs − 1, in an order that depends on the round. @param {number} blobs @param {number} round */
+export function getLoad(blobs, round, order = 'random') {
+  const script = /** @type {const} */ ('wrk-get.lua')
+  return { script, args: [blobs, order, round + 1], bytesPerAnswerMin: blobBytes }
+}
+
+/** Repeats a void run, up to four runs in all. @param {Session} session @param {Target} server @param {Load} load */
+export async function measureLoad({ work, say }, server, load) {
   const voids = []
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
-    const changes = await prepare(attempt)
-    const { run, reason } = await measureOnce({ server, load: { ...load, ...changes }, ...rest })
+    const args = await load.prepare?.()
+    const { run, reason } = await measureOnce(work, server, args ? { ...load, args } : load)
     if (reason === undefined) return { ...run, voids }
     voids.push(reason)
     say(`  void run of ${server.label}: ${reason}`)
@@ -31,7 +41,7 @@ export async function measureLoad({ server, load, say, prepare = async () => {},
   throw new Error(`${server.label}: ${attemptsMax} runs in a row were void (${voids.join('; ')})`)
 }
 
-/** The CPU time of a server for each request of a load other than wrk. `load` returns how many it has sent. */
+/** For loads other than wrk. `load` returns its number of requests. @param {Target} server @param {() => Promise<number>} load */
 export async function measureCpu({ pids }, load) {
   syncDisks()
   const endProfile = await startProfile(pids)
@@ -42,15 +52,16 @@ export async function measureCpu({ pids }, load) {
   return { requests, cpuUs: (readCpu(pids).totalUs - before.totalUs) / requests }
 }
 
-async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot, finish }) {
+/** @param {string} folder @param {Target} server @param {Load} load */
+async function measureOnce(folder, server, { bytesPerAnswerMin, hot, finish, ...load }) {
   const endProfile = await startProfile(server.pids)
   const cacheBefore = readPageCache()
   const diskBefore = readDiskStats(folder)
   const ownBytesBefore = readDeviceBytes(server.pids)
   const before = { cpu: readCpu(server.pids), busyUs: readMachineBusyUs(), atMs: performance.now() }
-  const result = await runWrk({ port: server.port, ...load })
+  const result = await runWrk(server.port, load)
   const answeredAtMs = performance.now()
-  const fault = wrkFaultReason(result, { bytesPerAnswerMin })
+  const fault = wrkFaultReason(result, bytesPerAnswerMin)
   if (fault === undefined) await finish?.(result.requests)
   const seconds = result.seconds + (performance.now() - answeredAtMs) / 1000
   const wallUs = (performance.now() - before.atMs) * 1000
@@ -78,6 +89,6 @@ async function measureOnce({ server, load, folder, bytesPerAnswerMin, hot, finis
     deviceReads,
     deviceBytes: known ? (diskAfter.readBytes - diskBefore.readBytes) / requests : undefined,
   }
-  const evicted = hot && evictionReason(cacheBefore, cacheAfter, { locked: hot === 'locked', deviceReads })
+  const evicted = hot && evictionReason(cacheBefore, cacheAfter, hot === 'locked', deviceReads)
   return { run, reason: fault ?? evicted }
 }

@@ -1,64 +1,25 @@
-// What a row of the table is, and how two interleaved series of runs become one row.
-import { medianOf, medianRatio } from '../measure/interleave.mjs'
+// How runs become lines of the table.
+import { required } from '../../lists.mjs'
+import { median, medianOf } from '../measure/interleave.mjs'
+/** @import { Heading, Line, Runs } from '../../types.js' */
+
+export const cpu = /** @type {const} */ ({ unit: 'µs CPU', field: 'cpuUs' })
+export const speed = /** @type {const} */ ({ unit: 'per s', field: 'perSecond' })
 
 /**
- * @typedef {object} Goal at least or at most this ratio (or value, where there is nothing to compare with)
- * @property {number} [most]
- * @property {number} [least]
- *
- * @typedef {object} Line one line of the table
- * @property {string} key of its row, for --only
- * @property {string} work
- * @property {string} unit of `ours` and `theirs`
- * @property {number} ours
- * @property {number} [theirs]
- * @property {number} value what the goal is about: the ratio, or `ours`
- * @property {string} [against]
- * @property {Goal} [goal]
- * @property {string[]} notes
- * @property {{ ours: object[], theirs: object[] }} [runs] every run that counted
- *
- * @typedef {object} Row
- * @property {string} key
- * @property {string[]} programs that have to be there
- * @property {(context: Context) => Promise<Line[]>} measure
- *
- * @typedef {object} Context
- * @property {string} work a folder on a real disk
- * @property {Buffer[]} pool bodies
- * @property {number} blobs
- * @property {number} names
- * @property {number} runs
- * @property {number} seconds per run
- * @property {string} [earlier] a checkout of an earlier release
- * @property {(text: string) => void} say
+ * Compares two interleaved series of runs. The ratio is the median of the ratios of each round.
+ * @template {string} Field @param {Heading & { field: Field }} heading
+ * @param {{ ours: Runs<NoInfer<Field>>, theirs: Runs<NoInfer<Field>> }} runs @param {string} against @param {string[]} notes
  */
-
-/** @returns {Line} */
-export function compare({ key, work, unit, field, goal }, { ours, theirs, against, notes = [] }) {
+export function compare({ key, work, unit, field, goal }, { ours, theirs }, against, notes = []) {
   const voids = [...ours, ...theirs].flatMap((run) => run.voids ?? [])
-  const thrownAway = voids.length > 0 ? [`${voids.length} void runs repeated`] : []
-  return {
-    key,
-    work,
-    unit,
-    ours: medianOf(ours, field),
-    theirs: medianOf(theirs, field),
-    value: medianRatio(ours, theirs, field),
-    against,
-    goal,
-    notes: [...notes, ...thrownAway],
-    runs: { ours, theirs },
-  }
+  if (voids.length > 0) notes = [...notes, `${voids.length} void runs repeated`]
+  const medians = { ours: medianOf(ours, field), theirs: medianOf(theirs, field) }
+  const value = median(ours.map((run, round) => run[field] / required(theirs[round])[field]))
+  return { key, work, unit, ...medians, value, against, goal, notes, runs: { ours, theirs } }
 }
 
-/** A line about one figure of ours. @returns {Line} */
-export function single({ key, work, unit, value, goal, notes = [] }) {
+/** A line about one figure of ours. @param {Heading} heading @param {number} value @param {string[]} notes @returns {Line} */
+export function single({ key, work, unit, goal }, value, notes = []) {
   return { key, work, unit, ours: value, value, goal, notes }
-}
-
-/** 'met', 'missed', or '' without a goal. @param {Line} line */
-export function verdict({ value, goal }) {
-  if (goal === undefined) return ''
-  return value <= (goal.most ?? Number.POSITIVE_INFINITY) && value >= (goal.least ?? 0) ? 'met' : 'missed'
 }

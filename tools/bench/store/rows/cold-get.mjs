@@ -1,128 +1,74 @@
 // Cold GET. Before every run the caches are dropped and both servers are restarted. No name comes twice in a run.
-import { blobBytes } from '../blobs.mjs'
+import { required } from '../../lists.mjs'
 import { fileTree, storeDirectory } from '../data-sets.mjs'
 import { probe } from '../load/http-client.mjs'
 import { interleave, medianOf } from '../measure/interleave.mjs'
 import { dropCaches } from '../measure/memory.mjs'
-import { measureLoad } from '../measure/run-load.mjs'
-import { compare, single } from '../report/row.mjs'
+import { getLoad, measureLoad } from '../measure/run-load.mjs'
+import { compare, single, speed } from '../report/row.mjs'
 import { startBackpack } from '../servers/backpack.mjs'
 import { startNginx } from '../servers/nginx.mjs'
 
 const connections = 16
-const threads = 1
 /** A run must end before every name has been read once, however fast the disk is. */
 const shareOfNames = 0.8
 const trialSeconds = 1
 
-const nginxCandidates = [
-  { key: 'nginx 2 workers', workers: 2 },
-  { key: 'nginx aio threads', workers: 1, sendfile: false, aioThreads: 16 },
-  { key: 'nginx 16 workers', workers: 16 },
-]
-
-/** @type {import('../report/row.mjs').Row} */
-export const coldRow = { key: 'cold', programs: ['wrk', 'nginx'], measure: measureCold }
-
-async function measureCold(context) {
+/** @type {import('../../types.js').Measure} */
+export async function measureColdGets(context) {
+  const { work, blobs } = context
   const data = await storeDirectory(context)
   const root = await fileTree(context)
-  const contenders = [
-    { key: 'backpack', start: () => startBackpack({ data }) },
-    ...nginxCandidates.map(({ key, ...settings }) => ({
-      key,
-      start: () => startNginx({ work: context.work, root, ...settings }),
-    })),
-  ]
-  const folders = [data, root]
-  const seconds = await secondsFor(context, contenders, folders)
-  const all = await measureRounds(context, { contenders, folders, seconds, inodes: true })
-  const best = bestOf(all)
-  const ours = all.get('backpack')
-  const theirs = all.get(best)
-  const pages = await measureRounds(context, { contenders, folders, seconds, inodes: false })
-  const bestPages = bestOf(pages)
-  const others = nginxCandidates
-    .filter(({ key }) => key !== best)
-    .map(({ key }) => `${key} ${Math.round(medianOf(all.get(key), 'perSecond'))}/s`)
-  const how = all.get('backpack')[0].dropped
-  return [
-    compare(
-      { key: 'cold', work: 'cold GET, requests/s', unit: 'per s', field: 'perSecond', goal: { least: 1 } },
-      { ours, theirs, against: best, notes: [`${connections} connections, ${how}`, ...others] },
-    ),
-    compare(
-      { key: 'cold', work: 'cold GET, file metadata still in memory', unit: 'per s', field: 'perSecond' },
-      {
-        ours: pages.get('backpack'),
-        theirs: pages.get(bestPages),
-        against: bestPages,
-        notes: [pages.get('backpack')[0].dropped],
-      },
-    ),
-    single({
-      key: 'cold',
-      work: 'cold GET, device reads per blob',
-      unit: 'reads',
-      value: medianOf(ours, 'deviceReads'),
-      goal: { most: 1.1 },
-      notes: [
-        `${best}: ${medianOf(theirs, 'deviceReads').toFixed(2)}, with metadata in memory ${medianOf(pages.get(bestPages), 'deviceReads').toFixed(2)}`,
-        `per blob the device read ${kibibytes(ours, 'deviceBytes')} KiB for all programs, ${kibibytes(ours, 'ownDeviceBytes')} KiB for the store`,
-      ],
-    }),
-  ]
-}
-
-function kibibytes(runs, field) {
-  return (medianOf(runs, field) / 1024).toFixed(1)
-}
-
-/** The longest run in which no contender can use up the names. A short trial of each one decides it. */
-async function secondsFor(context, contenders, folders) {
-  const seconds = Math.min(trialSeconds, context.seconds)
-  const trials = await measureRounds(context, { contenders, folders, seconds, inodes: false, rounds: 1 })
-  const quickest = Math.max(...[...trials.values()].map(([run]) => run.perSecond))
-  return Math.max(1, Math.min(context.seconds, Math.floor((context.blobs * shareOfNames) / quickest)))
-}
-
-function bestOf(runs) {
-  const nginxKeys = nginxCandidates.map(({ key }) => key)
-  return nginxKeys.reduce((best, key) =>
-    medianOf(runs.get(key), 'perSecond') > medianOf(runs.get(best), 'perSecond') ? key : best,
-  )
-}
-
-function measureRounds(context, { contenders, folders, seconds, inodes, rounds = context.runs }) {
-  return interleave({
-    contenders,
-    rounds,
-    measure: async ({ start }, round) => {
+  const contenders = {
+    backpack: () => startBackpack({ data }),
+    'nginx 2 workers': () => startNginx({ work, root, workers: 2 }),
+    'nginx aio threads': () => startNginx({ work, root, sendfile: false, aioThreads: 16 }),
+    'nginx 16 workers': () => startNginx({ work, root, workers: 16 }),
+  }
+  /** @param {{ runs: number, seconds: number, inodes: boolean }} plan */
+  const measureRounds = async ({ runs, seconds, inodes }) => {
+    const { backpack: ours, ...rest } = await interleave(contenders, { runs }, async (start, round) => {
       const server = await start()
-      try {
-        let dropped = ''
-        const run = await measureLoad({
-          server,
-          load: {
-            script: 'wrk-get.lua',
-            connections,
-            threads,
-            seconds,
-            args: [context.blobs, 'once', round + 1],
-          },
-          folder: context.work,
-          say: context.say,
-          bytesPerAnswerMin: blobBytes,
-          prepare: async () => {
-            dropped = dropCaches(folders, { inodes })
-            // The program itself must not be cold.
-            await probe(server.port, 'no-such-file')
-          },
-        })
-        return { ...run, dropped }
-      } finally {
-        await server.stop()
+      let dropped = ''
+      const prepare = async () => {
+        dropped = dropCaches([data, root], { inodes })
+        // The program itself must not be cold.
+        await probe(server.port, 'no-such-file')
       }
-    },
-  })
+      const load = { ...getLoad(blobs, round, 'once'), connections, seconds, prepare }
+      return { ...(await measureLoad(context, server, load).finally(server.stop)), dropped }
+    })
+    const nginx = Object.entries(rest).map(([key, runs]) => ({
+      key,
+      runs,
+      rate: medianOf(runs, 'perSecond'),
+    }))
+    const best = nginx.reduce((best, each) => (each.rate > best.rate ? each : best))
+    const others = nginx
+      .filter((each) => each !== best)
+      .map(({ key, rate }) => `${key} ${Math.round(rate)}/s`)
+    return { ours, theirs: best.runs, best, others, dropped: required(ours[0]).dropped }
+  }
+  // A short trial decides the longest run in which no contender can use up the names.
+  const trial = await measureRounds({ runs: 1, seconds: trialSeconds, inodes: false })
+  const quickest = Math.max(medianOf(trial.ours, 'perSecond'), trial.best.rate)
+  const seconds = Math.max(1, Math.min(context.seconds, Math.floor((blobs * shareOfNames) / quickest)))
+  const all = await measureRounds({ runs: context.runs, seconds, inodes: true })
+  const pages = await measureRounds({ runs: context.runs, seconds, inodes: false })
+  const reads = medianOf(all.ours, 'deviceReads')
+  const [theirs, cached] = [all, pages].map(({ theirs }) => medianOf(theirs, 'deviceReads').toFixed(2))
+  const [device, own] = [medianOf(all.ours, 'deviceBytes'), medianOf(all.ours, 'ownDeviceBytes')]
+  const line = { key: 'cold', ...speed }
+  const notes = [`${connections} connections, ${all.dropped}`, ...all.others]
+  const goal = Number.isNaN(reads) ? undefined : { most: 1.1 }
+  return [
+    compare({ ...line, work: 'cold GET, requests/s', goal: { least: 1 } }, all, all.best.key, notes),
+    compare({ ...line, work: 'cold GET, file metadata still in memory' }, pages, pages.best.key, [
+      pages.dropped,
+    ]),
+    single({ key: 'cold', work: 'cold GET, device reads per blob', unit: 'reads', goal }, reads, [
+      `${all.best.key}: ${theirs}, with metadata in memory ${cached}`,
+      `per blob the device read ${(device / 1024).toFixed(1)} KiB for all programs, ${(own / 1024).toFixed(1)} KiB for the store`,
+    ]),
+  ]
 }

@@ -1,23 +1,27 @@
 // Hot GET and synced PUT of photos of 200 KB and 2 MB, compared with a bare Node socket that does the same reads or writes, and
 // with nginx. It is small whatever --blobs says: at most 700 MB on disk.
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { dirname, join } from 'node:path'
 import { blobName } from '../blobs.mjs'
 import { LargePhotos, sendLarge } from '../load/large-load.mjs'
 import { interleave, medianOf } from '../measure/interleave.mjs'
 import { syncDisks } from '../measure/memory.mjs'
 import { measureCpu } from '../measure/run-load.mjs'
-import { compare } from '../report/row.mjs'
+import { compare, cpu } from '../report/row.mjs'
 import { startBackpack } from '../servers/backpack.mjs'
-import { startBare } from '../servers/bare.mjs'
+import { startServer, waitUntilReady } from '../servers/child.mjs'
 import { nginxHasDav, startNginx } from '../servers/nginx.mjs'
+import { range } from '../../lists.mjs'
+import { withScope } from '../../scope.mjs'
+/** @import { Context, Line, Measure, Runs, Scope, Server } from '../../types.js' */
 
 const sizes = [
   { label: '200 KB', photoBytes: 200_000 },
   { label: '2 MB', photoBytes: 2_000_000 },
 ]
-const goal = { most: 1.4 }
+const bareLabel = 'a bare Node socket with the same reads or writes and CRC-32'
+const bareProgram = fileURLToPath(new URL('../servers/bare-program.mjs', import.meta.url))
 const connections = 8
 /** So many bytes of photos are read again and again. */
 const hotBytes = 80_000_000
@@ -25,129 +29,108 @@ const hotBytes = 80_000_000
 const putBytes = 200_000_000
 const checks = 5
 
-/** @type {import('../report/row.mjs').Row[]} */
-export const largeRows = [
-  { key: 'large-get', programs: ['nginx'], measure: (context) => eachSize(context, measureGets) },
-  { key: 'large-put', programs: ['nginx'], measure: (context) => eachSize(context, measurePuts) },
-]
+/** @typedef {(context: Context, size: { label: string, photoBytes: number }, scope: Scope) => Promise<Line[]>} MeasureSize */
 
-async function eachSize(context, measure) {
-  const lines = []
-  for (const size of sizes) {
-    const folder = join(context.work, 'large')
-    rmSync(folder, { recursive: true, force: true })
-    mkdirSync(folder)
-    try {
-      lines.push(...(await measure({ ...context, folder }, size)))
-    } finally {
-      rmSync(folder, { recursive: true, force: true })
-    }
+export const measureLargeGets = forEachSize(measureGets)
+export const measureLargePuts = forEachSize(measurePuts)
+
+/** @param {MeasureSize} measure @returns {Measure} */
+function forEachSize(measure) {
+  return async (context) => {
+    const lines = []
+    for (const size of sizes) lines.push(...(await withScope((scope) => measure(context, size, scope))))
+    return lines
   }
-  return lines
 }
 
-async function measureGets({ folder, pool, runs, seconds, say }, { label, photoBytes }) {
+/** @type {MeasureSize} */
+async function measureGets({ work, pool, runs, seconds, say }, { label, photoBytes }, scope) {
   const photos = new LargePhotos(pool, photoBytes)
   const count = Math.floor(hotBytes / photoBytes)
-  const numbers = Array.from({ length: count }, (_, number) => number)
-  const [data, root, path] = ['store', 'files', 'photos'].map((name) => join(folder, name))
-  writeFileSync(path, Buffer.concat(numbers.map((number) => photos.body(number))))
-  for (const number of numbers) {
+  const { data, root, path } = placesIn(work, scope)
+  writeFileSync(path, Buffer.concat(range(count).map((number) => photos.body(number))))
+  for (const number of range(count)) {
     mkdirSync(dirname(join(root, blobName(number))), { recursive: true })
-    await writeFile(join(root, blobName(number)), photos.body(number))
+    writeFileSync(join(root, blobName(number)), photos.body(number))
   }
-  const contenders = [
-    { key: 'store', server: await startBackpack({ data, durability: 'os' }) },
-    { key: 'bare', server: await startBare({ path, photoBytes }) },
-    { key: 'sendfile', server: await startNginx({ work: folder, root, openFiles: count }) },
-    { key: 'read', server: await startNginx({ work: folder, root, openFiles: count, sendfile: false }) },
-  ]
-  try {
-    const { port } = contenders[0].server
-    await sendLarge({ port, connections, next: photos.puts({ port, count }) })
-    syncDisks()
-    const results = await interleave({
-      contenders,
-      rounds: runs + 1,
-      measure: ({ server }, round) => {
-        const endMs = performance.now() + (round === 0 ? 1_000 : seconds * 1000)
-        const goOn = (sent) => sent < count * 2 || performance.now() < endMs
-        return cpuOf(server, photos.gets({ port: server.port, count, goOn }))
-      },
-    })
-    for (const { server } of contenders)
-      await photos.check({ port: server.port, numbers: numbers.slice(-checks) })
-    const counted = (key) => results.get(key).slice(1)
-    const nginx = ['sendfile', 'read'].sort(
-      (a, b) => medianOf(counted(a), 'cpuUs') - medianOf(counted(b), 'cpuUs'),
-    )[0]
-    say(
-      `  ${label}: ${contenders.map(({ key }) => `${key} ${medianOf(counted(key), 'cpuUs').toFixed(0)}`).join(', ')} µs`,
-    )
-    const work = `hot GET of ${label}, CPU per request`
-    const labelOf = (key) => contenders.find((contender) => contender.key === key).server.label
-    return linesFor(
-      'large-get',
-      work,
-      { ours: counted('store'), bare: counted('bare'), nginx: counted(nginx) },
-      labelOf(nginx),
-    )
-  } finally {
-    for (const { server } of contenders) await server.stop()
+  const servers = {
+    store: await scope.use(startBackpack({ data, durability: 'os' })),
+    bare: await scope.use(startBare(path, photoBytes)),
+    sendfile: await scope.use(startNginx({ work, root, openFiles: count })),
+    read: await scope.use(startNginx({ work, root, openFiles: count, sendfile: false })),
   }
+  const { port } = servers.store
+  await sendLarge({ port, connections, next: photos.puts({ port, count }) })
+  syncDisks()
+  const results = await interleave(servers, { runs, warmUp: true }, (server, round) => {
+    const endMs = performance.now() + (round === 0 ? 1_000 : seconds * 1000)
+    const goOn = (/** @type {number} */ sent) => sent < count * 2 || performance.now() < endMs
+    return cpuOf(server, photos.gets({ port: server.port, count, goOn }))
+  })
+  for (const { port } of Object.values(servers)) await photos.check(port, range(checks, count - checks))
+  const best = medianOf(results.read, 'cpuUs') < medianOf(results.sendfile, 'cpuUs') ? 'read' : 'sendfile'
+  const figures = Object.entries(results).map(([key, each]) => `${key} ${medianOf(each, 'cpuUs').toFixed(0)}`)
+  say(`  ${label}: ${figures.join(', ')} µs`)
+  const line = { key: 'large-get', work: `hot GET of ${label}, CPU per request` }
+  return linesFor(line, { ...results, nginx: results[best] }, servers[best].label)
 }
 
-async function measurePuts({ folder, pool, runs, say }, { label, photoBytes }) {
+/** @type {MeasureSize} */
+async function measurePuts({ work, pool, runs, say }, { label, photoBytes }) {
   const photos = new LargePhotos(pool, photoBytes)
   const count = Math.floor(putBytes / photoBytes)
-  const path = join(folder, 'photos')
-  const root = join(folder, 'files')
-  const starts = [
-    { key: 'store', start: () => startBackpack({ data: join(folder, 'store') }) },
-    { key: 'bare', start: () => startBare({ path, photoBytes }) },
-  ]
-  const hasDav = nginxHasDav()
-  if (hasDav) {
-    const put = { bufferKiB: 32 }
-    starts.push({ key: 'nginx', start: () => startNginx({ work: folder, root, put }) })
-  } else say('  this nginx has no WebDAV, so it is left out')
-  const results = await interleave({
-    contenders: starts,
-    rounds: runs,
-    measure: async ({ key, start }) => {
-      mkdirSync(root)
-      writeFileSync(path, '')
-      const server = await start()
+  const warming = Math.ceil(count / 10)
+  /** @typedef {(places: ReturnType<typeof placesIn>) => Promise<Server>} Start */
+  /** @type {{ store: Start, bare: Start, nginx?: Start }} */
+  const starts = {
+    store: ({ data }) => startBackpack({ data }),
+    bare: ({ path }) => startBare(path, photoBytes),
+  }
+  if (nginxHasDav()) starts.nginx = ({ root }) => startNginx({ work, root, put: true })
+  else say('  this nginx has no WebDAV, so it is left out')
+  const results = await interleave(starts, { runs }, (start) =>
+    withScope(async (scope) => {
+      const server = await scope.use(start(placesIn(work, scope)))
       const { port } = server
-      try {
-        const warming = Math.ceil(count / 10)
-        await sendLarge({ port, connections, next: photos.puts({ port, count: warming }) })
-        const run = await cpuOf(server, photos.puts({ port, first: warming, count }))
-        if (key !== 'bare') await photos.check({ port, numbers: [0, warming, warming + count - 1] })
-        return run
-      } finally {
-        await server.stop()
-        for (const name of ['store', 'files', 'photos']) {
-          rmSync(join(folder, name), { recursive: true, force: true })
-        }
-      }
-    },
-  })
-  const work = `PUT of ${label} --durability sync, CPU per request`
-  const [ours, bare, nginx] = ['store', 'bare', 'nginx'].map((key) => results.get(key))
-  return linesFor('large-put', work, { ours, bare, nginx }, 'nginx with WebDAV, which syncs nothing')
+      await sendLarge({ port, connections, next: photos.puts({ port, count: warming }) })
+      const run = await cpuOf(server, photos.puts({ port, first: warming, count }))
+      if (start !== starts.bare) await photos.check(port, [0, warming, warming + count - 1])
+      return run
+    }),
+  )
+  const line = { key: 'large-put', work: `PUT of ${label} --durability sync, CPU per request` }
+  return linesFor(line, results, 'nginx with WebDAV, which syncs nothing')
 }
 
+/** Where the store, nginx and the bare socket keep their photos. @param {string} work @param {Scope} scope */
+function placesIn(work, scope) {
+  const folder = scope.directory(join(work, 'large'))
+  const path = join(folder, 'photos')
+  writeFileSync(path, '')
+  return { data: join(folder, 'store'), root: scope.directory(join(folder, 'files')), path }
+}
+
+/** @param {string} path a file of photos, to which PUTs append @param {number} photoBytes */
+async function startBare(path, photoBytes) {
+  const child = startServer(process.execPath, [bareProgram, path, String(photoBytes)])
+  const portOf = () => Number(/^(\d+)\n/.exec(child.output())?.[1])
+  await waitUntilReady(child, 'the bare socket', async () => portOf() > 0)
+  return { port: portOf(), pids: [child.pid], label: bareLabel, stop: child.stop }
+}
+
+/** @param {Server} server @param {import('../load/large-load.mjs').NextRequest} next */
 function cpuOf(server, next) {
   return measureCpu(server, () => sendLarge({ port: server.port, connections, next }))
 }
 
-function linesFor(key, work, { ours, bare, nginx }, nginxLabel) {
-  const line = { key, work, unit: 'µs CPU', field: 'cpuUs' }
-  const against = 'a bare Node socket with the same reads or writes and CRC-32'
+/**
+ * @param {{ key: string, work: string }} line
+ * @param {{ store: Runs<'cpuUs'>, bare: Runs<'cpuUs'>, nginx?: Runs<'cpuUs'> }} runs @param {string} nginxLabel
+ */
+function linesFor(line, { store: ours, bare, nginx }, nginxLabel) {
   const notes = [`${connections} connections`]
   return [
-    compare({ ...line, goal }, { ours, theirs: bare, against, notes }),
-    ...(nginx === undefined ? [] : [compare(line, { ours, theirs: nginx, against: nginxLabel })]),
+    compare({ ...line, ...cpu, goal: { most: 1.4 } }, { ours, theirs: bare }, bareLabel, notes),
+    ...(nginx === undefined ? [] : [compare({ ...line, ...cpu }, { ours, theirs: nginx }, nginxLabel)]),
   ]
 }

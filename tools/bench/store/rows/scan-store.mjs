@@ -2,59 +2,48 @@
 import { statSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { storeDirectory } from '../data-sets.mjs'
-import { distPath } from '../engine/build-parts.mjs'
+import { distPathIn } from '../engine/build-parts.mjs'
 import { interleave } from '../measure/interleave.mjs'
-import { holdInMemory, listFiles } from '../measure/lock-pages.mjs'
+import { holdInMemory, volumesOf } from '../measure/lock-pages.mjs'
 import { dropCaches } from '../measure/memory.mjs'
 import { compare } from '../report/row.mjs'
 import { runProgram } from '../servers/child.mjs'
+import { sum } from '../../lists.mjs'
 
 const scanTimeoutMs = 600_000
 const workerPath = fileURLToPath(new URL('../engine/scan-worker.mjs', import.meta.url))
 
-/** @type {import('../report/row.mjs').Row} */
-export const scanRow = { key: 'scan', programs: ['vmtouch'], measure: measureScan }
-
-async function measureScan(context) {
+/** @type {import('../../types.js').Measure} */
+export async function measureScan(context, scope) {
   const data = await storeDirectory(context)
-  const volumes = listFiles(data, (name) => name.endsWith('.volume')).sort()
-  const contenders = [
-    { key: 'scan', read: () => scanAll(data, context.blobs) },
-    { key: 'dd', read: () => readAll(volumes) },
-  ]
-  const cold = await interleave({
-    contenders,
-    rounds: context.runs,
-    measure: ({ read }) => {
-      dropCaches([data])
-      return read()
-    },
+  const files = volumesOf(data)
+  const contenders = { ours: () => scanAll(data, context.blobs), theirs: () => readAll(files) }
+  const cold = await interleave(contenders, context, async (read) => {
+    dropCaches([data])
+    return read()
   })
-  const memory = await holdInMemory({ work: context.work, files: volumes })
-  const hot = await interleave({ contenders, rounds: context.runs, measure: ({ read }) => read() })
-  await memory.release()
-  const line = (work, runs) =>
-    compare(
-      { key: 'scan', work, unit: 'MB/s', field: 'megabytesPerSecond' },
-      { ours: runs.get('scan'), theirs: runs.get('dd'), against: 'dd bs=4M of the same volumes' },
-    )
-  return [line('scan() with data, from disk', cold), line('scan() with data, from memory', hot)]
+  await holdInMemory(scope, { work: context.work, files })
+  const hot = await interleave(contenders, context, async (read) => read())
+  return Object.entries({ disk: cold, memory: hot }).map(([source, runs]) => {
+    const line = { key: 'scan', work: `scan() with data, from ${source}`, unit: 'MB/s' }
+    return compare({ ...line, field: 'megabytesPerSecond' }, runs, 'dd bs=4M of the same volumes')
+  })
 }
 
+/** @param {string} data @param {number} blobs */
 async function scanAll(data, blobs) {
-  const args = [workerPath, distPath, data]
-  const run = JSON.parse(await runProgram(process.execPath, args, { timeoutMs: scanTimeoutMs }))
+  /** @type {{ blobs: number, bytes: number, seconds: number }} */
+  const run = JSON.parse(await runProgram(process.execPath, [workerPath, distPathIn(), data], scanTimeoutMs))
   if (run.blobs !== blobs) throw new Error(`scan() gave ${run.blobs} of ${blobs} blobs`)
   return { ...run, megabytesPerSecond: run.bytes / run.seconds / 1e6 }
 }
 
+/** @param {string[]} volumes */
 async function readAll(volumes) {
   const startedAtMs = performance.now()
   for (const volume of volumes)
-    await runProgram('dd', [`if=${volume}`, 'of=/dev/null', 'bs=4M', 'status=none'], {
-      timeoutMs: scanTimeoutMs,
-    })
+    await runProgram('dd', [`if=${volume}`, 'of=/dev/null', 'bs=4M', 'status=none'], scanTimeoutMs)
   const seconds = (performance.now() - startedAtMs) / 1000
-  const bytes = volumes.reduce((sum, volume) => sum + statSync(volume).size, 0)
+  const bytes = sum(volumes.map((volume) => statSync(volume).size))
   return { bytes, seconds, megabytesPerSecond: bytes / seconds / 1e6 }
 }

@@ -3,9 +3,10 @@
 import { closeSync, fdatasync, fstatSync, openSync, readSync, writev } from 'node:fs'
 import { createServer } from 'node:net'
 import { crc32 } from 'node:zlib'
+/** @import { AddressInfo, Socket } from 'node:net' */
 
 const pieceBytes = 256 * 1024
-const [path, photoBytesText] = process.argv.slice(2)
+const [path = '', photoBytesText] = process.argv.slice(2)
 const photoBytes = Number(photoBytesText)
 const file = openSync(path, 'r+')
 const checksums = checksumsOf(fstatSync(file).size)
@@ -13,6 +14,7 @@ let endBytes = fstatSync(file).size
 
 const server = createServer({ noDelay: true }, (socket) => {
   const own = Buffer.allocUnsafeSlow(pieceBytes)
+  /** @type {Upload | undefined} */
   let upload
   socket.on('error', () => socket.destroy())
   socket.on('data', (bytes) => {
@@ -28,17 +30,17 @@ const server = createServer({ noDelay: true }, (socket) => {
     }
   })
 })
-server.listen(0, '127.0.0.1', () => process.stdout.write(`${server.address().port}\n`))
+server.listen(0, '127.0.0.1', () => console.log(`${/** @type {AddressInfo} */ (server.address()).port}`))
 process.once('SIGTERM', () => {
   closeSync(file)
   process.exit()
 })
 
-/** `own` is free again when the kernel has taken what it held. */
+/** `own` is free again once it is sent. @param {Socket} socket @param {Buffer} own @param {number} number */
 function sendPhoto(socket, own, number) {
   socket.cork()
   socket.write(`HTTP/1.1 200 OK\r\nContent-Length: ${photoBytes}\r\n\r\n`)
-  const sendFrom = (at) => {
+  const sendFrom = (/** @type {number} */ at) => {
     const piece = own.subarray(0, Math.min(pieceBytes, photoBytes - at))
     const position = number * photoBytes + at
     readSync(file, piece, 0, piece.length, position)
@@ -52,15 +54,18 @@ function sendPhoto(socket, own, number) {
 
 /** Writes a photo behind the others when all of it is there, and syncs the file. */
 class Upload {
+  /** @type {Buffer[]} */
   #parts = []
   #missing = photoBytes
   #checksum = 0
   #done
 
+  /** @param {() => void} done */
   constructor(done) {
     this.#done = done
   }
 
+  /** @param {Buffer} bytes */
   add(bytes) {
     this.#parts.push(bytes)
     this.#checksum = crc32(bytes, this.#checksum)
@@ -78,9 +83,9 @@ class Upload {
   }
 }
 
-/** Of every piece, by its position. */
+/** Of every piece, by its position. @param {number} sizeBytes */
 function checksumsOf(sizeBytes) {
-  const found = new Map()
+  const found = /** @type {Map<number, number>} */ (new Map())
   const buffer = Buffer.allocUnsafeSlow(pieceBytes)
   for (let photoAt = 0; photoAt < sizeBytes; photoAt += photoBytes) {
     for (let at = 0; at < photoBytes; at += pieceBytes) {
@@ -92,7 +97,7 @@ function checksumsOf(sizeBytes) {
   return found
 }
 
-/** The number in `GET /9e/37/u00000001.jpg`. */
+/** The number in `GET /9e/37/u00000001.jpg`. @param {Buffer} bytes */
 function numberIn(bytes) {
   return Number(bytes.toString('latin1', 12, 20))
 }

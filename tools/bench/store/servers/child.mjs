@@ -1,61 +1,56 @@
 // Starts and ends the child processes of this program. Nothing else is ever signalled.
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
+import { probe } from '../load/http-client.mjs'
 import { processTree } from '../measure/process-cpu.mjs'
 import { profileFlags } from '../measure/profile.mjs'
 
 const stopWaitMs = 20_000
 const outputMaxBytes = 1_000_000
+const readyTimeoutMs = 30_000
+/** @type {Set<import('node:child_process').ChildProcess>} */
 const running = new Set()
+
+/** @typedef {ReturnType<typeof startServer>} Child */
 
 /**
  * Starts a server. `output()` is the end of what it printed. `stop()` sends SIGTERM, later SIGKILL, and waits for the end.
  * `quiet` drops stdout, for a server that logs every request.
+ * @param {string} command @param {string[]} args
  */
-export function startServer(command, args, { env, cwd, quiet = false } = {}) {
+export function startServer(command, args, { env = {}, quiet = false } = {}) {
   const child = spawn(command, command === process.execPath ? [...profileFlags(), ...args] : args, {
-    cwd,
     env: { ...process.env, ...env },
     stdio: ['ignore', quiet ? 'ignore' : 'pipe', 'pipe'],
   })
   let text = ''
-  const keep = (chunk) => {
-    text = (text + chunk).slice(-outputMaxBytes)
-  }
+  const keep = (/** @type {Buffer | string} */ chunk) => (text = `${text}${chunk}`.slice(-outputMaxBytes))
   child.stdout?.on('data', keep)
-  child.stderr.on('data', keep)
-  const ended = new Promise((resolve) => {
-    child.once('error', (error) => {
-      text += `\n${command}: ${error.message}`
-      resolve({ code: undefined })
-    })
-    child.once('exit', (code, signal) => resolve({ code, signal }))
-  })
+  child.stderr?.on('data', keep)
+  const ended = once(child, 'exit').catch((error) => keep(`\n${command}: ${error}`))
   running.add(child)
   void ended.then(() => running.delete(child))
   return {
-    pid: child.pid,
+    pid: Number(child.pid),
     output: () => text,
     isRunning: () => running.has(child),
-    ended,
     async stop() {
       if (running.has(child)) child.kill('SIGTERM')
       const timer = setTimeout(() => child.kill('SIGKILL'), stopWaitMs)
-      const end = await ended
+      await ended
       clearTimeout(timer)
-      return end
     },
   }
 }
 
-/** Runs a program to its end and returns its stdout. Throws with its stderr when it fails or takes too long. */
-export async function runProgram(command, args, { env, cwd, timeoutMs }) {
-  const child = spawn(command, args, {
-    cwd,
-    env: { ...process.env, ...env },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
+/**
+ * Returns the stdout of a program. Throws with its stderr.
+ * @param {string} command @param {string[]} args @param {number} timeoutMs
+ */
+export async function runProgram(command, args, timeoutMs, cwd = '.') {
+  const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] })
   running.add(child)
   let stdout = ''
   let stderr = ''
@@ -63,10 +58,7 @@ export async function runProgram(command, args, { env, cwd, timeoutMs }) {
   child.stderr.on('data', (chunk) => (stderr = (stderr + chunk).slice(-outputMaxBytes)))
   const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
   try {
-    const { code, signal } = await new Promise((resolve, reject) => {
-      child.once('error', reject)
-      child.once('close', (code, signal) => resolve({ code, signal }))
-    })
+    const [code, signal] = await once(child, 'close')
     if (code !== 0) throw new Error(`${command} ended with ${code ?? signal}: ${stderr || stdout}`)
     return stdout
   } finally {
@@ -77,7 +69,7 @@ export async function runProgram(command, args, { env, cwd, timeoutMs }) {
 
 /** Kills what is still running and the processes that it started, by pid. Call it before the program exits. */
 export function killChildren() {
-  const pids = processTree([...running].map((child) => child.pid).filter(Boolean))
+  const pids = processTree([...running].flatMap((child) => child.pid ?? []))
   for (const pid of pids) {
     try {
       process.kill(pid, 'SIGKILL')
@@ -90,19 +82,28 @@ export function killChildren() {
 /** A port that was free a moment ago. */
 export async function freePort() {
   const server = createServer()
-  await new Promise((resolve, reject) => server.once('error', reject).listen(0, '127.0.0.1', resolve))
-  const { port } = server.address()
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address())
   await new Promise((resolve) => server.close(resolve))
   return port
 }
 
-/** Calls `probe` until it returns true. Throws with the server's output when the server ends first or the time is over. */
-export async function waitUntilReady(server, probe, { timeoutMs, what }) {
+/** Throws with its output if it ends first. @param {Child} server @param {string} what @param {() => Promise<boolean>} isReady */
+export async function waitUntilReady(server, what, isReady, timeoutMs = readyTimeoutMs) {
   const deadlineMs = Date.now() + timeoutMs
   while (Date.now() < deadlineMs) {
     if (!server.isRunning()) throw new Error(`${what} ended at start:\n${server.output()}`)
-    if (await probe().catch(() => false)) return
+    if (await isReady().catch(() => false)) return
     await delay(20)
   }
   throw new Error(`${what} was not ready after ${timeoutMs} ms:\n${server.output()}`)
+}
+
+/**
+ * Waits until a GET of `path` has this status.
+ * @param {Child} child @param {{ port: number, label: string, path?: string, status?: number, timeoutMs?: number }} settings
+ */
+export async function untilListening(child, { port, label, path = '-/ready', status = 200, timeoutMs }) {
+  await waitUntilReady(child, label, async () => (await probe(port, path)).status === status, timeoutMs)
+  return { port, pids: [child.pid], label, stop: child.stop }
 }

@@ -3,12 +3,11 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { probe } from '../load/http-client.mjs'
-import { freePort, startServer, waitUntilReady } from './child.mjs'
+import { freePort, startServer, untilListening } from './child.mjs'
 
-const readyTimeoutMs = 10_000
 /** The descriptors that a worker needs besides those of open_file_cache. */
 const otherFiles = 4_096
+const bodyBuffer = 'client_body_buffer_size 32k'
 
 /** How many files open_file_cache may hold. Each one keeps a descriptor, and root cannot always raise that limit. */
 export function openFilesMax() {
@@ -22,76 +21,41 @@ export function nginxHasDav() {
   return spawnSync('nginx', ['-V'], { encoding: 'utf8' }).stderr.includes('http_dav_module')
 }
 
-/**
- * Starts nginx on `root`.
- * @param {{ work: string, root: string, workers?: number, sendfile?: boolean, tcpNopush?: boolean, openFiles?: number,
- *   aioThreads?: number, put?: { bufferKiB: number, inFileOnly?: boolean }, reusePort?: boolean }} settings
- */
-export async function startNginx(settings) {
+/** @typedef {{ workers: number, sendfile: boolean, openFiles: number, aioThreads: number, put: boolean }} Tuning */
+
+/** Starts nginx on `root`. @param {Partial<Tuning> & { work: string, root: string }} settings */
+export async function startNginx({ work, root, ...given }) {
+  const tuning = { workers: 1, sendfile: true, openFiles: 0, aioThreads: 0, put: false, ...given }
   const port = await freePort()
-  const folder = join(settings.work, `nginx-${port}`)
+  const folder = join(work, `nginx-${port}`)
   await mkdir(join(folder, 'logs'), { recursive: true })
   const confPath = join(folder, 'nginx.conf')
-  await writeFile(confPath, nginxConf({ ...settings, port, folder }))
-  const server = startServer('nginx', ['-p', folder, '-e', join(folder, 'error.log'), '-c', confPath])
-  await waitUntilReady(server, async () => (await probe(port, 'no-such-file')).status === 404, {
-    timeoutMs: readyTimeoutMs,
-    what: 'nginx',
-  })
-  return {
-    port,
-    pids: [server.pid],
-    label: describeNginx(settings),
-    async stop() {
-      await server.stop()
-      await rm(folder, { recursive: true, force: true })
-    },
-  }
+  await writeFile(confPath, nginxConf({ port, folder, root }, tuning))
+  const child = startServer('nginx', ['-p', folder, '-e', join(folder, 'error.log'), '-c', confPath])
+  const label = describeNginx(tuning)
+  const server = await untilListening(child, { port, label, path: 'no-such-file', status: 404 })
+  return { ...server, stop: () => server.stop().then(() => rm(folder, { recursive: true, force: true })) }
 }
 
-/** The settings as nginx directives, for the report. */
-export function describeNginx({
-  workers = 1,
-  sendfile = true,
-  tcpNopush = sendfile,
-  openFiles = 0,
-  aioThreads = 0,
-  put,
-  reusePort = false,
-}) {
+/** The settings as nginx directives, for the report. @param {Tuning} tuning */
+function describeNginx({ workers, sendfile, openFiles, aioThreads, put }) {
   return [
     `worker_processes ${workers}`,
-    sendfile ? 'sendfile on' : 'sendfile off, output_buffers 1 32k',
-    `tcp_nopush ${onOff(tcpNopush)}`,
+    sendfile ? 'sendfile on, tcp_nopush on' : 'sendfile off, output_buffers 1 32k, tcp_nopush off',
     openFiles > 0 ? `open_file_cache max=${openFiles}` : 'open_file_cache off',
-    aioThreads > 0 ? `aio threads (${aioThreads})` : '',
-    reusePort ? 'reuseport' : '',
-    put
-      ? `client_body_buffer_size ${put.bufferKiB}k${put.inFileOnly ? ', client_body_in_file_only clean' : ''}`
-      : '',
-  ]
-    .filter(Boolean)
-    .join(', ')
+    ...(aioThreads > 0 ? [`aio threads (${aioThreads})`] : []),
+    ...(put ? [bodyBuffer] : []),
+  ].join(', ')
 }
 
-function nginxConf({
-  port,
-  folder,
-  root,
-  put,
-  workers = 1,
-  sendfile = true,
-  tcpNopush = sendfile,
-  openFiles = 0,
-  aioThreads = 0,
-  reusePort = false,
-}) {
+/** @param {{ port: number, folder: string, root: string }} place @param {Tuning} tuning */
+function nginxConf({ port, folder, root }, { workers, sendfile, openFiles, aioThreads, put }) {
   const openFileCache =
     openFiles > 0
       ? `open_file_cache max=${openFiles} inactive=1h; open_file_cache_valid 1h; open_file_cache_min_uses 1;`
       : 'open_file_cache off;'
   return `
-${process.getuid() === 0 ? 'user root;' : ''}
+${process.getuid?.() === 0 ? 'user root;' : ''}
 daemon off;
 pid ${folder}/nginx.pid;
 worker_processes ${workers};
@@ -106,9 +70,7 @@ http {
   etag on;
   types { image/jpeg jpg; }
   default_type application/octet-stream;
-  sendfile ${onOff(sendfile)};
-  ${sendfile ? '' : 'output_buffers 1 32k;'}
-  tcp_nopush ${onOff(tcpNopush)};
+  ${sendfile ? 'sendfile on; tcp_nopush on;' : 'sendfile off; output_buffers 1 32k; tcp_nopush off;'}
   tcp_nodelay on;
   ${aioThreads > 0 ? 'aio threads=default;' : ''}
   keepalive_timeout 1h;
@@ -120,25 +82,12 @@ http {
   uwsgi_temp_path ${join(folder, 'uwsgi')};
   scgi_temp_path ${join(folder, 'scgi')};
   server {
-    listen 127.0.0.1:${port} backlog=4096${reusePort ? ' reuseport' : ''};
+    listen 127.0.0.1:${port} backlog=4096;
     root ${root};
     location / {
-      ${put ? putDirectives(put) : ''}
+      ${put ? `dav_methods PUT; create_full_put_path on; client_max_body_size 64m; ${bodyBuffer};` : ''}
     }
   }
 }
 `
-}
-
-function putDirectives({ bufferKiB, inFileOnly }) {
-  return `
-      dav_methods PUT;
-      create_full_put_path on;
-      client_max_body_size 64m;
-      client_body_buffer_size ${bufferKiB}k;
-      ${inFileOnly ? 'client_body_in_file_only clean;' : ''}`
-}
-
-function onOff(value) {
-  return value ? 'on' : 'off'
 }
