@@ -1,4 +1,7 @@
 // The types that the benchmarks share.
+import type { Scope } from './scope.mjs'
+
+export type { Scope }
 export type Say = (text: string) => void
 export type Pool = readonly Buffer[]
 export type ProgramName = 'redis' | 'zookeeper' | 'nginx' | 'wrk' | 'vmtouch'
@@ -29,7 +32,6 @@ export type Session = { work: string; pool: Pool; say: Say }
 /** `seconds` is the length of one run, and `earlier` is a checkout of an earlier release. */
 export type Context = Session & { blobs: number; runs: number; seconds: number; earlier?: string | undefined }
 export type ClusterContext = Context & { connections: number }
-export type Scope = import('./scope.mjs').Scope
 export type Measure = (context: Context & { names: number }, scope: Scope) => Promise<Line[]>
 export type MeasureCluster = (context: ClusterContext & { refill: number }, scope: Scope) => Promise<Line[]>
 

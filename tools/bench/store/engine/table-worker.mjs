@@ -36,7 +36,7 @@ function publish(number) {
   const volumeId = 1 + Math.floor(number / blobsPerVolume)
   const offsetBytes = 64 + (number % blobsPerVolume) * lengthBytes
   const entry = { volumeId, offsetBytes, lengthBytes, tombstone: false }
-  const publications = [{ name, entry, replaces: undefined }]
+  const publications = [{ name, entry, version: 0n, replaces: undefined }]
   const startedAtMs = performance.now()
   table.publish(publications)
   const tookMs = performance.now() - startedAtMs
