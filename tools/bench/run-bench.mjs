@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { sayError } from '../setup/console.mjs'
+import { ensurePrograms } from '../setup/programs.mjs'
 import { SetupError } from '../setup/setup-error.mjs'
 import { Scope } from './scope.mjs'
 import { blobBytes, makeBodyPool } from './store/blobs.mjs'
 import { machineFacts } from './store/measure/machine-facts.mjs'
 import { switchOnProfiles } from './store/measure/profile.mjs'
-import { ensurePrograms } from './store/programs.mjs'
 import { formatTable } from './store/report/table.mjs'
 import { killChildren } from './store/servers/child.mjs'
 /** @import { Bench, Flags, Say } from './types.js' */
@@ -45,13 +45,12 @@ async function run(bench, scope) {
   if (options.profile) switchOnProfiles()
   /** @type {Say} */
   const say = (text) => (options.json ? process.stderr : process.stdout).write(`${text}\n`)
-  await ensurePrograms(
-    bench
-      .programs(options)
-      .filter((name) => name !== 'zookeeper')
-      .map((name) => name.replace('redis', 'redis-server')),
-    say,
-  )
+  // Debian has nginx in /usr/sbin, which is not in everybody's PATH.
+  process.env['PATH'] += ':/usr/sbin:/sbin'
+  const programs = bench.programs(options)
+  await ensurePrograms(programs.filter((name) => name !== 'vmtouch'))
+  // Without vmtouch, hot runs still work where nothing evicts idle pages. They say so.
+  if (programs.includes('vmtouch')) await ensurePrograms(['vmtouch']).catch(sayError)
   const work = resolve(directory ?? scope.directory(mkdtempSync(join(tmpdir(), 'backpack-bench-'))))
   mkdirSync(work, { recursive: true })
   scope.defer(killChildren)
