@@ -1,6 +1,6 @@
 // Who gets a place when all are taken. The clients have addresses of their own.
 import { type ServerResponse } from 'node:http'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { headerOf, RawConnection, type RawResponse } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
 import { CountedListener } from '../src/counted-listener.js'
@@ -75,24 +75,28 @@ async function rig(
 }
 
 test('an idle connection of the client that has most gives way, the one that was silent for longest', async () => {
-  const { idle, ask, listener } = await rig(4)
+  // Nobody else in this process has an interval of this length, so that its timer is the test's.
+  const checkEveryMs = 1_003
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const { idle, ask, listener } = await rig(4, { checkEveryMs })
+  onTestFinished(() => void vi.useRealTimers())
   const other = await idle(others[0])
   const used = await idle(greedy)
   const silent = await idle(greedy)
   const late = await idle(greedy)
+  vi.advanceTimersByTime(checkEveryMs)
   for (const connection of [used, late]) {
     connection.write(get('/'))
     expect((await connection.read())?.status).toBe(200)
   }
-  // Timers of one process keep their order. So the listener has looked often enough behind these.
-  for (let sweep = 0; sweep < 4; sweep++) await new Promise((resolve) => setTimeout(resolve, 10))
-  await until(async () => {
-    expect((await ask(others[1], '/'))?.status).toBe(200)
-    return silent.socket.readableEnded
-  }, 'the silent one gives way')
-  expect(listener.connections).toBeLessThanOrEqual(6)
-  other.write(get('/'))
-  expect((await other.read())?.status).toBe(200)
+  vi.advanceTimersByTime(4 * checkEveryMs)
+  expect((await ask(others[1], '/'))?.status).toBe(200)
+  await silent.ended()
+  expect(listener.connections).toBe(4)
+  for (const connection of [other, used, late]) {
+    connection.write(get('/'))
+    expect((await connection.read())?.status).toBe(200)
+  }
 })
 
 test('a client alone is served by as many connections as it opens: its own idle ones give way', async () => {

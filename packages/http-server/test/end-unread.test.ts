@@ -1,12 +1,17 @@
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { expect, onTestFinished, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { endUnread } from '../src/end-unread.js'
 import { makeServer } from '../src/make-server.js'
 import { serverLimits } from './server-limits.js'
 
 const mebibyte = 1024 * 1024
+
+// The time for which a refused connection lingers passes only when a test says so.
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
+afterEach(() => void vi.useRealTimers())
+
 interface Refuser {
   readonly port: number
   /** Targets of the requests that came through. */
@@ -76,9 +81,10 @@ test('a client that never stops is cut off after a while', async () => {
   const socket = connected(port)
   socket.on('error', () => undefined)
   socket.write(`PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: ${1024 * mebibyte}\r\n\r\n`)
-  const drip = setInterval(() => socket.write('x'), 50)
+  const drip = setInterval(() => socket.write('x'), 5)
   onTestFinished(() => clearInterval(drip))
   const closed = new Promise<void>((resolve) => void socket.once('close', () => resolve()))
   expect(await textOf(socket)).toContain(' 403 ')
+  vi.advanceTimersByTime(5_000)
   await closed
 })

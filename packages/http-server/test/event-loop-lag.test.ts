@@ -3,8 +3,10 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { bundleSource } from '@backpack/test-cluster/bundle-source'
 
+let bundle: string | undefined
+
 function runMeasured(work: 'busy' | 'at rest'): string {
-  const bundle = bundleSource(join(import.meta.dirname, 'helpers/measured-main.ts'))
+  bundle ??= bundleSource(join(import.meta.dirname, 'helpers/measured-main.ts'))
   return execFileSync(process.execPath, [bundle, work], { encoding: 'utf8', timeout: 60_000 })
 }
 

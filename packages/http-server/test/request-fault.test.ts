@@ -10,19 +10,21 @@ import { expectsContinue, type Fault, faultOfError, faultOfRequest } from '../sr
 const headersCountMax = 10
 const limits = {
   ...serverLimits,
-  headersMs: 300,
   checkEveryMs: 20,
   headerBytesMax: 1_024,
   headersCountMax,
 }
 
 /** What is wrong with a request, as a server sees it. */
-async function faultOf(head: string): Promise<Fault | undefined> {
+async function faultOf(head: string, headersMs = limits.headersMs): Promise<Fault | undefined> {
   let fault: Fault | undefined
-  const server = makeServer((request, response) => {
-    fault = faultOfRequest(request, headersCountMax)
-    response.writeHead(204, { Connection: 'close' }).end()
-  }, limits)
+  const server = makeServer(
+    (request, response) => {
+      fault = faultOfRequest(request, headersCountMax)
+      response.writeHead(204, { Connection: 'close' }).end()
+    },
+    { ...limits, headersMs },
+  )
   server.on('clientError', (error, socket) => {
     fault = faultOfError(error)
     socket.destroy()
@@ -50,9 +52,12 @@ test.each([
   ['GET /ü HTTP/1.1\r\nHost: x\r\n\r\n', 'BAD_REQUEST'],
   ['hello\r\n\r\n', 'BAD_REQUEST'],
   ['PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\nExpect: more\r\n\r\nx', 'EXPECTATION_UNKNOWN'],
-  ['GET / HTTP/1.1\r\nHost: x\r\nX', 'REQUEST_TOO_SLOW'],
 ])('%j', async (head, code) => {
   expect((await faultOf(head))?.code).toBe(code)
+})
+
+test('a head that does not end in time is too slow', async () => {
+  expect((await faultOf('GET / HTTP/1.1\r\nHost: x\r\nX', 50))?.code).toBe('REQUEST_TOO_SLOW')
 })
 
 test('a connection that broke is no fault of a request', () => {

@@ -1,14 +1,17 @@
 import type { ServerLimits } from '../src/server-limits.js'
 
+/** A test that is about one of these deadlines sets its own. */
+const neverMs = 3_600_000
+
 export const serverLimits: ServerLimits = {
-  headersMs: 10_000,
-  keepAliveMs: 10_000,
-  stalledMs: 10_000,
-  bodySilenceMs: 10_000,
+  headersMs: neverMs,
+  keepAliveMs: neverMs,
+  stalledMs: neverMs,
+  bodySilenceMs: neverMs,
   bodyBytesPerSecondMin: 1024,
-  bodyWindowMs: 10_000,
+  bodyWindowMs: neverMs,
   answerBytesPerSecondMin: 1024,
-  answerWindowMs: 10_000,
+  answerWindowMs: neverMs,
   headerBytesMax: 16 * 1024,
   headersCountMax: 100,
   connectionsMax: 100,

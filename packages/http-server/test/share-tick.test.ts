@@ -1,5 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { alignTick, shareTick } from '../src/share-tick.js'
 
 const everyMs = 7
@@ -9,24 +8,25 @@ function countTicks(): { count: number; stop: () => void } {
   return counted
 }
 
-async function untilCount(counted: { readonly count: number }, count: number): Promise<void> {
-  while (counted.count < count) await delay(1)
-}
-
-test('all work of an interval is done in the same turn, until it is ended', async () => {
+test('all work of an interval shares one timer, until it is ended', () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
   const one = countTicks()
   const other = countTicks()
-  await untilCount(one, 2)
-  expect(other.count).toBe(one.count)
+  expect(vi.getTimerCount()).toBe(1)
+  vi.advanceTimersByTime(3 * everyMs - 1)
+  expect([one.count, other.count]).toEqual([2, 2])
   one.stop()
   one.stop()
-  const stoppedAt = one.count
   alignTick(everyMs)
-  await untilCount(other, stoppedAt + 2)
-  expect(one.count).toBe(stoppedAt)
+  vi.advanceTimersByTime(everyMs - 1)
+  expect(other.count).toBe(2)
+  vi.advanceTimersByTime(1)
+  expect([one.count, other.count]).toEqual([2, 3])
   other.stop()
+  expect(vi.getTimerCount()).toBe(0)
   const again = countTicks()
-  await untilCount(again, 1)
-  expect(other.count).toBeLessThan(stoppedAt + 4)
+  vi.advanceTimersByTime(everyMs)
+  expect([other.count, again.count]).toEqual([3, 1])
   again.stop()
 })

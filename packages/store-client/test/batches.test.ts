@@ -1,4 +1,5 @@
 // Small photos for a busy store go there together. Whoever sends one sees no difference.
+import { DeadlineClock } from '@backpack/test-cluster/deadline-clock'
 import { Secret } from '@backpack/protocol'
 import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { StoreNode } from '@backpack/test-cluster/store-node'
@@ -182,13 +183,15 @@ test('a store of an earlier release gets them one by one, and together after its
   const earlier = await EarlierStore.start()
   const node = { id: '1', url: earlier.url }
   const client = openClient()
-  for (let round = 0; round < 5; round++) {
+  for (let round = 0; round < 3; round++) {
     const photos = Array.from({ length: 20 }, (_, at) => photo(`/${round}-${at}`))
     const stored = await putTogether(client, node, photos).all()
     expect(stored.every((each) => each.outcome === 'stored' && each.created)).toBe(true)
   }
   expect(await answered(earlier.node, 'POST')).toBe(0)
   earlier.upgrade()
+  // The client asks again after five seconds.
+  await new DeadlineClock().advance(5_000)
   await untilBatches(client, node, earlier.node)
 })
 

@@ -18,7 +18,8 @@ test('a pool that was not used for a minute is closed when another is asked for;
   while (answers.length === 0) await new Promise(setImmediate)
   expect(pools.get(node.url, nowMs + minuteMs - 1)).toBe(pool)
 
-  pools.get('http://127.0.0.1:9', nowMs + 3 * minuteMs)
+  const other = await httpNode((_request, response) => response.end())
+  pools.get(other.url, nowMs + 3 * minuteMs)
   expect(pools.size).toBe(1)
   for (const answer of answers) answer()
   expect(await text((await asked).body)).toBe('late')

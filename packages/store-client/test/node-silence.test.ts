@@ -1,5 +1,5 @@
-// Nodes that stop in the middle of something, sources that are slow, requests that are given up. The deadline is short
-// here; no test says how long anything took.
+// Nodes that stop in the middle of something, sources that are slow, requests that are given up.
+import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { until } from '@backpack/test-cluster/until'
 import { once } from 'node:events'
 import { Readable } from 'node:stream'
@@ -10,11 +10,10 @@ import type { HttpNodeClient } from '../src/http-node-client.js'
 import { httpNode, socketNode } from './listening-node.js'
 import { openClient } from './open-client.js'
 
-const idleMs = 250
+/** For nodes that never say anything. */
+const idleMs = 50
 /** For nodes that say something first, and for those that end it themselves: a busy machine is no silence. */
 const longMs = 60_000
-/** For nodes and sources that are slow, but not silent. */
-const patientMs = 3_000
 const etag = '"0196f0a1b2c30001-89abcdef"'
 const away = { code: 'NODE_AWAY', details: { nodeId: '4' } }
 const head = (bytes: number) => `HTTP/1.1 200 OK\r\nETag: ${etag}\r\nContent-Length: ${bytes}\r\n\r\n`
@@ -39,16 +38,24 @@ function pieces(count: number, bytes: number, next: () => Promise<unknown>): Rea
 
 describe('a node that', () => {
   test('accepts and never answers is away, whatever it was asked', async () => {
-    const node = await socketNode((socket) => socket.resume())
-    const client = openClient({ idleMs })
+    const clock = new DeadlineClock()
+    let requests = 0
+    const node = await socketNode((socket) => socket.once('data', () => requests++))
+    const client = openClient({ idleMs: deadlineMs })
     const options = { sizeBytes: 1, contentType: undefined }
-    await expect(client.get(node, '/a')).rejects.toMatchObject(away)
-    await expect(client.head(node, '/a')).rejects.toMatchObject(away)
-    await expect(client.delete(node, '/a')).rejects.toMatchObject(away)
-    await expect(client.put(node, '/a', Buffer.from('x'), options)).rejects.toMatchObject(away)
-    const stream = () => Readable.from([Buffer.from('x')])
-    await expect(client.put(node, '/a', stream, options)).rejects.toMatchObject(away)
-    await expect(client.getJson(node, '/-/stats')).rejects.toMatchObject(away)
+    for (const send of [
+      () => client.get(node, '/a'),
+      () => client.head(node, '/a'),
+      () => client.delete(node, '/a'),
+      () => client.put(node, '/a', Buffer.from('x'), options),
+      () => client.put(node, '/a', () => Readable.from([Buffer.from('x')]), options),
+      () => client.getJson(node, '/-/stats'),
+    ]) {
+      const before = requests
+      const sent: Promise<unknown> = send()
+      await until(() => requests > before, 'the node has the request')
+      await expect(clock.expire(sent)).rejects.toMatchObject(away)
+    }
     await until(() => node.ended() >= 6, 'the connections are ended')
   })
 
@@ -71,8 +78,9 @@ describe('a node that', () => {
 
   test('stops in the middle of a body fails the stream', async () => {
     const node = await socketNode((socket) => socket.once('data', () => socket.write(`${head(100)}half`)))
-    const body = await bodyOf(openClient({ idleMs: patientMs }), node)
-    await expect(buffer(body)).rejects.toMatchObject(away)
+    const clock = new DeadlineClock()
+    const body = await bodyOf(openClient({ idleMs: deadlineMs }), node)
+    await expect(clock.expire(buffer(body))).rejects.toMatchObject(away)
   })
 
   test.each([
@@ -98,17 +106,15 @@ describe('a node that', () => {
   })
 
   test('sends slowly, but never stops, is waited for', async () => {
-    const node = await httpNode((_request, response) => {
-      response.writeHead(200, { ETag: etag, 'Content-Length': 10 })
-      void (async () => {
-        for (let byte = 0; byte < 10; byte++) {
-          response.write('x')
-          await delay(patientMs / 8)
-        }
-        response.end()
-      })()
-    })
-    expect((await buffer(await bodyOf(openClient({ idleMs: patientMs }), node))).length).toBe(10)
+    const clock = new DeadlineClock()
+    const node = await socketNode((socket) => socket.once('data', () => socket.write(`${head(10)}x`)))
+    let received = 0
+    for await (const piece of await bodyOf(openClient({ idleMs: deadlineMs }), node)) {
+      received += (piece as Buffer).length
+      await clock.advance(deadlineMs * 0.75)
+      if (received < 10) for (const socket of node.sockets) socket.write('x')
+    }
+    expect(received).toBe(10)
   })
 
   test('is ready before its reader is not blamed for the reader', async () => {
@@ -116,15 +122,11 @@ describe('a node that', () => {
     const node = await httpNode((_request, response) => {
       response.writeHead(200, { ETag: etag, 'Content-Length': bytes }).end(Buffer.alloc(bytes))
     })
-    const body = await bodyOf(openClient({ idleMs: patientMs }), node)
-    let received = 0
-    let waited = false
-    for await (const piece of body as AsyncIterable<Buffer>) {
-      received += piece.length
-      if (!waited) await delay(patientMs * 1.2)
-      waited = true
-    }
-    expect(received).toBe(bytes)
+    const clock = new DeadlineClock()
+    const body = await bodyOf(openClient({ idleMs: deadlineMs }), node)
+    await until(() => body.readableLength >= body.readableHighWaterMark, 'the body waits for its reader')
+    await clock.advance(2 * deadlineMs)
+    expect((await buffer(body)).length).toBe(bytes)
   })
 })
 
@@ -134,12 +136,14 @@ test('what a node said while this process was busy counts', async () => {
     response.writeHead(200, { ETag: etag, 'Content-Length': 10 }).write('hello')
     sendRest = () => response.end('world')
   })
-  const silenceMs = patientMs / 2
-  const body = await bodyOf(openClient({ idleMs: silenceMs }), node)
+  const clock = new DeadlineClock()
+  const body = await bodyOf(openClient({ idleMs: deadlineMs }), node)
   const read = buffer(body)
+  // From here on, this runs in the phase of timers, as a real deadline does: the socket is read next.
+  await delay(1)
+  expect(clock.pending).toBe(1)
   sendRest()
-  const untilMs = performance.now() + silenceMs * 1.2
-  while (performance.now() < untilMs);
+  await clock.advance(deadlineMs)
   expect((await read).toString()).toBe('helloworld')
 })
 
@@ -147,24 +151,32 @@ describe('a body to send', () => {
   const sizeBytes = 20_000_000
 
   test('that the node does not take fails, and its source ends', async () => {
-    const node = await socketNode((socket) => socket.pause())
+    const node = await socketNode((socket) => socket.once('data', () => socket.pause()))
+    const clock = new DeadlineClock()
+    const client = openClient({ idleMs: deadlineMs })
+    const options = { sizeBytes, contentType: undefined }
     const source = pieces(20, sizeBytes / 20, async () => undefined)
-    const put = openClient({ idleMs }).put(node, '/a', () => source, { sizeBytes, contentType: undefined })
-    await expect(put).rejects.toMatchObject(away)
+    for (const body of [() => source, Buffer.alloc(sizeBytes)]) {
+      const known = new Set(node.sockets)
+      const put = client.put(node, '/a', body, options)
+      const hasBegun = () => [...node.sockets].some((socket) => !known.has(socket) && socket.bytesRead > 0)
+      await until(hasBegun, 'the upload has begun')
+      await expect(clock.expire(put)).rejects.toMatchObject(away)
+    }
     await until(() => source.destroyed, 'the source has ended')
-    const large = openClient({ idleMs }).put(node, '/a', Buffer.alloc(sizeBytes), {
-      sizeBytes,
-      contentType: undefined,
-    })
-    await expect(large).rejects.toMatchObject(away)
   })
 
   test('whose source is slow is not the fault of the node', async () => {
     const node = await httpNode((request, response) => {
       request.resume().on('end', () => response.writeHead(201, { ETag: etag }).end())
     })
-    const source = () => pieces(2, 10, () => delay(patientMs * 1.2))
-    const client = openClient({ idleMs: patientMs })
+    const clock = new DeadlineClock()
+    const pause = async () => {
+      await until(() => clock.pending === 0, 'no deadline runs while the source is awaited')
+      await clock.advance(2 * deadlineMs)
+    }
+    const source = () => pieces(2, 10, pause)
+    const client = openClient({ idleMs: deadlineMs })
     const put = client.put(node, '/a', source, { sizeBytes: 20, contentType: undefined })
     expect(await put).toMatchObject({ outcome: 'stored', created: true })
   })

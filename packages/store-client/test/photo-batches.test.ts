@@ -1,4 +1,5 @@
 // Photos that go from one store to another in batches, past nodes and proxies of all kinds.
+import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { Secret } from '@backpack/protocol'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
@@ -10,10 +11,10 @@ import { httpNode, socketNode } from './listening-node.js'
 import { openClient } from './open-client.js'
 
 const version = '0196f0a1b2c30001'
-const names = Array.from({ length: 300 }, (_, at) => `ü/${at}`)
+const names = Array.from({ length: 100 }, (_, at) => `ü/${at}`)
 const wanted = names.map((name) => ({ name, version }))
 
-const bodyOf = (at: number) => Buffer.alloc(at * 100, `${at} `)
+const bodyOf = (at: number) => Buffer.alloc(at * 900, `${at} `)
 
 async function filledStore(daemon = {}): Promise<StoreNode> {
   const node = await StoreNode.start({ daemon })
@@ -90,11 +91,13 @@ test('a connection that the node has closed is replaced', async () => {
 })
 
 test('a silent node is away, also in the middle of its answer', async () => {
+  const clock = new DeadlineClock()
   for (const said of ['', 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nPBAT']) {
-    const node = await socketNode((socket) => socket.on('data', () => said !== '' && socket.write(said)))
-    const fetched = openClient({ idleMs: 200 }).batches.fetch(node, wanted)
-    const message = expect.stringContaining('said nothing for 200 ms') as string
-    await expect(fetched).rejects.toMatchObject({ code: 'NODE_AWAY', message })
+    const node = await socketNode((socket) => socket.once('data', () => socket.write(said)))
+    const fetched = openClient({ idleMs: deadlineMs }).batches.fetch(node, wanted)
+    await until(() => [...node.sockets].some(({ bytesRead }) => bytesRead > 0), 'the node has the request')
+    const message = expect.stringContaining(`said nothing for ${deadlineMs} ms`) as string
+    await expect(clock.expire(fetched)).rejects.toMatchObject({ code: 'NODE_AWAY', message })
     await until(() => node.ended() === 1, 'the connection has ended')
     expect(node.connections()).toBe(1)
   }

@@ -1,4 +1,5 @@
 // Uploads from memory to a node that says how long its answers are. They take another way than the rest, with the same results.
+import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { until } from '@backpack/test-cluster/until'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { buffer } from 'node:stream/consumers'
@@ -109,13 +110,19 @@ test('an answer that breaks off is a failure of the node', async () => {
 })
 
 test('a node that falls silent is away, and is asked once', async () => {
-  let asked = 0
-  const { node, put } = await start(() => asked++, { idleMs: 2_000 })
-  await expect(put()).rejects.toMatchObject(away)
-  expect(asked).toBe(1)
+  const asked: IncomingMessage[] = []
+  const clock = new DeadlineClock()
+  const { put } = await start((request) => asked.push(request), { idleMs: deadlineMs })
+  const unanswered = put()
+  await until(() => asked.length > 0, 'the node has the upload')
+  await expect(clock.expire(unanswered)).rejects.toMatchObject(away)
+  expect(asked).toHaveLength(1)
   const takesNothing = put(Buffer.alloc(20_000_000), { version: undefined })
-  await expect(takesNothing).rejects.toMatchObject(away)
-  await until(() => node.ended() >= 2, 'the connections have ended')
+  await until(() => asked.length > 1, 'the node has the head of the upload')
+  await expect(clock.expire(takesNothing)).rejects.toMatchObject(away)
+  // A socket that is not read does not notice its end.
+  for (const request of asked) request.on('error', () => undefined).resume()
+  await until(() => asked.every(({ socket }) => socket.destroyed), 'the connections have ended')
 })
 
 test('whoever gives up gets the reason, and the connection ends', async () => {

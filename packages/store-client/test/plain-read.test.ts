@@ -1,4 +1,6 @@
 // Plain reads from nodes that answer in odd ways, or break off.
+import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
+import { until } from '@backpack/test-cluster/until'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
@@ -77,11 +79,16 @@ test('a connection that its node has closed meanwhile costs no answer', async ()
 })
 
 test('a node that falls silent is asked once', async () => {
+  const clock = new DeadlineClock()
+  let isSilent = false
   const node = await nodeThat((socket, before) => {
     if (before === 0) socket.write(`${head(4)}meow`)
-  }, 3_000)
+    else isSilent = true
+  }, deadlineMs)
   expect((await read(node)).end).toEqual(whole)
-  expect((await read(node)).end).toMatchObject({ outcome: 'failed', status: undefined })
+  const unanswered = read(node)
+  await until(() => isSilent, 'the node has the request')
+  expect((await clock.expire(unanswered)).end).toMatchObject({ outcome: 'failed', status: undefined })
   expect(node.connections()).toBe(1)
 })
 
@@ -112,7 +119,7 @@ test.each([
 })
 
 test('a node that says nothing, and one that sends too much, have failed', async () => {
-  const silent = await nodeThat(() => undefined, 500)
+  const silent = await nodeThat(() => undefined, 50)
   expect((await read(silent)).end).toMatchObject({ outcome: 'failed', status: undefined })
   const talkative = await nodeThat((socket) => socket.write(`${head(4)}meow meow`))
   expect((await read(talkative)).end).toMatchObject({ outcome: 'failed', status: 200 })

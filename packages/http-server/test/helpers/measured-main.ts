@@ -11,12 +11,18 @@ async function wakesAtRest(): Promise<number> {
   return process.resourceUsage().voluntaryContextSwitches - before
 }
 
+/** Measuring begins when the process has noticed that it is busy, so this stalls until a stall shows. */
 async function metricsOfBusy(): Promise<string> {
-  for (let round = 0; round < 60; round++) {
-    for (const stalledMs = performance.now() + 50; performance.now() < stalledMs; );
-    await delay(1)
+  let text = ''
+  for (let scrape = 0; scrape < 100; scrape++) {
+    for (let round = 0; round < 4; round++) {
+      for (const stalledMs = performance.now() + 60; performance.now() < stalledMs; );
+      await delay(20)
+    }
+    text = await metrics.render()
+    if (Number(/^nodejs_eventloop_lag_max_seconds (.*)$/m.exec(text)?.[1]) >= 0.05) break
   }
-  return metrics.render()
+  return text
 }
 
 console.log(process.argv[2] === 'busy' ? await metricsOfBusy() : await wakesAtRest())
