@@ -1,18 +1,9 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
-import {
-  type CommandResult,
-  type RunningCommand,
-  runCommand,
-  startCommand,
-} from '@backpack/test-cluster/run-command'
+import { type CommandResult, type RunningCommand, startCommand } from '@backpack/test-cluster/run-command'
 
-/** What opens a store to serve it. */
-const daemons = ['serve']
-
-/** Runs `backpack` to its end, with `input` as its standard input. */
+/** Runs `backpack` to its end, with `input` as its standard input. For `serve`, use it only where the start is refused. */
 export function backpack(args: readonly string[], input?: string | Buffer): Promise<CommandResult> {
-  const run = daemons.includes(args[0] ?? '') ? runCommand : runHosted
-  return run('backpack', args, { input })
+  return runHosted('backpack', args, { input })
 }
 
 /** A served directory that may use the whole disk and is not compacted by itself unless `args` say otherwise; `url` ends with a slash. */

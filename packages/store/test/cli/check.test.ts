@@ -3,8 +3,9 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { CheckReport } from '../../src/check/check-report.js'
+import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
-import { backpack, startServe } from './backpack.js'
+import { backpack } from './backpack.js'
 
 async function smallStore(): Promise<string> {
   const path = temporaryDirectory()
@@ -43,11 +44,11 @@ test('check names damage with its offset, and exits with 1; --json has it for ma
 
 test('check works beside a running daemon, whose unfinished writes are no damage', async () => {
   const path = await smallStore()
-  const { running, url } = await startServe(path)
+  const { url } = await runDaemon({ storeOptions: { path } })
   expect((await fetch(`${url}new`, { method: 'PUT', body: 'new' })).status).toBe(201)
   appendFileSync(join(path, 'volumes', '00000001.volume'), 'half a needle')
   const { code, stdout } = await backpack(['check', path])
-  expect(stdout).toContain(`Process ${running.pid} was writing`)
+  expect(stdout).toContain(`Process ${process.pid} was writing`)
   expect(stdout).toContain('no problems')
   expect(code).toBe(0)
   expect(await (await fetch(`${url}new`)).text()).toBe('new')

@@ -1,9 +1,14 @@
 // Secrets on the command line: read from files or the environment, never shown.
-import { type CommandResult, runCommand, startCommand } from '@backpack/test-cluster/run-command'
+import { CountedListener } from '@backpack/http-server'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { type CommandResult, startCommand } from '@backpack/test-cluster/run-command'
 import fs from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { serveCommand } from '../../src/cli/commands/serve.js'
+import { runServe } from '../../src/cli/run/serve.js'
+import { runDaemon } from '../helpers/daemon.js'
 import { backpack, startServe, servedUrl } from './backpack.js'
 
 const secret = 'correct horse battery staple'
@@ -12,7 +17,7 @@ const env = { BACKPACK_CLUSTER_SECRET: secret }
 
 /** Runs a command with the secret in its environment. */
 function withSecret(bin: string, args: readonly string[]): Promise<CommandResult> {
-  return runCommand(bin, args, { env })
+  return runHosted(bin, args, { env })
 }
 
 function fileWith(text: string, name = 'secret'): string {
@@ -80,9 +85,7 @@ describe('each combination of protective options is safe, says what it leaves op
     { beyond: true, options: ['secret', 'token'], warns: undefined, says: openReads },
     { beyond: true, options: ['secret', 'token', 'closed'], warns: undefined },
   ])('$options, beyond the machine: $beyond', async ({ beyond, options, warns, says }) => {
-    const { running } = await startServe(temporaryDirectory(), argumentsOf(options, beyond))
-    running.kill('SIGTERM')
-    const { stderr } = await running.ended()
+    const stderr = await notesOfServe(options, beyond)
     expect(unsafe.exec(stderr)?.[1]).toBe(warns)
     expect(stderr.includes(openReads)).toBe(says !== undefined)
   })
@@ -103,6 +106,45 @@ describe('each combination of protective options is safe, says what it leaves op
   })
 })
 
+/** Runs `serve` in this process until it has started, and returns its notes. It listens on loopback, whatever it is told. */
+async function notesOfServe(options: readonly string[], beyond: boolean): Promise<string> {
+  const stop = new AbortController()
+  let notes = ''
+  const write = vi.spyOn(process.stderr, 'write').mockImplementation((note) => {
+    notes += String(note)
+    if (notes.includes('Ctrl-C stops it.')) stop.abort()
+    return true
+  })
+  const listen = vi.spyOn(CountedListener.prototype, 'listen')
+  listen.mockImplementation(function (this: CountedListener, address) {
+    listen.mockRestore()
+    return this.listen({ ...address, host: '127.0.0.1' })
+  })
+  vi.stubEnv('BACKPACK_CLUSTER_SECRET', undefined)
+  onTestFinished(() => {
+    write.mockRestore()
+    listen.mockRestore()
+    vi.unstubAllEnvs()
+  })
+  const defaults = Object.entries(serveCommand.options ?? {}).map(([name, option]) => [
+    name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()),
+    option.default as unknown,
+  ])
+  const given = {
+    ...(Object.fromEntries(defaults) as object),
+    directory: temporaryDirectory(),
+    host: beyond ? '0.0.0.0' : '127.0.0.1',
+    port: '0',
+    reserveBytes: '0',
+    logLevel: 'silent',
+    clusterSecretFile: options.includes('secret') ? fileWith(secret) : undefined,
+    redirectTokenFile: options.includes('token') ? fileWith('the token of redirects') : undefined,
+    refuseUnsignedReads: options.includes('closed'),
+  }
+  expect(await runServe(given, stop.signal)).toBe(0)
+  return notes
+}
+
 function argumentsOf(options: readonly string[], beyond: boolean): string[] {
   const given = {
     secret: () => ['--cluster-secret-file', fileWith(secret)],
@@ -113,13 +155,15 @@ function argumentsOf(options: readonly string[], beyond: boolean): string[] {
   return beyond ? ['--host', '0.0.0.0', ...chosen] : chosen
 }
 
-test('the form of 2013 takes the options, too', async () => {
+test('the command line of 2013 serves, and takes the options, too', async () => {
   const directory = temporaryDirectory()
   const options = ['--redirect-token-file', fileWith('the token of redirects'), '--refuse-unsigned-reads']
   const running = startCommand('backpack', [directory, '127.0.0.1', '0', '--reserve-bytes', '0', ...options])
   const url = await servedUrl(running)
   expect((await fetch(`${url}a`, { method: 'PUT', body: 'x' })).status).toBe(201)
   expect((await fetch(`${url}a`)).status).toBe(403)
+  running.kill('SIGTERM')
+  expect((await running.ended()).code).toBe(0)
 })
 
 test.each([
@@ -156,8 +200,7 @@ test('an import through a store with a secret signs what it asks, and says why i
   fs.writeFileSync(join(root, 'cat.jpg'), 'meow')
   fs.writeFileSync(join(root, 'large.bin'), Buffer.alloc(2_500_000, 7))
   const secretFile = fileWith(secret)
-  const serve = ['--cluster-secret-file', secretFile]
-  const { url } = await startServe(temporaryDirectory(), serve)
+  const { url } = await runDaemon({ clusterSecret: secret })
   const refused = await backpack(['import', root, '--url', url])
   expect(refused).toMatchObject({ code: 1, stdout: '' })
   expect(refused.stderr).toContain('(SIGNATURE_REQUIRED) [HTTP 403]')
@@ -167,7 +210,7 @@ test('an import through a store with a secret signs what it asks, and says why i
   expect(await backpack([...right, url])).toMatchObject({ code: 0, stdout: done, stderr: '' })
   expect(await (await fetch(`${url}cat.jpg`)).text()).toBe('meow')
 
-  const closed = await startServe(temporaryDirectory(), [...serve, '--refuse-unsigned-reads'])
+  const closed = await runDaemon({ clusterSecret: secret, refuseUnsignedReads: true })
   const wrong = ['--cluster-secret-file', fileWith('incorrect horse battery staple')]
   const unread = await backpack(['import', root, '--url', closed.url, ...wrong])
   expect(unread).toMatchObject({ code: 1, stdout: '' })

@@ -1,11 +1,11 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
+import { freePort } from '@backpack/test-cluster/servers/free-port'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
-import { startServe } from './backpack.js'
 
 test('backpack-add makes a store and registers volume after volume', async () => {
   const path = join(temporaryDirectory(), 'new')
@@ -18,11 +18,10 @@ test('backpack-add makes a store and registers volume after volume', async () =>
 })
 
 test('backpack-add says who holds the lock and that nothing needs to be added', async () => {
-  const directory = temporaryDirectory()
-  const { running } = await startServe(directory)
+  const { path: directory } = await runDaemon()
   const { code, stdout, stderr } = await runHosted('backpack-add', [directory])
   expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
-  expect(stderr).toContain(`is in use by process ${running.pid}`)
+  expect(stderr).toContain(`is in use by process ${process.pid}`)
   expect(stderr).toContain('opens its next volume by itself')
 })
 
@@ -50,7 +49,7 @@ test('backpack-upload exits 1 for a missing file, a bad port, no daemon and a re
   for (const [args, says] of [
     [['127.0.0.1', String(port), '/no/such/file', 'x'], 'there is no such file'],
     [['127.0.0.1', 'http', file, 'x'], 'must be a whole number from 1 to 65535'],
-    [['127.0.0.1', '1', file, 'x'], 'nothing listens there'],
+    [['127.0.0.1', String(await freePort()), file, 'x'], 'nothing listens there'],
     [['127.0.0.1', String(port), file, '-/x'], 'NAME_RESERVED'],
   ] as const) {
     const { code, stdout, stderr } = await runHosted('backpack-upload', args)

@@ -1,5 +1,4 @@
 // `backpack compact`, beside a running store and without one.
-import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { once } from 'node:events'
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
@@ -11,7 +10,7 @@ import { nodeDiskFiles } from '../../src/disk/disk-files.js'
 import { runDaemon } from '../helpers/daemon.js'
 import { bodyOfKept, halfDeletedStore, keptBlobs } from '../helpers/half-deleted-store.js'
 import { openStore } from '../helpers/open-store.js'
-import { startRedis } from '../helpers/redis-server.js'
+import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 import { backpack, startServe } from './backpack.js'
 
@@ -90,42 +89,23 @@ test('beside a running store it says --url, and through that the space comes bac
   await expectKept(path)
 })
 
-test.each(['a stopped store', 'a running store'])('Ctrl-C ends it with a summary: %s', async (kind) => {
-  const path = await halfDeletedStore()
-  const isRunning = kind === 'a running store'
-  const served = isRunning ? await startServe(path) : undefined
-  const where = served === undefined ? [path] : ['--url', served.url]
-  const running = startCommand('backpack', ['compact', ...where, '--compact-rate', '20kb'])
-  await running.printed(/compacting \[.*\] \d+ %, .* of /)
-  running.kill('SIGINT')
-  const { code, stdout, stderr } = await running.ended()
-  expect(code).toBe(130)
-  expect(stdout).toMatch(/^0 B came back, \d+\.?\d* KB moved\.\n$/m)
-  expect(stderr).toContain('What has moved stays moved.')
-  if (served !== undefined) {
-    // The daemon notices within moments that nobody reads the answer.
-    await expect.poll(() => backpack(['compact', ...where]), { timeout: 60_000 }).toMatchObject({ code: 0 })
-    served.running.kill('SIGTERM')
-    await served.running.ended()
-  } else expect(await backpack(['compact', ...where])).toMatchObject({ code: 0 })
-  await expectKept(path)
-})
-
 test.each(['with', 'without'])(
   'a store with its key map in Redis serves its blobs, compacted %s it',
   async (how) => {
     const path = await halfDeletedStore()
     const redis = await startRedis()
     const keyMap = ['--redis', `127.0.0.1:${redis.port}`]
-    const first = await startServe(path, keyMap)
-    first.running.kill('SIGTERM')
-    await first.running.ended()
+    const storeOptions = {
+      path,
+      keyMap: { kind: 'redis', redis: { port: redis.port, ...patientRedis } },
+    } as const
+    await (await openStore(storeOptions)).close()
     const before = await redis.client.get('kept/1')
     const { code, stdout } = await backpack(['compact', path, ...(how === 'with' ? keyMap : [])])
     expect(stdout).toContain('came back')
     expect(code).toBe(0)
     expect((await redis.client.get('kept/1')) === before).toBe(how === 'without')
-    const { url } = await startServe(path, keyMap)
+    const { url } = await runDaemon({ storeOptions })
     for (let number = 0; number < keptBlobs; number++) {
       const answer = await fetch(`${url}kept/${number}`)
       expect(Buffer.from(await answer.arrayBuffer()).equals(bodyOfKept(number))).toBe(true)

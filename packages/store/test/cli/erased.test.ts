@@ -3,7 +3,6 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { until } from '@backpack/test-cluster/until'
 import { openStore } from '../helpers/open-store.js'
 import { indexPath, volumePath } from '../helpers/volume-on-disk.js'
 import { backpack, startServe } from './backpack.js'
@@ -18,6 +17,12 @@ async function reportOn(path: string, name: string): Promise<Report & { code: nu
   const { code, stdout, stderr } = await backpack(['erased', path, name, '--json'])
   expect(stderr).toBe('')
   return { ...(JSON.parse(stdout) as Report), code }
+}
+
+/** Erasing takes several writes, so zeros in the data do not show that it is complete. */
+async function untilErased(path: string, name: string): Promise<void> {
+  const erased = { code: 0, needles: [{ state: 'erased' }, {}] }
+  await expect.poll(() => reportOn(path, name)).toMatchObject(erased)
 }
 
 async function overwritten(): Promise<string> {
@@ -67,7 +72,8 @@ test('once the store has erased a blob, it finds only zeros, in every spelling o
   const store = await openStore({ path, eraseAfterMs: 100, flushIntervalMs: 10 })
   await store.put(name, Buffer.from('a secret'))
   await store.delete(name)
-  await until(() => !readFileSync(volumePath(path)).includes('secret'), 'it is erased')
+  await untilErased(path, name)
+  expect(readFileSync(volumePath(path)).includes('secret')).toBe(false)
   for (const spelling of [name, name.normalize('NFD'), 'Caf%C3%A9%201.jpg', '/Caf%C3%A9%201.jpg']) {
     const report = await reportOn(path, spelling)
     expect(report, spelling).toMatchObject({ code: 0, erased: true })
@@ -87,7 +93,7 @@ test('after `backpack rebuild` and without the tombstone, an erased blob does no
   const store = await openStore({ ...options, volumeBytesMax: 4_096 })
   await store.put('a', Buffer.alloc(3_990, 'secret'))
   await store.delete('a')
-  await until(() => !readFileSync(volumePath(path)).includes('secret'), 'it is erased')
+  await untilErased(path, 'a')
   await store.close()
   expect((await backpack(['rebuild', path, '--quiet'])).code).toBe(0)
   expect((await backpack(['check', path])).stdout).toContain('no problems')
@@ -103,7 +109,7 @@ test('it does not take the word of the index log', async () => {
   const path = await overwritten()
   const before = readFileSync(volumePath(path))
   const store = await openStore({ path, eraseAfterMs: 100, flushIntervalMs: 10 })
-  await until(() => !readFileSync(volumePath(path)).includes('the first cat'), 'it is erased')
+  await untilErased(path, 'cat.jpg')
   await store.close()
   expect((await reportOn(path, 'cat.jpg')).code).toBe(0)
   writeFileSync(volumePath(path), before)

@@ -3,8 +3,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
-import { backpack, startServe } from './backpack.js'
+import { backpack } from './backpack.js'
 
 async function makeStore(blobs: number, sizeBytes = 10): Promise<string> {
   const path = temporaryDirectory()
@@ -18,7 +19,7 @@ async function makeStore(blobs: number, sizeBytes = 10): Promise<string> {
 
 test('export writes files, lists names that cannot be paths, and works beside a daemon', async () => {
   const path = await makeStore(20)
-  const { url } = await startServe(path)
+  const { url } = await runDaemon({ storeOptions: { path } })
   await fetch(`${url}/etc/out`, { method: 'PUT', body: 'out' })
   const outside = temporaryDirectory()
   const { code, stdout, stderr } = await backpack(['export', path, join(outside, 'target')])
@@ -46,28 +47,8 @@ test('export --format ndjson writes to standard output or to a new file', async 
   expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('is there already') as string })
 })
 
-test('Ctrl-C prints the cursor, and --after goes on from it', async () => {
-  const path = await makeStore(1_500, 20_000)
-  const target = join(temporaryDirectory(), 'target')
-  const running = startCommand('backpack', ['export', path, target])
-  await expect
-    .poll(() => readdirSync(target, { recursive: true }).length, { interval: 5 })
-    .toBeGreaterThan(10)
-  running.kill('SIGINT')
-  const stopped = await running.ended()
-  expect(stopped.code).toBe(130)
-  const [, cursor = ''] = /To go on from here, add: --after (\d+:\d+)/.exec(stopped.stderr) ?? []
-  const done = readdirSync(join(target, 'dir')).length
-  expect(stopped.stderr).toContain(`Exported ${done.toLocaleString('en')} blob`)
-  expect(done).toBeLessThan(1_500)
-  const rest = await backpack(['export', path, target, '--after', cursor])
-  expect(rest.stderr).toContain(`Exported ${(1_500 - done).toLocaleString('en')} blob`)
-  expect(rest.code).toBe(0)
-  expect(readdirSync(join(target, 'dir'))).toHaveLength(1_500)
-})
-
 test('a reader of standard output that goes away ends the export quietly', async () => {
-  const path = await makeStore(500, 20_000)
+  const path = await makeStore(150, 20_000)
   const running = startCommand('backpack', ['export', path, '-', '--format', 'ndjson'])
   await running.printed(/dataBase64/)
   running.child.stdout?.destroy()

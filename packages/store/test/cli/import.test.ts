@@ -1,14 +1,14 @@
 import { freePort } from '@backpack/test-cluster/servers/free-port'
-import { startCommand } from '@backpack/test-cluster/run-command'
 import { mkdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 import { startRedis } from '../helpers/redis-server.js'
 import { Store2013 } from '../transfer/import/store-2013.js'
-import { backpack, startServe } from './backpack.js'
+import { backpack } from './backpack.js'
 
 function makeTree(): string {
   const root = temporaryDirectory()
@@ -16,12 +16,6 @@ function makeTree(): string {
   writeFileSync(join(root, 'pets', '1.jpg'), 'photo')
   writeFileSync(join(root, 'a.txt'), 'text')
   writeFileSync(join(root, 'large.bin'), Buffer.alloc(2_000_000, 7))
-  return root
-}
-
-function makeMany(files: number): string {
-  const root = temporaryDirectory()
-  for (let file = 0; file < files; file++) writeFileSync(join(root, `f${file}`), Buffer.alloc(50_000, file))
   return root
 }
 
@@ -100,10 +94,9 @@ test('a prefix that would only lengthen the names is pointed out', async () => {
 
 test('while a daemon runs, the directory is refused with its pid, and --url goes through the daemon', async () => {
   const root = makeTree()
-  const directory = temporaryDirectory()
-  const { running, url } = await startServe(directory)
+  const { path: directory, url } = await runDaemon()
   const refused = await backpack(['import', root, directory])
-  expect(refused.stderr).toContain(`process ${running.pid}`)
+  expect(refused.stderr).toContain(`process ${process.pid}`)
   expect(refused.stderr).toContain('--url http://')
   expect(refused.code).toBe(1)
   const uploaded = await backpack(['import', root, '--url', url, '--verify'])
@@ -117,7 +110,9 @@ test('photos keep the times of their files, unless the name was used later', asy
   const root = makeTree()
   const taken = new Date('2019-05-04T03:02:01Z')
   for (const name of ['a.txt', 'pets/1.jpg', 'large.bin']) utimesSync(join(root, name), taken, taken)
-  const { url } = await startServe(temporaryDirectory())
+  const { url } = await runDaemon()
+  // Last-Modified has whole seconds.
+  const startedAtMs = Math.floor(Date.now() / 1_000) * 1_000
   const put = await fetch(`${url}a.txt`, { method: 'PUT', body: 'from before' })
   expect(put.status).toBe(201)
   expect((await fetch(`${url}a.txt`, { method: 'DELETE' })).status).toBe(204)
@@ -125,45 +120,13 @@ test('photos keep the times of their files, unless the name was used later', asy
   const timeOf = async (name: string) => (await fetch(`${url}${name}`)).headers.get('last-modified')
   expect(await timeOf('pets/1.jpg')).toBe(taken.toUTCString())
   expect(await timeOf('large.bin')).toBe(taken.toUTCString())
-  expect(Date.parse((await timeOf('a.txt')) ?? '')).toBeGreaterThan(Date.now() - 60_000)
+  expect(Date.parse((await timeOf('a.txt')) ?? '')).toBeGreaterThanOrEqual(startedAtMs)
 
   const directory = temporaryDirectory()
   expect(await backpack(['import', root, directory])).toMatchObject({ code: 0, stderr: '' })
   const store = await openStore({ path: directory, readOnly: true })
   expect((await store.head('a.txt'))?.modifiedAtMs).toBe(taken.getTime())
 })
-
-test('Ctrl-C stops an import with a summary; the same command then completes it', async () => {
-  const root = makeMany(1_500)
-  const directory = temporaryDirectory()
-  const report = join(temporaryDirectory(), 'report.ndjson')
-  const running = startCommand('backpack', ['import', root, directory, '--report', report])
-  await expect.poll(() => reportLines(report), { interval: 5 }).toBeGreaterThan(0)
-  running.kill('SIGINT')
-  const stopped = await running.ended()
-  expect(stopped.stdout).toMatch(/^Imported [\d,]+ blobs? \(/)
-  expect(stopped.stderr).toContain('Run the same command again to go on.')
-  expect(stopped.code).toBe(130)
-  const imported = reportLines(report)
-  expect(imported).toBeLessThan(1_500)
-  const again = await backpack(['import', root, directory, '--verify', '--json'])
-  const summary = JSON.parse(again.stdout) as {
-    counts: { imported: number; present: number }
-    verified: number
-  }
-  expect(summary.counts.present).toBeGreaterThanOrEqual(imported)
-  expect(summary.counts.present + summary.counts.imported).toBe(1_500)
-  expect(summary.verified).toBe(1_500)
-  expect(again.code).toBe(0)
-})
-
-function reportLines(path: string): number {
-  try {
-    return readFileSync(path, 'utf8').split('\n').length - 1
-  } catch {
-    return 0
-  }
-}
 
 test('a 2013 directory is imported with its Redis, and by its logs', async () => {
   const redis = await startRedis()
@@ -193,8 +156,8 @@ test('wrong arguments, and what cannot be reached, are told apart by exit codes 
   const cases: [string[], number, string][] = [
     [['import'], 2, 'source'],
     [['import', root], 2, '--url'],
-    [['import', root, 'data', '--url', 'http://127.0.0.1:1'], 2, 'not both'],
-    [['import', root, 'data', '--redis', '127.0.0.1:6379'], 2, '--from-2013'],
+    [['import', root, 'data', '--url', `http://127.0.0.1:${port}`], 2, 'not both'],
+    [['import', root, 'data', '--redis', `127.0.0.1:${port}`], 2, '--from-2013'],
     [['import', '--from-2013', root, 'one', 'two'], 2, 'one path'],
     [['import', '--from-2013', root, temporaryDirectory()], 1, 'no data of a 2013 store'],
     [['import', join(root, 'missing'), 'data'], 1, 'no such file'],

@@ -80,7 +80,7 @@ test('restore-from-log puts lost names back, newest first, and brings nothing ba
 
 test('a Redis that is away is explained', async () => {
   const nobody = `127.0.0.1:${await freePort()}`
-  const { code, stderr } = await backpack(['serve', temporaryDirectory(), '--redis', nobody])
+  const { code, stderr } = await backpack(['serve', temporaryDirectory(), '--port', '0', '--redis', nobody])
   expect(code).toBe(1)
   expect(stderr).toContain('KEY_MAP_AWAY')
   expect(stderr).toContain('Is Redis running, and is --redis the right address?')
@@ -107,10 +107,10 @@ test('a password that Redis refuses stops serve with what to do, and is not show
   const file = join(temporaryDirectory(), 'password')
   writeFileSync(file, 'a-wrong-password', { mode: 0o600 })
   const redis = ['--redis', `127.0.0.1:${port}`, '--redis-password-file', file]
-  const { code, stdout, stderr } = await backpack(['serve', temporaryDirectory(), ...redis])
+  const { code, stdout, stderr } = await backpack(['serve', temporaryDirectory(), '--port', '0', ...redis])
   expect(code).toBe(1)
   expect(stderr).toMatch(/refuses the password of its default user: .*--redis-password-file.*KEY_MAP_REFUSED/)
   expect(stdout + stderr).not.toContain('a-wrong-password')
-  const alone = await backpack(['serve', temporaryDirectory(), '--redis-password-file', file])
+  const alone = await backpack(['serve', temporaryDirectory(), '--port', '0', '--redis-password-file', file])
   expect(alone).toMatchObject({ code: 2, stderr: expect.stringContaining('redis: is missing') as string })
 })

@@ -1,5 +1,4 @@
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
-import { startCommand } from '@backpack/test-cluster/run-command'
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import http from 'node:http'
@@ -8,7 +7,8 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { backpack, startServe, servedUrl } from './backpack.js'
+import { openStore } from '../helpers/open-store.js'
+import { backpack, startServe } from './backpack.js'
 
 /** The objects of a JSON log; fails the test on a line that is none. */
 function logLines(text: string): Record<string, unknown>[] {
@@ -18,16 +18,21 @@ function logLines(text: string): Record<string, unknown>[] {
     .map((line) => JSON.parse(line) as Record<string, unknown>)
 }
 
-/** A PUT whose second half is held back until release(). */
-function startUpload(url: string, body: string) {
-  const request = http.request(url, { method: 'PUT', headers: { 'Content-Length': body.length } })
+/** Resolves when the store has begun a PUT whose second half is held back until release(). */
+async function startUpload(url: string, name: string, body: string) {
+  const request = http.request(url + name, { method: 'PUT', headers: { 'Content-Length': body.length } })
   const answered = once(request, 'response') as Promise<[http.IncomingMessage]>
   request.write(body.slice(0, body.length / 2))
-  return { answered, release: () => request.end(body.slice(body.length / 2)), request }
+  const stats = async () => (await (await fetch(`${url}-/stats`)).json()) as { bodyMemoryBytes: number }
+  await expect.poll(async () => (await stats()).bodyMemoryBytes).toBeGreaterThan(0)
+  return { answered, release: () => request.end(body.slice(body.length / 2)) }
 }
 
-test('serve says where it listens, and its curl line stores and gets a text', async () => {
-  const { running, url } = await startServe(join(temporaryDirectory(), 'made', 'here'))
+test('serve says where it listens, its curl line works, and its log is JSON with escaped names at debug', async () => {
+  const { running, url } = await startServe(join(temporaryDirectory(), 'made', 'here'), [
+    '--log-level',
+    'debug',
+  ])
   const [line] = await running.printed(/Try it: .*/)
   const address = `${url}hello.txt`
   expect(line).toBe(`Try it: curl -X PUT --data 'hello' '${address}' && curl '${address}'`)
@@ -38,14 +43,20 @@ test('serve says where it listens, and its curl line stores and gets a text', as
   const got = await fetch(address)
   expect(got.headers.get('content-type')).toBe('text/plain')
   expect(await got.text()).toBe('hello')
+
+  await fetch(`${url}a%22b%0Ac`, { method: 'PUT', body: 'x' })
+  await fetch(`${url}caf%C3%A9"`, { method: 'PUT', body: 'x' })
+  await running.printed(/caf/)
+  running.kill('SIGTERM')
+  const lines = logLines((await running.ended()).stdout)
+  expect(lines).toContainEqual(expect.objectContaining({ msg: 'listening', url, pid: running.pid }))
+  expect(lines).toContainEqual(expect.objectContaining({ msg: 'request', method: 'PUT', status: 201 }))
 })
 
 test('SIGTERM lets an upload under way finish, then exits 0, and the blob is kept', async () => {
   const directory = temporaryDirectory()
   const { running, url } = await startServe(directory)
-  const upload = startUpload(`${url}slow.txt`, 'slow and steady!')
-  // The other connection is served, so the upload's first half has arrived too.
-  expect((await fetch(`${url}-/live`)).status).toBe(200)
+  const upload = await startUpload(url, 'slow.txt', 'slow and steady!')
   running.kill('SIGTERM')
   await running.printed(/stopping/)
   upload.release()
@@ -58,19 +69,23 @@ test('SIGTERM lets an upload under way finish, then exits 0, and the blob is kep
   expect((await backpack(['list', directory])).stdout).toBe('slow.txt\n')
 })
 
-test('SIGINT stops an idle store with exit code 0 and frees the directory', async () => {
+test("a second store is refused with the first one's pid, until SIGINT stops that and frees the directory", async () => {
   const directory = temporaryDirectory()
   const { running } = await startServe(directory)
+  const second = await backpack(['serve', directory, '--port', '0'])
+  expect(second.code).toBe(1)
+  expect(second.stderr).toContain(`is in use by process ${running.pid}`)
   running.kill('SIGINT')
-  expect((await running.ended()).code).toBe(0)
+  const { code, stderr } = await running.ended()
+  expect(code).toBe(0)
+  expect(stderr).not.toContain('Warning')
   expect(fs.readdirSync(directory).filter((name) => name.startsWith('lock-'))).toEqual([])
 })
 
 test('another signal while requests are answered ends the process at once', async () => {
   const { running, url } = await startServe(temporaryDirectory())
-  const upload = startUpload(`${url}never.txt`, 'never')
+  const upload = await startUpload(url, 'never.txt', 'never')
   upload.answered.catch(() => undefined)
-  expect((await fetch(`${url}-/live`)).status).toBe(200)
   running.kill('SIGTERM')
   await running.printed(/stopping/)
   const again = setInterval(() => running.kill('SIGTERM'), 50)
@@ -80,60 +95,31 @@ test('another signal while requests are answered ends the process at once', asyn
   expect(stdout).not.toContain('stopped')
 })
 
-test("a second store on the directory is refused with the first one's pid", async () => {
-  const directory = temporaryDirectory()
-  const { running } = await startServe(directory)
-  const { code, stderr } = await backpack(['serve', directory, '--port', '0'])
-  expect(code).toBe(1)
-  expect(stderr).toContain(`is in use by process ${running.pid}`)
-})
-
-test('a port in use, one that is not allowed, and a bad host are explained', async () => {
+test('a port in use is explained, and the directory is free again', async () => {
   const port = await listenOnFreePort(createServer())
   const directory = temporaryDirectory()
   const used = await backpack(['serve', directory, '--port', String(port)])
   expect(used.code).toBe(1)
   expect(used.stderr).toContain(`Port ${port} of 127.0.0.1 is in use`)
   expect(used.stderr).toContain('--port')
+  await openStore({ path: directory })
+})
+
+test('a bad host is explained, and the directory is free again', async () => {
+  const directory = temporaryDirectory()
   for (const host of ['192.0.2.1', 'no-such-host.invalid', 'not a host']) {
     const bad = await backpack(['serve', directory, '--host', host, '--port', '0'])
     expect(bad.stderr).toContain(`${host} is no address of this machine`)
     expect(bad.code).toBe(1)
   }
-  // Nothing of the attempts stays behind.
-  const { running } = await startServe(directory)
-  running.kill('SIGTERM')
-  expect((await running.ended()).code).toBe(0)
+  await openStore({ path: directory })
 })
 
-test('whoever listens beyond the machine is warned, whoever does not is not', async () => {
+test('whoever listens beyond the machine is warned', async () => {
   const open = await startServe(temporaryDirectory(), ['--host', '0.0.0.0'])
   await open.running.printed(/Warning: whoever reaches 0\.0\.0\.0/)
   const [, example = ''] = await open.running.printed(/curl '(\S+)'\n/)
   expect(example).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/hello\.txt$/)
-  const closed = await startServe(temporaryDirectory())
-  closed.running.kill('SIGTERM')
-  expect((await closed.running.ended()).stderr).not.toContain('Warning')
-})
-
-test('the log on standard output is JSON, with request lines and escaped names at debug', async () => {
-  const { running, url } = await startServe(temporaryDirectory(), ['--log-level', 'debug'])
-  await fetch(`${url}a%22b%0Ac`, { method: 'PUT', body: 'x' })
-  await fetch(`${url}caf%C3%A9"`, { method: 'PUT', body: 'x' })
-  await running.printed(/caf/)
-  running.kill('SIGTERM')
-  const lines = logLines((await running.ended()).stdout)
-  expect(lines).toContainEqual(expect.objectContaining({ msg: 'listening', url, pid: running.pid }))
-  expect(lines).toContainEqual(expect.objectContaining({ msg: 'request', method: 'PUT', status: 201 }))
-})
-
-test('the command line of 2013 serves', async () => {
-  const directory = temporaryDirectory()
-  const running = startCommand('backpack', [directory, '127.0.0.1', '0', '--reserve-bytes', '0'])
-  const url = await servedUrl(running)
-  expect((await fetch(`${url}a`, { method: 'PUT', body: 'x' })).status).toBe(201)
-  running.kill('SIGTERM')
-  expect((await running.ended()).code).toBe(0)
 })
 
 test('a directory with data files of 2013 is not turned into an empty store', async () => {

@@ -1,6 +1,6 @@
 // `backpack undelete`, with a store that runs and one that does not.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
-import { runCommand } from '@backpack/test-cluster/run-command'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
@@ -84,7 +84,7 @@ test('a photo of a clock that is ahead comes back through a signed request, too'
   await store.put('a', Buffer.from('first'), { version: ahead })
   await store.delete('a')
   const env = { BACKPACK_CLUSTER_SECRET: clusterSecret }
-  expect(await runCommand('backpack', ['undelete', 'a', '--url', url], { env })).toMatchObject({
+  expect(await runHosted('backpack', ['undelete', 'a', '--url', url], { env })).toMatchObject({
     code: 0,
     stderr: '',
   })

@@ -2,6 +2,7 @@
 // and its sizes come and go.
 import { renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import { faultCount } from '@backpack/test-cluster/fault-count'
 import { hasProgram } from '@backpack/test-cluster/page-commands'
 import { expect, test } from 'vitest'
 import type { CheckReport, VolumeReport } from '../../src/check/check-report.js'
@@ -58,7 +59,7 @@ test.for(['rsync', 'restic'])(
   'a copy of a busy store by %s has all that was stored before, and nothing that was deleted',
   async (program, { skip }) => {
     skip(!hasProgram(program))
-    const rounds = program === 'rsync' ? 4 : 2
+    const rounds = faultCount(`copies by ${program}`, { short: program === 'rsync' ? 2 : 1, full: 12 })
     const machine = new Machine()
     // Photos of this size go straight to the end of a volume, with the header last.
     const heldBytesMax = 2_500
@@ -78,6 +79,8 @@ test.for(['rsync', 'restic'])(
           const { version } = await store.put(name, photo(`${number} `))
           await store.sizes.put({ name, version, key: 'small' }, photo(name))
         }
+        // Without a pause this would take a whole core from the commands.
+        await delay(2)
       }
     }
     const compact = async () => {
@@ -94,7 +97,7 @@ test.for(['rsync', 'restic'])(
           await store.put(name, photo(name))
           expected.set(name, photo(name))
         }
-        for (const name of [...expected.keys()].filter((_, at) => at % rounds === round)) {
+        for (const name of [...expected.keys()].filter((_, at) => at % 4 === round % 4)) {
           await store.delete(name)
           expected.set(name, undefined)
         }

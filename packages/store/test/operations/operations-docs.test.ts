@@ -24,8 +24,8 @@ async function contents(machine: Machine, names: readonly string[] = photos): Pr
 }
 
 /** With a store that runs and has the photos. */
-async function startMachine(serveArgs?: readonly string[]): Promise<Machine> {
-  const machine = new Machine(serveArgs)
+async function startMachine(): Promise<Machine> {
+  const machine = new Machine()
   await machine.start()
   for (const name of photos) expect(await put(machine, name)).toBe(201)
   return machine
@@ -67,7 +67,7 @@ test.skipIf(!hasRsync)(
 test('a full disk serves and deletes', async () => {
   const machine = await startMachine()
   await machine.stop()
-  const full = new Machine(['--reserve-bytes', '1000tb'])
+  const full = new Machine({ reserveBytes: 2 ** 50 })
   renameSync(machine.path('/var/lib/backpack'), full.path('/var/lib/backpack'))
   await full.start()
   expect(await put(full, 'more.jpg')).toBe(507)

@@ -1,22 +1,22 @@
 // Runs the commands of docs/operations.md, section by section, with directories and a port of its own.
 import { readPage, runAsTyped } from '@backpack/test-cluster/page-commands'
-import type { RunningCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { startServe } from '../cli/backpack.js'
+import type { StoreOptions } from '../../src/index.js'
+import { runDaemon, type RunningDaemon } from '../helpers/daemon.js'
 
 export const sections = readPage('operations.md')
 
-/** A machine as the page describes it. */
+/** A machine as the page describes it. Its store runs in this process, and each command in its own. */
 export class Machine {
   readonly #root = temporaryDirectory()
-  readonly #serveArgs: readonly string[]
-  #store: RunningCommand | undefined
+  readonly #storeOptions: Partial<StoreOptions>
+  #daemon: RunningDaemon | undefined
   url = ''
 
-  constructor(serveArgs: readonly string[] = []) {
-    this.#serveArgs = serveArgs
+  constructor(storeOptions: Partial<StoreOptions> = {}) {
+    this.#storeOptions = storeOptions
     for (const folder of ['/var/lib', '/backup', '/mnt/larger'])
       mkdirSync(this.path(folder), { recursive: true })
   }
@@ -27,15 +27,15 @@ export class Machine {
   }
 
   async start(): Promise<void> {
-    const { running, url } = await startServe(this.path('/var/lib/backpack'), this.#serveArgs)
-    this.#store = running
-    this.url = url
+    const path = this.path('/var/lib/backpack')
+    this.#daemon = await runDaemon({ storeOptions: { ...this.#storeOptions, path } })
+    this.url = this.#daemon.url
   }
 
   async stop(): Promise<void> {
-    this.#store?.kill('SIGTERM')
-    const ended = await this.#store?.ended()
-    if (ended?.code !== 0) throw new Error(`The store ended with ${ended?.code}: ${ended?.stderr}`)
+    if (this.#daemon === undefined) throw new Error('The store was not started')
+    await this.#daemon.drain()
+    await this.#daemon.store.close()
   }
 
   /** Runs all commands of a section. Rejects when one of them fails. Returns what they printed. */
