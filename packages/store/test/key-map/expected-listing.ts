@@ -26,8 +26,8 @@ export async function expectListing(store: Store, listing: Listing): Promise<voi
 
 async function answerOf(store: Store, name: string): Promise<string | undefined> {
   const blob = await whenBack(() => store.openBlob(name))
-  expect(blob, `${JSON.stringify(name)} is known`).toBeDefined()
-  return blob?.deleted === true ? undefined : (await whenBack(() => store.get(name)))?.data.toString()
+  if (blob === undefined) expect.fail(`${JSON.stringify(name)} is not known`)
+  return blob.deleted ? undefined : (await whenBack(() => store.get(name)))?.data.toString()
 }
 
 /** The answer, as soon as the key map is there; any other rejection fails the test. */

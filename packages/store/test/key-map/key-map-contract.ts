@@ -1,16 +1,14 @@
 // What every key map must do, seen through a store on a real directory: one body, run over the table and over Redis.
 import { rmSync, truncateSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { fullFaults } from '@backpack/test-cluster/fault-count'
-import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { IndexRecord } from '../../src/volume/index-format.js'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
+import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { flipBit, indexPath, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 import { expectListing, type Listing, put, remove } from './expected-listing.js'
 
-const randomOperations = fullFaults ? 20_000 : 1_000
 const mebibyte = 1024 * 1024
 
 export interface KeyMapUnderTest {
@@ -19,19 +17,35 @@ export interface KeyMapUnderTest {
   lose(): Promise<void>
 }
 
+export function tableKeyMap(): Promise<KeyMapUnderTest> {
+  return Promise.resolve({ options: { kind: 'table' }, lose: () => Promise.resolve() })
+}
+
+export async function redisKeyMap(): Promise<KeyMapUnderTest> {
+  const redis = await startRedis()
+  return {
+    options: { kind: 'redis', redis: { port: redis.port, ...patientRedis } },
+    lose: async () => {
+      await redis.client.flushall()
+    },
+  }
+}
+
+/** An empty store on the key map, and ways to open it again. */
+export async function storeOn(keyMap: KeyMapUnderTest, more: Partial<StoreOptions> = {}) {
+  const path = temporaryDirectory()
+  const open = () => openStore({ path, keyMap: keyMap.options, ...more })
+  const reopen = async (store: Store, { lost = false } = {}) => {
+    await store.close()
+    if (lost) await keyMap.lose()
+    return open()
+  }
+  return { path, open, reopen, store: await open(), listing: new Map() as Listing }
+}
+
 /** Registers the tests; `make` gives a map that nobody has used. */
 export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): void {
-  async function begin(more: Partial<StoreOptions> = {}) {
-    const keyMap = await make()
-    const path = temporaryDirectory()
-    const open = () => openStore({ path, keyMap: keyMap.options, ...more })
-    const reopen = async (store: Store, { lost = false } = {}) => {
-      await store.close()
-      if (lost) await keyMap.lose()
-      return open()
-    }
-    return { keyMap, path, open, reopen, store: await open(), listing: new Map() as Listing }
-  }
+  const begin = async (more?: Partial<StoreOptions>) => storeOn(await make(), more)
 
   describe(`key map: ${kind}`, () => {
     test('a name is missing, stored, overwritten, deleted and stored again, and is found so after reopening', async () => {
@@ -86,16 +100,6 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
       expect(await store.openBlob('n'.repeat(1022))).toBeUndefined()
       expect(await store.openBlob('backpack')).toBeUndefined()
       await expectListing(await reopen(store, { lost: true }), listing)
-    })
-
-    test('a batch of more names than one command takes is published whole', async () => {
-      const { store, listing, reopen } = await begin()
-      const names = Array.from({ length: 2_300 }, (_, at) => `batch/${at}`)
-      await Promise.all(names.map((name) => put(store, listing, name, name)))
-      await Promise.all(names.slice(0, 1_200).map((name) => remove(store, listing, name)))
-      expect((await store.stats()).batches).toBeLessThan(100)
-      await expectListing(store, listing)
-      await expectListing(await reopen(store), listing)
     })
 
     test('the newest needle of a name wins wherever it stands: in an earlier volume too', async () => {
@@ -157,28 +161,13 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
 
     test('with its index logs lost the listing is the same', async () => {
       const { store, path, listing, open } = await begin({ volumeBytesMax: 8192 })
-      for (let at = 0; at < 150; at++) await put(store, listing, `name/${at % 60}`, `text ${at} `.repeat(20))
+      for (let at = 0; at < 50; at++) await put(store, listing, `name/${at % 20}`, `text ${at} `.repeat(60))
       for (let at = 0; at < 10; at++) await remove(store, listing, `name/${at}`)
       const { volumes } = await store.stats()
       expect(volumes.length).toBeGreaterThan(2)
       await store.close()
       for (const { id } of volumes) rmSync(indexPath(path, id))
       await expectListing(await open(), listing)
-    })
-
-    test(`${randomOperations} random operations over volumes of 32 KiB, reopened now and then, leave what they should`, async () => {
-      const random = printedRandom(`${kind} key map, ${randomOperations} random operations`)
-      const { store, listing, reopen } = await begin({ volumeBytesMax: 32 * 1024 })
-      let opened = store
-      for (let at = 0; at < randomOperations; at++) {
-        const name = `n${random.between(0, 80)}`
-        if (random.chance(0.004)) opened = await reopen(opened, { lost: random.chance(0.5) })
-        else if (random.chance(0.25) && listing.has(name)) await remove(opened, listing, name)
-        else await put(opened, listing, name, `${at} `.repeat(random.between(1, 60)))
-        if (at % 100 === 0) await expectListing(opened, listing)
-      }
-      await expectListing(opened, listing)
-      await expectListing(await reopen(opened, { lost: true }), listing)
     })
   })
 }

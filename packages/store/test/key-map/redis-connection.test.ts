@@ -1,4 +1,5 @@
 // Connections that die without a word, and publications that overtake each other's refusals.
+import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import type { Socket } from 'node:net'
 import { expect, test } from 'vitest'
@@ -20,12 +21,13 @@ test('a connection on which nothing comes back any more is given up for a new on
       links.push(client, server)
     },
   )
-  const keyMap = { kind: 'redis', redis: { port: proxy.port, commandTimeoutMs } } as const
+  const keyMap = { kind: 'redis', redis: { port: proxy.port, commandTimeoutMs: deadlineMs } } as const
+  const clock = new DeadlineClock()
   const store = await openStore({ keyMap })
   await whenBack(() => store.put('a', Buffer.from('a')))
   // The connections of now stay open and carry nothing any more; new ones work.
   for (const link of links) link.unpipe().pause()
-  await expect(store.openBlob('a')).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
+  await expect(clock.expire(store.openBlob('a'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   expect((await whenBack(() => store.get('a')))?.data.toString()).toBe('a')
 })
 

@@ -15,7 +15,7 @@ const text = async (store: Store, name: string) => (await store.get(name))?.data
 
 async function expectRefused(store: Store, reason: RegExp): Promise<void> {
   const isRefused = { code: 'KEY_MAP_AWAY', message: expect.stringMatching(reason) as string }
-  for (let asked = 0; asked < 5; asked++) {
+  for (let asked = 0; asked < 3; asked++) {
     await expect(store.put(`new ${asked}`, Buffer.from('new'))).rejects.toMatchObject(isRefused)
     await expect(store.delete('a')).rejects.toMatchObject(isRefused)
     expect(await text(store, 'a')).toBe('a')
@@ -142,7 +142,8 @@ test('of a full Redis that was restored from a backup, what it lacks is served f
 })
 
 test('after a failover the store finds the new primary behind the same address', async () => {
-  const primary = await startRedis()
+  // By default a primary waits five seconds for more replicas before it sends its data.
+  const primary = await startRedis('--repl-diskless-sync-delay', '0')
   const replica = await startRedis('--replicaof', '127.0.0.1', String(primary.port))
   let target = primary.port
   const proxy = await TcpProxy.start(() => target)

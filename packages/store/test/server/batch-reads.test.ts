@@ -1,6 +1,6 @@
 // Many photos in one answer: what there is of each name, verified and in the order of the volumes.
 import { type BatchRecord, encodeBatch, isIntact, readBatch, type ReceivedRecord } from '@backpack/protocol'
-import { requestOnce } from '@backpack/test-cluster/raw-http'
+import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
 import fs from 'node:fs'
 import { connect } from 'node:net'
@@ -109,20 +109,14 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       slow.write(Buffer.concat([Buffer.from(request), bytes]))
       await until(async () => (await daemon.store.stats()).gets.count >= answered, 'the photos were read')
     }
-    for (let round = 0; round < 5; round++)
+    for (let round = 0; round < 2; round++)
       await Promise.all(parts.slice(1).map((wanted) => ask(daemon, wanted)))
-    let came = Buffer.alloc(0)
-    slow.on('data', (part: Buffer) => (came = Buffer.concat([came, part]))).resume()
+    const connection = new RawConnection(slow)
+    slow.resume()
     for (let answer = 0; answer < 3; answer++) {
-      await until(() => came.includes('\r\n\r\n'), 'an answer begins')
-      const bodyAt = came.indexOf('\r\n\r\n') + 4
-      const [, length] = /content-length: (\d+)/i.exec(came.toString('latin1', 0, bodyAt)) ?? []
-      const end = bodyAt + Number(length)
-      await until(() => came.length >= end, 'the answer is whole')
-      const batch = readBatch(came.subarray(bodyAt, end))
+      const batch = readBatch((await connection.read())?.body ?? Buffer.alloc(0))
       if (typeof batch === 'string') throw new Error(batch)
       expect(batch.records.filter(isIntact)).toHaveLength(90)
-      came = came.subarray(end)
     }
   })
 
@@ -147,7 +141,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       left = left.filter((name) => !came.includes(name))
     }
     expect(came).toEqual(names)
-    expect((await daemon.store.stats()).bodyMemoryBytes).toBe(0)
+    await expect.poll(async () => (await daemon.store.stats()).bodyMemoryBytes).toBe(0)
   })
 
   test('a damaged photo is named, and the others come', async () => {

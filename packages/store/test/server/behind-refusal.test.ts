@@ -11,15 +11,17 @@ import { openConnections } from './open-connections.js'
 const mebibyte = 1024 * 1024
 
 test('what comes behind a refusal that ends the connection is not carried out', async () => {
-  const { port } = await runDaemon()
+  const { port, store } = await runDaemon()
   // Its own side stays open when the other one ends.
   const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true })
   onTestFinished(() => void socket.destroy())
   socket.write('PUT /a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n')
   const [answer] = (await once(socket, 'data')) as [Buffer]
   expect(answer.toString('latin1')).toMatch(/^HTTP\/1\.1 411 .*\r\nConnection: close\r\n/is)
-  socket.write('PUT /behind HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx')
+  socket.end('PUT /behind HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx')
   await until(async () => (await openConnections(port)) === 0, 'the refused connection is closed')
+  // Writes are committed in order, so an upload that had begun would be there after this one.
+  await store.put('later', Buffer.from('x'))
   expect((await requestOnce(port, get('/behind'))).status).toBe(404)
 })
 

@@ -57,27 +57,30 @@ describe('GET /-/digest', () => {
     expect(inParts).toHaveLength(2000)
   })
 
-  test.each([
-    ['digest', 'before'],
-    ['digest?before=', 'before'],
-    ['digest?before=yesterday', 'before'],
-    ['digest?before=-1', 'before'],
-    ['digest?before=1&before=2', 'before'],
-    ['digest?before=1&after=2', 'after'],
-    ['digest/1-16?before=1', '1-16'],
-    ['digest/a?before=1', 'no bucket'],
-    ['digest/1-1?before=1&to=1', 'no bucket'],
-    ['digest/1-1?before=1&part=2&parts=2', 'part'],
-    ['digest/1-1?before=1&parts=0', 'parts'],
-    ['digest/1-1?before=1&parts=65537', 'parts'],
-  ])('%s is a bad request that says why', async (target, why) => {
+  test('a bad request is told why', async () => {
     const { url } = await runDaemon()
-    const response = await fetch(`${url}-/${target}`)
-    expect(response.status).toBe(400)
-    expect(await response.json()).toMatchObject({
-      code: 'INVALID_OPTIONS',
-      error: expect.stringContaining(why) as string,
-    })
+    const cases = [
+      ['digest', 'before'],
+      ['digest?before=', 'before'],
+      ['digest?before=yesterday', 'before'],
+      ['digest?before=-1', 'before'],
+      ['digest?before=1&before=2', 'before'],
+      ['digest?before=1&after=2', 'after'],
+      ['digest/1-16?before=1', '1-16'],
+      ['digest/a?before=1', 'no bucket'],
+      ['digest/1-1?before=1&to=1', 'no bucket'],
+      ['digest/1-1?before=1&part=2&parts=2', 'part'],
+      ['digest/1-1?before=1&parts=0', 'parts'],
+      ['digest/1-1?before=1&parts=65537', 'parts'],
+    ] as const
+    for (const [target, why] of cases) {
+      const response = await fetch(`${url}-/${target}`)
+      expect(response.status, target).toBe(400)
+      expect(await response.json(), target).toMatchObject({
+        code: 'INVALID_OPTIONS',
+        error: expect.stringContaining(why) as string,
+      })
+    }
   })
 
   test('is served behind others that are not read', async () => {

@@ -10,7 +10,7 @@ import { get, largeBytes, patternBytes, request } from './corpus-request.js'
 describe.each(lanes)('through the $lane', ({ fastLane }) => {
   test('an upload and a download under way are finished, then their connections closed', async () => {
     const { port, store, drain } = await runDaemon({ fastLane })
-    const data = patternBytes(40_000_000)
+    const data = patternBytes(14_000_000)
     await store.put('large', data)
     const download = await RawConnection.open(port)
     download.socket.pause()

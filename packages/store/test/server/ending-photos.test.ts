@@ -1,7 +1,6 @@
 // A photo with an end counts as deleted from then on, whoever asks, and no cache keeps it longer.
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
-import { until } from '@backpack/test-cluster/until'
 import type { Store } from '../../src/index.js'
 import { lanes, runDaemon } from '../helpers/daemon.js'
 import { get, put, request } from './corpus-request.js'
@@ -30,17 +29,19 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
 
   test('it is served until its end, and never after that', async () => {
     const { store, ask } = await run()
+    vi.useFakeTimers({ toFake: ['Date'] })
+    onTestFinished(() => void vi.useRealTimers())
     expect((await ask(put('/a', 'meow', 'X-Backpack-Expire-After: 2s'))).status).toBe(201)
     const expiresAtMs = (await store.head('a'))?.expiresAtMs ?? 0
-    const late: number[] = []
-    await until(async () => {
-      const { status } = await ask(get('/a'))
-      const isOver = Date.now() >= expiresAtMs
-      if (status === 200 && (await ask(get('/a'))).status === 200 && isOver) late.push(status)
-      return status === 410
-    }, 'the photo has ended')
-    expect(Date.now()).toBeGreaterThanOrEqual(expiresAtMs)
-    expect(late).toEqual([])
+    expect(expiresAtMs).toBe(Math.ceil(Date.now() / 1000) * 1000 + 2_000)
+    for (const [nowMs, status] of [
+      [expiresAtMs - 1, 200],
+      [expiresAtMs, 410],
+    ] as const) {
+      vi.setSystemTime(nowMs)
+      // The second read finds the photo in the page cache.
+      for (let read = 0; read < 2; read++) expect((await ask(get('/a'))).status).toBe(status)
+    }
   })
 
   test('answers say when it ends, and let no cache keep it longer', async () => {

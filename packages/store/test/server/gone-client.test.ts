@@ -1,10 +1,11 @@
 // A client that goes away in the middle of an upload leaves nothing behind.
+import { faultCount } from '@backpack/test-cluster/fault-count'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import { lanes, type RunningDaemon, runDaemon } from '../helpers/daemon.js'
+import { lanes, type RunningDaemon, runDaemon, untilDelivered } from '../helpers/daemon.js'
 import { get, request } from './corpus-request.js'
 
 const megabyte = 1_000_000
@@ -62,7 +63,8 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     const waiting = await RawConnection.open(daemon.port)
     waiting.write(request('PUT', '/c', `Content-Length: ${megabyte}`))
     waiting.write(Buffer.alloc(1000))
-    await until(() => daemon.store.puts.count === 0, 'nothing is stored')
+    await untilDelivered()
+    expect(daemon.store.puts.count).toBe(0)
     waiting.close()
     for (const holder of holders) {
       holder.write(Buffer.alloc(megabyte / 2))
@@ -75,7 +77,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
 
   test('a client gone in mid-download gives its memory back', async () => {
     const daemon = await runDaemon({ fastLane, limits })
-    await daemon.store.put('large', Buffer.alloc(30 * megabyte))
+    await daemon.store.put('large', Buffer.alloc(14 * megabyte))
     const connection = await RawConnection.open(daemon.port)
     connection.socket.pause()
     connection.write(get('/large'))
@@ -87,7 +89,8 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
   test('clients gone at any moment of a download leave no memory taken', async () => {
     const daemon = await runDaemon({ fastLane, limits })
     await daemon.store.put('large', Buffer.alloc(3 * megabyte))
-    for (let turns = 0; turns < 150; turns++) {
+    const clients = faultCount('clients that leave a download', { short: 50, full: 500 })
+    for (let turns = 0; turns < clients; turns++) {
       const { socket } = await RawConnection.open(daemon.port)
       socket.write(get('/large'))
       for (let turn = 0; turn < turns % 50; turn++) await new Promise(setImmediate)

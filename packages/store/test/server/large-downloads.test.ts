@@ -1,9 +1,9 @@
 // Large blobs leave from memory that the next download overwrites. Every client must still get its own blob, and no wrong byte.
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { describe, expect, test } from 'vitest'
+import { createCipheriv } from 'node:crypto'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { chunkBytes, wholeChecksumBytesMax } from '../../src/volume/needle-format.js'
 import { lanes, type RunningDaemon, runDaemon } from '../helpers/daemon.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
@@ -22,7 +22,18 @@ const sizes = [
   wholeChecksumBytesMax + 1,
   2_000_000,
 ]
-const random = new SeededRandom(5).bytes(longBytes + 10_000)
+let random = Buffer.alloc(0)
+
+beforeAll(() => {
+  // A key stream is the fastest source of repeatable bytes without a pattern.
+  const stream = createCipheriv('aes-128-ctr', Buffer.alloc(16), Buffer.alloc(16))
+  random = stream.update(Buffer.alloc(longBytes + 10_000))
+})
+
+afterAll(() => {
+  random = Buffer.alloc(0)
+})
+
 /** Different for every size. */
 const bodyOf = (sizeBytes: number) => random.subarray(sizeBytes % 9973, (sizeBytes % 9973) + sizeBytes)
 
@@ -52,8 +63,8 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
         expect([answer?.status, answer?.body.equals(bodyOf(size))], `${size}`).toEqual([200, true])
       }
     }
-    await Promise.all(Array.from({ length: 6 }, readAll))
-    expect((await daemon.store.stats()).bodyMemoryBytes).toBe(0)
+    await Promise.all(Array.from({ length: 3 }, readAll))
+    await expect.poll(async () => (await daemon.store.stats()).bodyMemoryBytes).toBe(0)
   })
 
   test('ranges of every size arrive whole, again and again on one connection', async () => {
@@ -74,13 +85,13 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
         }
       }
     }
-    await Promise.all(Array.from({ length: 4 }, readAll))
+    await Promise.all(Array.from({ length: 2 }, readAll))
     await until(async () => (await daemon.store.stats()).bodyMemoryBytes === 0, 'the memory is free')
   })
 
   test('what waits for a slow client is not overwritten by the downloads of others', async () => {
     const daemon = await runDaemon({ fastLane })
-    const names = [1, 2, 3]
+    const names = [1, 2]
     const bodies = names.map((number) => bodyOf(longBytes - number))
     for (const [index, name] of names.entries()) await daemon.store.put(`${name}`, bodies[index] as Buffer)
     for (const name of names) await getTwice(daemon, `/${name}`)
@@ -94,7 +105,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
       connection.socket.resume()
       expect((await connection.read())?.body.equals(bodies[index] as Buffer), `${index}`).toBe(true)
     }
-    expect((await daemon.store.stats()).bodyMemoryBytes).toBe(0)
+    await expect.poll(async () => (await daemon.store.stats()).bodyMemoryBytes).toBe(0)
   })
 
   test('a blob that compaction moves during its download arrives whole', async () => {

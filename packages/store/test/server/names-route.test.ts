@@ -81,7 +81,7 @@ describe('GET /-/names', () => {
 
 test('backpack list prints names in order, of a store that runs and of one that is stopped', async () => {
   const { url, store, path } = await runDaemon()
-  for (let number = 2_100; number > 0; number--) await store.put(`b/${10_000 + number}`, photo)
+  await Promise.all(Array.from({ length: 2_100 }, (_, at) => store.put(`b/${12_100 - at}`, photo)))
   await store.put('a', photo)
   await store.put('b/10500/x', photo)
   const all = await backpack(['list', '--url', url])

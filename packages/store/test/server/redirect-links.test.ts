@@ -14,7 +14,7 @@ const nowSeconds = () => Math.floor(Date.now() / 1000)
 
 function linkTo(
   linked: string,
-  { expires = nowSeconds() + 60, signedName = name, method = 'GET', with: by = token } = {},
+  { expires = nowSeconds() + 600, signedName = name, method = 'GET', with: by = token } = {},
 ): string {
   const query: [string, string][] = [['expires', String(expires)]]
   const signature = signText(by, signedText({ method, path: `/${signedName}`, query }))
@@ -87,25 +87,28 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
         expect(await told('GET', target)).toEqual(plain)
       })
 
-      test.each([
-        { why: 'that is over', link: linkTo(target, { expires: nowSeconds() - 2 }), code: 'LINK_EXPIRED' },
-        { why: 'of another name', link: linkTo(target, { signedName: 'other' }), code: 'LINK_INVALID' },
-        { why: 'of another token', link: linkTo(target, { with: new Secret('x') }), code: 'LINK_INVALID' },
-        { why: 'signed for HEAD', link: linkTo(target, { method: 'HEAD' }), code: 'LINK_INVALID' },
-        {
-          why: 'with a later end than the signed one',
-          link: linkTo(target).replace(/expires=\d+/, 'expires=99999999999'),
-          code: 'LINK_INVALID',
-        },
-        {
-          why: 'that is over and wrong',
-          link: `${target}?expires=1&signature=${'0'.repeat(128)}`,
-          code: 'LINK_INVALID',
-        },
-      ])('a link $why is refused, to HEAD as well', async ({ link, code }) => {
+      test('an expired or wrong link is refused, to HEAD as well', async () => {
         const { ask } = await run(options)
-        expect(await ask('GET', link)).toMatchObject({ status: 403, said: { code } })
-        expect((await ask('HEAD', link)).status).toBe(403)
+        const refused = [
+          { why: 'that is over', link: linkTo(target, { expires: nowSeconds() - 2 }), code: 'LINK_EXPIRED' },
+          { why: 'of another name', link: linkTo(target, { signedName: 'other' }), code: 'LINK_INVALID' },
+          { why: 'of another token', link: linkTo(target, { with: new Secret('x') }), code: 'LINK_INVALID' },
+          { why: 'signed for HEAD', link: linkTo(target, { method: 'HEAD' }), code: 'LINK_INVALID' },
+          {
+            why: 'with a later end than the signed one',
+            link: linkTo(target).replace(/expires=\d+/, 'expires=99999999999'),
+            code: 'LINK_INVALID',
+          },
+          {
+            why: 'that is over and wrong',
+            link: `${target}?expires=1&signature=${'0'.repeat(128)}`,
+            code: 'LINK_INVALID',
+          },
+        ]
+        for (const { why, link, code } of refused) {
+          expect(await ask('GET', link), why).toMatchObject({ status: 403, said: { code } })
+          expect((await ask('HEAD', link)).status, why).toBe(403)
+        }
       })
 
       test('a link that is not quite one is a name like any other', async () => {

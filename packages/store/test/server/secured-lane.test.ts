@@ -1,7 +1,7 @@
 // Which requests the fast lane still answers by itself when something is asked of them; seen in the log.
 import { Secret, signDaemonRequest } from '@backpack/protocol'
 import { pino } from 'pino'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import type { DaemonOptions } from '../../src/index.js'
@@ -33,6 +33,9 @@ const signedGet = `X-Backpack-Signature: ${signDaemonRequest(secret, {
 
 /** The lane that answered, and the status. */
 async function laneOf(options: Partial<DaemonOptions>, bytes: string | readonly string[]): Promise<string> {
+  // The fast lane hands a large body over when it takes more than two seconds.
+  vi.useFakeTimers({ toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
   const written: string[] = []
   const log = pino({ level: 'debug' }, { write: (line: string) => void written.push(line) })
   const { port, store } = await runDaemon({ ...options, log })

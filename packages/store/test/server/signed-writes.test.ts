@@ -12,7 +12,6 @@ import { patternBytes } from './corpus-request.js'
 const clusterSecret = 'the secret of this cluster'
 const secret = new Secret(clusterSecret)
 const minuteMs = 60_000
-const large = patternBytes(2_500_000)
 const version = formatVersion(BigInt(Date.now() - 10 * minuteMs) << 16n)
 
 interface Asked {
@@ -155,17 +154,20 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(headerOf(again, 'ETag')).toBe(`"${version}-${checksumOf(Buffer.from('meow'))}"`)
   })
 
-  test.each(refusals)('a PUT with $why is refused, and nothing is stored', async (refusal) => {
-    const { asked = put, signature, status = 403, code } = refusal
+  test('a PUT with a missing or wrong signature is refused, and nothing is stored', async () => {
     const daemon = await run()
-    const answer = await send(daemon, asked, signature?.())
-    expect({ status: answer.status, code: codeOf(answer) }).toEqual({ status, code })
-    expect(await daemon.store.head(name)).toBeUndefined()
+    for (const { why, asked = put, signature, status = 403, code } of refusals) {
+      const answer = await send(daemon, asked, signature?.())
+      expect(answer.status, why).toBe(status)
+      expect(codeOf(answer), why).toBe(code)
+      expect(await daemon.store.head(name), why).toBeUndefined()
+    }
     expect((await daemon.store.stats()).puts.count).toBe(0)
   })
 
   test('a large body is stored when its checksum is the signed one, else nothing stays of it', async () => {
     const daemon = await run()
+    const large = patternBytes(2_500_000)
     const asked = { method: 'PUT', target: '/large', body: large, version }
     const other = Buffer.from(large)
     other[2_000_000]! ^= 1
@@ -198,18 +200,17 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(await daemon.store.head('a')).toBeUndefined()
   })
 
-  test.each(['POST', 'PATCH', 'PUT', 'DELETE', 'OPTIONS'])(
-    'a %s below /-/ needs a signature too, whatever there is',
-    async (method) => {
-      const daemon = await run()
+  test('every method that writes needs a signature below /-/ too, whatever there is', async () => {
+    const daemon = await run()
+    for (const method of ['POST', 'PATCH', 'PUT', 'DELETE', 'OPTIONS']) {
       for (const target of ['/-/stats', '/-/nothing', '/stats', '/-/digest?before=1']) {
         const asked = { method, target, body: Buffer.from('x'), version }
-        expect((await send(daemon, asked, undefined)).status).toBe(403)
+        expect((await send(daemon, asked, undefined)).status, `${method} ${target}`).toBe(403)
         const signed = await send(daemon, asked, signatureOf(asked))
-        expect(['NAME_RESERVED', 'METHOD_NOT_ALLOWED']).toContain(codeOf(signed))
+        expect(['NAME_RESERVED', 'METHOD_NOT_ALLOWED'], `${method} ${target}`).toContain(codeOf(signed))
       }
-    },
-  )
+    }
+  })
 
   test('the list of names needs a signature, and a blob can be read by its name', async () => {
     const daemon = await run()

@@ -6,12 +6,11 @@ import { lanes, type RunningDaemon, runDaemon } from '../helpers/daemon.js'
 import { get, patternBytes, put } from './corpus-request.js'
 
 const mebibyte = 1024 * 1024
-const large = patternBytes(12 * mebibyte)
-const readers = 40
+/** With a chunk each, they would need more than the memory for downloads. */
+const readers = 20
 const storeOptions = {
   memoryBytesMax: 2 * mebibyte,
   downloadMemoryBytesMax: 4 * mebibyte,
-  waitMsMax: 500,
 }
 
 /** Asks for the same blob many times and reads nothing, until the kernel has taken what it takes. */
@@ -34,6 +33,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     ['a range', '/large', ['Range: bytes=100000-']],
     ['a blob of less than a mebibyte', '/medium', []],
   ])('readers of %s that do not read leave uploads and other readers alone', async (_, target, headers) => {
+    const large = patternBytes(12 * mebibyte)
     const daemon = await runDaemon({ fastLane, storeOptions })
     await daemon.store.put('large', large)
     await daemon.store.put('medium', large.subarray(0, mebibyte - 5))

@@ -1,9 +1,8 @@
 // GET and POST /-/undelete/<name>: names, options, refusals, signatures.
 import { sealBody, Secret, signDaemonRequest } from '@backpack/protocol'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
-import { setTimeout as delay } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { runDaemon } from '../helpers/daemon.js'
 import { get, request } from './corpus-request.js'
 
@@ -84,24 +83,22 @@ test('an answer that takes long begins early, and an error is in it', async () =
   await store.put('a', Buffer.from('meow'))
   await store.delete('a')
   const undelete = store.undelete.bind(store)
-  const slow = vi.spyOn(store, 'undelete').mockImplementation(async (name, options) => {
-    await delay(1_100)
-    return undelete(name, options)
+  let release: () => void = () => undefined
+  const released = new Promise<void>((resolve) => {
+    release = resolve
   })
-  try {
-    const [found, missing] = await Promise.all(
-      ['a', 'b'].map(async (name) => {
-        const answer = await fetch(`${url}-/undelete/${name}`, { method: 'POST' })
-        return { status: answer.status, text: await answer.text() }
-      }),
-    )
-    expect(found).toMatchObject({ status: 200, text: expect.stringMatching(/^\n+\{.*\}\n$/) as string })
-    expect(JSON.parse(found!.text)).toMatchObject({ name: 'a', created: true })
-    expect(missing?.status).toBe(200)
-    expect(JSON.parse(missing!.text)).toMatchObject({ code: 'VERSION_GONE' })
-  } finally {
-    slow.mockRestore()
+  store.undelete = async (name, options) => {
+    await released
+    return undelete(name, options)
   }
+  const post = (name: string) => fetch(`${url}-/undelete/${name}`, { method: 'POST' })
+  const [found, missing] = await Promise.all([post('a'), post('b')])
+  release()
+  expect([found.status, missing.status]).toEqual([200, 200])
+  const text = await found.text()
+  expect(text).toMatch(/^\n+\{.*\}\n$/)
+  expect(JSON.parse(text)).toMatchObject({ name: 'a', created: true })
+  expect(await missing.json()).toMatchObject({ code: 'VERSION_GONE' })
 })
 
 test('with a cluster secret it takes a signature over the name, the version and the options', async () => {

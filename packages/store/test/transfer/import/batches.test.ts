@@ -12,12 +12,15 @@ import { DirectorySource, HttpTarget, importConcurrency } from '@backpack/transf
 import { runDaemon, type RunningDaemon } from '../../helpers/daemon.js'
 import { runToEnd } from './run.js'
 
+/** More than are sent alone at the same time. */
+const few = 2 * importConcurrency
 const taken = new Date('2019-05-04T03:02:01Z')
-const count = 300
+/** More than go in one batch. */
+const count = 150
 
-function makePhotos(): string {
+function makePhotos(photos = count): string {
   const root = temporaryDirectory()
-  for (let photo = 0; photo < count; photo++) {
+  for (let photo = 0; photo < photos; photo++) {
     const path = join(root, `ü ${photo}.png`)
     writeFileSync(path, `of ${photo}`)
     utimesSync(path, taken, taken)
@@ -83,7 +86,7 @@ describe.each([undefined, 'the secret of this cluster'])('with the cluster secre
 test('each photo that is refused says why, and the others are stored', async () => {
   const { url } = await runDaemon({ storeOptions: { blobBytesMax: 5 } })
   const { summary, results } = await runToEnd(new DirectorySource(makePhotos()), await openTarget(url))
-  expect(summary.counts).toMatchObject({ imported: 100, failed: 200 })
+  expect(summary.counts).toMatchObject({ imported: 100, failed: count - 100 })
   expect(results.find(({ name }) => name === 'ü 100.png')?.reason).toBe(
     'A blob may have 5 bytes, this one has 6 (BLOB_TOO_LARGE) [HTTP 413]',
   )
@@ -93,9 +96,9 @@ test('a store of an earlier release gets every photo alone', async () => {
   const earlier = await EarlierStore.start()
   const target = new HttpTarget(new URL(earlier.url), { connectionsMax: importConcurrency })
   onTestFinished(() => target.close())
-  const { summary } = await runToEnd(new DirectorySource(makePhotos()), target)
-  expect(summary.counts).toMatchObject({ imported: count, failed: 0 })
-  expect(earlier.sent).toHaveLength(count)
+  const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), target)
+  expect(summary.counts).toMatchObject({ imported: few, failed: 0 })
+  expect(earlier.sent).toHaveLength(few)
 })
 
 /** A proxy before a store. `onBatch` answers where a client sends photos together. */
@@ -120,9 +123,14 @@ async function runProxy(
 }
 
 test.each([405, 413, 502, 503])('photos go alone where a proxy answers %s to a batch', async (status) => {
-  const url = await runProxy(await runDaemon(), (response) => response.writeHead(status).end('<html>'))
-  const { summary } = await runToEnd(new DirectorySource(makePhotos()), await openTarget(url))
-  expect(summary.counts).toMatchObject({ imported: count, failed: 0 })
+  let batches = 0
+  const url = await runProxy(await runDaemon(), (response) => {
+    batches++
+    response.writeHead(status).end('<html>')
+  })
+  const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), await openTarget(url))
+  expect(summary.counts).toMatchObject({ imported: few, failed: 0 })
+  expect(batches).toBeGreaterThan(0)
 })
 
 test('an import can be stopped while a store does not answer', async () => {

@@ -150,7 +150,7 @@ test('an interrupted import stores whole blobs only, and the next one goes on', 
   const store = await openStore()
   const root = temporaryDirectory()
   for (let file = 0; file < 200; file++) writeFileSync(join(root, `f${file}`), Buffer.alloc(5_000, file))
-  writeFileSync(join(root, 'a-large'), Buffer.alloc(30_000_000, 'large'))
+  writeFileSync(join(root, 'a-large'), Buffer.alloc(8_000_000, 'large'))
   const target = new StoreTarget(store)
   const abort = new AbortController()
   const results: string[] = []
@@ -173,7 +173,7 @@ test('an interrupted import stores whole blobs only, and the next one goes on', 
   expect(summary.counts.imported).toBeGreaterThanOrEqual(50)
   expect(summary.counts.imported).toBeLessThan(50 + importConcurrency)
   for await (const { info } of store.scan()) {
-    expect(info.sizeBytes).toBe(info.name === 'a-large' ? 30_000_000 : 5_000)
+    expect(info.sizeBytes).toBe(info.name === 'a-large' ? 8_000_000 : 5_000)
   }
   const rest = await runToEnd(new DirectorySource(root), target, { verify: true })
   // Small blobs that were under way are stored, though nobody counted them any more.

@@ -1,3 +1,4 @@
+import { faultCount } from '@backpack/test-cluster/fault-count'
 import { appendFileSync, rmSync, truncateSync } from 'node:fs'
 import type { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
@@ -205,19 +206,20 @@ test('a directory without data files, a Redis of somebody else and no Redis are 
   await expect(RedisIndex2013.open(address)).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
 })
 
-test('a thousand random names come over byte by byte, the same by Redis and by logs', async () => {
+test('random names come over byte by byte, the same by Redis and by logs', async () => {
   const random = printedRandom('2013 names')
   const redis = await startRedis()
   const original = new Store2013(temporaryDirectory(), redis.client)
   const letters = 'abcdefghijklmnopqrstuvwxyz0123456789-_./?&='
   const expected = new Map<string, string>()
   const files = 3
+  const blobs = faultCount('random names of 2013', { short: 200, full: 5_000 })
   for (let file = 0; file < files; file++) await original.addFile()
-  for (let blob = 0; blob < 1_000; blob++) {
+  for (let blob = 0; blob < blobs; blob++) {
     const length = random.chance(0.05) ? random.between(200, 900) : random.between(1, 40)
     const name = `n${Array.from({ length }, () => random.pick([...letters])).join('')}`
     const data = random.bytes(random.between(1, 200)).toString('latin1')
-    await original.put(name, Buffer.from(data, 'latin1'), { fileId: 1 + Math.floor((blob * files) / 1_000) })
+    await original.put(name, Buffer.from(data, 'latin1'), { fileId: 1 + Math.floor((blob * files) / blobs) })
     expected.set(name, data)
   }
   for (const { store, run } of [await importByRedis(original, redis.port), await importByLogs(original)]) {
