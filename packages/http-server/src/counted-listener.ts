@@ -101,6 +101,8 @@ export class CountedListener {
     await closed
     clearInterval(sweep)
     clearTimeout(deadline)
+    // Ends the timer that 'listening' has started. It would keep the server and all that its handlers use in memory.
+    this.#http.close()
   }
 
   #take(accepted: Socket, { wrap = (socket, proceed) => proceed(socket), enter }: ListenAddress): void {
