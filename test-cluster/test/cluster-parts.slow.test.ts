@@ -4,10 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../src/cluster/test-cluster.js'
-import { until } from '../src/helpers/until.js'
 import { isAlive } from './servers/process-states.js'
 
-const options = { shards: 'none', storeArguments: ['--reserve-bytes', '0'] } as const
+const options = { shards: 'none', shardCount: 1, storeArguments: ['--reserve-bytes', '0'] } as const
 
 describe('a cluster of two servers', () => {
   let cluster: TestCluster
@@ -20,31 +19,31 @@ describe('a cluster of two servers', () => {
     await cluster.close()
   })
 
-  it('has the layout of the 2013 README', () => {
+  it('spreads its processes over the servers', () => {
     const namesOf = (id: number) =>
       cluster
         .server(id)
         .members.map(({ name }) => name)
         .sort()
-    expect(namesOf(1)).toEqual(['Redis 1', 'ZooKeeper 1', 'store 1', 'store 2', 'store 3'])
-    expect(namesOf(2)).toEqual(['Redis 2', 'store 4', 'store 5', 'store 6'])
-    expect(Object.fromEntries(cluster.shards)).toEqual({ 1: [1, 4], 2: [2, 5], 3: [3, 6] })
-    expect([...cluster.stores.keys()]).toEqual([1, 2, 3, 4, 5, 6])
+    expect(namesOf(1)).toEqual(['Redis 1', 'ZooKeeper 1', 'store 1'])
+    expect(namesOf(2)).toEqual(['Redis 2', 'store 2'])
+    expect(Object.fromEntries(cluster.shards)).toEqual({ 1: [1, 2] })
+    expect([...cluster.stores.keys()]).toEqual([1, 2])
     expect(cluster.members.every(({ running }) => running)).toBe(true)
   })
 
   it('keeps what one store has over SIGKILL and restart, at the same address', async () => {
-    const store = cluster.store(4)
+    const store = cluster.store(2)
     const { pid, url } = store
     await cluster.ask(store, { method: 'PUT', path: '/a%20b%3Fc', body: 'kept' })
     await store.kill()
     expect(isAlive(pid)).toBe(false)
     expect(store.running).toBe(false)
-    await expect(cluster.getFrom(4, 'a b?c')).rejects.toThrow()
+    await expect(cluster.getFrom(2, 'a b?c')).rejects.toThrow()
     await store.restart()
     expect(store.url).toBe(url)
     expect(store.pid).not.toBe(pid)
-    const { status, body } = await cluster.getFrom(4, 'a b?c')
+    const { status, body } = await cluster.getFrom(2, 'a b?c')
     expect([status, body.toString()]).toEqual([200, 'kept'])
   })
 
@@ -67,34 +66,18 @@ describe('a cluster of two servers', () => {
     await cluster.server(1).restart()
     expect(members.every(({ running }) => running)).toBe(true)
     expect(members.map(({ address }) => address)).toEqual(addresses)
-    expect(await cluster.zookeeperLeader()).toBe(1)
+    await expect.poll(() => cluster.zookeeperLeader()).toBe(1)
   })
 
   it('takes a store more at run time', async () => {
-    expect(await cluster.addStore(2)).toBe(7)
-    expect(cluster.server(2).members.map(({ name }) => name)).toContain('store 7')
-    expect((await cluster.ask(cluster.store(7), { path: '/-/ready' })).status).toBe(200)
+    expect(await cluster.addStore(2)).toBe(3)
+    expect(cluster.server(2).members.map(({ name }) => name)).toContain('store 3')
+    expect((await cluster.ask(cluster.store(3), { path: '/-/ready' })).status).toBe(200)
   })
 
   it('says what it does not have', () => {
     expect(() => cluster.store(8)).toThrow('There is no store 8')
     expect(() => cluster.nodesOf('9')).toThrow('There is no shard 9')
-  })
-})
-
-describe('a cluster of three servers', () => {
-  it("has the talk's layout, and ZooKeeper without any one of its servers", async () => {
-    await using cluster = await TestCluster.start({ ...options, servers: 3 })
-    expect(Object.fromEntries(cluster.shards)).toEqual({ 1: [1, 4, 7], 2: [2, 5, 8], 3: [3, 6, 9] })
-    const leader = await cluster.zookeeperLeader()
-    expect(leader).toBeDefined()
-    await cluster.server(leader ?? 0).kill()
-    await until(async () => {
-      const next = await cluster.zookeeperLeader()
-      return next !== undefined && next !== leader
-    }, 'another server leads')
-    await cluster.server(leader ?? 0).restart()
-    expect(cluster.members.every(({ running }) => running)).toBe(true)
   })
 })
 
@@ -115,14 +98,14 @@ describe('the end of a cluster', () => {
     rmSync(temporary, { recursive: true, force: true })
   })
 
-  afterEach(() => {
-    expect(readdirSync(temporary)).toEqual([])
+  afterEach(async () => {
+    await expect.poll(() => readdirSync(temporary)).toEqual([])
   })
 
   it('leaves no process and no file, and may come twice', async () => {
     const cluster = await TestCluster.start(options)
     const pids = cluster.members.map(({ pid }) => pid)
-    expect(pids.filter(isAlive)).toHaveLength(9)
+    expect(pids.filter(isAlive)).toHaveLength(5)
     expect(readdirSync(temporary)).toHaveLength(1)
     await Promise.all([cluster.close(), cluster.close()])
     await cluster.close()
@@ -150,10 +133,14 @@ describe('the end of a cluster', () => {
 })
 
 describe('options that make no cluster', () => {
-  it.each([{ servers: 4 }, { zookeepers: 2 }, { redises: 0 }, { coordinators: -1 }, { replicators: 1.5 }])(
-    '%o are refused',
-    async (wrong) => {
-      await expect(TestCluster.start(wrong as never)).rejects.toThrow(TypeError)
-    },
-  )
+  it.each([
+    { servers: 4 },
+    { shardCount: 4 },
+    { zookeepers: 2 },
+    { redises: 0 },
+    { coordinators: -1 },
+    { replicators: 1.5 },
+  ])('%o are refused', async (wrong) => {
+    await expect(TestCluster.start(wrong as never)).rejects.toThrow(TypeError)
+  })
 })

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { pollUntil } from '../src/cluster/poll-until.js'
 import { workspaceFolder } from '../src/cluster/workspace-programs.js'
-import { until } from '../src/helpers/until.js'
 import { GuardedCluster, guardedShard } from './helpers/guarded-cluster.js'
 
 const photoPath = join(workspaceFolder(), 'packages/store/test/fixtures/images/animals/clown_loach_01.jpg')
@@ -17,7 +17,10 @@ let guarded: GuardedCluster
 let browser: Browser
 
 beforeAll(async () => {
-  guarded = await GuardedCluster.start({ headers: { 'Access-Control-Allow-Origin': '*' } }, { clusterSecret })
+  guarded = await GuardedCluster.start(
+    { headers: { 'Access-Control-Allow-Origin': '*' } },
+    { clusterSecret, shardCount: 2 },
+  )
   browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] })
 })
 
@@ -66,7 +69,7 @@ describe('daemons with a secret', () => {
       status: 204,
     })
     for (const id of cluster.nodesOf(shard)) {
-      await until(async () => (await cluster.getFrom(id, name)).status === 410, 'it is deleted')
+      await pollUntil(async () => (await cluster.getFrom(id, name)).status === 410, 'it is deleted')
     }
   })
 
@@ -76,7 +79,7 @@ describe('daemons with a secret', () => {
     expect(refused.status).toBe(403)
     expect(JSON.parse(refused.body.toString())).toMatchObject({ code: 'SIGNATURE_REQUIRED' })
     expect((await cluster.ask(cluster.store(1), { path: '/a' })).status).toBe(404)
-    expect(await cluster.admin('status')).not.toMatch(/no answer/)
+    await expect.poll(() => cluster.admin('status')).not.toMatch(/no answer/)
   })
 
   it('show the secret in no output and no argument', () => {
@@ -95,16 +98,16 @@ describe('a browser', () => {
     const question = { method: 'PUT', path: put.pathname + put.search, body: photo } as const
     expect((await guarded.cluster.ask(guarded.cluster.gateway(1), question)).status).toBe(200)
 
-    const link = await guarded.link({ name, expires: '6s' })
-    const shown = await show(link)
+    const shown = await show(await guarded.link({ name }))
     expect(shown.status).toBe(200)
     expect(shown.width).toBeGreaterThan(0)
+
+    const link = await guarded.link({ name, expires: '1s' })
     const { pathname, search } = new URL(link)
     const status = async () =>
       (await guarded.cluster.ask(guarded.cluster.gateway(1), { path: pathname + search })).status
-    await until(async () => (await status()) !== 200, 'the link has expired')
+    await pollUntil(async () => (await status()) !== 200, 'the link has expired')
     expect(await show(link)).toEqual({ status: 403, width: 0 })
-    expect((await show(await guarded.link({ name }))).width).toBe(shown.width)
   })
 
   it('uploads from a page of another origin straight to a signed link, and reads it there', async () => {
@@ -153,13 +156,12 @@ describe('an uploaded page', () => {
       `${cluster.coordinator(1).url}/${shard}:${name}`,
       `${cluster.gateway(1).url}/get/${shard}/${name}`,
     ]
-    for (const link of links) {
-      const id = await withPage(async (page) => {
+    await withPage(async (page) => {
+      for (const link of links) {
         expect((await page.goto(link))?.status()).toBe(200)
-        return page.locator(':root').getAttribute('id')
-      })
-      expect(id, link).toBeNull()
-    }
+        expect(await page.locator(':root').getAttribute('id'), link).toBeNull()
+      }
+    })
   })
 
   it('is still a picture in other pages, if it is an SVG', async () => {

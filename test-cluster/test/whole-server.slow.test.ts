@@ -1,51 +1,43 @@
-// One server of three goes with all that is on it: stores, ZooKeeper, Redis, coordinator, replicator.
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+// One server of three goes with all that is on it: store, ZooKeeper, Redis, coordinator, replicator.
+import { expect, test } from 'vitest'
 import { TestCluster } from '../src/cluster/test-cluster.js'
-import { until } from '../src/helpers/until.js'
+import { faultCount, fullFaults } from '../src/helpers/fault-count.js'
+import { AcknowledgedUploads } from './helpers/acknowledged-uploads.js'
+import { untilQueueEmpty } from './helpers/redis-tasks.js'
+import { slowestMs } from './helpers/slowest.js'
 import { isAlive } from './servers/process-states.js'
 
-const limitMs = 120_000
+const copiedMs = fullFaults ? 900_000 : 180_000
+const slowestMsMax = 10_000
 
-function queueEmpty(cluster: TestCluster): Promise<void> {
-  return until(async () => (await cluster.queueLength()) === 0, 'the queue is empty', limitMs)
-}
+test('two servers take uploads and reads while the one that led ZooKeeper is away, and it gets its copies', async () => {
+  await using cluster = await TestCluster.start({ servers: 3, shardCount: fullFaults ? 3 : 1 })
+  const { shardId } = await cluster.put('before.txt', 'before')
+  await cluster.untilCopied(shardId, 'before.txt')
+  await expect.poll(() => cluster.zookeeperLeader()).toBeDefined()
+  const lost = cluster.server((await cluster.zookeeperLeader()) ?? 1)
+  const others = [1, 2, 3].filter((id) => id !== lost.id)
 
-describe('a cluster of three servers', () => {
-  let cluster: TestCluster
-
-  beforeAll(async () => {
-    cluster = await TestCluster.start({ servers: 3 })
-  })
-
-  afterAll(async () => {
-    await cluster.close()
-  })
-
-  it('serves uploads and reads without one of them, and makes its copies when it is back', {
-    timeout: 4 * limitMs,
-  }, async () => {
-    const { shardId } = await cluster.put('before.txt', 'before')
-    await cluster.untilCopied(shardId, 'before.txt')
-    // Else the lost queue server would return with this task, and hand it out when its turn comes, after up to two minutes.
-    await queueEmpty(cluster)
-
-    const lost = cluster.server(2)
-    await lost.kill()
-    expect(lost.members.map(({ pid }) => pid).filter(isAlive)).toEqual([])
-
-    const names = Array.from({ length: 20 }, (_, count) => `without server 2: ${count}`)
-    const shardOf = new Map<string, string>()
-    for (const [count, name] of names.entries()) {
-      const uploaded = await cluster.put(name, name, { through: count % 2 === 0 ? 1 : 3 })
-      shardOf.set(name, uploaded.shardId)
+  await using uploads = new AcknowledgedUploads(cluster, 'server lost', { through: others })
+  uploads.start(4)
+  await uploads.untilMore(10)
+  await lost.kill()
+  expect(lost.members.map(({ pid }) => pid).filter(isAlive)).toEqual([])
+  await uploads.untilMore(faultCount('uploads without a server', { short: 30, full: 2_000 }), copiedMs)
+  await expect.poll(() => cluster.zookeeperLeader()).toBeOneOf(others)
+  await uploads.stop()
+  console.log(`server killed: slowest upload ${slowestMs(uploads).toFixed(0)} ms`)
+  expect(uploads.refused).toEqual([])
+  if (fullFaults) expect(slowestMs(uploads)).toBeLessThan(slowestMsMax)
+  for (const each of [...uploads.acknowledged.slice(-20), { shardId, name: 'before.txt' }]) {
+    for (const through of others) {
+      expect((await cluster.read(each.shardId, each.name, { through })).status, each.name).toBe(200)
     }
-    for (const [name, id] of [...shardOf, ['before.txt', shardId] as const]) {
-      for (const through of [1, 3]) expect((await cluster.read(id, name, { through })).status).toBe(200)
-    }
+  }
 
-    await lost.restart()
-    await Promise.all([...shardOf].map(([name, id]) => cluster.untilCopied(id, name, limitMs)))
-    await queueEmpty(cluster)
-    expect((await cluster.read(shardId, 'before.txt', { through: 2 })).body.toString()).toBe('before')
-  })
+  await lost.restart()
+  expect(cluster.members.every(({ running }) => running)).toBe(true)
+  await uploads.untilEverywhere(copiedMs)
+  await untilQueueEmpty(cluster, copiedMs)
+  expect((await cluster.read(shardId, 'before.txt', { through: lost.id })).body.toString()).toBe('before')
 })

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { runProgram } from '../../src/servers/run-program.js'
 import { ServerProcess } from '../../src/servers/server-process.js'
-import { until } from '../../src/helpers/until.js'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { isListening } from '../../src/helpers/is-listening.js'
 import { pidsNaming } from '../servers/process-states.js'
 
@@ -25,7 +25,7 @@ describe('npm run cluster', () => {
   afterEach(async () => {
     server?.kill('SIGKILL')
     await server?.ended()
-    await until(() => pidsNaming(temporary).length === 0, 'its processes have ended')
+    await pollUntil(() => pidsNaming(temporary).length === 0, 'its processes have ended')
     rmSync(temporary, { recursive: true, force: true })
   })
 
@@ -58,8 +58,8 @@ describe('npm run cluster', () => {
       cluster.stdout.endsWith('Everything has ended, and its files are gone.\n'),
     ]).toEqual([0, true])
     for (const port of ports) expect(await isListening(port)).toBe(false)
-    expect(readdirSync(temporary)).toEqual([])
-    await until(() => pidsNaming(temporary).length === 0, 'its processes have ended')
+    await expect.poll(() => readdirSync(temporary)).toEqual([])
+    await pollUntil(() => pidsNaming(temporary).length === 0, 'its processes have ended')
   })
 
   it('stops at once when Ctrl-C comes while it starts', async () => {
@@ -68,7 +68,7 @@ describe('npm run cluster', () => {
     cluster.kill('SIGINT')
     await cluster.ended()
     expect(cluster.exitCode).toBe(0)
-    expect(readdirSync(temporary)).toEqual([])
+    await expect.poll(() => readdirSync(temporary)).toEqual([])
   })
 
   it('leaves nothing behind when it is killed', async () => {
@@ -78,8 +78,8 @@ describe('npm run cluster', () => {
     expect(existsSync(join(temporary, directory, 'store-1'))).toBe(true)
     cluster.kill('SIGKILL')
     await cluster.ended()
-    await until(() => pidsNaming(temporary).length === 0, 'its processes have ended')
-    await until(() => readdirSync(temporary).length === 0, 'its files are gone')
+    await pollUntil(() => pidsNaming(temporary).length === 0, 'its processes have ended')
+    await pollUntil(() => readdirSync(temporary).length === 0, 'its files are gone')
   })
 
   it('says what it does not understand, and exits 2', async () => {

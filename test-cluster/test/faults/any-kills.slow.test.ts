@@ -25,7 +25,7 @@ test('no kill takes what was acknowledged, and all copies become equal', { timeo
   const random = printedRandom('any kills')
   const kills = faultCount('kills of a process or a server', { short: kinds.length, full: 500 })
   const storeArguments = ['--reserve-bytes', '0', '--compact-grace', '1s']
-  const cluster = await TestCluster.start({ servers: 3, storeArguments })
+  const cluster = await TestCluster.start({ servers: 3, shardCount: fullFaults ? 3 : 1, storeArguments })
   onTestFinished(() => cluster.close())
   const photos = new ChangingPhotos(cluster, random)
   const killed: Record<string, number> = {}

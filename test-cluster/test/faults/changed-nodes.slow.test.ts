@@ -4,26 +4,29 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pathOf } from '../../src/cluster/cluster-client.js'
 import type { Daemon } from '../../src/cluster/daemon.js'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { temporaryDirectory } from '../../src/helpers/temporary-directory.js'
 import { until } from '../../src/helpers/until.js'
 import { AcknowledgedUploads } from '../helpers/acknowledged-uploads.js'
 import { untilEqual } from '../helpers/equal-copies.js'
+import { untilQueueDelivers } from '../helpers/redis-tasks.js'
 
 const limitMs = fullFaults ? 900_000 : 180_000
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 1_100
-const missedPhotoBytes = 20_000
+const missedPhotoBytes = fullFaults ? 20_000 : 100_000
+const [deletedCount, keptCount] = fullFaults ? [20, 40] : [4, 4]
 /** Between two requests of a client, so that processes that start get the processor. */
-const restMs = 5
+const restMs = fullFaults ? 5 : 100
 
 describe('a store of a cluster in use', () => {
   let cluster: TestCluster
 
   beforeAll(async () => {
     // Slow enough to be killed in the middle.
-    cluster = await TestCluster.start({ replicatorArguments: ['--bandwidth', '4mb'] })
+    cluster = await TestCluster.start({ shardCount: 1, replicatorArguments: ['--bandwidth', '4mb'] })
   }, limitMs)
 
   afterAll(async () => {
@@ -31,11 +34,11 @@ describe('a store of a cluster in use', () => {
   })
 
   async function usedBytes(): Promise<number> {
-    const { body } = await cluster.ask(cluster.store(4), { path: '/-/stats' })
+    const { body } = await cluster.ask(cluster.store(2), { path: '/-/stats' })
     return (JSON.parse(body.toString()) as { usedBytes: number }).usedBytes
   }
 
-  /** Kills the replicator that fills store 4, or the store. Returns how often that was before the store had `wholeBytes`. */
+  /** Kills the replicator that fills store 2, or the store. Returns how often that was before the store had `wholeBytes`. */
   async function killRefill(kills: number, wholeBytes: number): Promise<number> {
     for (let kill = 0; kill < kills; kill++) {
       // Some kills come right after photos have arrived.
@@ -48,7 +51,7 @@ describe('a store of a cluster in use', () => {
       }
       await until(isUnderWay, 'the refill is under way', limitMs)
       if (leader === undefined || (await usedBytes()) >= wholeBytes) return kill
-      await (kill % 2 === 0 ? leader : cluster.store(4)).restart()
+      await (kill % 2 === 0 ? leader : cluster.store(2)).restart()
     }
     return kills
   }
@@ -64,17 +67,20 @@ describe('a store of a cluster in use', () => {
   it.each(['is emptied', 'is put back from a backup'])(
     'that %s is equal again, and no reader notices',
     async (what) => {
-      const store = cluster.store(4)
+      const store = cluster.store(2)
       const headers = () => ({ 'X-Backpack-Shard': '1' })
       const uploads = new AcknowledgedUploads(cluster, what, { headers })
-      const count = faultCount(`photos before a store ${what}`, { short: 200, full: 5_000 })
-      await uploads.several(60)
+      const count = faultCount(`photos before a store ${what}`, { short: 40, full: 5_000 })
+      await uploads.several(deletedCount + keptCount)
       const isKnown = async () => (await cluster.ask(store, { path: '/-/lineage' })).body.includes('"node"')
-      await until(isKnown, 'a replicator knows the store')
+      await pollUntil(isKnown, 'a replicator knows the store')
       const backup = temporaryDirectory()
       await delay(copyAgeMs)
       cpSync(store.directory, backup, { recursive: true, preserveTimestamps: true })
-      const [deleted, kept] = [uploads.acknowledged.slice(0, 20), uploads.acknowledged.slice(20, 60)]
+      const [deleted, kept] = [
+        uploads.acknowledged.slice(0, deletedCount),
+        uploads.acknowledged.slice(deletedCount),
+      ]
       for (const { shardId, name } of deleted) {
         const path = `/${shardId}:${pathOf(name).slice(1)}`
         expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
@@ -85,6 +91,8 @@ describe('a store of a cluster in use', () => {
         sizeBytes: () => missedPhotoBytes,
       })
       await missed.several(count)
+      // What only this store has would be lost with its directory.
+      await untilEqual(cluster, limitMs)
       // Copies need not take exactly the room that the originals took.
       const wholeBytes = (await usedBytes()) - (count * missedPhotoBytes) / 10
 
@@ -113,7 +121,7 @@ describe('a store of a cluster in use', () => {
       const kills = faultCount('kills of a refill', { short: 2, full: 10 })
       const killed = await killRefill(kills, wholeBytes)
       console.log(`${killed} kills came before the refill had ended`)
-      await expect.poll(usedBytes, { timeout: limitMs }).toBeGreaterThan(wholeBytes)
+      await expect.poll(usedBytes, { timeout: limitMs, interval: 200 }).toBeGreaterThan(wholeBytes)
       const answersForAll = async () => {
         const answers = await Promise.all(
           deleted.map(({ shardId, name }) =>
@@ -122,7 +130,7 @@ describe('a store of a cluster in use', () => {
         )
         return answers.flat().every(({ status }) => status === 410)
       }
-      await until(answersForAll, 'all nodes know the deletes', limitMs)
+      await untilQueueDelivers(cluster, answersForAll, 'all nodes know the deletes', limitMs)
       isOver = true
       await Promise.all(reading)
       expect([...wrong]).toEqual([])

@@ -2,16 +2,14 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
-import { until } from '../../src/helpers/until.js'
 import { AcknowledgedUploads, oneCopy } from '../helpers/acknowledged-uploads.js'
-import { passed } from '../helpers/at-once.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 
 const limitMs = fullFaults ? 1_800_000 : 240_000
 const copiedMs = 120_000
-const killsMin = fullFaults ? 60 : 8
 /** Until the model has the sizes. Beside other tests, it only ends what hangs. */
 const sizesMs = fullFaults ? 10_000 : 60_000
 
@@ -23,7 +21,7 @@ describe('a cluster whose daemons are killed', () => {
   let cluster: TestCluster
 
   beforeAll(async () => {
-    cluster = await TestCluster.start()
+    cluster = await TestCluster.start({ shardCount: 1 })
   }, limitMs)
 
   afterAll(async () => {
@@ -32,25 +30,20 @@ describe('a cluster whose daemons are killed', () => {
 
   it('has every acknowledged blob on all nodes', { timeout: limitMs }, async () => {
     const random = printedRandom('kills')
-    const count = faultCount('uploads among kills', { short: 40, full: 300 })
-    const uploads = new AcknowledgedUploads(cluster, 'killed', {
+    const daemons = [1, 2].flatMap((id) => [cluster.coordinator(id), cluster.replicator(id)])
+    const kills = faultCount('kills among uploads', { short: daemons.length, full: 60 })
+    await using uploads = new AcknowledgedUploads(cluster, 'killed', {
       sizeBytes: () =>
         random.next() < 0.3 ? random.between(1_100_000, 3_000_000) : random.between(1, 60_000),
       mayBreak: true,
       headers: () => (random.next() < 0.5 ? oneCopy : {}),
     })
     uploads.start(3)
-    let kills = 0
-    while (uploads.acknowledged.length < count || kills < killsMin) {
-      await passed(random.between(0, 400))
-      const victim = random.pick([
-        cluster.coordinator(1),
-        cluster.coordinator(2),
-        cluster.replicator(1),
-        cluster.replicator(2),
-      ])
+    for (let kill = 0; kill < kills; kill++) {
+      await uploads.untilMore(random.between(5, 10))
+      // The first kills take each daemon once.
+      const victim = daemons[kill] ?? random.pick(daemons)
       await victim.kill()
-      kills++
       await victim.restart()
     }
     await uploads.stop()
@@ -62,9 +55,9 @@ describe('a cluster whose daemons are killed', () => {
     timeout: limitMs,
   }, async () => {
     const uploads = new AcknowledgedUploads(cluster, 'killed after the answer', { through: [1] })
-    await cluster.store(4).kill()
+    await cluster.store(2).kill()
     for (
-      let round = faultCount('coordinators killed after an answer', { short: 4, full: 40 });
+      let round = faultCount('coordinators killed after an answer', { short: 2, full: 40 });
       round > 0;
       round--
     ) {
@@ -74,16 +67,20 @@ describe('a cluster whose daemons are killed', () => {
     }
     expect(uploads.refused).toEqual([])
     expect(uploads.acknowledged.map(({ copies }) => copies)).toEqual(uploads.acknowledged.map(() => 1))
-    await cluster.store(4).restart()
+    await cluster.store(2).restart()
     await uploads.untilEverywhere(copiedMs)
   })
 
-  it('leaves no temporary files', () => {
+  it('leaves no temporary files', async () => {
     for (const [id, store] of cluster.stores) {
-      expect(readdirSync(join(store.directory, 'incoming')), `store ${id}`).toEqual([])
+      await expect
+        .poll(() => readdirSync(join(store.directory, 'incoming')), { message: `store ${id}` })
+        .toEqual([])
     }
     for (const [id, coordinator] of cluster.coordinators) {
-      expect(readdirSync(coordinator.directory), `coordinator ${id}`).toEqual([])
+      await expect
+        .poll(() => readdirSync(coordinator.directory), { message: `coordinator ${id}` })
+        .toEqual([])
     }
   })
 
@@ -101,9 +98,9 @@ describe('a cluster whose daemons are killed', () => {
       const { body } = await cluster.ask(cluster.store(node), { path: '/-/stats' })
       return (JSON.parse(body.toString()) as { usedBytes: number }).usedBytes
     }
-    await new AcknowledgedUploads(cluster, 'sized').several(20)
+    await new AcknowledgedUploads(cluster, 'sized').several(5)
     const startedMs = performance.now()
-    await until(agree, 'the sizes agree', sizesMs)
+    await pollUntil(agree, 'the sizes agree', sizesMs)
     console.log(`sizes agreed after ${(performance.now() - startedMs).toFixed(0)} ms`)
   })
 })

@@ -1,9 +1,12 @@
 // Stores, the image server and its child processes are killed while sizes are made. Each size has one right answer, byte for byte.
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { photoPath } from '../../src/cli/describe-cluster.js'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
-import { faultCount } from '../../src/helpers/fault-count.js'
+import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
+import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { send } from '../../src/helpers/http-request.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { until } from '../../src/helpers/until.js'
@@ -14,10 +17,10 @@ const sizes = ['w=100', 'w=300&fm=webp', 'w=500&fit=clip&fm=png']
 test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () => {
   const kills = faultCount('kills while sizes are made', { short: 4, full: 60 })
   const random = printedRandom('kills of images')
-  const cluster = await TestCluster.start()
+  const cluster = await TestCluster.start({ shardCount: 1, redises: 1, coordinators: 1, replicators: 1 })
   onTestFinished(() => cluster.close())
   const server = await cluster.addImageServer()
-  const body = readFileSync(photoPath)
+  const body = readFileSync(join(workspaceFolder(), photoPath))
   const upload = async (name: string) =>
     (
       await send(cluster.coordinator(1).port, 'PUT', `/${name}`, {
@@ -27,9 +30,13 @@ test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () =
     ).status === 200
   const ask = (name: string, size: string) =>
     send(server.port, 'GET', `/1:${name}?${size}`).catch(() => undefined)
-  await until(() => upload('first'), 'a photo is stored')
-  const right = await Promise.all(sizes.map((size) => ask('first', size)))
-  expect(right.map((answer) => answer?.status)).toEqual([200, 200, 200])
+  await pollUntil(() => upload('first'), 'a photo is stored')
+  let right: Awaited<ReturnType<typeof ask>>[] = []
+  const rightStatuses = async () => {
+    right = await Promise.all(sizes.map((size) => ask('first', size)))
+    return right.map((answer) => answer?.status)
+  }
+  await expect.poll(rightStatuses).toEqual([200, 200, 200])
   const [names, wrong]: [string[], string[]] = [[], []]
   let served = 0
   const look = async (name: string) => {
@@ -43,8 +50,11 @@ test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () =
     return answers.every((answer) => answer?.status === 200)
   }
   let isOver = false
+  let isRestarting = false
   const load = (async () => {
     for (let number = 0; !isOver; number++) {
+      // A process that starts needs the processor more than this client does.
+      if (isRestarting && !fullFaults) await passed(500)
       if (!(await upload(String(number)))) continue
       names.push(String(number))
       if (!(await look(String(number)))) await passed(300)
@@ -57,14 +67,16 @@ test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () =
       await until(() => served > before + sizes.length, 'sizes are made')
       await passed(random.between(0, 100))
       const daemon = daemons[kill % (daemons.length + 1)]
+      isRestarting = true
       if (daemon !== undefined) await daemon.restart()
       else for (const pid of childrenOf(server.pid)) process.kill(pid, 'SIGKILL')
+      isRestarting = false
     }
   } finally {
     isOver = true
     await load
   }
-  for (const name of names) await until(() => look(name), `all sizes of ${name} are served`)
+  for (const name of names) await pollUntil(() => look(name), `all sizes of ${name} are served`)
   console.log(`${names.length} photos, ${served} sizes served`)
   expect(wrong).toEqual([])
 })

@@ -20,7 +20,7 @@ const queued = { headers: () => oneCopy }
 let cluster: TestCluster
 
 beforeAll(async () => {
-  cluster = await TestCluster.start()
+  cluster = await TestCluster.start({ shardCount: 2 })
 }, limitMs)
 
 afterAll(async () => {
@@ -33,26 +33,20 @@ describe('with all Redis servers away', () => {
     'uploads are copied before their answer, or refused: servers %s',
     { timeout: limitMs },
     async (how) => {
-      const least = faultCount('uploads without a queue', { short: 30, full: 500 })
+      const least = faultCount('uploads without a queue', { short: 20, full: 500 })
       const uploads = new AcknowledgedUploads(cluster, `all ${how}`, queued)
       uploads.start(4)
-      const acknowledges = async (more: number) => {
-        const goal = uploads.acknowledged.length + more
-        await until(() => uploads.acknowledged.length >= goal, `${more} more uploads`, boundMs)
-      }
       try {
-        await acknowledges(10)
-        // A task that only one of them took at that moment may have its turn there a minute later.
-        if (!fullFaults) await uploads.stop()
+        await uploads.untilMore(10, boundMs)
         if (how === 'killed') await Promise.all(ids.map((id) => cluster.redis(id).kill()))
         else for (const id of ids) cluster.redis(id).freeze()
-        if (!fullFaults) uploads.start(4)
         const awayFromMs = performance.now()
-        await acknowledges(least)
+        await uploads.untilMore(least, boundMs)
         const awayToMs = performance.now()
         if (how === 'killed') await Promise.all(ids.map((id) => cluster.redis(id).restart()))
         else for (const id of ids) cluster.redis(id).thaw()
         const direct = await uploads.expectCopiedDirectly(awayFromMs, awayToMs)
+        expect(direct).toBeGreaterThan(0)
         console.log(
           `${direct} uploads without a queue, all copied directly; ${uploads.refused.length} refused`,
         )
@@ -67,7 +61,7 @@ describe('with all Redis servers away', () => {
 
   it('an upload to a shard with a node away is refused, one to any shard goes where all copies can be made', async () => {
     const uploads = new AcknowledgedUploads(cluster, 'a node away too')
-    await Promise.all([cluster.store(4).kill(), ...ids.map((id) => cluster.redis(id).kill())])
+    await Promise.all([cluster.store(3).kill(), ...ids.map((id) => cluster.redis(id).kill())])
     const fromMs = performance.now()
     for (const _ of ids) await uploads.one({ 'X-Backpack-Shard': '1' })
     expect(uploads.refused.map(({ status }) => status)).toEqual([503, 503])
@@ -76,7 +70,7 @@ describe('with all Redis servers away', () => {
     expect(uploads.refused.slice(2)).toEqual([])
     expect(await uploads.expectCopiedDirectly(fromMs, performance.now())).toBe(20)
     expect(uploads.acknowledged.map(({ shardId }) => shardId)).not.toContain('1')
-    await Promise.all([cluster.store(4).restart(), ...ids.map((id) => cluster.redis(id).restart())])
+    await Promise.all([cluster.store(3).restart(), ...ids.map((id) => cluster.redis(id).restart())])
   })
 })
 

@@ -1,16 +1,15 @@
 // ZooKeeper's leader killed, all of it away, sessions that expired: photos come and go all the same.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
-import { until } from '../../src/helpers/until.js'
 import { AcknowledgedUploads } from '../helpers/acknowledged-uploads.js'
 import { passed } from '../helpers/at-once.js'
 import { fullFaults } from '../../src/helpers/fault-count.js'
 
 const limitMs = fullFaults ? 900_000 : 180_000
-const awayMs = fullFaults ? 60_000 : 10_000
-const backMs = 60_000
 /** Longer than the session of a daemon. */
-const expiryMs = 9_000
+const awayMs = fullFaults ? 60_000 : 6_000
+const backMs = 60_000
 
 interface Status {
   readonly daemons: readonly { readonly kind: string; readonly pid: number }[]
@@ -25,7 +24,7 @@ describe('a cluster with three servers of ZooKeeper', () => {
   }
 
   beforeAll(async () => {
-    cluster = await TestCluster.start({ zookeepers: 3 })
+    cluster = await TestCluster.start({ zookeepers: 3, shardCount: 1, redises: 1 })
   }, limitMs)
 
   afterAll(async () => {
@@ -35,15 +34,15 @@ describe('a cluster with three servers of ZooKeeper', () => {
   it('takes every upload while the leader is killed and another one elected', {
     timeout: limitMs,
   }, async () => {
-    const uploads = new AcknowledgedUploads(cluster, 'leader killed')
+    await using uploads = new AcknowledgedUploads(cluster, 'leader killed')
     uploads.start(4)
-    await until(() => uploads.acknowledged.length >= 20, 'uploads run')
+    await uploads.untilMore(10)
     const leader = (await cluster.zookeeperLeader()) ?? 1
     await cluster.zookeeper(leader).kill()
     const elected = async () => ![undefined, leader].includes(await cluster.zookeeperLeader())
-    await until(elected, 'another one leads', backMs)
-    const atElection = uploads.acknowledged.length
-    await until(() => uploads.acknowledged.length >= atElection + 20, 'uploads go on')
+    await uploads.untilMore(10)
+    await pollUntil(elected, 'another one leads', backMs)
+    await uploads.untilMore(10)
     await uploads.stop()
     console.log(`leader killed: ${uploads.acknowledged.length} uploads, ${uploads.refused.length} refused`)
     expect(uploads.refused).toEqual([])
@@ -55,19 +54,19 @@ describe('a cluster with three servers of ZooKeeper', () => {
     timeout: limitMs,
   }, async () => {
     const before = await cluster.command('backpack-coordinator-dump-shards')
-    const uploads = new AcknowledgedUploads(cluster, 'ZooKeeper away')
+    await using uploads = new AcknowledgedUploads(cluster, 'ZooKeeper away')
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).kill()))
     const awaySinceMs = performance.now()
     uploads.start(2)
     const refusal = await cluster.command('backpack-coordinator-disable-shard', '1').catch(String)
     expect(refusal).toMatch(/ZooKeeper/)
     await passed(Math.max(0, awaySinceMs + awayMs - performance.now()))
+    await uploads.untilMore(10)
     await uploads.stop()
     const [last] = uploads.acknowledged.slice(-1)
     expect((await cluster.read(last?.shardId ?? '', last?.name ?? '')).status).toBe(200)
     console.log(`ZooKeeper away for ${awayMs} ms: ${uploads.acknowledged.length} uploads`)
     expect(uploads.refused).toEqual([])
-    expect(uploads.acknowledged.length).toBeGreaterThan(10)
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).restart()))
     expect(await cluster.command('backpack-coordinator-dump-shards')).toBe(before)
     await uploads.untilEverywhere(backMs)
@@ -77,27 +76,35 @@ describe('a cluster with three servers of ZooKeeper', () => {
     timeout: limitMs,
   }, async () => {
     const daemons = [cluster.coordinator(1), cluster.replicator(1)]
-    await until(async () => (await daemonsOf('coordinator')).length === 2, 'both are registered', backMs)
+    await pollUntil(async () => (await daemonsOf('coordinator')).length === 2, 'both are registered', backMs)
     for (const daemon of daemons) daemon.freeze()
     const { pid } = cluster.coordinator(1)
     try {
-      await until(
-        async () => !(await daemonsOf('coordinator')).includes(pid),
-        'the session expires',
-        expiryMs * 4,
-      )
+      await expect.poll(() => daemonsOf('coordinator'), { interval: 500 }).not.toContain(pid)
+      await expect
+        .poll(() => daemonsOf('replicator'), { interval: 500 })
+        .not.toContain(cluster.replicator(1).pid)
     } finally {
       for (const daemon of daemons) daemon.thaw()
     }
-    await until(async () => (await daemonsOf('coordinator')).includes(pid), 'the coordinator is back', backMs)
-    await until(async () => (await daemonsOf('replicator')).length === 2, 'the replicator is back', backMs)
-    await cluster.command('backpack-coordinator-disable-shard', '2')
+    await pollUntil(
+      async () => (await daemonsOf('coordinator')).includes(pid),
+      'the coordinator is back',
+      backMs,
+    )
+    await pollUntil(
+      async () => (await daemonsOf('replicator')).length === 2,
+      'the replicator is back',
+      backMs,
+    )
+    await cluster.command('backpack-coordinator-disable-shard', '1')
     const writable = async () => (await cluster.statsOf(1)).writable_shards
-    await until(async () => (await writable()) === 2, 'it follows the model', backMs)
-    await cluster.command('backpack-coordinator-enable-shard', '2')
-    await until(async () => (await writable()) === 3, 'and follows on', backMs)
+    await pollUntil(async () => (await writable()) === 0, 'it follows the model', backMs)
+    await cluster.command('backpack-coordinator-enable-shard', '1')
+    await pollUntil(async () => (await writable()) === 1, 'and follows on', backMs)
     const uploads = new AcknowledgedUploads(cluster, 'after expiry')
     await uploads.several(10)
+    expect(uploads.refused).toEqual([])
     await uploads.untilEverywhere(backMs)
   })
 })

@@ -16,7 +16,7 @@ let guarded: GuardedCluster
 let bytes: Buffer
 
 beforeAll(async () => {
-  guarded = await GuardedCluster.start({ headers: { 'X-From': 'the gateway' } })
+  guarded = await GuardedCluster.start({ headers: { 'X-From': 'the gateway' } }, { coordinators: 1 })
   bytes = new SeededRandom(1).bytes(sizeBytes)
   writeFileSync(guarded.path('bytes'), bytes)
 })

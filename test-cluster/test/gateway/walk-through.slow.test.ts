@@ -1,6 +1,6 @@
 // The life of a user: taken over from a bucket file, uploads, gives a link away, loses the right. On every coordinator.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { until } from '../../src/helpers/until.js'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { GuardedCluster, guardedShard, reader, writer } from '../helpers/guarded-cluster.js'
 import { curl } from '../helpers/run-client.js'
 
@@ -41,7 +41,10 @@ describe('a user of a shard', () => {
 
     await guarded.importUsers(reader)
     for (const base of bases) {
-      await until(async () => (await curl(base + links.writer)).status === 403, `${base} refuses the writer`)
+      await pollUntil(
+        async () => (await curl(base + links.writer)).status === 403,
+        `${base} refuses the writer`,
+      )
       expect((await curl(base + links.reader)).status).toBe(200)
     }
     const shown = await cluster.admin('bucket', 'show', '--json')
@@ -56,12 +59,12 @@ describe('a user of a shard', () => {
     const name = 'under another token.txt'
     const before = await guarded.link({ upload: true, name })
     const put = (link: string) => curl(link, '--data-binary', 'hello', '-X', 'PUT')
-    await until(async () => (await put(before)).status === 200, 'the writer is known')
+    await pollUntil(async () => (await put(before)).status === 200, 'the writer is known')
 
     await guarded.importUsers(reader, { ...writer, token: 'another token of the writer' })
     for (const { url: base } of cluster.gateways.values()) {
       const after = await guarded.link({ upload: true, name, base })
-      await until(async () => (await put(after)).status === 200, `${base} takes the new token`)
+      await pollUntil(async () => (await put(after)).status === 200, `${base} takes the new token`)
       expect((await put(base + before.slice(cluster.gateway(1).url.length))).status).toBe(403)
     }
   })

@@ -1,8 +1,14 @@
 // Uploads that go on while things happen to a cluster: what was acknowledged is kept, to be looked for afterwards.
+import { setTimeout as delay } from 'node:timers/promises'
 import { expect } from 'vitest'
 import { pathOf, type HttpAnswer } from '../../src/cluster/cluster-client.js'
 import type { TestCluster } from '../../src/cluster/test-cluster.js'
+import { fullFaults } from '../../src/helpers/fault-count.js'
 import { until } from '../../src/helpers/until.js'
+import { untilQueueDelivers } from './redis-tasks.js'
+
+/** With short counts, the pause of a client while no test waits for uploads. It leaves the processor to servers that start. */
+const idlePauseMs = 250
 
 export interface Acknowledged {
   readonly name: string
@@ -31,7 +37,7 @@ export interface UploadsOptions {
   readonly mayBreak?: boolean
 }
 
-export class AcknowledgedUploads {
+export class AcknowledgedUploads implements AsyncDisposable {
   /** Cut off before any answer. */
   broken = 0
   readonly acknowledged: Acknowledged[] = []
@@ -41,6 +47,7 @@ export class AcknowledgedUploads {
   readonly #prefix: string
   #count = 0
   #stopped = false
+  #isAwaited = false
   #uploading: Promise<void>[] = []
 
   readonly #options: UploadsOptions
@@ -55,13 +62,31 @@ export class AcknowledgedUploads {
   start(count: number): void {
     this.#stopped = false
     this.#uploading = Array.from({ length: count }, async () => {
-      while (!this.#stopped) await this.one()
+      while (!this.#stopped) {
+        await this.one()
+        if (!fullFaults && !this.#isAwaited) await delay(idlePauseMs)
+      }
     })
+  }
+
+  /** After start(): uploads without pauses until `count` more are acknowledged. Others are under way when it resolves. */
+  async untilMore(count: number, limitMs?: number): Promise<void> {
+    const goal = this.acknowledged.length + count
+    this.#isAwaited = true
+    try {
+      await until(() => this.acknowledged.length >= goal, `${count} more uploads are acknowledged`, limitMs)
+    } finally {
+      this.#isAwaited = false
+    }
   }
 
   async stop(): Promise<void> {
     this.#stopped = true
     await Promise.all(this.#uploading)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop()
   }
 
   /** `count` of them, one after the other. */
@@ -117,7 +142,7 @@ export class AcknowledgedUploads {
       return still.length === 0
     }
     try {
-      await until(complete, 'every acknowledged blob is on all nodes', limitMs)
+      await untilQueueDelivers(this.#cluster, complete, 'every acknowledged blob is on all nodes', limitMs)
     } catch (cause) {
       const names = lacking.slice(0, 5).map(({ name }) => name)
       throw new Error(`${lacking.length} acknowledged blobs lack a copy: ${names.join(', ')}`, { cause })

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { TestCluster } from '../../src/cluster/test-cluster.js'
-import { until } from '../../src/helpers/until.js'
+import { untilQueueDelivers } from './redis-tasks.js'
 
 const totalPath = `/-/digest?before=${2 ** 48}&total=1`
 /** A store makes one digest at a time, and replicators need some, too. */
-const askEveryMs = 500
+const askEveryMs = 250
 
 /** Resolves when the nodes of each shard have the same photos and tombstones, acknowledged or not. Returns how many ms that took. */
 export async function untilEqual(cluster: TestCluster, limitMs: number): Promise<number> {
@@ -19,7 +19,7 @@ export async function untilEqual(cluster: TestCluster, limitMs: number): Promise
       await delay(askEveryMs)
       throw new Error([...totals].join('\n'))
     }
-    await until(areEqual, `the nodes of shard ${shardId} are equal`, limitMs)
+    await untilQueueDelivers(cluster, areEqual, `the nodes of shard ${shardId} are equal`, limitMs)
   }
   return performance.now() - startedAtMs
 }

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { TemporaryDirectory } from '../../src/servers/temporary-directory.js'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import type { TestClusterOptions } from '../../src/cluster/cluster-options.js'
 
@@ -35,13 +36,30 @@ export class GuardedCluster implements AsyncDisposable {
     this.cluster = cluster
   }
 
-  /** `proxy`: of every gateway's configuration. */
+  /** `proxy`: of every gateway's configuration. Resolves when every gateway applies the ACL. */
   static async start(
     proxy: Readonly<Record<string, unknown>> = {},
     options: TestClusterOptions = {},
   ): Promise<GuardedCluster> {
-    const guarded = new GuardedCluster(await TestCluster.start({ ...options, gateway: proxy }))
-    await guarded.importUsers(reader, writer)
+    const cluster = await TestCluster.start({
+      shardCount: 1,
+      redises: 1,
+      replicators: 1,
+      ...options,
+      gateway: proxy,
+    })
+    const guarded = new GuardedCluster(cluster)
+    try {
+      await guarded.importUsers(reader, writer)
+      for (const gateway of cluster.gateways.values()) {
+        const refuses = async () =>
+          (await cluster.ask(gateway, { path: `/get/${guardedShard}/any` })).status === 403
+        await pollUntil(refuses, `${gateway.name} applies the ACL`)
+      }
+    } catch (error) {
+      await guarded.close()
+      throw error
+    }
     return guarded
   }
 

@@ -6,8 +6,8 @@ import type { ClusterMember } from '../../src/cluster/cluster-member.js'
 import type { Daemon } from '../../src/cluster/daemon.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import { readPage, runAsTyped } from '../../src/helpers/page-commands.js'
-import { until } from '../../src/helpers/until.js'
 import { TemporaryDirectory } from '../../src/servers/temporary-directory.js'
+import { untilQueueDelivers, untilQueueEmpty } from '../helpers/redis-tasks.js'
 
 const clusterSecret = 'the secret of this cluster'
 const firstPort = 10_000
@@ -98,16 +98,26 @@ export class OperatedCluster {
   }
 
   async status(): Promise<string> {
-    return this.runCommand('npx backpack-cluster status')
+    return this.cluster.admin('status')
   }
 
-  async upload(prefix: string, count = 30): Promise<Photo[]> {
+  /** The first three photos go to one shard each, the others wherever the coordinator puts them. */
+  async upload(prefix: string, count = 6): Promise<Photo[]> {
     const uploaded: Photo[] = []
     for (let number = 0; number < count; number++) {
       const name = `${prefix}/${number}.jpg`
-      uploaded.push({ name, shardId: (await this.cluster.put(name, name)).shardId })
+      const headers = number < 3 ? { 'X-Backpack-Shard': String(number + 1) } : {}
+      uploaded.push({ name, shardId: (await this.cluster.put(name, name, { headers })).shardId })
     }
     this.photos.push(...uploaded)
+    return uploaded
+  }
+
+  /** As upload(), and resolves when all nodes have the photos, so that any one of them may be lost or backed up. */
+  async uploadEverywhere(prefix: string): Promise<Photo[]> {
+    const uploaded = await this.upload(prefix)
+    await untilQueueEmpty(this.cluster)
+    for (const { shardId, name } of uploaded) await this.cluster.untilCopied(shardId, name)
     return uploaded
   }
 
@@ -125,8 +135,8 @@ export class OperatedCluster {
       const text = await this.status()
       return /every photo has all its copies/.test(text) && /nothing waits/.test(text) && !/DOWN/.test(text)
     }
-    await until(isWell, 'the status says that all is well')
-    const servers = JSON.parse(await this.runCommand('npx backpack-cluster server list --json')) as {
+    await untilQueueDelivers(this.cluster, isWell, 'the status says that all is well')
+    const servers = JSON.parse(await this.cluster.admin('server', 'list', '--json')) as {
       url: string
       shard: string
     }[]

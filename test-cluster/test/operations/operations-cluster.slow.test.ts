@@ -2,15 +2,17 @@
 import { mkdirSync, readFileSync, readlinkSync, renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { pollUntil } from '../../src/cluster/poll-until.js'
 import { hasProgram } from '../../src/helpers/page-commands.js'
-import { until } from '../../src/helpers/until.js'
 import { RedisProcess } from '../../src/servers/redis-process.js'
+import { untilQueueEmpty } from '../helpers/redis-tasks.js'
 import { OperatedCluster, sections } from './operated-cluster.js'
 
 const limitMs = 10 * 60_000
-const ports = [10_001, 10_002, 10_003]
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 1_100
+/** Leaves the processor to the stores that start. */
+const readPauseMs = 100
 
 test('each section with commands is tested here', () => {
   const tested = readFileSync(import.meta.filename, 'utf8')
@@ -30,8 +32,9 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
     await operated.close()
   })
 
-  async function backUp(): Promise<void> {
-    await delay(copyAgeMs)
+  /** Backs up the stores at these ports, and the model. */
+  async function backUp(ports: readonly number[]): Promise<void> {
+    if (ports.length > 0) await delay(copyAgeMs)
     const save = (sections.get('Back up') ?? []).length - 1
     for (const port of ports) {
       for (const command of (sections.get('Back up') ?? []).slice(0, save))
@@ -45,16 +48,16 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
     await operated.expectAllWell()
     const [status = '', doctor = ''] = sections.get('Is all well?') ?? []
     await expect.poll(() => operated.runCommand(status)).toContain('every photo has all its copies')
-    expect(await operated.runCommand(doctor)).toMatch(/^ok +model /m)
+    await expect.poll(() => operated.runCommand(doctor)).toMatch(/^ok +model /m)
   })
 
   test('a lost disk is filled again', async () => {
-    await operated.upload('before-a-lost-disk')
+    await operated.uploadEverywhere('before-a-lost-disk')
     const store = operated.store(10_004)
     await store.kill()
     rmSync(store.directory, { recursive: true })
     const isSaid = async () => /4 DOWN[^]*TOO FEW COPIES/.test(await operated.status())
-    await until(isSaid, 'the status names the store, and says what it means')
+    await pollUntil(isSaid, 'the status names the store, and says what it means')
     await operated.upload('without-a-disk')
     const commands = sections.get('A lost disk') ?? []
     const next = commands.indexOf('# On two', 1)
@@ -82,7 +85,7 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
 
   test('a lost machine is replaced by one of the same name, and a store by one elsewhere', async () => {
     const { cluster } = operated
-    await operated.upload('before-a-lost-machine')
+    await operated.uploadEverywhere('before-a-lost-machine')
     await cluster.server(2).kill()
     for (const id of [4, 5, 6]) rmSync(cluster.store(id).directory, { recursive: true })
     await cluster.redis(2).loseData()
@@ -108,7 +111,7 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
     await operated.upload('without-a-Redis')
     const [comment = '', start = '', show = '', move = ''] = sections.get('A lost Redis') ?? []
     for (const command of [comment, start]) await operated.runCommand(command)
-    expect(await operated.runCommand(show)).not.toContain('only 1 of 2')
+    await expect.poll(() => operated.runCommand(show)).not.toContain('only 1 of 2')
     const other = await RedisProcess.start()
     try {
       operated.lead('four:13002', other.address)
@@ -132,32 +135,32 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
       stdout: expect.stringMatching(/^fail +zookeeper/m) as string,
     })
     for (const command of [comment, start]) await operated.runCommand(command)
-    expect(await operated.runCommand(doctor)).not.toMatch(/^fail/m)
+    await expect.poll(() => operated.runCommand(doctor)).not.toMatch(/^fail/m)
     await operated.expectAllWell()
   })
 
   test('all ZooKeeper servers start empty, and get the model from its backup', async () => {
     const { cluster } = operated
-    await backUp()
+    await backUp([])
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).loseData()))
-    await operated.read(operated.photos.slice(0, 10))
+    expect(await operated.read(operated.photos.slice(0, 10))).toEqual([200])
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).restart()))
     expect(await operated.run('A lost ZooKeeper server', 3)).toContain('Restored servers 1,2,3,4,5,6')
     const isTaken = async () => (await operated.upload('with-a-restored-model', 1)).length === 1
-    await until(isTaken, 'photos are taken')
+    await pollUntil(isTaken, 'photos are taken')
     await operated.expectAllWell()
   })
 
   test('a node is put back from its backup', async () => {
     const { cluster } = operated
-    const gone = await operated.upload('deleted-after-the-backup')
-    await backUp()
+    const gone = await operated.uploadEverywhere('deleted-after-the-backup')
+    await backUp([10_001])
     for (const { shardId, name } of gone) {
       const path = `/${shardId}:${name}`
       expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
     }
     operated.photos.splice(-gone.length)
-    await operated.upload('after-the-backup')
+    await operated.uploadEverywhere('after-the-backup')
     expect(await operated.run('Put back one node')).toContain('server 1 has everything')
     expect(await operated.read(gone)).toEqual([410])
     await operated.expectAllWell()
@@ -165,27 +168,31 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
 
   test('everything is put back', async () => {
     const { cluster } = operated
-    const gone = await operated.upload('deleted-after-the-backup-of-all')
-    await backUp()
+    const gone = await operated.uploadEverywhere('deleted-after-the-backup-of-all')
+    await backUp([10_001, 10_002, 10_003])
     for (const { shardId, name } of gone) {
       const path = `/${shardId}:${name}`
       expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
     }
     const newer = await operated.upload('newer-than-the-backup')
     operated.photos.splice(-newer.length)
+    // A delete that still waits in the queue would be applied to the restored stores.
+    await untilQueueEmpty(cluster)
     await operated.run('Put back everything')
-    expect(await operated.read(newer)).toEqual([404])
-    expect(await operated.read(gone)).toEqual([200])
+    await expect.poll(() => operated.read(newer)).toEqual([404])
+    await expect.poll(() => operated.read(gone)).toEqual([200])
     await operated.expectAllWell()
   })
 
   test('a new release is started while photos are read', async () => {
-    await operated.upload('before-an-upgrade')
+    await operated.uploadEverywhere('before-an-upgrade')
     const refused = new Set<number>()
     let isOver = false
     const reading = (async () => {
-      while (!isOver)
-        for (const status of await operated.read(operated.photos.slice(-20))) refused.add(status)
+      while (!isOver) {
+        for (const status of await operated.read(operated.photos.slice(-6))) refused.add(status)
+        await delay(readPauseMs)
+      }
     })()
     const commands = sections.get('Upgrade') ?? []
     const stores = commands.indexOf('# On one')
@@ -214,7 +221,7 @@ describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: li
     await operated.run('More room')
     expect(await operated.status()).toMatch(/^ +4 +rw/m)
     const isUsed = async () => (await operated.upload('more', 10)).some(({ shardId }) => shardId === '4')
-    await until(isUsed, 'the new shard takes photos')
+    await pollUntil(isUsed, 'the new shard takes photos')
     await operated.expectAllWell()
   })
 
