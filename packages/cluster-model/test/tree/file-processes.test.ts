@@ -67,16 +67,13 @@ test('a copy of a tree that is in use has no ephemeral nodes and no lock of the 
   const tree = await open()
   await tree.create('/turn', bytes('x'), { ephemeral: true })
   await tree.create('/count', bytes('0'))
-  const increments = (async () => {
-    for (let version = 0; version < 1_000 && filesOf('lock').length === 0; version++) {
-      await tree.set('/count', bytes(String(version)), version)
-    }
-  })()
+  // It holds the lock for several turns of the event loop.
+  const change = tree.set('/count', bytes('1'), 0)
   while (filesOf('lock').length === 0) await setImmediate()
   const copy = join(temporaryDirectory(), 'copy')
   cpSync(directory, copy, { recursive: true })
   expect(readdirSync(copy).filter((name) => name.includes('.lock-'))).toHaveLength(1)
-  await increments
+  await change
   const copied = await open(join(copy, 'cluster.json'))
   expect(await copied.get('/turn')).toBeUndefined()
   await copied.create('/turn', bytes('y'), { ephemeral: true })

@@ -46,6 +46,8 @@ export function useZooKeeper(): ZooKeeperHome {
     proxy = await ZooKeeperProxy.start(Number(home.ensemble.connectString.split(':')[1]))
   })
   afterEach(async () => {
+    // A client blocks this process while it waits for the end of its session, so the proxy could not pass its request on.
+    proxy?.cut({ refuse: true })
     await Promise.all(opened.splice(0).map((tree) => tree.close()))
   })
   const home: ZooKeeperHome = {
