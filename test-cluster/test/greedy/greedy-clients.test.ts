@@ -1,20 +1,30 @@
 // One client cannot stop the others: while a greedy one does its worst, an honest one gets all its answers.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
+import { fullFaults } from '../../src/helpers/fault-count.js'
 import { greedyClients } from './greedy-clients.js'
 import { GreedyProcess } from './greedy-process.js'
 import { behaveWell } from './honest-client.js'
 import { Listener, type ListenerName, listenerNames, type ListenerPlace } from './listener.js'
+
+/** The short form needs no exact figures. BACKPACK_GREEDY_SECONDS says how long each greedy client is let loose. */
+const measuredMs = Number(process.env['BACKPACK_GREEDY_SECONDS'] ?? (fullFaults ? 5 : 0.15)) * 1_000
 
 let cluster: TestCluster
 let greedyProcess: GreedyProcess
 const aloneMs = new Map<ListenerName, number>()
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ redises: 1, replicators: 0, gateway: {} })
+  cluster = await TestCluster.start({
+    shardCount: 1,
+    coordinators: 1,
+    redises: 1,
+    replicators: 0,
+    gateway: {},
+  })
   greedyProcess = new GreedyProcess()
   for (const name of listenerNames) {
-    const { p99Ms } = await behaveWell(new Listener(placeOf(name)), 'alone')
+    const { p99Ms } = await behaveWell(new Listener(placeOf(name)), 'alone', measuredMs)
     aloneMs.set(name, p99Ms)
   }
 })
@@ -32,6 +42,7 @@ describe.each(greedyClients)('$name', (greedy) => {
       const { errors, p99Ms, medianMs } = await behaveWell(
         new Listener(place),
         greedy.name.replaceAll(' ', '-'),
+        measuredMs,
       )
       console.log(
         `${greedy.name}, ${name}: p99 ${p99Ms.toFixed()} ms, alone ${aloneMs.get(name)?.toFixed()} ms, median ${medianMs.toFixed(1)} ms`,

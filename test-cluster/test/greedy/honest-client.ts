@@ -1,8 +1,6 @@
 import type { Listener } from './listener.js'
 
 const photoBytes = 2_000
-/** `npm test` needs no exact figures. For those, BACKPACK_GREEDY_SECONDS says how long each greedy client is let loose. */
-const measuredMs = Number(process.env['BACKPACK_GREEDY_SECONDS'] ?? 0.5) * 1_000
 /** The first requests of a kind run code that is not compiled yet, and a client that has just begun brings all its connections. */
 const warmUpRounds = 10
 const requestsMin = 20
@@ -15,8 +13,8 @@ export interface Experience {
   readonly medianMs: number
 }
 
-/** Uploads small photos, reads them and deletes them, one after the other. Never rejects. */
-export async function behaveWell(listener: Listener, label: string): Promise<Experience> {
+/** Uploads small photos, reads them and deletes them, one after the other, for `measuredMs` after a warm-up. Never rejects. */
+export async function behaveWell(listener: Listener, label: string, measuredMs: number): Promise<Experience> {
   const errors: string[] = []
   let tookMs: number[] = []
   const timed = async <Result>(work: () => Promise<Result>): Promise<Result> => {

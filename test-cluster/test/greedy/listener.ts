@@ -21,6 +21,8 @@ interface Kind {
   readonly removal: (target: string) => HttpQuestion
   /** The longest answer that the daemon makes by itself. */
   readonly list: string
+  /** How many connections one client may have. */
+  readonly connectionsMax: number
 }
 
 const plainRemoval = (path: string): HttpQuestion => ({ method: 'DELETE', path })
@@ -31,12 +33,14 @@ const kinds: Readonly<Record<ListenerName, Kind>> = {
     photo: (name) => `/${name}`,
     removal: plainRemoval,
     list: '/-/digest?before=9999999999999',
+    connectionsMax: 4_096,
   },
   coordinator: {
     uploads: '/',
     photo: (name, { body }) => `/${(JSON.parse(body.toString()) as { shard_id: string }).shard_id}:${name}`,
     removal: plainRemoval,
     list: '/-/cluster',
+    connectionsMax: 1_024,
   },
   gateway: {
     uploads: '/nobucket_upload/',
@@ -50,6 +54,7 @@ const kinds: Readonly<Record<ListenerName, Kind>> = {
       }
     },
     list: '/stat/',
+    connectionsMax: 1_024,
   },
 }
 
@@ -59,6 +64,14 @@ export class Listener {
 
   constructor(place: ListenerPlace) {
     this.#place = place
+  }
+
+  get name(): ListenerName {
+    return this.#place.name
+  }
+
+  get connectionsMax(): number {
+    return kinds[this.#place.name].connectionsMax
   }
 
   get port(): number {
