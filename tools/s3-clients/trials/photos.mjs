@@ -1,5 +1,5 @@
 // What the trials share. They run in a folder that has the files of docs/works-with.md above it.
-import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3'
+import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3'
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -9,7 +9,8 @@ import { s3 } from '../s3.mjs'
 const jpegOf = (sizeBytes) => randomBytes(sizeBytes).fill('ffd8ffe0', 0, 4, 'hex')
 
 export const small = jpegOf(100_000)
-export const large = jpegOf(12_000_000)
+/** More than one part of 5 MiB. */
+export const large = jpegOf(8_000_000)
 
 export async function assertStored(Key, bytes) {
   const found = await s3.send(new GetObjectCommand({ Bucket: 'photos', Key }))
@@ -24,6 +25,12 @@ export async function assertAnswer(answer, status, bytes) {
 
 export async function assertEmpty() {
   assert.equal((await s3.send(new ListObjectsV2Command({ Bucket: 'photos' }))).KeyCount, 0)
+}
+
+export async function emptyBucket() {
+  const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: 'photos' }))
+  for (const { Key } of Contents) await s3.send(new DeleteObjectCommand({ Bucket: 'photos', Key }))
+  await assertEmpty()
 }
 
 /** Calls `work` with the address of a server that has this handler. */

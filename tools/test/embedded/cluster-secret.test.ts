@@ -10,9 +10,7 @@ import { expect, onTestFinished, test } from 'vitest'
 const bin = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'bin', 'embedded.cjs')
 const limitMs = 120_000
 
-test('with a secret uploads are copied, and the stores refuse everybody else', {
-  timeout: limitMs,
-}, async () => {
+test('with a secret uploads are copied, and the stores refuse everybody else', async () => {
   const directory = temporaryDirectory()
   const secretFile = join(directory, 'secret')
   writeFileSync(secretFile, 'correct horse battery staple\n')
@@ -38,9 +36,7 @@ test('with a secret uploads are copied, and the stores refuse everybody else', {
   expect((await fetch(`${url}1:hi.txt`, { method: 'DELETE' })).status).toBe(204)
 })
 
-test('for everybody on the network it says how to try it from this machine', {
-  timeout: limitMs,
-}, async () => {
+test('for everybody on the network it says how to try it from this machine', async () => {
   const directory = temporaryDirectory()
   const options = ['--port', '0', '--store-port', '0', '--host', '0.0.0.0']
   const server = new ServerProcess(process.execPath, [bin, directory, ...options])

@@ -1,20 +1,25 @@
 // The cluster of `npm start` as a process: killed, started again, stopped by Ctrl-C, and started twice.
 import { openTree, resizeShard } from '@backpack/cluster-model'
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { commonTemporaryDirectory, temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 
 const bin = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'bin', 'embedded.cjs')
 const limitMs = 120_000
 const uploads = 30
 
-function start(directory: string, ...args: string[]): ServerProcess {
+function launch(directory: string, ...args: string[]): ServerProcess {
   const ports = ['--port', '0', '--store-port', '0']
-  const server = new ServerProcess(process.execPath, [bin, directory, ...ports, ...args])
+  return new ServerProcess(process.execPath, [bin, directory, ...ports, ...args])
+}
+
+/** Runs until the test ends. */
+function start(directory: string, ...args: string[]): ServerProcess {
+  const server = launch(directory, ...args)
   onTestFinished(() => server.stop())
   return server
 }
@@ -27,51 +32,65 @@ async function urlsOf(server: ServerProcess): Promise<{ url: string; storeUrls: 
   return { url, storeUrls: stores.split(' ') }
 }
 
-test('an upload is read back through the coordinator and is on both stores', {
-  timeout: limitMs,
-}, async () => {
-  const { url, storeUrls } = await urlsOf(start(temporaryDirectory()))
-  const put = await fetch(`${url}hi.txt`, { method: 'PUT', body: 'hello' })
-  expect([put.status, await put.json()]).toEqual([200, { shard_id: '1' }])
-  expect(await (await fetch(`${url}1:hi.txt`)).text()).toBe('hello')
-  for (const store of storeUrls) {
-    await until(async () => (await fetch(`${store}hi.txt`)).status === 200, `${store} has it`)
-  }
-  const etags = await Promise.all(
-    storeUrls.map(async (store) => (await fetch(`${store}hi.txt`)).headers.get('etag')),
-  )
-  expect(new Set([...etags, put.headers.get('etag')]).size).toBe(1)
+describe('while it runs', () => {
+  const directory = commonTemporaryDirectory()
+  let server: ServerProcess
+
+  beforeAll(() => {
+    server = launch(directory)
+    return () => server.stop()
+  })
+
+  test('an upload is read back through the coordinator and is on both stores', async () => {
+    const { url, storeUrls } = await urlsOf(server)
+    const put = await fetch(`${url}hi.txt`, { method: 'PUT', body: 'hello' })
+    expect([put.status, await put.json()]).toEqual([200, { shard_id: '1' }])
+    expect(await (await fetch(`${url}1:hi.txt`)).text()).toBe('hello')
+    for (const store of storeUrls) {
+      await until(async () => (await fetch(`${store}hi.txt`)).status === 200, `${store} has it`)
+    }
+    const etags = await Promise.all(
+      storeUrls.map(async (store) => (await fetch(`${store}hi.txt`)).headers.get('etag')),
+    )
+    expect(new Set([...etags, put.headers.get('etag')]).size).toBe(1)
+  })
+
+  test('the address of a size that the console names gives one', async () => {
+    const [, photo = '', size = ''] = await server.printed(
+      /curl -T cat\.jpg (\S+).*In any size: (\S+)\n/s,
+      limitMs,
+    )
+    await fetch(photo, {
+      method: 'PUT',
+      body: '<svg xmlns="http://www.w3.org/2000/svg" width="800" height="200"/>',
+    })
+    const png = Buffer.from(await (await fetch(`${size}&fm=png`)).arrayBuffer())
+    expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([400, 100])
+  })
+
+  test('a second process on the same directory is refused with the pid of the first', async () => {
+    const { url } = await urlsOf(server)
+    const second = start(directory)
+    await second.ended()
+    expect(second.exitCode).toBe(1)
+    expect(second.output).toContain(String(server.pid))
+    expect((await fetch(`${url}-/live`)).status).toBe(200)
+  })
 })
 
-test('the bucket that the console names takes a photo, and has it after the next start', {
-  timeout: limitMs,
-}, async () => {
+test('the bucket that the console names takes a photo, and has it after Ctrl-C and the next start', async () => {
   const directory = temporaryDirectory()
   const addressIn = async (server: ServerProcess) =>
     (await server.printed(/curl -T cat\.jpg (\S+\/photos\/cat\.jpg)/, limitMs))[1]!
   const first = start(directory)
   expect((await fetch(await addressIn(first), { method: 'PUT', body: 'meow' })).status).toBe(200)
-  await first.stop()
+  first.kill('SIGINT')
+  await first.ended()
+  expect(first.exitCode).toBe(0)
   expect(await (await fetch(await addressIn(start(directory)))).text()).toBe('meow')
 })
 
-test('the address of a size that the console names gives one', { timeout: limitMs }, async () => {
-  const server = start(temporaryDirectory())
-  const [, photo = '', size = ''] = await server.printed(
-    /curl -T cat\.jpg (\S+).*In any size: (\S+)\n/s,
-    limitMs,
-  )
-  await fetch(photo, {
-    method: 'PUT',
-    body: '<svg xmlns="http://www.w3.org/2000/svg" width="800" height="200"/>',
-  })
-  const png = Buffer.from(await (await fetch(`${size}&fm=png`)).arrayBuffer())
-  expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([400, 100])
-})
-
-test('the console names the page, problems as they arise, and when they are over', {
-  timeout: limitMs,
-}, async () => {
+test('the console names the page, problems as they arise, and when they are over', async () => {
   const directory = temporaryDirectory()
   const server = start(directory, '--capacity', '100kb')
   const { url } = await urlsOf(server)
@@ -83,12 +102,10 @@ test('the console names the page, problems as they arise, and when they are over
   onTestFinished(() => tree.close())
   await resizeShard(tree, { id: '1', capacityBytes: 2 ** 30 })
   await server.printed(/Over: The shards that take uploads/, limitMs)
-  expect(server.output.match(/Problem: /g)).toHaveLength(1)
+  expect(server.output.match(/Problem: The shards that take uploads/g)).toHaveLength(1)
 })
 
-test('what was acknowledged and queued before a SIGKILL is on both stores after the next start', {
-  timeout: limitMs,
-}, async () => {
+test('what was acknowledged and queued before a SIGKILL is on both stores after the next start', async () => {
   const directory = temporaryDirectory()
   const first = start(directory)
   const { url } = await urlsOf(first)
@@ -115,30 +132,7 @@ test('what was acknowledged and queued before a SIGKILL is on both stores after 
   }
 })
 
-test('Ctrl-C ends it and the directory can be served again', { timeout: limitMs }, async () => {
-  const directory = temporaryDirectory()
-  const first = start(directory)
-  await urlsOf(first)
-  first.kill('SIGINT')
-  await first.ended()
-  expect(first.exitCode).toBe(0)
-  await urlsOf(start(directory))
-})
-
-test('a second process on the same directory is refused with the pid of the first', {
-  timeout: limitMs,
-}, async () => {
-  const directory = temporaryDirectory()
-  const first = start(directory)
-  const { url } = await urlsOf(first)
-  const second = start(directory)
-  await second.ended()
-  expect(second.exitCode).toBe(1)
-  expect(second.output).toContain(String(first.pid))
-  expect((await fetch(`${url}-/live`)).status).toBe(200)
-})
-
-test('a directory that holds one single store is refused with what to do', { timeout: limitMs }, async () => {
+test('a directory that holds one single store is refused with what to do', async () => {
   const directory = temporaryDirectory()
   mkdirSync(join(directory, 'volumes'))
   writeFileSync(join(directory, 'store.json'), '{}')

@@ -8,9 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 const bin = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'bin', 'embedded.cjs')
 const limitMs = 120_000
 
-test('only its own user can read the data of `npm start`, also if everybody could', {
-  timeout: limitMs,
-}, async () => {
+test('only its own user can read the data of `npm start`, also if everybody could', async () => {
   const directory = join(temporaryDirectory(), 'data')
   for (const name of ['before', 'after']) {
     const server = new ServerProcess(process.execPath, [bin, directory, '--port', '0', '--store-port', '0'])

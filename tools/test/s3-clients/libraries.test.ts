@@ -9,13 +9,14 @@ import { Reader } from './reader.js'
 
 const node = `'${process.execPath}'`
 
-test.each(['client-s3', 'lib-storage', 'multer-s3', 'strapi', 'payload', 'tus'])(
-  '%s works',
-  async (trial) => {
-    const reader = await Reader.start()
-    await reader.type(`${node} trials/${trial}.mjs`)
-  },
-)
+const trials = ['client-s3', 'lib-storage', 'multer-s3', 'strapi', 'payload', 'tus']
+
+// One process for all, because loading the AWS SDK takes longer than a trial.
+test(`these libraries work: ${trials.join(', ')}`, async () => {
+  const reader = await Reader.start()
+  const printed = await reader.type(`${node} trials/run.mjs ${trials.join(' ')}`)
+  expect(printed.match(/(?<=^passed: ).*/gm)).toEqual(trials)
+})
 
 test('Chromium uploads to a presigned link, once its origin is allowed', async () => {
   const reader = await Reader.start()
