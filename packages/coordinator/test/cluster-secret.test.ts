@@ -6,17 +6,20 @@ import { describe, expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 import { falseNode } from './helpers/false-node.js'
+import { sharedFixture } from './helpers/shared-fixture.js'
 
 const clusterSecret = 'the secret of this cluster'
 const asking: ClusterPlan = { daemonOptions: { clusterSecret, refuseUnsignedReads: true } }
+const signingCluster = sharedFixture(() => smallCluster({ ...asking, options: { clusterSecret, copies: 2 } }))
+
 const bodies = [
   { size: 'a small body', bytes: Buffer.from('meow') },
-  { size: 'a body in a file', bytes: patternBytes(3_000_000) },
+  { size: 'a body in a file', bytes: patternBytes(1_100_000) },
 ]
 
 describe.each(bodies)('with the secret $size', ({ bytes }) => {
   test('is uploaded, copied at once, read and deleted', async () => {
-    const { port, nodes, queue } = await smallCluster({ ...asking, options: { clusterSecret, copies: 2 } })
+    const { port, nodes, queue } = await signingCluster()
     const put = await send(port, 'PUT', '/pets/cat%20%C3%BC?x', {
       body: bytes,
       headers: { 'Content-Type': 'image/gif' },
@@ -32,10 +35,7 @@ describe.each(bodies)('with the secret $size', ({ bytes }) => {
   })
 
   test('in chunks, and of a program, is uploaded, too', async () => {
-    const { coordinator, port, nodes } = await smallCluster({
-      ...asking,
-      options: { clusterSecret, copies: 2 },
-    })
+    const { coordinator, port, nodes } = await signingCluster()
     const chunked = await fetch(`http://127.0.0.1:${port}/chunked`, {
       method: 'PUT',
       body: Readable.toWeb(Readable.from([bytes])),

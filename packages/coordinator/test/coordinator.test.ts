@@ -8,6 +8,9 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { Coordinator } from '../src/coordinator.js'
+import { sharedFixture } from './helpers/shared-fixture.js'
+
+const emptyCluster = sharedFixture(() => smallCluster())
 
 const name = 'cats/tom ?.jpg'
 
@@ -42,7 +45,7 @@ describe('a blob', () => {
   })
 
   test('that was never there is undefined, and missing to a delete', async () => {
-    const { coordinator } = await smallCluster()
+    const { coordinator } = await emptyCluster()
     expect(await coordinator.get('1', name)).toBeUndefined()
     expect(await coordinator.head('9', name)).toBeUndefined()
     expect(await coordinator.delete('1', name)).toEqual({ outcome: 'missing' })
@@ -51,7 +54,7 @@ describe('a blob', () => {
   test('is taken from a stream, which may be large', async () => {
     const { coordinator, spoolDirectory } = await smallCluster()
     const path = join(temporaryDirectory(), 'film.mp4')
-    const bytes = patternBytes(9_000_000)
+    const bytes = patternBytes(2_000_000)
     writeFileSync(path, bytes)
     const { shardId } = await coordinator.put('film.mp4', createReadStream(path), { copies: 2 })
     const got = await coordinator.get(shardId, 'film.mp4')
@@ -65,7 +68,7 @@ describe('a blob', () => {
     ['a\n', 'NAME_INVALID'],
     ['ä'.repeat(513), 'NAME_TOO_LONG'],
   ])('named %j is refused with %s', async (bad, code) => {
-    const { coordinator, queue } = await smallCluster()
+    const { coordinator, queue } = await emptyCluster()
     for (const work of [
       () => coordinator.put(bad, Buffer.from('x')),
       () => coordinator.get('1', bad),

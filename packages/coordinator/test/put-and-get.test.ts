@@ -4,6 +4,9 @@ import { readdirSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
+import { sharedFixture } from './helpers/shared-fixture.js'
+
+const sharedCluster = sharedFixture(() => smallCluster())
 
 const oddNames = [
   'plain.jpg',
@@ -31,7 +34,7 @@ const oddNames = [
 
 describe('names', () => {
   test('odd ones come back byte for byte, through the coordinator and at every node', async () => {
-    const { port, node, queue } = await smallCluster()
+    const { port, node, queue } = await sharedCluster()
     for (const name of oddNames) {
       const body = Buffer.from(`bytes of ${name}`)
       const target = encodeURIComponent(name)
@@ -48,7 +51,7 @@ describe('names', () => {
   })
 
   test('are the raw target, decoded once: query, slashes and plus signs are part of them', async () => {
-    const { port } = await smallCluster()
+    const { port } = await sharedCluster()
     for (const [written, read] of [
       ['/a?b=c', '/1:a%3Fb%3Dc'],
       ['//a//', '/1:%2Fa%2F/'],
@@ -67,7 +70,7 @@ describe('names', () => {
     ['/LONG', 414, 'NAME_TOO_LONG'],
     ['/%2D/x', 400, 'NAME_RESERVED'],
   ])('%s is refused with %i', async (target, status, code) => {
-    const { port } = await smallCluster()
+    const { port } = await sharedCluster()
     const answer = await send(port, 'PUT', target.replace('LONG', 'x'.repeat(1025)), { body: 'x' })
     expect(answer.status).toBe(status)
     expect(jsonOf(answer)).toMatchObject({ code, error: expect.any(String) as string })
@@ -75,7 +78,7 @@ describe('names', () => {
 })
 
 test('the answer to an upload is that of 2013, with shard, version, ETag and copies in its headers', async () => {
-  const { port, node } = await smallCluster()
+  const { port, node } = await sharedCluster()
   const answer = await send(port, 'PUT', '/cat.jpg', {
     body: 'meow',
     headers: { 'Content-Type': 'image/jpeg' },
@@ -124,8 +127,8 @@ test('an overwrite by X-Backpack-Shard is newer, and goes to the same node if th
 
 describe('a large body', () => {
   test('goes through a spool file and leaves none', async () => {
-    const { port, spoolDirectory } = await smallCluster()
-    const body = patternBytes(20 * 1024 * 1024)
+    const { port, spoolDirectory } = await smallCluster({ limits: { quickBodyBytesMax: 2 * 1024 * 1024 } })
+    const body = patternBytes(3 * 1024 * 1024)
     const put = await send(port, 'PUT', '/large', { body })
     expect(put.status).toBe(200)
     const got = await send(port, 'GET', '/1:large')
@@ -134,7 +137,7 @@ describe('a large body', () => {
   })
 
   test('in chunks is stored with its length', async () => {
-    const { port } = await smallCluster()
+    const { port } = await sharedCluster()
     const body = patternBytes(3 * 1024 * 1024)
     const answer = await fetch(`http://127.0.0.1:${port}/chunked`, {
       method: 'PUT',
@@ -153,7 +156,7 @@ describe('a large body', () => {
 
 describe('reads', () => {
   test('pass ranges and conditions on, and the node’s answers back', async () => {
-    const { port } = await smallCluster()
+    const { port } = await sharedCluster()
     const { headers } = await send(port, 'PUT', '/cat.txt', { body: '0123456789' })
     const etag = headers.etag!
     const get = (conditions: Record<string, string>) =>
@@ -175,7 +178,7 @@ describe('reads', () => {
   })
 
   test('have the headers of the node, HEAD too', async () => {
-    const { port } = await smallCluster()
+    const { port } = await sharedCluster()
     await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
     const expected = {
       'content-type': 'image/jpeg',
@@ -198,7 +201,7 @@ describe('reads', () => {
     ['/1:', 400, 'NAME_INVALID'],
     ['/1:%FF', 400, 'NAME_INVALID'],
   ])('of %s are answered with %i', async (target, status, code) => {
-    const { port } = await smallCluster()
+    const { port } = await sharedCluster()
     const answer = await send(port, 'GET', target)
     expect(answer.status).toBe(status)
     expect(jsonOf(answer)).toMatchObject({ code })
@@ -217,7 +220,7 @@ test.each([
   ['DELETE', '/1:cat.jpg', { headers: { 'If-Match': '"x"' } }, 400, 'CONDITION_REFUSED'],
   ['GET', '/-/nothing', {}, 404, 'NOT_FOUND'],
 ])('%s %s %o is answered with %i', async (method, target, options, status, code) => {
-  const { port, queue } = await smallCluster()
+  const { port, queue } = await sharedCluster()
   const answer = await send(port, method, target, options)
   expect(answer.status).toBe(status)
   expect(jsonOf(answer)).toMatchObject({ code })

@@ -1,3 +1,4 @@
+import { faultCount } from '@backpack/test-cluster/fault-count'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { bucketCluster, listAll } from './bucket-cluster.js'
@@ -39,7 +40,7 @@ test('prefixes, delimiters and pages are those of a simple model, for any names'
       ),
     })
   })
-  await fc.assert(property, { numRuns: 60, endOnFailure: true })
+  await fc.assert(property, { numRuns: faultCount('listings', { short: 20, full: 200 }), endOnFailure: true })
 })
 
 test('under load a listing has every acknowledged photo once, also one that moves, and no deleted one', async () => {
@@ -47,9 +48,10 @@ test('under load a listing has every acknowledged photo once, also one that move
   const reader = await another()
   const [kept, deleted] = [new Set<string>(), new Set<string>()]
   await reader.list()
+  const writes = faultCount('writes per writer', { short: 21, full: 60 })
   let isOver = false
   const write = async (writer: number) => {
-    for (let number = 0; number < 60; number++) {
+    for (let number = 0; number < writes; number++) {
       const name = `${number % 7}/${writer}-${number}`
       await photos.put(name, Buffer.from(name))
       if (number % 3 > 0) kept.add(name)
@@ -68,7 +70,7 @@ test('under load a listing has every acknowledged photo once, also one that move
     for (let isLast = false; !isLast; ) {
       isLast = isOver
       const [wanted, gone] = [[...kept], new Set(deleted)]
-      const { names } = await listAll(reader, { limit: 70 })
+      const { names } = await listAll(reader, { limit: writes })
       expect(names).toEqual([...new Set(names)].sort())
       expect(wanted.filter((name) => !names.includes(name))).toEqual([])
       expect(names.filter((name) => gone.has(name))).toEqual([])
@@ -78,7 +80,7 @@ test('under load a listing has every acknowledged photo once, also one that move
     isOver = true
   })
   await Promise.all([writing, move(), list(), list()])
-  expect([kept.size, deleted.size]).toEqual([240, 120])
+  expect([kept.size, deleted.size]).toEqual([4 * writes, 2 * writes])
 })
 
 test('a store without an index of names is named as the cause', async () => {

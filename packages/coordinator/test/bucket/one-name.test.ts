@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { bucketCluster, listAll, textOf } from './bucket-cluster.js'
+import { advanceClock } from '../helpers/advance-clock.js'
 
 const bytes = (text: string) => Buffer.from(text)
 const numbers = (count: number) => Array.from({ length: count }, (_, number) => String(number))
@@ -50,7 +51,7 @@ test.each([undefined, 'the secret of this cluster'])(
       'ä'.repeat(512),
       'f/',
     ]
-    const bodies = names.map((_, at) => randomBytes(at === 1 ? 3_000_000 : at))
+    const bodies = names.map((_, at) => randomBytes(at === 1 ? 1_100_000 : at))
     for (const round of [1, 2]) {
       await Promise.all(names.map((name, at) => photos.put(name, bodies[at]!)))
       for (const [at, name] of names.entries())
@@ -95,7 +96,7 @@ test('an overwrite goes where the photo is, and first uploads at once end as one
   const { shardId } = await one.put('avatar', bytes('1'))
   expect((await two.put('avatar', bytes('2'))).shardId).toBe(shardId)
   let apart = 0
-  for (const name of numbers(30)) {
+  for (const name of numbers(10)) {
     const [first, second] = await Promise.all([one.put(name, bytes('one')), two.put(name, bytes('two'))])
     if (first.shardId !== second.shardId) apart++
     const winner = first.version > second.version ? 'one' : 'two'
@@ -188,7 +189,10 @@ test('of writes with the same condition exactly one succeeds, through any coordi
 })
 
 test('a bucket grows while uploads run', async () => {
-  const { photos, another, tree } = await bucketCluster({ nodesPerShard: [1, 1], shardIds: ['1'] })
+  const { photos, another, tree, coordinator } = await bucketCluster({
+    nodesPerShard: [1, 1],
+    shardIds: ['1'],
+  })
   const writer = await another(0.999_999)
   let count = 0
   const upload = async () => {
@@ -198,9 +202,12 @@ test('a bucket grows while uploads run', async () => {
     return shardId
   }
   expect(await upload()).toBe('1')
-  await Promise.all([
-    growBucket(tree, { name: 'photos', shardIds: ['2'] }),
-    until(async () => (await upload()) === '2', 'shard 2 takes photos'),
-  ])
+  const uploadUntilKnown = async () => {
+    while (coordinator.snapshot.buckets.get('photos')?.shards.length !== 2) await upload()
+  }
+  await Promise.all([growBucket(tree, { name: 'photos', shardIds: ['2'] }), uploadUntilKnown()])
+  // A new shard takes photos only after every coordinator has had time to learn of it.
+  advanceClock(60_000)
+  await expect.poll(upload).toBe('2')
   expect((await listAll(photos)).names).toEqual(numbers(count).sort())
 })

@@ -3,6 +3,10 @@ import { until } from '@backpack/test-cluster/until'
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { bucketCluster, storedParts, textOf, uploadOf } from './bucket-cluster.js'
+import { advanceClock } from '../helpers/advance-clock.js'
+import { coordinatorLimits } from '../../src/limits.js'
+
+const uploadExpiryMs = coordinatorLimits.partUploadMs + 60_000
 
 test('parts in any shards are one photo, whose bytes are stored once', async () => {
   const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits: { sameShardBytesMax: 0 } })
@@ -96,7 +100,7 @@ test('parts go when they were left out, or their photo or upload has gone', asyn
 })
 
 test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', async () => {
-  const limits = { partsGraceMs: 100, partUploadMs: 5_000, partsSweepEveryMs: 100 }
+  const limits = { partsGraceMs: 100, partsSweepEveryMs: 100 }
   const cluster = await bucketCluster({ nodesPerShard: [1], limits })
   const { photos, nodes } = cluster
   await photos.list()
@@ -107,6 +111,7 @@ test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', 
     await photos.uploads.complete(upload, parts)
   }
   await uploadOf(photos, 'kept', ['abandoned'])
+  advanceClock(uploadExpiryMs)
   await until(
     async () => (await storedParts(cluster)) === 'aged kept list list unnoticed',
     'the upload is gone',
@@ -117,13 +122,16 @@ test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', 
 })
 
 test('the sweep leaves the parts of a replaced photo to those who still read it', async () => {
-  const limits = { partsGraceMs: 1_000, partUploadMs: 5_000, partsSweepEveryMs: 100 }
+  const limits = { partsGraceMs: 1_000, partsSweepEveryMs: 100 }
   const cluster = await bucketCluster({ nodesPerShard: [1], limits })
   const { photos } = cluster
   await photos.list()
-  const { upload, parts } = await uploadOf(photos, 'a', ['old'])
-  await photos.uploads.complete(upload, parts)
+  const { upload, parts } = await uploadOf(photos, 'a', ['old', 'unused'])
+  await photos.uploads.complete(upload, parts.slice(0, 1))
+  // The completion schedules a removal of its own, which must be over before the photo is replaced.
+  await expect.poll(() => storedParts(cluster)).toBe('list old')
   await uploadOf(photos, 'b', ['abandoned'])
+  advanceClock(uploadExpiryMs)
   await until(async () => (await storedParts(cluster)) === 'list old', 'the sweep has come so far')
   const { version } = await photos.put('a', Buffer.from('new'))
   await until(async () => (await storedParts(cluster)) === '', 'the parts are gone')

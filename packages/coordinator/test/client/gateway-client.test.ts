@@ -7,6 +7,7 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { GatewayClient, type GatewayClientOptions, signLink } from '../../src/client.js'
 import { aclLine, smallGateway, tokenOf } from '../gateway/small-gateway.js'
 import { deadAddress } from '../helpers/false-node.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const keys = ['cat.jpg', 'holidays/2026/a b.jpg', 'caf\u00e9 \u{1f408}?x=1&y=%2F#z+*~()', '100%25']
 
@@ -16,12 +17,12 @@ function clientOf(options: GatewayClientOptions): GatewayClient {
   return client
 }
 
-async function closedGateway() {
+const closedGateway = sharedFixture(async () => {
   const acl = [aclLine('wendy', 'write'), aclLine('rita')]
   const gateway = await smallGateway({ nodesPerShard: [2, 1], acls: { 1: acl, 2: acl } })
   const as = (user: string) => clientOf({ url: gateway.gatewayUrl, user, token: tokenOf(user) })
   return { gateway, wendy: as('wendy'), rita: as('rita'), as }
-}
+})
 
 /** The status with which a gateway refused it. */
 async function refusedWith(work: Promise<unknown>): Promise<unknown> {
@@ -38,7 +39,8 @@ describe('a blob', () => {
     const bytes = patternBytes(100_000)
     const uploaded = await wendy.upload(key, bytes, { bucket: '1', contentType: 'image/jpeg' })
     expect(uploaded).toMatchObject({ bucket: '1', key })
-    expect([await gateway.node('11').read(key), await gateway.node('12').read(key)]).toContainEqual(bytes)
+    const copies = [await gateway.node('11').read(key), await gateway.node('12').read(key)]
+    expect(copies.some((copy) => copy?.equals(bytes))).toBe(true)
     const whole = await rita.get('1', key)
     expect([whole?.status, whole?.headers['content-type'], whole?.headers.etag]).toEqual([
       200,
@@ -56,7 +58,7 @@ describe('a blob', () => {
 
   test('as a stream goes to a bucket that the gateway chooses, small and large', async () => {
     const { wendy } = await closedGateway()
-    for (const sizeBytes of [1, 3_000_000]) {
+    for (const sizeBytes of [1, 1_100_000]) {
       const bytes = patternBytes(sizeBytes)
       const half = Math.floor(sizeBytes / 2)
       const body = Readable.from([bytes.subarray(0, half), bytes.subarray(half)])
@@ -95,13 +97,14 @@ describe('links', () => {
 
   test.each(['PUT', 'POST'] as const)('for an upload by %s let a browser bring a blob', async (method) => {
     const { gateway, wendy } = await closedGateway()
-    const link = wendy.sign({ method, bucket: '2', key: 'from a browser', validSeconds: 60 })
+    const key = `${method} from a browser`
+    const link = wendy.sign({ method, bucket: '2', key, validSeconds: 60 })
     const other = method === 'PUT' ? 'POST' : 'PUT'
     expect((await fetch(link, { method: other, body: 'meow' })).status).toBe(403)
     expect((await fetch(link.replace('browser', 'brewer'), { method, body: 'meow' })).status).toBe(403)
-    expect(await gateway.node('21').read('from a browser')).toBeUndefined()
+    expect(await gateway.node('21').read(key)).toBeUndefined()
     const answer = await fetch(link, { method, body: 'meow' })
-    expect([answer.status, await answer.json()]).toMatchObject([200, { bucket: '2', key: 'from a browser' }])
+    expect([answer.status, await answer.json()]).toMatchObject([200, { bucket: '2', key }])
     const chosen = wendy.sign({ method, key: 'anywhere', validSeconds: 60 })
     expect((await fetch(chosen, { method, body: 'meow' })).status).toBe(200)
   })
@@ -149,7 +152,7 @@ test('what the gateway refuses is an error with its status, and changes nothing'
 
 test('a large upload that is refused is an error with its status, not a broken connection', async () => {
   const { rita } = await closedGateway()
-  expect(await refusedWith(rita.upload('b', patternBytes(20_000_000), { bucket: '1' }))).toBe(403)
+  expect(await refusedWith(rita.upload('b', Buffer.alloc(20_000_000), { bucket: '1' }))).toBe(403)
 })
 
 test('a gateway that is away is an error of its own', async () => {

@@ -19,6 +19,7 @@ import {
   smallGateway,
   tokenOf,
 } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 // Columns: no signature at all; a malformed one; a user who is not listed; a wrong token; the right token of a user
 // without the flag; a user who needs no signature and has no other flag; right; right but expired; and what was signed
@@ -114,6 +115,8 @@ async function closedGateway(): Promise<{ gateway: SmallGateway; log: LogText }>
   return { gateway, log }
 }
 
+const sharedGateway = sharedFixture(() => closedGateway())
+
 /** The names of the columns' users: who may do it, and who lacks the flag. */
 function peopleOf({ effect, admin = false }: AccessRoute) {
   if (admin) return { right: 'root', without: 'wendy', unsigned: 'anna' }
@@ -201,9 +204,8 @@ async function deviations(gateway: SmallGateway, line: Line): Promise<string[]> 
 
 test('every route answers each signature as the table says; what it refuses changes nothing and tells nothing', async () => {
   const { gateway, log } = await closedGateway()
-  const found: string[] = []
-  for (const line of lines) found.push(...(await deviations(gateway, line)))
-  expect(found).toEqual([])
+  const found = await Promise.all(lines.map((line) => deviations(gateway, line)))
+  expect(found.flat()).toEqual([])
 
   // Nothing that anybody can read shows a token, or a signature that could be used again.
   const link = linkOf({ user: 'wendy', method: 'GET', path: '/get/1/not there' })
@@ -229,7 +231,7 @@ test('every route answers each signature as the table says; what it refuses chan
 })
 
 test('a route without lines in the table does not exist', async () => {
-  const { gateway } = await closedGateway()
+  const { gateway } = await sharedGateway()
   // A line that refuses everybody is of a route that does not exist.
   const ofRoutes = lines.filter(({ text }) => / [23]\d\d/.test(text))
   const listed = new Set(
@@ -243,7 +245,7 @@ test('a route without lines in the table does not exist', async () => {
 })
 
 test('a link is no way in on the listener of 2013: it belongs to the name', async () => {
-  const { gateway } = await closedGateway()
+  const { gateway } = await sharedGateway()
   await gateway.node('11').store.put('cat', Buffer.from('meow'))
   const link = linkOf({ user: 'rita', method: 'GET', path: '/1:cat' })
   expect((await send(gateway.port, 'GET', link)).status).toBe(403)

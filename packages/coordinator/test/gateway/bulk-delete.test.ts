@@ -4,6 +4,9 @@ import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { namesIn } from './names-in.js'
 import { type SmallGateway, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const emptyGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
 describe('deleting many', () => {
   function bulkDelete({ gatewayPort }: SmallGateway, body: Buffer | string, target = '/bulk_delete/1') {
@@ -55,7 +58,7 @@ describe('deleting many', () => {
   })
 
   test('takes names that objects have already', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await emptyGateway()
     const keys = '["__proto__","constructor","toString"]'
     const failed = JSON.parse((await bulkDelete(gateway, `{"keys":${keys}}`)).body.toString()) as object
     expect(Object.keys(failed).sort()).toEqual(['__proto__', 'constructor', 'toString'])
@@ -70,12 +73,12 @@ describe('deleting many', () => {
     ['numbers', '{"keys":[1]}'],
     ['more than 10,000', JSON.stringify({ keys: Array.from({ length: 10_001 }, String) })],
   ])('refuses %s', async (_, body) => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await emptyGateway()
     expect((await bulkDelete(gateway, body)).status).toBe(400)
   })
 
   test('refuses an address with anything behind the bucket, and a bucket that is not there', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await emptyGateway()
     for (const target of ['/bulk_delete', '/bulk_delete/', '/bulk_delete/1/a', '/bulk_delete/9']) {
       expect((await bulkDelete(gateway, '{"keys":["a"]}', target)).status).toBe(400)
     }

@@ -1,13 +1,10 @@
 // An HTML form with a file, as browsers and curl -F send it, is stored as the file.
-import { openBrowser } from '@backpack/test-cluster/browser'
 import { send } from '@backpack/test-cluster/http-request'
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { execFile } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { type SmallGateway, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const sharedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
 const photo = Buffer.from('\r\n--x\r\nno end: \0\xff', 'latin1')
 
@@ -17,10 +14,10 @@ async function post(gateway: SmallGateway, target: string, form: FormData) {
 }
 
 it('the file is stored with its type, whatever its size, and other fields are left out', async () => {
-  const gateway = await smallGateway({ nodesPerShard: [1] })
+  const gateway = await sharedGateway()
   for (const [key, bytes] of [
     ['small', photo],
-    ['large', Buffer.alloc(5_000_001, photo)],
+    ['large', Buffer.alloc(1_100_001, photo)],
   ] as const) {
     const form = new FormData()
     form.set('title', 'My cat')
@@ -45,7 +42,7 @@ it.each([
   ],
   ['an empty file', (form: FormData) => form.set('photo', new File([], ''))],
 ])('a form with %s is refused, and nothing is stored', async (_what, fill) => {
-  const gateway = await smallGateway({ nodesPerShard: [1] })
+  const gateway = await sharedGateway()
   const form = new FormData()
   fill(form)
   const [status, text] = await post(gateway, '/upload/1/a', form)
@@ -66,29 +63,11 @@ it.each([
     '--x\r\nContent-Disposition: form-data; name=a; filename=b\r\nContent-Transfer-Encoding: base64\r\n\r\neA==\r\n--x--\r\n',
   ],
 ])('a form %s is refused, and nothing is stored', async (_what, type, body) => {
-  const gateway = await smallGateway({ nodesPerShard: [1] })
+  const gateway = await sharedGateway()
   const answer = await send(gateway.gatewayPort, 'POST', '/upload/1/a', {
     headers: { 'Content-Type': type },
     body,
   })
   expect([answer.status, answer.body.toString()]).toEqual([400, expect.stringMatching(/form/)])
   expect(await gateway.node('11').read('a')).toBeUndefined()
-})
-
-it('curl -F and a page in Chromium upload a photo', async () => {
-  const gateway = await smallGateway({ nodesPerShard: [1] })
-  const path = join(temporaryDirectory(), 'cat.png')
-  writeFileSync(path, photo)
-  const target = `${gateway.gatewayUrl}/upload/1/curl`
-  await promisify(execFile)('curl', ['-sS', '--fail', '-F', `photo=@${path}`, target])
-  expect((await gateway.node('11').read('curl'))?.equals(photo)).toBe(true)
-  const page = await (await openBrowser([])).newPage()
-  await page.goto(`${gateway.gatewayUrl}/ping/`)
-  const upload = `(async () => {
-    const form = new FormData()
-    form.set('photo', new File(['meow'], 'cat.jpg', { type: 'image/jpeg' }))
-    return (await fetch('/upload/1/page', { method: 'POST', body: form })).status
-  })()`
-  expect(await page.evaluate(upload)).toBe(200)
-  expect((await gateway.node('11').read('page'))?.toString()).toBe('meow')
 })

@@ -52,6 +52,19 @@ async function read(
   return send(gateway.gatewayPort, 'GET', path, { headers })
 }
 
+/** Requests `several` ranges of `old`. The response must end after the first part, with nothing of the second. */
+async function expectOnlyFirstPart(address: string): Promise<void> {
+  const { gatewayPort } = await smallGateway({ nodesPerShard: [1], otherNodes: { 11: address } })
+  const connection = await RawConnection.open(gatewayPort)
+  connection.write(`GET /get/1/a.jpg HTTP/1.1\r\nHost: x\r\nRange: ${several.Range}\r\n\r\n`)
+  const received = (await connection.ended()).toString('latin1')
+  expect(received).toMatch(/^HTTP\/1\.1 206 /)
+  expect(received).toContain(old.etag)
+  const [, rest] = received.split(`bytes 0-9/100000\r\n\r\n${old.data.toString('latin1', 0, 10)}`)
+  // At most the header of the second part follows.
+  expect(rest).toMatch(/^(\r\n--\w+\r\n.+\r\n.+ 50000-89999\/100000\r\n\r\n)?$/)
+}
+
 function cutAfter(version: Version, sentBytes: number): RequestListener {
   return (request, response) => {
     const [, first = '0', last = '99999'] = /^bytes=(\d+)-(\d+)$/.exec(request.headers.range ?? '') ?? []
@@ -85,7 +98,7 @@ describe('several ranges of a blob', () => {
 
   it('end with the connection when it is overwritten behind the first of them', async () => {
     const address = await nodeOf(answerAs(old), answerAs(old), answerAs(fresh))
-    await expect(read(address, several)).rejects.toThrow()
+    await expectOnlyFirstPart(address)
   })
 
   it('end with the connection when the node ends in the middle of one', async () => {
@@ -103,7 +116,7 @@ describe('several ranges of a blob', () => {
       delete request.headers['if-match']
       answerAs(fresh)(request, response)
     }
-    await expect(read(await nodeOf(answerAs(old), answerAs(old), liar), several)).rejects.toThrow()
+    await expectOnlyFirstPart(await nodeOf(answerAs(old), answerAs(old), liar))
   })
 
   it('end with the connection when a part is not the one that was asked for', async () => {
@@ -111,7 +124,7 @@ describe('several ranges of a blob', () => {
       request.headers.range = 'bytes=50001-90000'
       answerAs(old)(request, response)
     }
-    await expect(read(await nodeOf(answerAs(old), answerAs(old), liar), several)).rejects.toThrow()
+    await expectOnlyFirstPart(await nodeOf(answerAs(old), answerAs(old), liar))
   })
 
   it('come from the node that has the version when another has a newer one', async () => {
@@ -159,16 +172,26 @@ describe('several ranges of a blob, whose client leaves before a part of it come
 })
 
 describe('a read', () => {
-  it('ends with the connection when the node ends in the middle, also while the type is looked for', async () => {
-    const unknown =
-      (sentBytes: number): RequestListener =>
-      (request, response) => {
-        response.writeHead(200, { 'Content-Length': 100_000, ETag: old.etag })
-        response.write(Buffer.alloc(sentBytes), () => request.socket.destroy())
-      }
-    await expect(read(await nodeOf(unknown(10_000)), {}, '/get/1/a')).rejects.toThrow()
-    // Nothing was sent yet.
-    expect((await read(await nodeOf(unknown(100)), {}, '/get/1/a')).status).toBe(503)
+  it('of an unknown type ends with the connection when the node ends in the middle', async () => {
+    let cutNode = () => undefined as void
+    const address = await nodeOf((request, response) => {
+      response.writeHead(200, { 'Content-Length': 100_000, ETag: old.etag })
+      response.write(Buffer.alloc(10_000))
+      cutNode = () => void request.socket.destroy()
+    })
+    const { gatewayUrl } = await smallGateway({ nodesPerShard: [1], otherNodes: { 11: address } })
+    const response = await fetch(`${gatewayUrl}/get/1/a`)
+    expect([response.status, response.headers.get('content-length')]).toEqual([200, '100000'])
+    cutNode()
+    await expect(response.arrayBuffer()).rejects.toMatchObject({ cause: { code: 'UND_ERR_SOCKET' } })
+  })
+
+  it('is 503 when the node ends before enough has come to detect the type', async () => {
+    const address = await nodeOf((request, response) => {
+      response.writeHead(200, { 'Content-Length': 100_000, ETag: old.etag })
+      response.write(Buffer.alloc(100), () => request.socket.destroy())
+    })
+    expect((await read(address, {}, '/get/1/a')).status).toBe(503)
   })
 
   it('of a blob that is damaged on every node is 404', async () => {

@@ -2,11 +2,17 @@ import { describe, expect, it } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { get, head, partsOf, slice, target, withBlob } from './blob-reads.js'
 import { smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const gatewayWithBlob = sharedFixture(async () => {
+  const gateway = await smallGateway({ nodesPerShard: [1] })
+  await withBlob(gateway)
+  return gateway
+})
 
 describe('ranges', () => {
   it('of which one lies in the blob are one part', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
-    await withBlob(gateway)
+    const gateway = await gatewayWithBlob()
     const cases: [string, string][] = [
       ['bytes=0-0', 'bytes 0-0/1000'],
       ['bytes=990-', 'bytes 990-999/1000'],
@@ -49,8 +55,7 @@ describe('ranges', () => {
   })
 
   it('that overlap, are more than 16 or of another unit are the whole blob', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
-    await withBlob(gateway)
+    const gateway = await gatewayWithBlob()
     const many = Array.from({ length: 17 }, (_, at) => `${at * 2}-${at * 2}`).join(',')
     for (const range of ['bytes=0-5,5-6', 'bytes=0-,-1', `bytes=${many}`, 'pages=1-2']) {
       const answer = await get(gateway, target, { Range: range })
@@ -59,8 +64,7 @@ describe('ranges', () => {
   })
 
   it('that are none, or of which none lies in the blob, are 416', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
-    await withBlob(gateway)
+    const gateway = await gatewayWithBlob()
     for (const range of [
       'bytes=1000-',
       'bytes=-0',
@@ -77,8 +81,7 @@ describe('ranges', () => {
   })
 
   it('only count while If-Range holds', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
-    await withBlob(gateway)
+    const gateway = await gatewayWithBlob()
     const { etag = '', 'last-modified': modified = '' } = (await head(gateway, target)).headers
     for (const range of ['bytes=0-1', 'bytes=0-1,5-6']) {
       const statusWith = async (ifRange: string) =>
@@ -95,8 +98,7 @@ describe('ranges', () => {
 
 describe('offset and size', () => {
   it('override Range and If-Range', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
-    await withBlob(gateway)
+    const gateway = await gatewayWithBlob()
     const cases: [string, string][] = [
       ['?offset=990', 'bytes 990-999/1000'],
       ['?size=10', 'bytes 0-9/1000'],
@@ -112,8 +114,7 @@ describe('offset and size', () => {
     }
   })
   it('out of the blob are 416, and what is no number 400', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
-    await withBlob(gateway)
+    const gateway = await gatewayWithBlob()
     for (const query of ['?offset=1000', '?offset=999&size=2', '?size=1001', '?offset=2000&size=1']) {
       const answer = await get(gateway, target + query)
       expect([query, answer.status, answer.headers['content-range']]).toEqual([query, 416, 'bytes */1000'])

@@ -6,6 +6,7 @@ import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { namesIn } from './names-in.js'
 import { aclLine, authorizationOf, type SmallGateway, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 interface UploadAnswer {
   readonly bucket: string
@@ -16,6 +17,16 @@ interface UploadAnswer {
     readonly 'error-groups': readonly number[]
   }
 }
+
+/** Tests leave both without blobs. */
+const redirectingGateway = sharedFixture(() =>
+  smallGateway({
+    nodesPerShard: [1],
+    proxy: { 'redirect-port': 'node', 'redirect-token': 'of the redirects' },
+  }),
+)
+
+const emptyGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
 function upload({ gatewayPort }: SmallGateway, target: string, body: Buffer | string = 'meow') {
   return send(gatewayPort, 'POST', target, { body })
@@ -70,13 +81,13 @@ describe('an upload', () => {
 
   test('of many bytes is stored as it is', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
-    const bytes = patternBytes(5_000_001)
+    const bytes = patternBytes(1_100_001)
     expect((await upload(gateway, '/upload/1/large', bytes)).status).toBe(200)
     expect((await gateway.node('11').read('large'))?.equals(bytes)).toBe(true)
   })
 
   test('is refused as Backrunner did, and stores nothing', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await emptyGateway()
     const { gatewayPort: port } = gateway
     const status = async (target: string, headers: Record<string, string> = {}, body = 'meow') => {
       return (await send(port, 'POST', target, { headers, body })).status
@@ -135,10 +146,7 @@ describe('a key', () => {
     ["a;b=c,d:e@f&g=h!$'()*~", "a;b=c,d:e@f&g=h!$'()*~"],
     ['a?x=1', 'a'],
   ])('%s is decoded once, to %s, wherever it is used', async (written, name) => {
-    const gateway = await smallGateway({
-      nodesPerShard: [1],
-      proxy: { 'redirect-port': 'node', 'redirect-token': 'of the redirects' },
-    })
+    const gateway = await redirectingGateway()
     const { gatewayPort: port } = gateway
     const uploaded = await upload(gateway, `/upload/1/${written}`)
     expect([uploaded.status, jsonOf<UploadAnswer>(uploaded).key]).toEqual([200, name])
@@ -159,7 +167,7 @@ describe('a key', () => {
   })
 
   test('that the stores keep for themselves is refused', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await emptyGateway()
     for (const key of ['stats', '-/live', '-/x', '%2d/live']) {
       expect((await upload(gateway, `/upload/1/${key}`)).status).toBe(400)
       expect((await send(gateway.gatewayPort, 'GET', `/get/1/${key}`)).status).toBe(400)
@@ -172,7 +180,7 @@ describe('what reads', () => {
   test.each(['get', 'lookup', 'redirect', 'delete'])(
     '/%s refuses an address that lacks something',
     async (handler) => {
-      const gateway = await smallGateway({ nodesPerShard: [1] })
+      const gateway = await emptyGateway()
       const method = handler === 'delete' ? 'POST' : 'GET'
       const status = async (target: string) => (await send(gateway.gatewayPort, method, target)).status
       for (const target of ['', '/', '/1', '/1/', '//x', '/9/x', '/1/%ff']) {
@@ -193,10 +201,7 @@ describe('what reads', () => {
   })
 
   test('answers 404 for a blob that is not there', async () => {
-    const gateway = await smallGateway({
-      nodesPerShard: [1],
-      proxy: { 'redirect-port': 'node', 'redirect-token': 'of the redirects' },
-    })
+    const gateway = await redirectingGateway()
     for (const handler of ['get', 'lookup', 'redirect']) {
       const answer = await send(gateway.gatewayPort, 'GET', `/${handler}/1/nothing`)
       expect([answer.status, answer.headers['content-type']]).toEqual([404, 'text/plain; charset=utf-8'])

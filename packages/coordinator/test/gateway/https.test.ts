@@ -11,16 +11,18 @@ import { join } from 'node:path'
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls'
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
-import { RawConnection } from '@backpack/test-cluster/raw-http'
+import { headerOf, RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { send } from '@backpack/test-cluster/http-request'
 import type { GatewayListening } from '@backpack/gateway'
+import { watchAccepted } from '../helpers/accepted-sockets.js'
+import { endlessNode } from '../helpers/false-node.js'
 
 const any = '127.0.0.1:0'
-/** A process that gets no processor for so long would lose a connection before it has read its request. */
-const idleSeconds = 2
+const ping = 'GET /ping/ HTTP/1.1\r\nHost: x\r\n\r\n'
+
 let directory = ''
 let logged: string[] = []
 
@@ -43,7 +45,7 @@ async function started(proxy: object, plan: ClusterPlan = {}): Promise<Started> 
   configure(proxy)
   const note = (_details: object, message: string) => void logged.push(message)
   const log = { info: note, warn: note, error: note }
-  const cluster = await smallCluster({ ...plan, options: { log } })
+  const cluster = await smallCluster({ nodesPerShard: [1], ...plan, options: { log } })
   const gateway = await cluster.coordinator.listenGateway({ configFile: configFile() })
   const port = (secure: boolean) => {
     const door = gateway.doors.find((each) => each.secure === secure)
@@ -98,7 +100,7 @@ describe('HTTPS', () => {
       'http://127.0.0.1:',
       'https://127.0.0.1:',
     ])
-    const photo = randomBytes(5_000_000)
+    const photo = randomBytes(1_100_000)
     expect((await sendSecurely(port(true), 'PUT', '/upload/1/a%20b', photo)).status).toBe(200)
     expect((await send(port(false), 'GET', '/get/1/a%20b')).body.equals(photo)).toBe(true)
     expect((await sendSecurely(port(true), 'GET', '/get/1/a%20b')).body.equals(photo)).toBe(true)
@@ -163,15 +165,23 @@ describe('HTTPS', () => {
     await until(async () => (await nameMet(port(true))) === 'next', 'the other certificate is used')
   })
 
-  test('keeps nothing of a client that goes away without a word', async () => {
+  test('frees the place of a client that disconnects without a request', async () => {
     makeCertificate(directory, 'site')
+    const accepted = watchAccepted()
+    // No deadline and no eviction of idle connections frees the only place.
+    const limits = { connectionsMax: 1, spareRatio: 0, headersMs: 3_600_000, checkEveryMs: 3_600_000 }
     const { gateway, port } = await started(
-      { https_address: any, ...files },
-      { limits: { drainMs: 3_600_000, headersMs: 3_600_000 } },
+      { https_address: any, ...files, 'idle-timeout': 3_600 },
+      { limits },
     )
+    const status = async () => (await sendSecurely(port(true), 'GET', '/get/1/none')).status
     const socket = await secured(port(true))
+    expect(await status()).toBe(503)
     socket.destroy()
+    await expect.poll(status).toBe(404)
+    await expect.poll(() => accepted(port(true)).open.size).toBe(0)
     await gateway.drain()
+    expect(logged).not.toContain('closing connections that did not end in time')
   })
 
   test('closes who does not speak TLS, and who does not finish the handshake in time', async () => {
@@ -188,7 +198,8 @@ describe('HTTPS', () => {
     slow.on('error', () => undefined)
     await new Promise<void>((resolve) => slow.once('close', () => resolve()))
     clearInterval(drip)
-    expect((await sendSecurely(port(true), 'GET', '/ping/')).status).toBe(200)
+    // On a busy machine a correct handshake can miss this deadline, too.
+    await expect.poll(async () => (await sendSecurely(port(true), 'GET', '/ping/')).status).toBe(200)
   })
 })
 
@@ -202,7 +213,7 @@ describe('the start', () => {
     ],
     ['without a certificate', { https_address: any, ...files }, 'cannot be read: ENOENT'],
   ])('%s is refused', async (_name, proxy, problem) => {
-    const { coordinator } = await smallCluster()
+    const { coordinator } = await smallCluster({ nodesPerShard: [] })
     configure(proxy)
     const error = await thrownBy(() => coordinator.listenGateway({ configFile: configFile() }))
     expect([error.code, error.message]).toEqual(['INVALID_OPTIONS', expect.stringContaining(problem)])
@@ -217,7 +228,7 @@ describe('the start', () => {
     makeCertificate(directory, 'site')
     const busyPort = await listenOnFreePort(createServer())
     const port = await freePort()
-    const { coordinator } = await smallCluster()
+    const { coordinator } = await smallCluster({ nodesPerShard: [] })
     const address = `127.0.0.1:${port}`
     configure({ address, https_address: `127.0.0.1:${busyPort}`, ...files })
     const listening = coordinator.listenGateway({ configFile: configFile() })
@@ -232,7 +243,7 @@ describe('connections', () => {
     makeCertificate(directory, 'site')
     const { port } = await started(
       { address: any, https_address: any, ...files },
-      { nodesPerShard: [1], limits: { connectionsMax: 2 } },
+      { limits: { connectionsMax: 2 } },
     )
     const half = (name: string) =>
       `PUT /upload/1/${name} HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\nExpect: 100-continue\r\n\r\n`
@@ -252,36 +263,40 @@ describe('connections', () => {
     other.close()
   })
 
-  test('without a request are closed after idle-timeout, which can change', async () => {
-    const { gateway, port } = await started({ address: any, 'idle-timeout': idleSeconds })
-    const kept = await RawConnection.open(port(false))
-    kept.write('GET /ping/ HTTP/1.1\r\nHost: x\r\n\r\n')
-    expect((await kept.read())?.status).toBe(200)
-    await kept.ended()
-    configure({ address: any, 'idle-timeout': 3_600 })
+  /** Shortens the timeout only after the connection was served once, so that it cannot expire before the first request. */
+  async function connectionWithShortTimeout(plan: ClusterPlan = {}) {
+    const { gateway, port } = await started({ address: any, 'idle-timeout': 3_600 }, plan)
+    const connection = await RawConnection.open(port(false))
+    connection.write(ping)
+    expect(headerOf((await connection.read())!, 'Keep-Alive')).toBe('timeout=3600')
+    configure({ address: any, 'idle-timeout': 0.2 })
     await gateway.reread()
-    const { headers } = await send(port(false), 'GET', '/ping/', { headers: { Connection: 'keep-alive' } })
-    expect(headers['keep-alive']).toBe('timeout=3600')
+    return { connection, port: port(false) }
+  }
+
+  test('without a request are closed after idle-timeout, which can change', async () => {
+    const { connection } = await connectionWithShortTimeout()
+    connection.write(ping)
+    expect((await connection.read())?.status).toBe(200)
+    expect(await connection.ended()).toHaveLength(0)
   })
 
   test('that take nothing of their answer are closed after idle-timeout', async () => {
-    const { cluster, port } = await started(
-      { address: any, 'idle-timeout': idleSeconds },
-      { nodesPerShard: [1], limits: { connectionsMax: 1 } },
-    )
-    await send(cluster.port, 'PUT', '/large', { body: randomBytes(40_000_000) })
-    const reader = await RawConnection.open(port(false))
-    reader.socket.pause()
-    reader.write('GET /get/1/large HTTP/1.1\r\nHost: x\r\n\r\n')
-    const ask = () => send(port(false), 'GET', '/get/1/none').catch(() => undefined)
-    expect((await ask())?.status).toBe(503)
-    await until(async () => (await ask())?.status === 404, 'the place is free again')
-    reader.close()
+    const accepted = watchAccepted()
+    const otherNodes = { 11: await endlessNode() }
+    const limits = { connectionsMax: 1, answerWindowMs: 3_600_000 }
+    const { connection, port } = await connectionWithShortTimeout({ otherNodes, limits })
+    connection.socket.pause()
+    connection.write('GET /get/1/large HTTP/1.1\r\nHost: x\r\n\r\n')
+    await expect.poll(() => accepted(port).open.size).toBe(0)
+    await expect.poll(async () => (await send(port, 'GET', '/get/1/none')).status).toBe(404)
+    connection.socket.resume()
+    expect((await connection.ended()).toString('latin1', 0, 13)).toBe('HTTP/1.1 200 ')
   })
 
   test('are drained: what is under way is finished over HTTPS too, then all is closed', async () => {
     makeCertificate(directory, 'site')
-    const { cluster, gateway, port } = await started({ https_address: any, ...files }, { nodesPerShard: [1] })
+    const { cluster, gateway, port } = await started({ https_address: any, ...files })
     const upload = await secured(port(true))
     upload.write('PUT /upload/1/new HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\n\r\nhalf')
     const idle = await secured(port(true))

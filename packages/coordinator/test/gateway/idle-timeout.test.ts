@@ -8,51 +8,39 @@ import { smallGateway } from './small-gateway.js'
 /** A process that gets no processor for so long would lose a connection before it has read its request. */
 const idleSeconds = 2
 
-test('a request whose node takes longer than idle-timeout gets its answer', async () => {
-  const slow = await falseNode((_request, response) => {
-    setTimeout(() => response.writeHead(404).end(), 2_500)
-  })
-  const gateway = await smallGateway({
-    nodesPerShard: [1],
-    otherNodes: { 11: slow },
-    proxy: { 'idle-timeout': 1 },
-  })
-  const { status } = await send(gateway.gatewayPort, 'GET', '/lookup/1/x')
-  expect(status).toBe(404)
-})
-
-test('an upload whose node takes longer than idle-timeout gets its answer', async () => {
+test('a lookup and an upload whose node takes longer than idle-timeout get their responses', async () => {
   let puts = 0
   const slow = await falseNode((request, response) => {
     request.resume()
-    if (request.method !== 'PUT') {
-      response.writeHead(404).end()
-      return
-    }
-    puts++
-    setTimeout(() => response.writeHead(507).end(), 4_500)
+    if (request.method === 'PUT') puts++
+    const status = request.method === 'PUT' ? 507 : 404
+    setTimeout(() => response.writeHead(status).end(), 2.25 * idleSeconds * 1_000)
   })
-  const gateway = await smallGateway({
+  const { gatewayPort } = await smallGateway({
     nodesPerShard: [1],
     otherNodes: { 11: slow },
     proxy: { 'idle-timeout': idleSeconds },
+    limits: { readSilenceMsMax: 3_600_000 },
   })
-  const { status } = await send(gateway.gatewayPort, 'PUT', '/upload/1/x', { body: Buffer.alloc(3_000_000) })
-  expect([status >= 500, puts]).toEqual([true, 1])
+  const [lookup, upload] = await Promise.all([
+    send(gatewayPort, 'GET', '/lookup/1/x'),
+    send(gatewayPort, 'PUT', '/upload/1/y', { body: Buffer.alloc(3_000_000) }),
+  ])
+  expect([lookup.status, upload.status >= 500, puts]).toEqual([404, true, 1])
 })
 
-test.each([100, 3_000_000])(
-  'an upload of %i bytes whose client falls silent ends after idle-timeout',
-  async (sizeBytes) => {
-    const gateway = await smallGateway({
-      nodesPerShard: [1],
-      proxy: { 'idle-timeout': idleSeconds },
-      // So that no minimum rate ends it.
-      limits: { bodyWindowMs: 3_600_000 },
-    })
+test('a small and a large upload whose clients fall silent end after idle-timeout', async () => {
+  const gateway = await smallGateway({
+    nodesPerShard: [1],
+    proxy: { 'idle-timeout': idleSeconds },
+    // So that no minimum rate ends them.
+    limits: { bodyWindowMs: 3_600_000 },
+  })
+  const fallSilent = async (sizeBytes: number) => {
     const client = await RawConnection.open(gateway.gatewayPort)
     client.write(`PUT /upload/1/x HTTP/1.1\r\nHost: x\r\nContent-Length: ${sizeBytes}\r\n\r\nhalf`)
     await client.ended()
-    expect(await gateway.node('11').read('x')).toBeUndefined()
-  },
-)
+  }
+  await Promise.all([100, 3_000_000].map(fallSilent))
+  expect(await gateway.node('11').read('x')).toBeUndefined()
+})

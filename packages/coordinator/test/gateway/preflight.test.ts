@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { aclLine, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const asked = {
   Origin: 'https://photos.example.com',
@@ -12,6 +13,8 @@ const asked = {
 function gatewayWith(headers: Readonly<Record<string, string>>) {
   return smallGateway({ nodesPerShard: [1], acls: { 1: [aclLine('mary', 'write')] }, proxy: { headers } })
 }
+
+const openGateway = sharedFixture(() => gatewayWith({ 'Access-Control-Allow-Origin': '*' }))
 
 describe('a CORS preflight', () => {
   it('is answered without a signature where other origins are let in', async () => {
@@ -59,7 +62,7 @@ describe('a CORS preflight', () => {
   })
 
   it('needs an origin and a method: else OPTIONS is a wrong method', async () => {
-    const { gatewayPort } = await gatewayWith({ 'Access-Control-Allow-Origin': '*' })
+    const { gatewayPort } = await openGateway()
     const { Origin, 'Access-Control-Request-Method': method } = asked
     for (const headers of [{}, { Origin }, { 'Access-Control-Request-Method': method }]) {
       const answer = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers })
@@ -68,7 +71,7 @@ describe('a CORS preflight', () => {
   })
 
   it('lets nobody write', async () => {
-    const { gatewayPort } = await gatewayWith({ 'Access-Control-Allow-Origin': '*' })
+    const { gatewayPort } = await openGateway()
     const put = await send(gatewayPort, 'PUT', '/upload/1/a', { headers: asked, body: Buffer.from('x') })
     // A page can read why: the configured headers are on refusals too.
     expect([put.status, put.headers['access-control-allow-origin']]).toEqual([403, '*'])

@@ -4,9 +4,12 @@ import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
 import { aclLine, authorizationOf, linkOf, type SmallGateway, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const token = 'the token of redirects'
 const admins = [aclLine('root', 'admin'), aclLine('mary', 'write')]
+
+const sharedGateway = sharedFixture(() => smallGateway({ admins }))
 
 interface Statistics {
   readonly BucketCtlStat: Record<string, unknown> & {
@@ -60,7 +63,7 @@ describe('/proxy_stat/', () => {
     await send(gateway.gatewayPort, 'GET', '/get/1/cat')
     await send(gateway.gatewayPort, 'GET', '/get/1/dog')
     const shown = async () => (await statistics(gateway)).handlers
-    await until(async () => (await shown())['get']?.RS['400'] !== undefined, 'the requests are counted')
+    await expect.poll(shown).toMatchObject({ upload: { RS: { 200: {} } }, get: { RS: { 200: {}, 400: {} } } })
     const { upload, get, lookup } = await shown()
     expect([Object.keys(upload?.RS ?? {}), Object.keys(get?.RS ?? {}), lookup]).toEqual([
       ['200'],
@@ -124,7 +127,7 @@ describe('/proxy_stat/', () => {
     ['nobody', {}],
     ['a writer', { Authorization: authorizationOf({ user: 'mary', method: 'GET', path: '/proxy_stat/' }) }],
   ])('is not for %s', async (_name, headers) => {
-    const gateway = await smallGateway({ admins })
+    const gateway = await sharedGateway()
     expect((await send(gateway.gatewayPort, 'GET', '/proxy_stat/', { headers })).status).toBe(403)
   })
 })
@@ -158,12 +161,12 @@ describe('/update_local_config/', () => {
     ['no body', undefined],
     ['too much', JSON.stringify({ proxy: { root: 'x'.repeat(1024 * 1024) } })],
   ])('refuses %s', async (_name, body) => {
-    const gateway = await smallGateway({ admins })
+    const gateway = await sharedGateway()
     expect((await asAdmin(gateway, 'POST', '/update_local_config/', body)).status).toBe(400)
   })
 
   test('is not for a writer, nor for anybody without an admin ACL, nor by GET', async () => {
-    const gateway = await smallGateway({ admins })
+    const gateway = await sharedGateway()
     const post = (user: string) => asAdmin(gateway, 'POST', '/update_local_config/', '{"proxy":{}}', user)
     expect([(await post('mary')).status, (await post('eve')).status]).toEqual([403, 403])
     expect((await asAdmin(gateway, 'GET', '/update_local_config/')).status).toBe(400)

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { type SmallGateway, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const token = 'a redirect token of many letters'
 const name = 'a b/c?d'
@@ -17,6 +18,12 @@ const data = Buffer.from('hello, world')
 
 const put = (gateway: SmallGateway, ...ids: string[]) =>
   Promise.all(ids.map((id) => gateway.node(id).store.put(name, data, { version: 0x018b_cfe5_6800_0001n })))
+
+const gatewayWithBlob = sharedFixture(async () => {
+  const gateway = await smallGateway({ nodesPerShard: [1], proxy })
+  await put(gateway, '11')
+  return gateway
+})
 
 describe('the link of a redirect', () => {
   it('is good at a store that serves nothing else, and so are its headers', async () => {
@@ -52,6 +59,7 @@ describe('a redirect', () => {
     await until(known, 'the gateway knows which store it is')
     const key = derivedKey(new Secret(token), 'link', uuid)
     for (const method of ['GET', 'HEAD']) {
+      const beforeSeconds = Math.floor(Date.now() / 1000)
       const { status, headers, body } = await send(gateway.gatewayPort, method, target)
       expect(status).toBe(302)
       expect(body).toHaveLength(0)
@@ -62,7 +70,8 @@ describe('a redirect', () => {
       const expires = url.searchParams.get('expires') ?? ''
       const signTime = headers['x-ell-signtime'] as string
       expect(Number(expires)).toBe(Number(signTime) + 60)
-      expect(Math.abs(Number(signTime) - Date.now() / 1000)).toBeLessThan(60)
+      expect(Number(signTime)).toBeGreaterThanOrEqual(beforeSeconds)
+      expect(Number(signTime)).toBeLessThanOrEqual(Date.now() / 1000)
       const query = [['expires', expires]] as const
       const text = signedText({ method: 'GET', path: `/${name}`, query })
       expect(url.searchParams.get('signature')).toBe(signText(key, text))
@@ -141,8 +150,7 @@ describe('a redirect', () => {
   })
 
   it('is 400 with a bad range, or one out of the blob', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1], proxy })
-    await put(gateway, '11')
+    const gateway = await gatewayWithBlob()
     const statusWith = async (query: string, headers: Record<string, string> = {}) =>
       (await send(gateway.gatewayPort, 'GET', target + query, { headers })).status
     for (const Range of ['bytes=0-1', 'bytes=0-1,20-', 'bytes=-500', 'pages=1']) {
@@ -171,8 +179,7 @@ describe('a part of a blob, asked for in the query,', () => {
   it.each(['?offset=2', '?size=5', '?offset=2&size=10', '?offset=0&size=12'])(
     'is refused: the store would send the whole blob to %s',
     async (query) => {
-      const gateway = await smallGateway({ nodesPerShard: [1], proxy })
-      await put(gateway, '11')
+      const gateway = await gatewayWithBlob()
       const { status, headers, body } = await send(gateway.gatewayPort, 'GET', target + query)
       expect([status, headers.location]).toEqual([400, undefined])
       expect(body.toString()).toMatch(/whole blob.*\/get/)
@@ -180,8 +187,7 @@ describe('a part of a blob, asked for in the query,', () => {
   )
 
   it('is the whole blob when it begins at 0 and has no end', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1], proxy })
-    await put(gateway, '11')
+    const gateway = await gatewayWithBlob()
     for (const query of ['?offset=0', '?size=0', '?offset=0&size=0']) {
       expect((await send(gateway.gatewayPort, 'GET', target + query)).status).toBe(302)
     }

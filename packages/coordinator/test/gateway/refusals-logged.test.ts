@@ -66,7 +66,9 @@ test('a list of keys that are not deleted is one line, with how many and why', a
   const keys = [...Array.from({ length: 200 }, (_, at) => `key ${at}`), '-/live']
   const answer = await send(gateway.gatewayPort, 'POST', '/bulk_delete/1', { body: JSON.stringify({ keys }) })
   expect([answer.status, Object.keys(jsonOf(answer)).length]).toEqual([200, 201])
-  expect(lines).toEqual([
+  // Background work may log the stopped node meanwhile, but not once per key.
+  expect(lines.length).toBeLessThan(10)
+  expect(lines.filter(({ details }) => details['code'] === 'NODES_AWAY')).toEqual([
     {
       level: 'warn',
       details: {

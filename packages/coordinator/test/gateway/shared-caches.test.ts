@@ -14,6 +14,7 @@ import {
   smallGateway,
   tokenOf,
 } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const key = 'cat.jpg'
 const path = `/get/1/${key}`
@@ -42,8 +43,10 @@ async function told(port: number, target: string, headers: Record<string, string
 }
 
 describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', ({ proxy }) => {
+  const guardedGateway = sharedFixture(() => guarded(proxy))
+
   it('lets no cache keep what only a signature opens', async () => {
-    const gateway = await guarded(proxy)
+    const gateway = await guardedGateway()
     const link = linkOf(mary)
     const ask = (target: string, headers?: Record<string, string>, method?: string) =>
       told(gateway.gatewayPort, target, headers, method)
@@ -60,7 +63,7 @@ describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', (
   })
 
   it('lets no cache keep it for a link that is spelled otherwise', async () => {
-    const { gatewayPort } = await guarded(proxy)
+    const { gatewayPort } = await guardedGateway()
     const link = linkOf(mary)
     for (const other of [
       link.replace('signature', '%73ignature'),
@@ -75,7 +78,7 @@ describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', (
   })
 
   it('lets no cache keep a refusal, which others would get too', async () => {
-    const { gatewayPort } = await guarded(proxy)
+    const { gatewayPort } = await guardedGateway()
     expect(await told(gatewayPort, path)).toEqual([403, personal])
     expect(await told(gatewayPort, linkOf({ ...mary, expires: inSeconds(-9) }))).toEqual([403, personal])
     const opened = await open(proxy)
@@ -133,6 +136,8 @@ it('the plain API says the same of its shards', async () => {
 })
 
 describe('an open photo', () => {
+  const sharedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
+
   /** Where it is read, and its address there. A store answers an odd header in its other lane. */
   const doors = ({ node, port, gatewayPort }: SmallGateway) =>
     [
@@ -162,7 +167,7 @@ describe('an open photo', () => {
   })
 
   it('is kept as long as its own Expires says', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await sharedGateway()
     const expires = 'Sun, 06 Nov 2044 08:49:37 GMT'
     await send(gateway.port, 'PUT', `/${key}`, { body: 'x', headers: { Expires: expires } })
     for (const [port, target, odd] of doors(gateway)) {
@@ -197,7 +202,7 @@ describe('an open photo', () => {
   })
 
   it('is kept for long under an address with its version, and for a limited time under another', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await sharedGateway()
     const { port, gatewayPort } = gateway
     const put = await send(port, 'PUT', '/a', { body: 'x' })
     const version = String(put.headers['x-backpack-version'])

@@ -12,7 +12,7 @@
 //   await send(gateway.gatewayPort, 'GET', linkOf({ user: 'mary', method: 'GET', path: '/get/1/a b' }))
 //
 // `gateway.port` is the listener of 2013, `gateway.node('11').read('a b')` what a store has. Paths are given decoded.
-import { aclFlags, treePaths } from '@backpack/cluster-model'
+import { aclFlags, type ShardAccess, treePaths } from '@backpack/cluster-model'
 import { pathOfName, Secret, signedText, signText } from '@backpack/protocol'
 import { type ClusterPlan, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { writeFileSync } from 'node:fs'
@@ -73,15 +73,13 @@ export async function smallGateway({
   }
 
   async function setAcl(shardId: string, lines: readonly AclLine[]): Promise<void> {
-    const before = coordinator.snapshot.shards.get(shardId)?.access
     await write(treePaths.shardAcl(shardId), lines)
-    await until(() => coordinator.snapshot.shards.get(shardId)?.access !== before, 'the ACL is seen')
+    await until(() => hasLines(coordinator.snapshot.shards.get(shardId)?.access, lines), 'the ACL is seen')
   }
 
   async function setAdmins(lines: readonly AclLine[]): Promise<void> {
-    const before = coordinator.snapshot.adminAccess
     await write(treePaths.adminAcl, lines)
-    await until(() => coordinator.snapshot.adminAccess !== before, 'the admin ACL is seen')
+    await until(() => hasLines(coordinator.snapshot.adminAccess, lines), 'the admin ACL is seen')
   }
 
   for (const [shardId, lines] of Object.entries(acls)) await setAcl(shardId, lines)
@@ -95,6 +93,18 @@ export async function smallGateway({
     setAcl,
     setAdmins,
   }
+}
+
+/** Compares contents, because every snapshot has new access objects, whatever has changed. */
+function hasLines(access: ShardAccess | undefined, lines: readonly AclLine[]): boolean {
+  if (typeof access !== 'object') return access === 'open' && lines.length === 0
+  return (
+    access.users.size === lines.length &&
+    lines.every(({ user, token, flags }) => {
+      const entry = access.users.get(user)
+      return entry?.flags === flags && entry.token.reveal() === token
+    })
+  )
 }
 
 export interface ToSign {

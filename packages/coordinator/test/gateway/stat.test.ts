@@ -2,6 +2,14 @@
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { aclLine, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const sharedGateway = sharedFixture(() =>
+  smallGateway({
+    nodesPerShard: [2, 1, 1],
+    admins: [aclLine('root', 'admin', 'unsigned')],
+  }),
+)
 
 describe('the statistics', () => {
   interface Stat {
@@ -9,10 +17,7 @@ describe('the statistics', () => {
   }
 
   async function stat(target: string) {
-    const gateway = await smallGateway({
-      nodesPerShard: [2, 1, 1],
-      admins: [aclLine('root', 'admin', 'unsigned')],
-    })
+    const gateway = await sharedGateway()
     return send(gateway.gatewayPort, 'GET', `${target}?user=root&signature=00`)
   }
 

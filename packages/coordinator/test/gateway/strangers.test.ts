@@ -5,8 +5,11 @@ import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
 import type { LookupResult } from '../../../gateway/src/read/lookup-result.js'
 import { falseNode } from '../helpers/false-node.js'
 import { aclLine, authorizationOf, type SmallGateway, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const acls = { 1: [aclLine('rita'), aclLine('wendy', 'write')] }
+
+const guardedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1, 1], acls }))
 
 /** What a client sees of an answer, without the time. */
 function seen({ status, headers, body }: Answer) {
@@ -31,7 +34,7 @@ describe('a guarded bucket', () => {
     ['POST', '/bulk_delete/BUCKET'],
     ['DELETE', '/get/BUCKET/a'],
   ])('is refused like one that does not exist: %s %s', async (method, path) => {
-    const gateway = await smallGateway({ nodesPerShard: [1, 1], acls })
+    const gateway = await guardedGateway()
     // Somebody who is not listed, a user of another bucket, and a listed user without the right.
     const users = [undefined, 'mary', ...(method === 'PUT' || method === 'POST' ? ['rita'] : [])]
     for (const user of users) {

@@ -5,12 +5,17 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { aclLine, authorizationOf, smallGateway } from './small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const path = '/update_local_config/'
 const Authorization = authorizationOf({ user: 'root', method: 'POST', path })
 
+const sharedGateway = sharedFixture(() =>
+  smallGateway({ nodesPerShard: [1], admins: [aclLine('root', 'admin')] }),
+)
+
 async function answerTo(proxy: object): Promise<string> {
-  const gateway = await smallGateway({ nodesPerShard: [1], admins: [aclLine('root', 'admin')] })
+  const gateway = await sharedGateway()
   const body = JSON.stringify({ proxy })
   const answer = await send(gateway.gatewayPort, 'POST', path, { headers: { Authorization }, body })
   expect(answer.status).toBe(200)

@@ -2,7 +2,6 @@
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { createServer as createHttpServer, type IncomingMessage, type RequestListener } from 'node:http'
-import { createServer } from 'node:net'
 import { crc32 } from 'node:zlib'
 
 /** Answers as `handler` does, `/-/live` and `/-/stats` as a store does; gives its address. */
@@ -18,10 +17,19 @@ export async function falseNode(
   return `http://127.0.0.1:${await listenOnFreePort(server)}`
 }
 
-/** Takes connections and never says a word. */
-export async function silentNode(): Promise<string> {
-  const server = createServer((socket) => socket.on('error', () => undefined).resume())
-  return `http://127.0.0.1:${await listenOnFreePort(server)}`
+/** Serves `/large` as a terabyte, as fast as it is read, and 404 for any other name. No socket buffer can hold that response. */
+export function endlessNode(): Promise<string> {
+  const chunk = Buffer.alloc(64 * 1024)
+  return falseNode((request, response) => {
+    if (request.url !== '/large') return void response.writeHead(404).end()
+    const etag = '"018bcfe568000001-00000001"'
+    response.writeHead(200, { 'Content-Type': 'image/jpeg', 'Content-Length': 2 ** 40, ETag: etag })
+    const fill = () => {
+      while (!response.destroyed && response.write(chunk));
+    }
+    response.on('drain', fill)
+    fill()
+  })
 }
 
 /** The ETag with which a store answers an upload of this body. */

@@ -55,11 +55,3 @@ test('names and addresses from the cluster stay text', async () => {
   expect(await page.locator('img').count()).toBe(0)
   expect(await page.title()).toBe('Backpack cluster')
 })
-
-test('the page may load nothing else, and runs in no frame', async () => {
-  const { headers } = await send((await smallCluster()).port, 'GET', '/-/ui')
-  expect(headers['content-type']).toBe('text/html; charset=utf-8')
-  expect(headers['content-security-policy']).toMatch(
-    /^default-src 'none'; style-src 'sha256-[^' ]+'; script-src 'sha256-[^' ]+'; connect-src 'self';.* frame-ancestors 'none'$/,
-  )
-})

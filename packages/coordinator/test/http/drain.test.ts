@@ -8,9 +8,9 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 
 test('an upload and a download under way are finished, then their connections closed', async () => {
-  const { port, drain, node } = await smallCluster({ nodesPerShard: [1], limits: { drainMs: 30_000 } })
-  const large = patternBytes(40 * 1024 * 1024)
-  await send(port, 'PUT', '/large', { body: large })
+  const { port, drain, node } = await smallCluster({ nodesPerShard: [1], limits: { drainMs: 3_600_000 } })
+  const large = Buffer.alloc(20 * 1024 * 1024, patternBytes(99_991))
+  await node('11').store.put('large', large)
   const download = await RawConnection.open(port)
   download.socket.pause()
   download.write('GET /1:large HTTP/1.1\r\nHost: x\r\n\r\n')
@@ -35,7 +35,7 @@ test('an upload and a download under way are finished, then their connections cl
 
 test('a drain takes the daemon out of the tree and ends when its time is over', async () => {
   const { port, drain, tree } = await smallCluster({ nodesPerShard: [1], limits: { drainMs: 200 } })
-  expect(await tree.children('/daemons')).toHaveLength(1)
+  await expect.poll(() => tree.children('/daemons')).toHaveLength(1)
   const stuck = await RawConnection.open(port)
   stuck.write('PUT /new HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\n\r\nhalf')
   await until(async () => {

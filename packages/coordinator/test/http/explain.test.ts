@@ -9,6 +9,9 @@ import { nothingFits } from '../../src/placement/placement-errors.js'
 import type { ExclusionCode } from '../../src/placement/exclude-shard.js'
 import { falseNode } from '../helpers/false-node.js'
 import { shardOf } from '../helpers/measured.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const sharedCluster = sharedFixture(() => smallCluster({ nodesPerShard: [1] }))
 
 const explainHeader = { 'X-Backpack-Explain': '1' }
 type Explained = Record<string, unknown> & { readonly explain: ChoiceExplanation }
@@ -39,7 +42,7 @@ describe('X-Backpack-Explain: 1', () => {
   })
 
   test('is not needed: without it the answer is that of 2013', async () => {
-    const { port } = await smallCluster({ nodesPerShard: [1] })
+    const { port } = await sharedCluster()
     const answer = await send(port, 'PUT', '/a', { body: 'meow' })
     expect(answer.body.toString()).toBe('{"shard_id":"1"}')
     const other = await send(port, 'PUT', '/a', { body: 'meow', headers: { 'X-Backpack-Explain': '0' } })
@@ -89,7 +92,7 @@ describe('GET /-/explain', () => {
   })
 
   test.each(['size=0', 'size=x', 'size=1e99', 'copies=0', 'sice=1'])('refuses %s', async (query) => {
-    const { port } = await smallCluster({ nodesPerShard: [1] })
+    const { port } = await sharedCluster()
     const answer = await send(port, 'GET', `/-/explain?${query}`)
     expect([answer.status, jsonOf(answer)['code']]).toEqual([400, 'BAD_REQUEST'])
   })

@@ -3,7 +3,7 @@ import { LaneConnections } from '@backpack/http-server'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { headerOf, RawConnection, type RawResponse } from '@backpack/test-cluster/raw-http'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 
 const mebibyte = 1024 * 1024
 
@@ -38,8 +38,9 @@ function comparable({ status, headers, body }: RawResponse) {
 /** Sends one entry, and a plain read behind it to see whether the connection lives on. */
 async function outcomeOf(port: number, [title, , ...parts]: Entry) {
   const connection = await RawConnection.open(port)
-  for (const part of parts) {
+  for (const [at, part] of parts.entries()) {
     connection.write(part)
+    if (at === parts.length - 1) break
     await new Promise((resolve) => setTimeout(resolve, 5))
     // On a busy machine the time is over before the coordinator has had its turns to accept and to read.
     for (let turn = 0; turn < 4; turn++) await new Promise(setImmediate)
@@ -66,6 +67,7 @@ async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promis
     handedOver.add(args[0].socket.localPort)
     handOver.apply(this, args)
   })
+  onTestFinished(() => spy.mockRestore())
   const wrong: string[] = []
   for (const entry of entries) {
     const expected = await outcomeOf(ports.slow, entry)

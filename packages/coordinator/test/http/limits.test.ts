@@ -1,4 +1,5 @@
 // Deadlines and bounds, shortened; and the other clients, who do not notice.
+import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { dueTasks, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { readdirSync } from 'node:fs'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -6,9 +7,10 @@ import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
-import type { CoordinatorLimits } from '../../src/limits.js'
+import { type CoordinatorLimits, coordinatorLimits } from '../../src/limits.js'
 import { watchAccepted } from '../helpers/accepted-sockets.js'
-import { etagOf, falseNode } from '../helpers/false-node.js'
+import { endlessNode, etagOf, falseNode } from '../helpers/false-node.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const mebibyte = 1024 * 1024
 
@@ -19,6 +21,8 @@ function request(method: string, target: string, ...headers: string[]): string {
 function run(limits: Partial<CoordinatorLimits> = {}): Promise<SmallCluster> {
   return smallCluster({ nodesPerShard: [1], limits })
 }
+
+const sharedCluster = sharedFixture(() => run())
 
 async function metric({ port }: SmallCluster, name: string): Promise<number> {
   const { body } = await send(port, 'GET', '/-/metrics', { headers: { Connection: 'close' } })
@@ -42,8 +46,8 @@ describe('an upload', () => {
     const answer = await connection.read()
     expect([answer?.status, codeIn(answer)]).toEqual([408, 'BODY_TOO_SLOW'])
     await connection.ended()
-    expect(await metric(cluster, 'body_memory_bytes')).toBe(0)
-    expect(await metric(cluster, 'spool_files')).toBe(0)
+    await expect.poll(() => metric(cluster, 'body_memory_bytes')).toBe(0)
+    await expect.poll(() => metric(cluster, 'spool_files')).toBe(0)
     expect((await send(cluster.port, 'GET', '/1:slow')).status).toBe(404)
   })
 
@@ -64,8 +68,8 @@ describe('an upload', () => {
       else if (leave === 'reset') socket.resetAndDestroy()
       else socket.end()
       await until(async () => (await metric(cluster, 'uploads_under_way')) === 0, 'it has ended')
-      expect(await metric(cluster, 'body_memory_bytes')).toBe(0)
-      expect(await metric(cluster, 'spool_files')).toBe(0)
+      await expect.poll(() => metric(cluster, 'body_memory_bytes')).toBe(0)
+      await expect.poll(() => metric(cluster, 'spool_files')).toBe(0)
       expect(readdirSync(cluster.spoolDirectory)).toEqual([])
       expect(await cluster.node('11').read(leave)).toBeUndefined()
       socket.destroy()
@@ -92,13 +96,13 @@ describe('an upload', () => {
   })
 
   test('of the largest size there is is refused at 1 GiB and one byte', async () => {
-    const { port } = await run()
+    const { port } = await sharedCluster()
     const answer = await requestOnce(port, request('PUT', '/a', `Content-Length: ${1024 * mebibyte + 1}`))
     expect(answer.status).toBe(413)
   })
 
   test('with Expect is told to go on once it is wanted, and not when it is refused', async () => {
-    const { port } = await run()
+    const { port } = await sharedCluster()
     const wanted = await RawConnection.open(port)
     wanted.write(request('PUT', '/a', 'Content-Length: 4', 'Expect: 100-continue'))
     expect((await wanted.read())?.status).toBe(100)
@@ -145,14 +149,15 @@ test('an upload that its node takes its time for is not taken for a stalled clie
 })
 
 describe('slow clients', () => {
-  test('a hundred of them, uploading and downloading, do not stop a fast one', async () => {
+  test('many of them, uploading and downloading, do not stop a fast one', async () => {
+    const count = faultCount('slow clients', { short: 20, full: 100 })
     // None of them is closed before all are there.
     const cluster = await run({ bodyWindowMs: 3_600_000 })
     const small = patternBytes(500_000)
     const large = patternBytes(4 * mebibyte)
     await send(cluster.port, 'PUT', '/small', { body: small })
     await send(cluster.port, 'PUT', '/large', { body: large })
-    for (let at = 0; at < 100; at++) {
+    for (let at = 0; at < count; at++) {
       const slow = await RawConnection.open(cluster.port)
       slow.socket.pause()
       if (at % 4 === 0) slow.write(request('PUT', `/slow-${at}`, 'Content-Length: 1000000'))
@@ -160,10 +165,10 @@ describe('slow clients', () => {
       else slow.write(request('GET', at % 4 === 2 ? '/1:small' : '/1:large'))
     }
     await until(
-      async () => (await metric(cluster, 'uploads_under_way')) === 50,
-      'fifty uploads are under way',
+      async () => (await metric(cluster, 'uploads_under_way')) === count / 2,
+      'half of them are uploading',
     )
-    for (let at = 0; at < 20; at++) {
+    for (let at = 0; at < count / 5; at++) {
       expect((await send(cluster.port, 'PUT', `/fast-${at}`, { body: small })).status).toBe(200)
       expect((await send(cluster.port, 'GET', `/1:fast-${at}`)).body.equals(small)).toBe(true)
     }
@@ -202,8 +207,9 @@ describe('slow clients', () => {
 
   test('one that takes nothing of its answer is closed in the end', async () => {
     const accepted = watchAccepted()
-    const cluster = await run({ stalledMs: 300 })
-    await cluster.node('11').store.put('large', patternBytes(30 * mebibyte))
+    const otherNodes = { 11: await endlessNode() }
+    const limits = { stalledMs: 300, answerWindowMs: 3_600_000 }
+    const cluster = await smallCluster({ nodesPerShard: [1], otherNodes, limits })
     const stalled = await RawConnection.open(cluster.port)
     stalled.socket.pause()
     stalled.write(request('GET', '/1:large'))
@@ -213,20 +219,22 @@ describe('slow clients', () => {
 })
 
 describe('connections', () => {
-  test('2,000 of them: beyond the limit 503 with Retry-After, the others are served, and then there is room again', async () => {
+  test('beyond the limit get 503 with Retry-After, the others are served, and then there is room again', async () => {
+    const connectionsMax = fullFaults ? coordinatorLimits.connectionsMax : 64
+    const count = faultCount('connections', { short: 200, full: 2_000 })
     // All of them are connected before the first says a word, and served by one process, like the node.
     const cluster = await run({
-      ...{ headersMs: 3_600_000, connectMs: 30_000, readSilenceMsMax: 60_000 },
+      ...{ connectionsMax, headersMs: 3_600_000, connectMs: 30_000, readSilenceMsMax: 60_000 },
       // No connection counts as silent, so none gives way.
       checkEveryMs: 3_600_000,
     })
-    await send(cluster.port, 'PUT', '/cat.jpg', { body: 'meow' })
-    const open = await Promise.all(Array.from({ length: 2_000 }, () => RawConnection.open(cluster.port)))
+    await cluster.node('11').store.put('cat.jpg', Buffer.from('meow'))
+    const open = await Promise.all(Array.from({ length: count }, () => RawConnection.open(cluster.port)))
     for (const connection of open) connection.write(request('GET', '/1:cat.jpg'))
     const answers = await Promise.all(open.map((connection) => connection.read().catch(() => undefined)))
     const served = answers.filter((answer) => answer?.status === 200)
     const refused = answers.filter((answer) => answer?.status === 503)
-    expect(served.length).toBe(1_024)
+    expect(served.length).toBe(connectionsMax)
     // What a refused client had sent already can turn its answer into a reset.
     expect(refused.length).toBeGreaterThan(0)
     for (const answer of refused) expect(headerOf(answer!, 'Retry-After')).toBe('1')
@@ -235,7 +243,7 @@ describe('connections', () => {
       const answer = await send(cluster.port, 'GET', '/1:cat.jpg').catch(() => undefined)
       return answer?.status === 200
     }, 'there is room again')
-    expect(await metric(cluster, 'connections_refused')).toBeGreaterThanOrEqual(976)
+    expect(await metric(cluster, 'connections_refused')).toBeGreaterThanOrEqual(count - connectionsMax)
   })
 
   test('headers that do not end in time get 408, too many or too large ones 431', async () => {
@@ -243,7 +251,7 @@ describe('connections', () => {
     late.write('GET /1:x HTTP/1.1\r\nHost: x\r\n')
     const answer = await late.read()
     expect([answer?.status, codeIn(answer)]).toEqual([408, 'REQUEST_TOO_SLOW'])
-    const { port } = await run()
+    const { port } = await sharedCluster()
     const many = Array.from({ length: 100 }, (_, at) => `X-${at}: y`)
     expect((await requestOnce(port, request('GET', '/1:x', ...many))).status).toBe(431)
     expect((await requestOnce(port, request('GET', '/1:x', `X: ${'y'.repeat(17_000)}`))).status).toBe(431)
@@ -254,12 +262,12 @@ describe('connections', () => {
     ['two Hosts', 'GET /1:x HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n', 400],
     ['CONNECT', 'CONNECT h:1 HTTP/1.1\r\nHost: h\r\n\r\n', 405],
   ])('%s get %s', async (_, bytes, status) => {
-    const { port } = await run()
+    const { port } = await sharedCluster()
     expect((await requestOnce(port, bytes)).status).toBe(status)
   })
 
   test('an Expect other than 100-continue gets 417 in its turn, and its body is not taken', async () => {
-    const { port } = await run()
+    const { port } = await sharedCluster()
     const answer = await requestOnce(port, request('PUT', '/a', 'Content-Length: 4', 'Expect: wonders'))
     expect([answer.status, codeIn(answer), headerOf(answer, 'Connection')]).toEqual([
       417,
@@ -277,7 +285,7 @@ describe('connections', () => {
   })
 
   test('what is no HTTP behind an upload does not take its answer', async () => {
-    const { port } = await run()
+    const { port } = await sharedCluster()
     const connection = await RawConnection.open(port)
     connection.write(`${request('PUT', '/a', 'Content-Length: 4')}meowgarbage\r\n\r\n`)
     expect((await connection.read())?.status).toBe(200)
@@ -287,7 +295,7 @@ describe('connections', () => {
   })
 
   test('a request behind an upload on one connection sees it', async () => {
-    const { port } = await run()
+    const { port } = await sharedCluster()
     const connection = await RawConnection.open(port)
     connection.write(`${request('PUT', '/cat.jpg', 'Content-Length: 4')}meow${request('GET', '/1:cat.jpg')}`)
     expect((await connection.read())?.status).toBe(200)

@@ -1,14 +1,16 @@
 // A request of HTTP/1.1 has a Host (RFC 9112, 3.2): without one it is refused as everything else is, in the form of the
 // listener.
-import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { smallGateway } from '../gateway/small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const sharedGateway = sharedFixture(() => smallGateway({ proxy: { headers: { 'X-Frame-Options': 'DENY' } } }))
 
 const targets = ['GET /get/1/none', 'PUT /upload/1/x', 'GET /stat/', 'GET /no-such-file']
 
 test.each(targets)('the gateway refuses %s in text, with its configured headers', async (target) => {
-  const { gatewayPort } = await smallGateway({ proxy: { headers: { 'X-Frame-Options': 'DENY' } } })
+  const { gatewayPort } = await sharedGateway()
   const answer = await requestOnce(gatewayPort, `${target} HTTP/1.1\r\nContent-Length: 1\r\n\r\nx`)
   expect(answer.status).toBe(400)
   expect(headerOf(answer, 'X-Frame-Options')).toBe('DENY')
@@ -17,7 +19,7 @@ test.each(targets)('the gateway refuses %s in text, with its configured headers'
 })
 
 test('the plain listener refuses it in JSON, and what comes behind it is not looked at', async () => {
-  const { port } = await smallCluster({ nodesPerShard: [1] })
+  const { port } = await sharedGateway()
   for (const target of ['/1:none', '/-/live', '/stats']) {
     const connection = await RawConnection.open(port)
     connection.write(`GET ${target} HTTP/1.1\r\n\r\nGET /-/live HTTP/1.1\r\nHost: x\r\n\r\n`)
@@ -31,7 +33,7 @@ test('the plain listener refuses it in JSON, and what comes behind it is not loo
 })
 
 test('HTTP/1.0 knows no Host, and an empty one is one', async () => {
-  const { gatewayPort, port } = await smallGateway()
+  const { gatewayPort, port } = await sharedGateway()
   for (const head of ['GET /ping/ HTTP/1.0\r\n\r\n', 'GET /ping/ HTTP/1.1\r\nHost:\r\n\r\n']) {
     expect((await requestOnce(gatewayPort, head)).status).toBe(200)
   }
@@ -39,7 +41,7 @@ test('HTTP/1.0 knows no Host, and an empty one is one', async () => {
 })
 
 test('CONNECT is a wrong method: 400 at the gateway, as of Backrunner, 405 at the plain listener', async () => {
-  const { gatewayPort, port } = await smallGateway({ proxy: { headers: { 'X-Frame-Options': 'DENY' } } })
+  const { gatewayPort, port } = await sharedGateway()
   const connect = 'CONNECT photos:80 HTTP/1.1\r\nHost: photos:80\r\n\r\n'
   const answer = await requestOnce(gatewayPort, connect)
   expect([answer.status, headerOf(answer, 'X-Frame-Options')]).toEqual([400, 'DENY'])

@@ -5,17 +5,23 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const emptyCluster = sharedFixture(() => smallCluster({ nodesPerShard: [1] }))
 
 const gibibyte = 2 ** 30
+/** The figures of the queue are not cached. */
+const limits = { queueFiguresMs: 0 }
 
 test('/stats has the fields and units of 2013', async () => {
-  const { port, coordinator } = await smallCluster({ nodesPerShard: [2, 2], options: { copies: 1 } })
+  const { port, coordinator } = await smallCluster({ nodesPerShard: [2, 2], options: { copies: 1 }, limits })
   await send(port, 'PUT', '/a', { body: 'meow' })
   await send(port, 'PUT', '/b', { body: 'purr!' })
   await until(
     () => [...coordinator.snapshot.shards.values()].some(({ currentBytes }) => currentBytes > 0),
     'sizes are published',
   )
+  await expect.poll(async () => jsonOf(await send(port, 'GET', '/stats'))['queue_length']).toBe(2)
   const answer = await send(port, 'GET', '/stats')
   expect(answer.headers['content-type']).toContain('application/json')
   const stats = jsonOf<Record<string, number>>(answer)
@@ -45,7 +51,7 @@ test('failed uploads are counted, refused ones are not', async () => {
 
 describe('/-/ready', () => {
   test('is 200 with a model and a queue', async () => {
-    const { port } = await smallCluster()
+    const { port } = await emptyCluster()
     expect(jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({ ready: true, reasons: [] })
     expect(jsonOf(await send(port, 'GET', '/-/live'))).toEqual({ live: true })
   })
@@ -58,51 +64,63 @@ describe('/-/ready', () => {
   })
 
   test('is 503 and says why without a queue', async () => {
-    const { port, queue } = await smallCluster()
+    const { port, queue } = await smallCluster({ limits })
     await queue.close()
-    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({
-      ready: false,
-      reasons: ['no queue server answers'],
-    })
+    await expect
+      .poll(async () => jsonOf(await send(port, 'GET', '/-/ready')))
+      .toMatchObject({
+        ready: false,
+        reasons: ['no queue server answers'],
+      })
   })
 
   test('is 503 and says why while the queue is full. Uploads make all copies', async () => {
     const redis = await RedisProcess.start({ args: ['--maxmemory', '1'] })
     onTestFinished(() => redis.close())
     const queue = RedisQueue.open({ key: 'queue', servers: [{ host: '127.0.0.1', port: redis.port }] })
-    const { port, nodes } = await smallCluster({ wrapQueue: () => queue })
+    const { port, nodes } = await smallCluster({ wrapQueue: () => queue, limits })
     onTestFinished(() => queue.close())
     const answer = await send(port, 'PUT', '/a', { body: 'meow' })
     expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '2'])
     for (const node of nodes.values()) expect((await send(node.port, 'GET', '/a')).status).toBe(200)
-    expect(jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({
-      ready: false,
-      reasons: [expect.stringMatching(/no queue server takes tasks/)],
-    })
+    await expect
+      .poll(async () => jsonOf(await send(port, 'GET', '/-/ready')))
+      .toMatchObject({
+        ready: false,
+        reasons: [expect.stringMatching(/no queue server takes tasks/)],
+      })
   })
 })
 
 test('/-/cluster shows shards, nodes up and down, queue and daemons', async () => {
-  const cluster = await smallCluster({ options: { copies: 1 } })
+  const cluster = await smallCluster({ options: { copies: 1 }, limits })
   await send(cluster.port, 'PUT', '/a', { body: 'meow' })
   await cluster.node('12').stop()
   await untilSeen(cluster, '12', 'down')
-  const shown = jsonOf<Record<string, unknown[]>>(await send(cluster.port, 'GET', '/-/cluster'))
-  expect(shown).toMatchObject({
+  const shown = async () => jsonOf(await send(cluster.port, 'GET', '/-/cluster'))
+  await expect.poll(shown).toMatchObject({
     shards: [
       { id: '1', nodes: ['11', '12'], readOnly: false, capacityBytes: 100 * gibibyte, inFlightBytes: 0 },
     ],
-    queue: { key: 'backpack', figures: { due: 1, total: 1 } },
+    queue: { key: cluster.coordinator.snapshot.queue?.key, figures: { due: 1, total: 1 } },
     daemons: [{ kind: 'coordinator', url: cluster.url }],
   })
-  expect(shown['servers']).toMatchObject([
+  expect((await shown())['servers']).toMatchObject([
     { id: '11', up: true },
     { id: '12', up: false, downSinceMs: expect.any(Number) as number },
   ])
 })
 
+test('/-/ui may load nothing else, and runs in no frame', async () => {
+  const { headers } = await send((await emptyCluster()).port, 'GET', '/-/ui')
+  expect(headers['content-type']).toBe('text/html; charset=utf-8')
+  expect(headers['content-security-policy']).toMatch(
+    /^default-src 'none'; style-src 'sha256-[^' ]+'; script-src 'sha256-[^' ]+'; connect-src 'self';.* frame-ancestors 'none'$/,
+  )
+})
+
 test('/-/metrics counts requests, uploads and tasks', async () => {
-  const { port } = await smallCluster()
+  const { port } = await smallCluster({ limits })
   await send(port, 'PUT', '/a', { body: 'meow' })
   await send(port, 'PUT', '/b', { body: 'purr', headers: { 'X-Backpack-Copies': '1' } })
   await send(port, 'GET', '/1:a')
@@ -150,7 +168,7 @@ describe('/-/queue', () => {
   })
 
   test('retries as many tasks at once as it says', async () => {
-    const { port } = await smallCluster({ nodesPerShard: [1] })
+    const { port } = await emptyCluster()
     const ids = Array.from({ length: 10_000 }, (_, at) => `${at}`.padEnd(1_200, 'x'))
     const headers = { 'Content-Type': 'application/json' }
     const answer = await send(port, 'POST', '/-/queue/retry', { body: JSON.stringify({ ids }), headers })
@@ -162,7 +180,7 @@ describe('/-/queue', () => {
     ['{', 'application/json'],
     ['{"id":["x"]}', 'application/json'],
   ])('refuses %s', async (body, type) => {
-    const { port } = await smallCluster({ nodesPerShard: [1] })
+    const { port } = await emptyCluster()
     const answer = await send(port, 'POST', '/-/queue/retry', { body, headers: { 'Content-Type': type } })
     expect([answer.status, jsonOf(answer)['code']]).toEqual([400, 'BAD_REQUEST'])
   })

@@ -7,11 +7,10 @@ import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
-import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { type SlowClient, slowSender } from '../faults/slow-client.js'
 import { smallGateway } from '../gateway/small-gateway.js'
 import { watchAccepted } from '../helpers/accepted-sockets.js'
-import { etagOf, falseNode } from '../helpers/false-node.js'
+import { endlessNode, etagOf, falseNode } from '../helpers/false-node.js'
 
 const mebibyte = 1024 * 1024
 
@@ -30,9 +29,9 @@ test('a reader that goes on, but too slowly, is closed', async () => {
   const accepted = watchAccepted()
   const cluster = await smallCluster({
     nodesPerShard: [1],
+    otherNodes: { 11: await endlessNode() },
     limits: { answerBytesPerSecondMin: 100 * mebibyte, answerWindowMs: 500 },
   })
-  await cluster.node('11').store.put('large', patternBytes(60 * mebibyte))
   const { socket } = await RawConnection.open(cluster.port)
   socket.pause()
   socket.write('GET /1:large HTTP/1.1\r\nHost: a\r\n\r\n')
@@ -66,7 +65,7 @@ test('a slow reader whose rate is enough gets everything, over TLS as well', asy
     limits: { answerBytesPerSecondMin: 1, answerWindowMs: 2_000 },
     proxy: httpsOnly(),
   })
-  await gateway.node('11').store.put('large', patternBytes(sizeBytes))
+  await gateway.node('11').store.put('large', Buffer.alloc(sizeBytes))
   const plain = connectPlain({ port: gateway.port, host: '127.0.0.1' })
   const secure = connectSecure({ port: gateway.gatewayPort, host: '127.0.0.1', rejectUnauthorized: false })
   plain.write('GET /1:large HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')
@@ -79,11 +78,11 @@ test('a reader that goes on, but too slowly, is closed over TLS as well', async 
   const accepted = watchAccepted()
   const gateway = await smallGateway({
     nodesPerShard: [1],
+    otherNodes: { 11: await endlessNode() },
     limits: { answerBytesPerSecondMin: 100 * mebibyte, answerWindowMs: 500 },
     proxy: httpsOnly(),
   })
   const { gatewayPort: port } = gateway
-  await gateway.node('11').store.put('large', patternBytes(60 * mebibyte))
   const socket = connectSecure({ port, host: '127.0.0.1', rejectUnauthorized: false })
   socket.on('error', () => undefined)
   onTestFinished(() => void socket.destroy())

@@ -1,4 +1,5 @@
 // What a statsd server gets over UDP.
+import { isIPv4 } from 'node:net'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { createSocket } from 'node:dgram'
 import dns from 'node:dns'
@@ -97,8 +98,20 @@ test('a name that has an IPv6 address first is reached over IPv4', async () => {
 test('a statsd server that is not there, or a name that does not resolve, hurts nobody', async () => {
   const socket = createSocket('udp4')
   await once(socket.bind(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void socket.close())
   const { port: closedPort } = socket.address()
-  socket.close()
+  // Connected to itself, it refuses all other senders, and no other process can take its port.
+  socket.connect(closedPort, '127.0.0.1')
+  await once(socket, 'connect')
+  const lookup = vi.spyOn(dns, 'lookup')
+  onTestFinished(() => lookup.mockRestore())
+  lookup.mockImplementation((name: string, options: unknown, callback = options) => {
+    const notFound = Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), { code: 'ENOTFOUND' })
+    process.nextTick(
+      callback as (...found: unknown[]) => void,
+      ...(isIPv4(name) ? [null, name, 4] : [notFound]),
+    )
+  })
   for (const statsd of [{ host: '127.0.0.1', port: closedPort }, { host: 'no-such-host.invalid' }]) {
     const { port } = await smallCluster({ options: { statsd }, limits: { statsdEveryMs: 5 } })
     for (let at = 0; at < 20; at++) {

@@ -5,6 +5,9 @@ import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { type SmallGateway, smallGateway } from '../gateway/small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const sharedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
 const body = 'the whole photo'
 const hashOf = (algorithm: string, text = body) => createHash(algorithm).update(text).digest('base64')
@@ -82,9 +85,9 @@ const kept: readonly Headers[] = [
   { 'X-Backpack-Expires-At': farAhead },
 ]
 
-describe.each(Object.entries(ways))('a write by %s', (_name, wayOf) => {
+describe.each(Object.entries(ways))('a write by %s', (way, wayOf) => {
   it('is refused with what is not understood, and changes nothing', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await sharedGateway()
     const [port, target, odd] = wayOf(gateway)
     expect((await send(port, 'PUT', target, { body: 'the old photo' })).status).toBeLessThan(300)
     const isStore = port === gateway.node('11').port
@@ -98,22 +101,26 @@ describe.each(Object.entries(ways))('a write by %s', (_name, wayOf) => {
   })
 
   it('stores the body with everything else', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await sharedGateway()
     const [port, target, odd] = wayOf(gateway)
     for (const [at, headers] of taken.entries()) {
-      const answer = await send(port, 'PUT', `${target}${at}`, { headers: { ...headers, ...odd }, body })
+      const suffix = `${at} ${way}`
+      const answer = await send(port, 'PUT', target + encodeURIComponent(suffix), {
+        headers: { ...headers, ...odd },
+        body,
+      })
       expect([headers, answer.status < 300, answer.body.toString()]).toEqual([
         headers,
         true,
         expect.anything(),
       ])
       expect(answer.headers['x-backpack-version']).toMatch(/^[0-9a-f]{16}$/)
-      expect((await gateway.node('11').read(`a${at}`))?.toString()).toBe(body)
+      expect((await gateway.node('11').read(`a${suffix}`))?.toString()).toBe(body)
     }
   })
 
   it('keeps what belongs to the photo', async () => {
-    const gateway = await smallGateway({ nodesPerShard: [1] })
+    const gateway = await sharedGateway()
     const [port, target, odd] = wayOf(gateway)
     for (const headers of kept) {
       const answer = await send(port, 'PUT', target, { headers: { ...headers, ...odd }, body })
@@ -151,7 +158,7 @@ it.each([
   ['Transfer-Encoding: gzip, chunked', 501],
   ['Trailer: Content-Digest\r\nTransfer-Encoding: chunked', 400],
 ])('a body in pieces with %j is refused', async (lines, status) => {
-  const gateway = await smallGateway({ nodesPerShard: [1] })
+  const gateway = await sharedGateway()
   for (const [port, target] of Object.values(ways).map((wayOf) => wayOf(gateway))) {
     const request = `PUT ${target} HTTP/1.1\r\nHost: x\r\n${lines}\r\n\r\n1\r\nx\r\n0\r\n\r\n`
     expect((await requestOnce(port, request)).status, target).toBe(status)
@@ -159,8 +166,8 @@ it.each([
 })
 
 it('a digest is compared with a large body too, and with one of unknown length', async () => {
-  const gateway = await smallGateway({ nodesPerShard: [1] })
-  const large = Buffer.alloc(5_000_000, 'photo')
+  const gateway = await sharedGateway()
+  const large = Buffer.alloc(2_000_000, 'photo')
   const digest = `sha-512=:${createHash('sha512').update(large).digest('base64')}:`
   for (const [port, target] of Object.values(ways).map((wayOf) => wayOf(gateway))) {
     for (const [damaged, isWhole] of [
@@ -178,7 +185,7 @@ it('a digest is compared with a large body too, and with one of unknown length',
 })
 
 it('a deletion with a condition that cannot be checked deletes nothing', async () => {
-  const gateway = await smallGateway({ nodesPerShard: [1] })
+  const gateway = await sharedGateway()
   const { port, gatewayPort } = gateway
   const store = gateway.node('11')
   expect((await send(port, 'PUT', '/a', { body })).status).toBe(200)

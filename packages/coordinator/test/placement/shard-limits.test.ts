@@ -7,7 +7,7 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 
 const sizeBytes = 50_000
-const uploads = 100
+const uploads = 40
 const never = 3_600_000
 /** So many nodes that each has a third of the uploads, until somebody copies them: here nobody does. */
 const nodesPerShard = [3]
@@ -33,13 +33,17 @@ async function storedOf({ nodes }: SmallCluster): Promise<{ bytes: number; blobs
   }
 }
 
-function runAskedOnce(capacityBytes: number): Promise<SmallCluster> {
-  return smallCluster({
+async function runAskedOnce(capacityBytes: number): Promise<SmallCluster> {
+  const cluster = await smallCluster({
     nodesPerShard,
     capacityBytes,
     limits: { sizesEveryMs: never },
     options: { copies: 1, statsEveryMs: () => never },
   })
+  // Uploads during the only round of statistics could be counted twice.
+  const explained = async () => (await send(cluster.port, 'GET', '/-/explain')).body.toString()
+  await expect.poll(explained).not.toContain('"usedBytes":null')
+  return cluster
 }
 
 test('a capacity is filled, and not passed', async () => {

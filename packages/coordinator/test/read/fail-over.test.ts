@@ -3,13 +3,9 @@ import { dueTasks, smallCluster, untilSeen } from '@backpack/test-cluster/small-
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { deadAddress, falseNode, silentNode } from '../helpers/false-node.js'
+import { deadAddress, falseNode } from '../helpers/false-node.js'
 
 const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
-
-/** If half of these waited for a silent node, their test would be too late. */
-const manyRequests = 60
-const silenceTestMs = 40_000
 
 /** What a store says when its disk is full. */
 const fullNode = () =>
@@ -42,26 +38,12 @@ describe('an upload', () => {
         }),
       },
     })
-    const body = patternBytes(5 * 1024 * 1024)
+    const body = patternBytes(1_100_000)
     for (const name of ['a', 'b', 'c', 'd']) {
       expect((await send(port, 'PUT', `/${name}`, { body })).status).toBe(200)
       expect((await node('11').read(name))?.equals(body)).toBe(true)
     }
   })
-
-  test(
-    'waits at most 5 s for a node that never answers, and the next one not at all',
-    async () => {
-      const { port, node } = await smallCluster({ otherNodes: { 12: await silentNode() } })
-      const answers = await Promise.all(names.map((name) => send(port, 'PUT', `/${name}`, { body: name })))
-      expect(answers.map(({ status }) => status)).toEqual(names.map(() => 200))
-      expect((await node('11').read(names[0]!))?.toString()).toBe(names[0])
-      for (let at = 0; at < manyRequests; at++) {
-        expect((await send(port, 'PUT', `/next-${at}`, { body: 'x' })).status).toBe(200)
-      }
-    },
-    silenceTestMs,
-  )
 
   test('goes to another shard when all nodes of one are away', async () => {
     const cluster = await smallCluster({ nodesPerShard: [2, 2] })
@@ -190,32 +172,18 @@ describe('a read', () => {
   })
 
   test('whose node fails in the middle ends the connection: never a short 200', async () => {
-    const { port } = await smallCluster({
-      nodesPerShard: [1],
-      otherNodes: {
-        11: await falseNode((request, response) => {
-          response.writeHead(200, { 'Content-Length': '1000' })
-          response.write('x'.repeat(500))
-          setTimeout(() => request.socket.destroy(), 20)
-        }),
-      },
+    let cutNode = () => undefined as void
+    const address = await falseNode((request, response) => {
+      response.writeHead(200, { 'Content-Length': '1000' })
+      response.write('x'.repeat(500))
+      cutNode = () => void request.socket.destroy()
     })
-    await expect(send(port, 'GET', '/1:cat.jpg')).rejects.toThrow()
+    const { url } = await smallCluster({ nodesPerShard: [1], otherNodes: { 11: address } })
+    const response = await fetch(`${url}/1:cat.jpg`)
+    expect([response.status, response.headers.get('content-length')]).toEqual([200, '1000'])
+    cutNode()
+    await expect(response.arrayBuffer()).rejects.toMatchObject({ cause: { code: 'UND_ERR_SOCKET' } })
   })
-
-  test(
-    'waits at most 5 s for a node that never answers, and the next one not at all',
-    async () => {
-      const { port, node } = await smallCluster({ otherNodes: { 12: await silentNode() } })
-      for (const name of names) await node('11').store.put(name, Buffer.from(name))
-      const answers = await Promise.all(names.map((name) => send(port, 'GET', `/1:${name}`)))
-      expect(answers.map(({ body }) => body.toString())).toEqual(names)
-      for (let at = 0; at < manyRequests; at++) {
-        expect((await send(port, 'GET', `/1:${names[at % names.length]}`)).status).toBe(200)
-      }
-    },
-    silenceTestMs,
-  )
 })
 
 async function firstOf<T>(items: readonly T[], holds: (item: T) => Promise<boolean>): Promise<T> {

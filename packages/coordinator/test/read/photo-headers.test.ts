@@ -4,6 +4,7 @@ import { until } from '@backpack/test-cluster/until'
 import { setMaxAge } from '@backpack/cluster-model'
 import { describe, expect, it } from 'vitest'
 import { aclLine, linkOf, smallGateway, type SmallGateway } from '../gateway/small-gateway.js'
+import { advanceClock } from '../helpers/advance-clock.js'
 
 const kept = {
   'content-disposition': 'attachment; filename="cat \u00c3\u00a0.jpg"',
@@ -130,9 +131,12 @@ describe('how long a photo may be kept', () => {
 
 it('a photo that has ended is gone', async () => {
   const gateway = await smallGateway()
-  await withPhoto(gateway, { expiresAtMs: Date.now() + 1_000 })
+  await withPhoto(gateway, { expiresAtMs: Date.now() + hourMs })
   const answers = () => Promise.all(doors(gateway).map(([port, target]) => send(port, 'GET', target)))
-  await until(async () => (await answers()).map(({ status }) => status).join() === '410,404', 'it has ended')
+  const statuses = async () => (await answers()).map(({ status }) => status)
+  expect(await statuses()).toEqual([200, 200])
+  advanceClock(2 * hourMs)
+  expect(await statuses()).toEqual([410, 404])
   expect((await answers())[0]?.headers['cache-control']).toBe('max-age=300')
   expect(await gateway.coordinator.head('1', 'a')).toBeUndefined()
   const again = await send(gateway.port, 'PUT', '/a', { body: 'new', headers: { 'X-Backpack-Shard': '1' } })

@@ -1,4 +1,5 @@
 // Bodies over real HTTP into memory or spool files, and nothing left of those that do not arrive whole.
+import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import type { ResendableBody } from '@backpack/store-client'
 import { ClusterError, SpaceGuard } from '@backpack/protocol'
@@ -76,10 +77,6 @@ async function bytesOf(body: ResendableBody): Promise<Buffer> {
   return Buffer.concat(parts)
 }
 
-function pattern(sizeBytes: number): Buffer {
-  return Buffer.from(Uint8Array.from({ length: sizeBytes }, (_, at) => (at * 7 + (at >> 8)) % 251))
-}
-
 /** The sizes of the files of the directory that this process has open, named or not. */
 function openSizesIn(directory: string): number[] {
   return readdirSync('/proc/self/fd').flatMap((fd) => {
@@ -122,7 +119,7 @@ describe.each([
 ])('a body sent %s', (_, chunked) => {
   test.each([1, 1000, mebibyte])('of %i bytes is held in memory', async (sizeBytes) => {
     const it = await rig()
-    const body = pattern(sizeBytes)
+    const body = patternBytes(sizeBytes)
     const received = await it.send(body, { chunked }).received
     expect(received.sizeBytes).toBe(sizeBytes)
     expect(Buffer.isBuffer(received.body)).toBe(true)
@@ -135,7 +132,7 @@ describe.each([
 
   test('above 1 MiB goes to a file without a name, and can be read several times at once', async () => {
     const it = await rig()
-    const body = pattern(mebibyte + 1)
+    const body = patternBytes(mebibyte + 1)
     const received = await it.send(body, { chunked }).received
     expect(it.receiver.spoolFiles).toBe(1)
     expect(readdirSync(it.spoolDirectory)).toEqual([])
@@ -150,9 +147,9 @@ describe.each([
     const it = await rig({ bodyMemoryBytesMax: 1000 })
     const holder = it.send(Buffer.alloc(10), { announce: 1000, end: false })
     await until(() => it.receiver.memoryBytes === 1000, 'the memory is taken')
-    const received = await it.send(pattern(500), { chunked }).received
+    const received = await it.send(patternBytes(500), { chunked }).received
     expect(it.receiver.spoolFiles).toBe(1)
-    expect((await bytesOf(received.body)).equals(pattern(500))).toBe(true)
+    expect((await bytesOf(received.body)).equals(patternBytes(500))).toBe(true)
     received.release()
     holder.client.destroy()
     expect(await codeOf(holder.received)).toBe('LENGTH_MISMATCH')
@@ -161,7 +158,7 @@ describe.each([
 
   test('of more than a blob may have is refused', async () => {
     const it = await rig({ blobBytesMax: 2 * mebibyte })
-    expect(await codeOf(it.send(pattern(2 * mebibyte + 1), { chunked }).received)).toBe('BLOB_TOO_LARGE')
+    expect(await codeOf(it.send(patternBytes(2 * mebibyte + 1), { chunked }).received)).toBe('BLOB_TOO_LARGE')
     await expectNothingLeft(it)
   })
 
@@ -176,7 +173,11 @@ describe.each([
     ['in a file', 3 * mebibyte],
   ])('leaves nothing when its client goes (%s)', async (__, sizeBytes) => {
     const it = await rig()
-    const { received, client } = it.send(pattern(sizeBytes / 2), { chunked, announce: sizeBytes, end: false })
+    const { received, client } = it.send(patternBytes(sizeBytes / 2), {
+      chunked,
+      announce: sizeBytes,
+      end: false,
+    })
     await until(() => it.receiver.memoryBytes + it.receiver.spoolFiles > 0, 'it is under way')
     client.destroy()
     expect(await codeOf(received)).toBe('LENGTH_MISMATCH')
@@ -188,7 +189,7 @@ describe.each([
     ['in a file', 3 * mebibyte],
   ])('that comes too slowly is ended (%s)', async (__, sizeBytes) => {
     const it = await rig({ bodyWindowMs: 100, bodyBytesPerSecondMin: 100_000_000 })
-    const { received } = it.send(pattern(sizeBytes / 2), { chunked, announce: sizeBytes, end: false })
+    const { received } = it.send(patternBytes(sizeBytes / 2), { chunked, announce: sizeBytes, end: false })
     expect(await codeOf(received)).toBe('BODY_TOO_SLOW')
     await expectNothingLeft(it)
   })
@@ -206,7 +207,7 @@ describe('a body given by a program', () => {
   test('as a stream that breaks is refused with its own error, and leaves nothing', async () => {
     const it = await rig()
     async function* breaking() {
-      yield pattern(2 * mebibyte)
+      yield patternBytes(2 * mebibyte)
       throw new RangeError('broken')
     }
     await expect(it.receiver.receiveFrom(breaking(), undefined)).rejects.toThrow(RangeError)
@@ -216,10 +217,10 @@ describe('a body given by a program', () => {
   test.each([99, 101])('of 100 bytes where %i were promised is refused', async (promised) => {
     const it = await rig()
     async function* source() {
-      yield pattern(100)
+      yield patternBytes(100)
     }
     expect(await codeOf(it.receiver.receiveFrom(source(), promised))).toBe('LENGTH_MISMATCH')
-    expect(await codeOf(it.receiver.receiveFrom(pattern(100), promised))).toBe('LENGTH_MISMATCH')
+    expect(await codeOf(it.receiver.receiveFrom(patternBytes(100), promised))).toBe('LENGTH_MISMATCH')
     await expectNothingLeft(it)
   })
 })

@@ -4,8 +4,11 @@ import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { tokenOf } from './signing.js'
 import { anonymous, type Sent, smallS3 } from './small-s3.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const buckets = { open: {}, private: { wendy: 2, rita: 0 }, public: { wendy: 2, '*': 1 }, inbox: { '*': 3 } }
+const sharedS3 = sharedFixture(() => smallS3({ lists: true, buckets }))
+
 const needs = {
   r: ['GET /a', 'HEAD /a', 'GET /a?acl', 'HEAD ', 'GET ?location', 'GET ?versioning'],
   l: [
@@ -37,7 +40,7 @@ test.each<[string, Sent, Record<keyof typeof buckets, string>]>([
   ['a wrong token', { token: 'wrong' }, { open: 'rlw', private: '', public: '', inbox: '' }],
   ['a stranger', { user: 'sam' }, { open: 'rlw', private: '', public: '', inbox: '' }],
 ])('what %s may read, list, write and manage', async (_who, sent, rights) => {
-  const { ask, outcome } = await smallS3({ lists: true, buckets })
+  const { ask, outcome } = await sharedS3()
   for (const [bucket, allowed] of Object.entries(rights)) {
     for (const [right, lines] of Object.entries(needs)) {
       for (const line of lines.map((each) => each.replace(' ', ` /${bucket}`)))

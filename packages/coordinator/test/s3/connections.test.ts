@@ -10,8 +10,6 @@ const buckets = { photos: {} }
 const head = (line: string, more = '') => `${line} HTTP/1.1\r\nHost: a\r\n${more}\r\n`
 const putHead = head('PUT /photos/a', 'Content-Length: 4\r\n')
 const get = head('GET /photos/a')
-/** More than the sockets on its way can hold. */
-const large = Buffer.alloc(32 * 2 ** 20, patternBytes(99_991))
 
 describe.each([true, false])('with fast lane: %s', (fastLane) => {
   test('requests are answered in their order, one by one and all at once', async () => {
@@ -48,6 +46,8 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
 
   test('a large object waits for its reader, while others come and go', async () => {
     const { s3, coordinator, ask } = await smallS3({ buckets, fastLane })
+    // More than the sockets on its way can hold.
+    const large = Buffer.alloc(20 * 2 ** 20, patternBytes(99_991))
     await coordinator.bucket('photos').put('a', large)
     const begin = async () => {
       const connection = await RawConnection.open(s3.port)

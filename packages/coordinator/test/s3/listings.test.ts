@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest'
 import { encodePath } from '../../src/s3/wire/target.js'
 import { smallS3 } from './small-s3.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const twoShards = sharedFixture(() => smallS3({ lists: true, nodesPerShard: [1, 1] }))
 
 test.each([
   ['', 'marker', 'NextMarker'],
   ['list-type=2', 'continuation-token', 'NextContinuationToken'],
   ['versions', 'key-marker', 'NextKeyMarker'],
 ])('the pages of ?%s have each key and folder once, in the order of bytes', async (kind, parameter, next) => {
-  const { ask } = await smallS3({ lists: true, nodesPerShard: [1, 1] })
+  const { ask } = await twoShards()
   for (const key of ['😀', '\uff5e', 'b/1', 'b/2', 'a +', 'b0']) await ask(`PUT /photos/${encodePath(key)}`)
   const found: string[] = []
   for (let after: string | undefined = ''; after !== undefined; ) {

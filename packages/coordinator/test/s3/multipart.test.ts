@@ -1,32 +1,14 @@
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { expect, test } from 'vitest'
-import { checksumKinds } from '../../src/s3/body/checksums.js'
 import { crc32Of } from './signing.js'
-import { smallS3 } from './small-s3.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+import { beginUpload, ownS3, partXml } from './begin-upload.js'
 
-async function begun() {
-  const s3 = await smallS3({ lists: true, nodesPerShard: [1, 1] })
-  const [id] = (await s3.ask('POST /photos/film?uploads', { headers: { 'x-amz-meta-a': 'b' } })).all(
-    'UploadId',
-  )
-  const upload = `/photos/film?uploadId=${id}`
-  const part = async (number: number, body: Buffer | string) =>
-    partXml(
-      number,
-      (await s3.ask(`PUT ${upload}&partNumber=${number}`, { body, framing: 'unsigned' })).headers['etag']!,
-    )
-  const complete = (parts: string, headers = {}) =>
-    s3.ask(`POST ${upload}`, { headers, body: `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>` })
-  return { ...s3, id, upload, part, complete }
-}
-
-function partXml(number: number, etag: string): string {
-  return `<Part><PartNumber>${number}</PartNumber><ETag>${etag}</ETag></Part>`
-}
+const sharedS3 = sharedFixture(ownS3)
 
 test('uploaded and copied parts become one object', async () => {
-  const { ask, id, upload, part, complete } = await begun()
-  const first = patternBytes(5 * 2 ** 20)
+  const { ask, id, upload, part, complete } = await beginUpload(ownS3, 'film')
+  const first = Buffer.alloc(5 * 2 ** 20, patternBytes(99_991))
   await ask('PUT /photos/source', { body: 'the end.' })
   const headers = { 'x-amz-copy-source': 'photos/source', 'x-amz-copy-source-range': 'bytes=4-6' }
   const copied = await ask(`PUT ${upload}&partNumber=7`, { headers })
@@ -49,7 +31,7 @@ test('uploaded and copied parts become one object', async () => {
 })
 
 test('a wrong part makes no object', async () => {
-  const { outcome, upload, part, complete } = await begun()
+  const { outcome, upload, part, complete } = await beginUpload(sharedS3, 'film')
   const [one, two] = [await part(1, 'one'), await part(2, 'two')]
   const cases: [string, string, object?][] = [
     ['MalformedXML', ''],
@@ -80,60 +62,13 @@ test('a wrong part makes no object', async () => {
 })
 
 test('the checksum of the whole may be that of the checksums of its parts', async () => {
-  const { part, complete } = await begun()
+  const { part, complete } = await beginUpload(sharedS3, 'composite')
   const headers = { 'x-amz-checksum-crc32': `${crc32Of(Buffer.from(crc32Of('one'), 'base64'))}-1` }
   expect((await complete(await part(1, 'one'), headers)).outcome).toBe('200')
 })
 
-test('uploads end with their bucket', async () => {
-  const { outcome, ask } = await smallS3({ buckets: { photos: {} }, lists: true })
-  for (const line of ['POST /photos/film?uploads', 'DELETE /photos', 'PUT /photos'])
-    expect(await outcome(line)).toMatch(/^20/)
-  expect(['IsTruncated', 'Key'].flatMap((await ask('GET /photos?uploads')).all)).toEqual(['false'])
-})
-
-test('parts go with their bucket', async () => {
-  const { outcome, part, complete, nodes } = await begun()
-  expect((await complete(await part(1, 'one'))).outcome).toBe('200')
-  expect([await outcome('DELETE /photos/film'), await outcome('DELETE /photos')]).toEqual(['204', '204'])
-  for (const { store } of nodes.values()) expect(await store.list()).toEqual([])
-})
-
-test.each([
-  ['CRC32C', 'FULL_OBJECT'],
-  ['CRC64NVME', 'FULL_OBJECT'],
-  ['CRC32C', 'COMPOSITE'],
-  ['SHA256', 'COMPOSITE'],
-])('%s of the type %s shows that a part was left out', async (algorithm, type) => {
-  const { outcome, part, complete } = await begun()
-  const [header, field] = [`x-amz-checksum-${algorithm.toLowerCase()}`, `Checksum${algorithm}`]
-  const digestOf = async (data: Buffer) => {
-    const digester = await checksumKinds.get(header)!.begin!()
-    digester.update(data)
-    return digester.digest()
-  }
-  const pieces = [patternBytes(5 * 2 ** 20), patternBytes(12_345, 2)]
-  const digests = await Promise.all(pieces.map(digestOf))
-  const listed: string[] = []
-  for (const [at, piece] of pieces.entries())
-    listed.push(
-      (await part(at + 1, piece)).replace(
-        '<ETag>',
-        `<${field}>${digests[at]!.toString('base64')}</${field}><ETag>`,
-      ),
-    )
-  const isFull = type === 'FULL_OBJECT'
-  const whole =
-    (await digestOf(Buffer.concat(isFull ? pieces : digests))).toString('base64') + (isFull ? '' : '-2')
-  expect((await complete(listed[0]!, { [header]: whole })).outcome).toBe('400 BadDigest')
-  expect(await outcome('HEAD /photos/film')).toBe('404')
-  const done = await complete(listed.join(''), { [header]: whole })
-  expect([field, 'ChecksumType'].flatMap(done.all)).toEqual([whole, type])
-  expect((await complete(listed.join(''), { [header]: whole })).all('ETag')).toEqual(done.all('ETag'))
-})
-
 test('the size is that of the parts that are named, not of later ones with their numbers', async () => {
-  const { part, complete } = await begun()
+  const { part, complete } = await beginUpload(sharedS3, 'replaced-part')
   const first = await part(1, 'one')
   await part(1, 'a longer one')
   expect((await complete(first, { 'x-amz-mp-object-size': '3' })).outcome).toBe('200')

@@ -4,11 +4,16 @@ import { describe, expect, test } from 'vitest'
 import { encodePath } from '../../src/s3/wire/target.js'
 import { crc32Of } from './signing.js'
 import { anonymous, smallS3 } from './small-s3.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const sharedS3 = sharedFixture(() => smallS3())
 
 const body = '0123456789'
 const buckets = { photos: { wendy: 2, '*': 1 }, others: { otto: 2 } }
 
 describe.each([true, false])('with fast lane: %s', (fastLane) => {
+  const laneS3 = sharedFixture(() => smallS3({ fastLane }))
+
   test('any key is stored', async () => {
     const { ask, outcome } = await smallS3({ lists: true, fastLane })
     const keys = [
@@ -35,7 +40,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
   })
 
   test('an object keeps its headers byte for byte', async () => {
-    const { ask } = await smallS3({ fastLane })
+    const { ask } = await laneS3()
     const kept = {
       'content-type': 'image/png',
       'cache-control': 'max-age=7',
@@ -63,7 +68,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
   })
 
   test('ranges and conditions of a read', async () => {
-    const { ask } = await smallS3({ fastLane })
+    const { ask } = await laneS3()
     await ask('PUT /photos/a', { body })
     const { etag = '', 'last-modified': modified = '' } = (await ask('HEAD /photos/a')).headers
     const before = new Date(Date.parse(modified) - 1000).toUTCString()
@@ -175,7 +180,7 @@ test('several objects are deleted at once', async () => {
 })
 
 test('what is not implemented says so, and leaves the object alone', async () => {
-  const { ask, outcome } = await smallS3()
+  const { ask, outcome } = await sharedS3()
   await ask('PUT /photos/a', { body })
   for (const line of [
     'PUT /photos/a?acl',
@@ -207,7 +212,7 @@ test('a store that is away is a 503, which is counted, and logged without the si
 })
 
 test('the first part of an object is all of it, and says so', async () => {
-  const { ask, outcome } = await smallS3()
+  const { ask, outcome } = await sharedS3()
   await ask('PUT /photos/a', { body })
   await ask('PUT /photos/empty', { body: '' })
   expect(await ask('GET /photos/a?partNumber=1')).toMatchObject({

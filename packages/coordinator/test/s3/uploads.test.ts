@@ -8,6 +8,7 @@ import { hash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { crc32Of, headOf, prepare, type Prepared, tokenOf } from './signing.js'
 import { anonymous, replacing, type Sent, smallS3 } from './small-s3.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const unsigned = { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' }
 const limits = { memoryBodyBytesMax: 100_000 }
@@ -106,6 +107,8 @@ const faults: Record<string, [string, Sent]> = {
 }
 
 describe.each([true, false])('with fast lane: %s', (fastLane) => {
+  const emptyS3 = sharedFixture(() => smallS3({ limits, fastLane }))
+
   test('bodies are stored bare, from memory and from spool files', async () => {
     const { ask, outcome } = await smallS3({ limits, fastLane })
     for (const body of [0, 20_000, 80_000, 300_000].map((size) => patternBytes(size))) {
@@ -121,15 +124,14 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
   })
 
   test.each([1, 50_000])('a wrong request with %i words stores nothing', async (words) => {
-    const { outcome, storedNames, metrics } = await smallS3({ limits, fastLane })
+    const { outcome, storedNames, metrics } = await emptyS3()
     for (const [name, [expected, sent]] of Object.entries(faults))
       expect
         .soft(await outcome('PUT /photos/cat', { ...sent, body: 'meow'.repeat(words) }), name)
         .toBe(expected)
     expect(await storedNames()).toEqual([])
-    const figures = await metrics()
     for (const name of ['body_memory_bytes', 'spool_files', 'uploads_under_way', 'files_failed'])
-      expect(figures).toContain(`_${name} 0\n`)
+      await expect.poll(metrics).toContain(`_${name} 0\n`)
   })
 
   test('a body that falls silent or breaks off stores nothing', async () => {

@@ -4,6 +4,9 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { falseNode } from '../helpers/false-node.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+
+const emptyCluster = sharedFixture(() => smallCluster({ nodesPerShard: [1] }))
 
 const name = 'pets/../cat ?.jpg'
 const encoded = 'pets/..%2Fcat%20%3F.jpg'
@@ -105,7 +108,7 @@ describe('an undelete', () => {
 
   test('of a large photo and from a program is the same', async () => {
     const { coordinator, nodes } = await smallCluster({ options: { copies: 2 } })
-    const data = patternBytes(3_000_000)
+    const data = patternBytes(1_100_000)
     await coordinator.put('large', data)
     await coordinator.delete('1', 'large')
     expect((await coordinator.deletedVersions('1', 'large')).versions).toMatchObject([
@@ -201,13 +204,13 @@ describe('is refused and changes nothing', () => {
       code: 'CONDITION_REFUSED',
     },
   ])('$method $address $body $headers', async ({ method, address, body, headers = {}, status, code }) => {
-    const { port } = await smallCluster({ nodesPerShard: [1] })
+    const { port } = await emptyCluster()
     const options = { headers, ...(body !== undefined && { body }) }
     const answer = await send(port, method, `/-/undelete/${address}`, options)
     expect([answer.status, jsonOf(answer)['code']]).toEqual([status, code])
   })
   test('the client of a body that is much too long gets its answer', async () => {
-    const { port } = await smallCluster({ nodesPerShard: [1] })
+    const { port } = await emptyCluster()
     const answer = await send(port, 'POST', '/-/undelete/1:cat', { body: ' '.repeat(5_000_000) })
     expect([answer.status, jsonOf(answer)['code']]).toEqual([400, 'BAD_REQUEST'])
   })

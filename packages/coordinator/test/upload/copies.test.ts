@@ -31,7 +31,7 @@ async function etagsOf({ nodes }: SmallCluster, name: string): Promise<string[]>
 
 describe.each([
   ['a small body', 1000],
-  ['a large body', 3 * 1024 * 1024],
+  ['a large body', 1_100_000],
 ])('with %s', (_, sizeBytes) => {
   const body = patternBytes(sizeBytes)
 

@@ -12,7 +12,7 @@ import { expect, test } from 'vitest'
 import { aclLine, authorizationOf, smallGateway } from '../gateway/small-gateway.js'
 import { falseNode } from '../helpers/false-node.js'
 
-const body = patternBytes(5 * 1024 * 1024)
+const body = patternBytes(3 * 1024 * 1024)
 const half = body.length / 2
 
 /** A store behind a proxy that counts what the coordinator sends. */

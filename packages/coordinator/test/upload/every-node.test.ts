@@ -1,4 +1,5 @@
 // Every node of the shard gets an upload at once. The queue gets only what a node did not take.
+import { faultCount } from '@backpack/test-cluster/fault-count'
 import {
   dueTasks,
   patientLimits,
@@ -45,7 +46,7 @@ async function stuckNode() {
 
 test.each([
   ['small', 1_000],
-  ['large', 3 * 1024 * 1024],
+  ['large', 1_100_000],
 ])('a %s photo is on every node at the answer, and the queue gets nothing', async (_, sizeBytes) => {
   const cluster = await smallCluster({ nodesPerShard: [3] })
   const body = patternBytes(sizeBytes)
@@ -80,26 +81,30 @@ test('a node that is known to be down gets a task without a try', async () => {
   expect(await targetsOf(cluster)).toEqual(['/first from 11 to 12', '/second from 11 to 12'])
 })
 
-test('a node that is much slower than another one gets tasks, and is tried again only once in a while', async () => {
+/** Node 12 was too late with the upload `/first`, but responds to probes. */
+async function clusterWithLateNode(lateNodeTriedEveryMs: number) {
   const slow = await stuckNode()
-  const triedEveryMs = 2_000
   const cluster = await smallCluster({
     otherNodes: { 12: slow.url },
-    limits: { furtherCopiesMs: 100, lateNodeTriedEveryMs: triedEveryMs, probeFailedEveryMs: 10 },
+    limits: { furtherCopiesMs: 100, lateNodeTriedEveryMs, probeFailedEveryMs: 10 },
   })
-  const startedAtMs = performance.now()
   expect(await put(cluster, 'first')).toEqual([200, '1'])
-  let uploads = 1
-  // It answers every probe, so it counts as up.
   await untilSeen(cluster, '12', 'up')
-  while (performance.now() - startedAtMs < triedEveryMs / 2) {
-    expect(await put(cluster, `photo-${uploads++}`)).toEqual([200, '1'])
-  }
-  expect(slow.uploads).toBeLessThanOrEqual(1 + (performance.now() - startedAtMs) / triedEveryMs)
-  expect(await targetsOf(cluster)).toHaveLength(uploads)
+  return { slow, cluster }
+}
+
+test('a node that is much slower than another one gets tasks instead of uploads', async () => {
+  const { slow, cluster } = await clusterWithLateNode(3_600_000)
+  for (const name of ['a', 'b', 'c']) expect(await put(cluster, name)).toEqual([200, '1'])
+  expect(slow.uploads).toBeLessThanOrEqual(1)
+  expect(await targetsOf(cluster)).toHaveLength(4)
+})
+
+test('a slow node that has recovered gets one upload after the other again', async () => {
+  const { slow, cluster } = await clusterWithLateNode(200)
   slow.recover()
   const isOnBoth = async (name: string) => (await put(cluster, name))[1] === '2'
-  await until(async () => (await isOnBoth('later')) && isOnBoth('last'), 'it gets one upload after the other')
+  await expect.poll(async () => (await isOnBoth('later')) && isOnBoth('last')).toBe(true)
 })
 
 test('who asks for two copies waits for a slow node', async () => {
@@ -140,7 +145,8 @@ test('two coordinators that overwrite a name at once leave the same photo on all
   const { tree, queue, coordinator, spoolDirectory } = cluster
   const other = await Coordinator.open({ cluster: tree, queue, spoolDirectory, limits: patientLimits })
   onTestFinished(() => other.close())
-  for (let round = 0; round < 40; round++) {
+  const rounds = faultCount('concurrent overwrites', { short: 10, full: 200 })
+  for (let round = 0; round < rounds; round++) {
     const name = `raced-${round}`
     const receipts = await Promise.all(
       [coordinator, other, coordinator, other].map((each, at) =>

@@ -4,6 +4,7 @@ import type { SmallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, it } from 'vitest'
 import { GatewayClient } from '../../src/client.js'
 import { smallGateway, type SmallGateway } from '../gateway/small-gateway.js'
+import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const said = {
   'cache-control': 'public, max-age=60',
@@ -23,6 +24,8 @@ async function keptBy({ nodes }: SmallCluster, name: string, shard = '1') {
 }
 
 const twoCopies = { nodesPerShard: [2], options: { copies: 2 } }
+
+const emptyGateway = sharedFixture(() => smallGateway(twoCopies))
 
 const doors: readonly [
   string,
@@ -53,7 +56,7 @@ it.each(doors)('every node gets the headers and the same end through %s', async 
 })
 
 it.each(doors)('what cannot be kept is 400 and stores nothing through %s', async (_, put) => {
-  const gateway = await smallGateway(twoCopies)
+  const gateway = await emptyGateway()
   const at = new Date(Date.now() + hourMs).toUTCString()
   for (const headers of [
     { 'X-Backpack-Expire-After': '1 hour' },

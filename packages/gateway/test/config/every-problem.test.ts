@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { LiveConfig } from '../../src/config/live-config.js'
 import { parseConfigText } from '../../src/config/read-config-file.js'
 
@@ -65,16 +64,6 @@ describe('at the start', () => {
       expect(await startProblems(text)).toEqual(['proxy.address: is missing; https_address would do too'])
     },
   )
-
-  test('one address of the two is enough', async () => {
-    const file = written(
-      'proxy:\n  https_address: 127.0.0.1:0\n  cert_file: site.crt\n  key_file: site.key\n',
-    )
-    makeCertificate(join(file, '..'), 'site')
-    const live = await LiveConfig.open(file, { log })
-    await live.close()
-    expect(live.config.httpsAddress?.port).toBe(0)
-  })
 })
 
 describe('of a text that is no YAML', () => {

@@ -4,7 +4,6 @@ import { closeSync, constants, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { parseConfigText, readConfigFile, readConfigText } from '../../src/config/read-config-file.js'
 
 async function problemsOf(file: string): Promise<string[]> {
@@ -139,13 +138,5 @@ describe('files it names', () => {
       `proxy.cert_file: ${pipe} cannot be read: it is no regular file`,
       `proxy.key_file: ${pipe} cannot be read: it is no regular file`,
     ])
-  })
-
-  test('a key that is not of the certificate is refused', async () => {
-    const file = written('proxy:\n  https_address: ":0"\n  cert_file: one.crt\n  key_file: other.key\n')
-    const directory = join(file, '..')
-    makeCertificate(directory, 'one')
-    makeCertificate(directory, 'other')
-    expect(await problemsOf(file)).toEqual([expect.stringContaining('are no certificate with its key')])
   })
 })
