@@ -8,9 +8,11 @@ import { until } from '@backpack/test-cluster/until'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { expect, test } from 'vitest'
 import { BodySums } from '../src/blob/incoming/body-sums.js'
+import { heldMsMax } from '../src/blob/incoming/receive-body.js'
 import { chunkBytes } from '../src/volume/needle-format.js'
 import { lanes, runDaemon } from './helpers/daemon.js'
 import { openStore } from './helpers/open-store.js'
+import { skippableTime } from './helpers/test-time.js'
 import { patternBytes, request } from './server/corpus-request.js'
 
 const megabyte = 1_000_000
@@ -66,16 +68,19 @@ test('a large body that comes quickly needs no file', async () => {
 })
 
 test('a large body that pauses goes on in a file, and gives its memory back', async () => {
+  const skip = skippableTime('timers')
   const { store, path, incoming } = await watchedStore()
   const data = patternBytes(3 * megabyte)
-  const pause = () =>
-    until(async () => {
+  const pause = async () => {
+    await skip(heldMsMax)
+    await until(async () => {
       const [name = ''] = incoming()
       const { bodyMemoryBytes } = await store.stats()
       return (
         name !== '' && statSync(join(path, 'incoming', name)).size > megabyte && bodyMemoryBytes < megabyte
       )
     }, 'the first half is in a file')
+  }
   await store.put('slow', inParts(data, pause), { sizeBytes: data.length })
   expect((await store.get('slow'))?.data.equals(data)).toBe(true)
   expect([incoming(), (await store.stats()).bodyMemoryBytes]).toEqual([[], 0])
@@ -93,13 +98,17 @@ test('a body that would take more than half of the memory goes through a file', 
 })
 
 test.each([
-  ['before a file', async () => undefined],
-  ['in a file', undefined],
-])('a large body that breaks off %s leaves nothing', async (_, early) => {
+  ['before a file', false],
+  ['in a file', true],
+])('a large body that breaks off %s leaves nothing', async (_, isLate) => {
+  const skip = skippableTime('timers')
   const { store, incoming } = await watchedStore()
   const { usedBytes } = await store.stats()
   const breakOff = async () => {
-    await (early?.() ?? until(() => incoming().length > 0, 'it is in a file'))
+    if (isLate) {
+      await skip(heldMsMax)
+      await until(() => incoming().length > 0, 'it is in a file')
+    }
     throw new Error('the source has failed')
   }
   const put = store.put('broken', inParts(patternBytes(3 * megabyte), breakOff), { sizeBytes: 3 * megabyte })
@@ -110,12 +119,14 @@ test.each([
 })
 
 test.each(lanes)('a client that pauses for long keeps little memory ($lane)', async ({ fastLane }) => {
+  const skip = skippableTime('clock', 'timers')
   const { port, path, store } = await runDaemon({ fastLane })
   const data = patternBytes(3 * megabyte)
   const client = await RawConnection.open(port)
   client.write(request('PUT', '/slow', `Content-Length: ${data.length}`))
   client.write(data.subarray(0, megabyte))
   await until(async () => (await store.stats()).bodyMemoryBytes === data.length, 'it is held in memory')
+  await skip(heldMsMax)
   await until(async () => {
     const { bodyMemoryBytes } = await store.stats()
     return readdirSync(join(path, 'incoming')).length === 1 && bodyMemoryBytes < megabyte

@@ -12,9 +12,12 @@ import type { PutOptions, Store, StoreOptions } from '../src/index.js'
 import { copyStore } from './helpers/filled-store.js'
 import { lanes, runDaemon } from './helpers/daemon.js'
 import { openStore } from './helpers/open-store.js'
+import { skipDirectoryLocks } from './helpers/skip-directory-locks.js'
 import { TroubledDisk } from './helpers/troubled-disk.js'
 import { WatchedDisk } from './helpers/watched-disk.js'
 import { volumePath } from './helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 const random = new SeededRandom(11)
 const small = Buffer.from('a small one')
@@ -31,7 +34,7 @@ class HalfDone {
   constructor(
     store: Store,
     name: string,
-    { data = random.bytes(600_000), ...options }: HalfDoneOptions = {},
+    { data = Buffer.alloc(600_000, random.bytes(4_093)), ...options }: HalfDoneOptions = {},
   ) {
     this.name = name
     this.data = data
@@ -125,7 +128,7 @@ test.each(lanes)('a large upload is written once ($lane)', async ({ fastLane }) 
     return lengthBytes
   }
   const { port, store } = await runDaemon({ fastLane, storeOptions: { files: disk } })
-  const data = random.bytes(heldBytesMax + 12_345)
+  const data = Buffer.alloc(heldBytesMax + 12_345, random.bytes(4_093))
   // On a busy machine, it may come too slowly for that.
   await until(async () => {
     writtenBytes = 0
@@ -267,7 +270,8 @@ test.each([
 test.each(['with its index log', 'without'])(
   'a copy of the directory from the middle of an upload has nothing of it (%s)',
   async (index) => {
-    const { store, path, sizeOf } = await openWatched()
+    const flushIntervalMs = index === 'without' ? 60_000 : 10
+    const { store, path, sizeOf } = await openWatched({ flushIntervalMs })
     const before = random.bytes(20_000)
     await store.put('before', before)
     const sizeBytes = sizeOf(1)

@@ -12,6 +12,7 @@ import { nodeDiskFiles } from '../../src/disk/disk-files.js'
 import { resolveOptions } from '../../src/options.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
+import { frozenDate } from '../helpers/test-time.js'
 
 const hourMs = 3_600_000
 
@@ -51,7 +52,8 @@ test('a store that is held does not fill the rest of its disk with what it moves
   const before = volumes()
   await hold(path, { files: nodeDiskFiles, untilMs: Date.now() + hourMs })
   await openStore({ path, compactGarbageRatio: 0.25, compactIntervalMs: 20, reserveBytes: 2 ** 50 })
-  await delay(500)
+  // Ten intervals, in which a store that ignores the hold would compact.
+  await delay(200)
   expect(volumes()).toEqual(before)
   await release(path, nodeDiskFiles)
   await until(() => !volumes().includes('00000001.volume'), 'the volume is gone')
@@ -59,11 +61,13 @@ test('a store that is held does not fill the rest of its disk with what it moves
 
 test('photos whose time in the bin is over go soon after it', async () => {
   const path = temporaryDirectory()
+  frozenDate()
   const options = { path, keepDeletedMs: 400, compactGarbageRatio: 0.25, compactIntervalMs: 20 }
   const store = await openStore(options)
   for (const name of ['a', 'b', 'c', 'd']) await store.put(name, Buffer.alloc(5_000, `${name} `))
   for (const name of ['b', 'c', 'd']) await store.delete(name)
   expect(filesWith(path, ['d d'])).not.toEqual([])
+  vi.useRealTimers()
   await until(() => filesWith(path, ['b b', 'c c', 'd d']).length === 0, 'their space is back')
   expect((await store.get('a'))?.data.equals(Buffer.alloc(5_000, 'a '))).toBe(true)
 })

@@ -7,6 +7,7 @@ import type { Store } from '../../src/index.js'
 import { versionOfTime } from '../../src/volume/blob-version.js'
 import { decodeSuperblock } from '../../src/volume/superblock.js'
 import { openStore } from '../helpers/open-store.js'
+import { frozenDate } from '../helpers/test-time.js'
 
 const hourMs = 3_600_000
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
@@ -63,10 +64,11 @@ test('a photo stays for its time when its tombstone moves before it', async () =
 
 test('a long compaction begins new volumes for the bin, so that each photo has its whole time', async () => {
   const path = temporaryDirectory()
-  const store = await openStore({ path, keepDeletedMs: 2_000 })
+  const advance = frozenDate()
+  const store = await openStore({ path, keepDeletedMs: hourMs })
   for (let number = 0; number < 100; number++) await store.put('hot', bodyOf(`${number}`))
   await putEnded(store, 'ended')
-  // It takes at least a second, and a volume takes photos for a quarter of that.
-  await store.compact({ garbageRatioMin: 0.001, bytesPerSecondMax: 500_000 })
+  // A volume takes photos for an eighth of their time in the bin.
+  await store.compact({ garbageRatioMin: 0.001, onProgress: () => advance(hourMs / 6) })
   expect(binOf(path).length).toBeGreaterThan(1)
 })

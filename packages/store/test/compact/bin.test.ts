@@ -1,13 +1,13 @@
 // While undelete() may bring deleted and overwritten photos back, compaction keeps them.
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { frozenDate } from '../helpers/test-time.js'
 
 const all = { garbageRatioMin: 0.01 }
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
@@ -59,11 +59,12 @@ test.each(['table', 'redis'])(
 
 test('when their time is over, their space comes back', async () => {
   const path = temporaryDirectory()
+  const advance = frozenDate()
   const store = await changedStore({ path, keepDeletedMs: 2_000 })
   await store.put('20', bodyOf('20'))
   expect((await store.compact({ garbageRatioMin: 0.000_1 })).regainedBytes).toBeLessThan(6_000)
   expect(bytesOnDisk(path)).toBeGreaterThan(film.length)
-  await delay(2_500)
+  advance(2_500)
   await store.compact(all)
   expect(bytesOnDisk(path)).toBeLessThan(90_000)
   expect((await thrownBy(store.undelete('1'))).code).toBe('VERSION_GONE')
@@ -72,13 +73,14 @@ test('when their time is over, their space comes back', async () => {
 
 test('a name that is always overwritten does not keep its old photos for ever', async () => {
   const path = temporaryDirectory()
+  const advance = frozenDate()
   const store = await openStore({ path, keepDeletedMs: 300, volumeBytesMax: 60_000 })
   const sizes: number[] = []
   for (let round = 0; round < 10; round++) {
     for (let number = 0; number < 20; number++) await store.put('hot', bodyOf(`${round} ${number}`))
     await store.compact(all)
     sizes.push(bytesOnDisk(path))
-    await delay(200)
+    advance(200)
   }
   // Without an end it would be 1,000,000 bytes.
   expect(sizes.at(-1)).toBeLessThan(600_000)

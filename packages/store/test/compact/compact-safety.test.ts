@@ -10,9 +10,12 @@ import type { Store, StoreError } from '../../src/index.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { appendNeedle, flipBit, indexPath, sealPath, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 const all = { garbageRatioMin: 0.01 }
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
@@ -99,7 +102,9 @@ test('a store that is closed during a compaction ends it first, and the next one
       () => 'done',
       (error: StoreError) => error.code,
     )
-    await Promise.race([ended, until(() => closing !== undefined, 'something has moved')])
+    let hasEnded = false
+    void ended.then(() => (hasEnded = true))
+    await until(() => hasEnded || closing !== undefined, 'something has moved')
     await (closing ?? store.close())
     const files = readdirSync(join(path, 'volumes'))
     ends.push(await ended)

@@ -8,8 +8,11 @@ import { until } from '@backpack/test-cluster/until'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { storeOfFormat1 } from '../helpers/store-of-format-1.js'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 const blobBytes = 20_000
 const bodyOf = (text: string) => Buffer.alloc(blobBytes, `${text} `)
@@ -94,7 +97,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
     const compacting = (async () => {
       while (busy) compacted += (await store.compact({ garbageRatioMin: 0.01 })).volumes.length
     })()
-    for (let step = 120; step < 600; step++) await change(step)
+    for (let step = 120; step < 300 || (compacted <= 5 && step < 10_000); step++) await change(step)
     busy = false
     await compacting
     expect(compacted).toBeGreaterThan(5)

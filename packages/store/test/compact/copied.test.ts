@@ -5,10 +5,12 @@ import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { openStore } from '../helpers/open-store.js'
+import { skippableTime } from '../helpers/test-time.js'
 
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
 
 test('such a volume stays, and is compacted when it is worth it', async () => {
+  const skip = skippableTime('timers')
   const path = temporaryDirectory()
   const store = await openStore({ path })
   for (const name of ['a', 'b', 'c']) await store.put(name, bodyOf(name))
@@ -16,6 +18,7 @@ test('such a volume stays, and is compacted when it is worth it', async () => {
   const file = join(path, 'retired.json')
   writeFileSync(file, JSON.stringify({ retired: { 1: 1_000, 7: 1_000 } }))
   const again = await openStore({ path })
+  await skip(1_000)
   await until(() => !existsSync(file), 'the store has looked at it')
   for (const name of ['a', 'b', 'c']) expect((await again.get(name))?.data.equals(bodyOf(name))).toBe(true)
   await again.delete('a')

@@ -5,7 +5,10 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../src/index.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 /** The first volume has the old photo and no other garbage. The second has the damaged one, and much. */
 async function storeWithDamage(sizeBytes: number) {

@@ -2,17 +2,33 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { nodeDiskFiles } from '../../src/disk/disk-files.js'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { backpack } from '../cli/backpack.js'
 import { openStore } from '../helpers/open-store.js'
+import { skippableTime } from '../helpers/test-time.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
 const hourMs = 3_600_000
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
+
+/** How often a store checks whether emptied volumes are due. */
+const checkEveryMs = 1_000
+
+let skip: (ms: number) => Promise<void>
+beforeEach(() => {
+  skip = skippableTime('timers')
+})
+
+function untilRemoved(file: string): Promise<void> {
+  return until(async () => {
+    await skip(checkEveryMs)
+    return !existsSync(file)
+  }, `${file} is removed`)
+}
 
 /** Volume 1 is emptied, but still there. */
 async function emptiedStore(options: Partial<StoreOptions> = {}): Promise<{ path: string; store: Store }> {
@@ -38,14 +54,17 @@ test('it stays for the grace time, is not compacted again, and goes after it, al
   await expectPhotos(store)
   await store.close()
   const again = await openStore({ path, compactGraceMs: hourMs })
-  await delay(1_200)
-  expect(existsSync(volumePath(path))).toBe(true)
+  await skip(checkEveryMs)
   expect((await again.compact()).volumes).toEqual([])
+  // A compaction that empties another volume waits for the check that the timer has started.
+  for (const text of ['old', 'new']) await again.put('d', bodyOf(text))
+  expect((await again.compact()).volumes).toMatchObject([{ outcome: 'removed' }])
+  expect(existsSync(volumePath(path))).toBe(true)
   await again.close()
   const later = await openStore({ path, compactGraceMs: 100 })
-  await until(() => !existsSync(volumePath(path)), 'the volume is gone')
+  await untilRemoved(volumePath(path))
   await expectPhotos(later)
-  await until(() => !existsSync(join(path, 'retired.json')), 'nothing is left to remember')
+  await untilRemoved(join(path, 'retired.json'))
 })
 
 test('a store that is opened to read removes nothing', async () => {
@@ -53,9 +72,12 @@ test('a store that is opened to read removes nothing', async () => {
   await store.close()
   const files = readdirSync(join(path, 'volumes'))
   const reader = await openStore({ path, readOnly: true, compactGraceMs: 0 })
-  await delay(1_200)
+  // The reads give a wrongly started removal time to proceed.
+  for (let check = 0; check < 20; check++) {
+    await skip(checkEveryMs)
+    await expectPhotos(reader)
+  }
   expect(readdirSync(join(path, 'volumes'))).toEqual(files)
-  await expectPhotos(reader)
 })
 
 test('when the disk is nearly full, nothing waits', async () => {
@@ -63,7 +85,7 @@ test('when the disk is nearly full, nothing waits', async () => {
   expect(existsSync(volumePath(path))).toBe(true)
   await store.close()
   await openStore({ path, compactGraceMs: hourMs, reserveBytes: 2 ** 50 })
-  await until(() => !existsSync(volumePath(path)), 'the volume is gone')
+  await untilRemoved(volumePath(path))
 })
 
 test('`backpack hold` keeps it longer, until the release', async () => {
@@ -74,14 +96,14 @@ test('`backpack hold` keeps it longer, until the release', async () => {
   expect(held.stdout).toMatch(/^No volume is removed until \d{4}-.*Z\. When the copy is done: backpack hold /)
   for (const name of ['a', 'b', 'c']) await store.put(name, bodyOf(name))
   await store.delete('a')
+  // Without a grace time, the volume would be gone when this resolves.
   await store.compact()
-  await delay(1_200)
   expect(existsSync(volumePath(path))).toBe(true)
   expect(await backpack(['hold', path, '--release', '--json'])).toMatchObject({
     code: 0,
     stdout: '{"heldUntil":null}\n',
   })
-  await until(() => !existsSync(volumePath(path)), 'the volume is gone')
+  await untilRemoved(volumePath(path))
   await expectPhotos(store)
 })
 
@@ -102,7 +124,8 @@ test('`backpack hold` waits for a removal that has begun, so that no file goes a
   await until(() => removal.hasBegun, 'the removal has begun')
   const held = backpack(['hold', path]).then(({ code }) => ({ code, isThere: existsSync(volumePath(path)) }))
   await until(() => existsSync(join(path, 'hold.json')), 'the hold is written')
-  await Promise.race([held, delay(1_000)])
+  // Long enough for a command that would not wait.
+  await Promise.race([held, delay(200)])
   removal.mayGoOn = true
   await compacted
   expect(await held).toEqual({ code: 0, isThere: false })
@@ -119,12 +142,12 @@ test('`backpack hold` does not wait for the removal of a store that was killed',
 
 test('a hold does not outlast the time of eraseAfterMs', async () => {
   const path = temporaryDirectory()
-  const store = await openStore({ path, eraseAfterMs: 1_000 })
+  const store = await openStore({ path, eraseAfterMs: 200 })
   await backpack(['hold', path])
   for (const name of ['a', 'b', 'c']) await store.put(name, bodyOf(name))
   await store.delete('a')
   await store.compact()
-  await until(() => !existsSync(volumePath(path)), 'the volume is gone')
+  await untilRemoved(volumePath(path))
   await expectPhotos(store)
 })
 

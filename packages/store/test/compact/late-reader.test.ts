@@ -1,11 +1,12 @@
 // A volume may be removed while somebody is on the way to it.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { type DiskFiles, nodeDiskFiles } from '../../src/disk/disk-files.js'
 import { openStore } from '../helpers/open-store.js'
+import { skippableTime } from '../helpers/test-time.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
@@ -36,12 +37,13 @@ function filesWithGate(gate: { open: Promise<void> }): DiskFiles {
 
 test('a compaction that comes late to a removed volume harms no other file', async () => {
   const path = temporaryDirectory()
+  const skip = skippableTime('clock', 'timers')
   const gate = { open: Promise.resolve() }
   const store = await openStore({
     path,
     files: filesWithGate(gate),
     volumeBytesMax: 12_000,
-    compactGraceMs: 200,
+    compactGraceMs: 3_600_000,
   })
   for (const name of ['1', '2', '3', '4', '5']) await store.put(name, bodyOf(name))
   await store.delete('3')
@@ -52,6 +54,8 @@ test('a compaction that comes late to a removed volume harms no other file', asy
     go = resolve
   })
   const late = store.compact()
+  vi.setSystemTime(Date.now() + 3_600_000)
+  await skip(1_000)
   await until(() => !existsSync(volumePath(path, 2)), 'the volume is gone')
   // These take the descriptors that are free now.
   for (let number = 10; number < 30; number++) await store.put(`${number}`, bodyOf(`${number}`))

@@ -6,6 +6,9 @@ import { NameHash } from '../../src/key-map/name-hash.js'
 import { TableKeyMap } from '../../src/key-map/table-key-map.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
+
+skipDirectoryLocks()
 
 const all = { garbageRatioMin: 0.01 }
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)

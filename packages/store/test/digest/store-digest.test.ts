@@ -11,7 +11,10 @@ import {
 } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 const hourMs = 3_600_000
 const firstHour = 450_000

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import type { DiskFile } from '../../src/disk/disk-files.js'
 import { readFully, writeFully } from '../../src/disk/whole-io.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 
@@ -52,22 +53,37 @@ test('reading past the end gives what there is', async () => {
   expect(await readFully(file, buffer, 3)).toBe(0)
 })
 
-test('a small read does not wait for all large ones that began before it', async () => {
-  const { file } = await openFile()
-  await writeFully(file, [Buffer.alloc(1_000_000)], 0)
-  let large = 0
-  const reads = Array.from({ length: 100 }, async () => {
-    await readFully(file, Buffer.alloc(1_000_000), 0)
-    large++
+/** A file whose reads fill their buffer as soon as `wait` resolves. */
+function fileThatWaits(wait: (lengthBytes: number) => Promise<void> | undefined): DiskFile {
+  const file: Pick<DiskFile, 'read'> = {
+    async read(buffer) {
+      await wait(buffer.length)
+      return buffer.length
+    },
+  }
+  return file as DiskFile
+}
+
+test('a small read does not wait for large ones that began before it, of which only a few take threads', async () => {
+  let release = () => {}
+  const gate = new Promise<void>((resolve) => (release = resolve))
+  onTestFinished(() => release())
+  let started = 0
+  const file = fileThatWaits((lengthBytes) => {
+    if (lengthBytes <= 1_000) return undefined
+    started++
+    return gate
   })
-  await readFully(file, Buffer.alloc(1_000), 0)
-  expect(large).toBeLessThan(50)
+  const reads = Array.from({ length: 20 }, () => readFully(file, Buffer.alloc(100_000), 0))
+  expect(await readFully(file, Buffer.alloc(1_000), 0)).toBe(1_000)
+  expect(started).toBeLessThanOrEqual(4)
+  release()
   await Promise.all(reads)
+  expect(started).toBe(reads.length)
 })
 
 test('large reads that end at the same time resolve one after the other, with a round of the event loop between them', async () => {
-  const { file } = await openFile()
-  await writeFully(file, [Buffer.alloc(1_000_000)], 0)
+  const file = fileThatWaits(() => undefined)
   let round = 0
   let isOver = false
   const count = () => {
@@ -80,8 +96,6 @@ test('large reads that end at the same time resolve one after the other, with a 
     await readFully(file, Buffer.alloc(1_000_000), 0)
     rounds.push(round)
   })
-  // Meanwhile the threads read.
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
   await Promise.all(reads)
   isOver = true
   expect(new Set(rounds).size).toBe(reads.length)

@@ -7,8 +7,10 @@ import { checkDirectory } from '../../src/check/check-directory.js'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
+import { skippableTime } from '../helpers/test-time.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
+const hourMs = 3_600_000
 const soon = { eraseAfterMs: 200, flushIntervalMs: 10 }
 const headers = { 'x-amz-meta-patient': 'Jane Doe', 'content-disposition': 'attachment; filename="jane.jpg"' }
 const contentType = 'image/jpeg; owner=jane'
@@ -50,9 +52,11 @@ test.each([
 })
 
 test('a photo that has ended is gone, too, and the one before it does not come back', async () => {
+  const skip = skippableTime('clock')
   const { path, store } = await fill()
-  await store.put('small', secretOf(900), { contentType, headers, expiresAtMs: Date.now() + 1_000 })
+  await store.put('small', secretOf(900), { contentType, headers, expiresAtMs: Date.now() + hourMs })
   await store.delete('large')
+  await skip(2 * hourMs)
   await until(() => filesWith(path, traces).length === 0, 'all is gone')
   expect(await store.get('small')).toBeUndefined()
   await store.close()
@@ -63,23 +67,27 @@ test('a photo that has ended is gone, too, and the one before it does not come b
 
 test('a photo whose end comes long after it was stored is gone, too', async () => {
   const path = temporaryDirectory()
+  const skip = skippableTime('clock')
   const store = await openStore({ path, ...soon })
   await store.put('first', secretOf(2_000))
   await store.delete('first')
   await until(() => filesWith(path, traces).length === 0, 'the volume was looked at')
-  await store.put('ends', secretOf(2_000), { expiresAtMs: Date.now() + 1_500 })
+  await store.put('ends', secretOf(2_000), { expiresAtMs: Date.now() + hourMs })
   expect(filesWith(path, traces).length).toBeGreaterThan(0)
+  await skip(2 * hourMs)
   await until(() => filesWith(path, traces).length === 0, 'all is gone')
 })
 
 test('what compaction has put into the bin goes when its time is over', async () => {
   const path = temporaryDirectory()
-  const store = await openStore({ path, ...soon, eraseAfterMs: 3_000, keepDeletedMs: 1_500 })
+  const skip = skippableTime('clock')
+  const store = await openStore({ path, ...soon, eraseAfterMs: hourMs + 200, keepDeletedMs: hourMs })
   await store.put('small', secretOf(2_000), { contentType, headers })
   await store.put('stays', Buffer.alloc(1_000, 'one'))
   await store.delete('small')
   await store.compact({ garbageRatioMin: 0.01 })
   expect((await store.deletedVersions('small')).versions).toHaveLength(1)
+  await skip(hourMs)
   await until(() => filesWith(path, traces).length === 0, 'all is gone')
   expect((await store.get('stays'))?.data).toEqual(Buffer.alloc(1_000, 'one'))
 })

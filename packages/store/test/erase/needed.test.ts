@@ -54,11 +54,24 @@ test('of two equal needles both stay, because one may turn out to be damaged, an
 test('a store that is closed while it erases goes on after the next start', async () => {
   const path = temporaryDirectory()
   const options = { path, ...soon }
-  const store = await openStore(options)
-  const names = Array.from({ length: 15 }, (_, at) => `photo ${at}`)
-  await Promise.all(names.map((name) => store.put(name, Buffer.alloc(1_100_000, `SECRET ${name}`))))
-  await Promise.all(names.map((name) => store.delete(name)))
-  await store.close()
+  const filled = await openStore({ path })
+  const names = ['a', 'b', 'c']
+  for (const name of names) await filled.put(name, Buffer.alloc(1_100_000, `SECRET ${name}`))
+  for (const name of names) await filled.delete(name)
+  await filled.close()
+  const files = new TroubledDisk()
+  let isErasing = false
+  let isClosing = false
+  files.beforeWrite = async (bytes) => {
+    if (bytes.length < 1_000_000) return
+    isErasing = true
+    await until(() => isClosing, 'the store is closing')
+  }
+  const store = await openStore({ ...options, files })
+  await until(() => isErasing, 'the first photo is being overwritten')
+  const closed = store.close()
+  isClosing = true
+  await closed
   const left = filesWith(path, ['SECRET']).length
   expect(left).toBe(1)
   const again = await openStore(options)

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
 import { versionOfTime } from '../../src/volume/blob-version.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
@@ -16,13 +17,13 @@ test.each([
   'the first photo of a name that is overwritten all the time is gone in time, %s',
   async (_, putsPerLife) => {
     const path = temporaryDirectory()
-    const options = { path, eraseAfterMs: 1_600, flushIntervalMs: 10 }
+    const options = { path, eraseAfterMs: 800, flushIntervalMs: 10 }
     let store = await openStore(options)
     await store.put('webcam', secret)
     while (isThere(path)) {
       for (let put = 0; put < putsPerLife && isThere(path); put++) {
         await store.put('webcam', Buffer.from(`harmless ${put}`))
-        await delay(100)
+        await delay(50)
       }
       await store.close()
       store = await openStore(options)
@@ -31,11 +32,16 @@ test.each([
 )
 
 test('a photo whose tombstone comes from a clock that is ahead can be brought back all the same', async () => {
-  const store = await openStore({ keepDeletedMs: 60_000, eraseAfterMs: 60_400 })
+  const path = temporaryDirectory()
+  const store = await openStore({ path, keepDeletedMs: 600_000, eraseAfterMs: 600_080 })
   await store.put('a', secret, { version: versionOfTime(Date.now() + 3_600_000) })
   await store.delete('a')
-  // The store looks for photos to erase twenty times meanwhile.
-  await delay(1_000)
+  // Each of these proves that a pass has come by the photo. The first pass only notes when it was deleted.
+  for (const name of ['first', 'second']) {
+    await store.put(name, Buffer.from('OLD BYTES'), { version: 1n })
+    await store.delete(name, { version: 2n })
+    await until(() => filesWith(path, ['OLD BYTES']).length === 0, 'an older photo is erased')
+  }
   await store.undelete('a')
   expect((await store.get('a'))?.data.equals(secret)).toBe(true)
 })

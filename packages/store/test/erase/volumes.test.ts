@@ -6,9 +6,12 @@ import { until } from '@backpack/test-cluster/until'
 import { checkDirectory } from '../../src/check/check-directory.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { storeOfFormat1 } from '../helpers/store-of-format-1.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 import { indexPath, needlesOf, patch, sealPath, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 const soon = { eraseAfterMs: 200, flushIntervalMs: 10 }
 const secret = Buffer.alloc(3_000, 'SECRET ')
@@ -79,7 +82,7 @@ async function withDamage(at: 'magic' | 'data'): Promise<string> {
 test('a damaged part of a volume is overwritten, too', async () => {
   const path = await withDamage('magic')
   const store = await openStore({ path, ...soon })
-  expect((await store.stats()).volumes[0]?.damagedRegions).toBe(1)
+  expect(store.recovery[0]?.damagedRegions).toBe(1)
   await until(() => isGone(path), 'the damaged part is gone')
   await until(async () => (await store.stats()).volumes[0]?.damagedRegions === 0, 'it is no damage any more')
   expect((await store.get('b'))?.data).toEqual(harmless)
@@ -119,7 +122,7 @@ test('a needle that was half erased when the power went is garbage, and is finis
   const [report] = (await checkDirectory(path)).volumes
   expect(report).toMatchObject({ damage: [], erasedNeedles: 1 })
   const again = await openStore({ path, ...soon })
-  expect((await again.stats()).volumes[0]?.damagedRegions).toBe(0)
+  expect(again.recovery[0]?.damagedRegions).toBe(0)
   expect((await again.openBlob('a'))?.deleted).toBe(true)
   await until(() => isGone(path), 'it is gone again')
   expect(await checkDirectory(path)).toMatchObject({ clean: true })

@@ -12,6 +12,7 @@ import { diedAtMs, erasureTimes } from '../../src/erase/erasure-times.js'
 import { superblockBytes } from '../../src/volume/superblock.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
+import { frozenDate } from '../helpers/test-time.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
 const day = 24 * 3_600_000
@@ -58,7 +59,7 @@ test('keeping deleted photos longer than they may be there is refused', async ()
 
 test('what can be brought back is not erased', async () => {
   const path = temporaryDirectory()
-  const store = await openStore({ path, eraseAfterMs: day, keepDeletedMs: day - 60_000 })
+  const store = await openStore({ path, eraseAfterMs: day, keepDeletedMs: day - 80 })
   await store.put('kept', secret)
   await store.delete('kept')
   await store.put('too old', Buffer.from('OLD BYTES'), { version: 1n })
@@ -73,7 +74,10 @@ test.each([true, false])(
   'a backup holds the bytes, though not beyond the promised time (held: %s)',
   async (isHeld) => {
     const path = temporaryDirectory()
-    const store = await openStore({ path, eraseAfterMs: day })
+    // With a stopped clock the photos do not age, so an hour can be scaled down to what makes passes frequent.
+    frozenDate()
+    const scaledHourMs = 10
+    const store = await openStore({ path, eraseAfterMs: 24 * scaledHourMs })
     if (isHeld) await hold(path, { files: nodeDiskFiles, untilMs: Date.now() + day })
     // The store looks at them in this order.
     for (const [name, hoursAgo] of [
@@ -81,7 +85,7 @@ test.each([true, false])(
       ['SECRET 13', 13],
       ['SECRET 23', 23],
     ] as const) {
-      const version = BigInt(Date.now() - hoursAgo * 3_600_000) << 16n
+      const version = BigInt(Date.now() - hoursAgo * scaledHourMs) << 16n
       await store.put(name.slice(7), Buffer.from(`${name} `), { version })
       await store.delete(name.slice(7), { version: version + 1n })
     }

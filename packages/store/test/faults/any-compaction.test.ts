@@ -4,7 +4,10 @@ import { test } from 'vitest'
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { AnySteps, type Step, type Upkeep } from './any-steps.js'
+
+skipDirectoryLocks()
 
 /** Some change all the time, the others keep their volumes alive. */
 const name = fc

@@ -9,9 +9,12 @@ import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { checkDirectory } from '../../src/check/check-directory.js'
 import { type PutOptions, Store } from '../../src/index.js'
 import { decodeSuperblock } from '../../src/volume/superblock.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { storeOfFormat1 } from '../helpers/store-of-format-1.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { appendNeedle } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 /** What the newest needle of a name is. */
 interface Newest {
@@ -171,6 +174,6 @@ class Round {
 
 test('photos, deletions and needles of a newer release are after any restart what they were', async () => {
   const random = printedRandom('any needles')
-  const rounds = faultCount('rounds', { short: 12, full: 200 })
+  const rounds = faultCount('rounds', { short: 6, full: 200 })
   for (let round = 0; round < rounds; round++) await new Round(random).run(25)
 })

@@ -7,8 +7,11 @@ import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { Store, type StoreError } from '../../src/index.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { flipBit } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 /** A store waits for its disk most of the time. */
 const storesAtOnce = 4

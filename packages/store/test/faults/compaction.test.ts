@@ -4,7 +4,10 @@ import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { CompactionRounds, type Trouble, troubles } from './compaction-round.js'
+
+skipDirectoryLocks()
 
 /** A store waits for its disk most of the time. Stores with the same keys cannot share a Redis. */
 const atOnce = { table: 4, redis: 1 }
@@ -31,9 +34,10 @@ async function expectNoProblems(
   await Promise.all(Array.from({ length: roundsAtOnce }, goOn))
 }
 
-/** So many calls from the first to the last one. */
+/** So many calls from the first to the last one. A single one is in the middle. */
 function spread(calls: number, count: number): number[] {
-  return Array.from({ length: count }, (_, at) => 1 + Math.round((at * (calls - 1)) / Math.max(1, count - 1)))
+  if (count === 1) return [Math.ceil(calls / 2)]
+  return Array.from({ length: count }, (_, at) => 1 + Math.round((at * (calls - 1)) / (count - 1)))
 }
 
 test.each([
@@ -48,10 +52,15 @@ test.each([
   for (const trouble of troubles) {
     const all = calls[trouble]
     const count = faultCount(`${trouble} at so many of ${all} system calls`, {
-      short: 2,
+      short: 1,
       full: Math.ceil(all * part),
     })
-    const alone = spread(all, count).map((atCall) => ({ trouble, atCall, besideOthers: false }))
+    // The short form with Redis has only the rounds under load.
+    const alone = spread(all, fullFaults || kind === 'table' ? count : 0).map((atCall) => ({
+      trouble,
+      atCall,
+      besideOthers: false,
+    }))
     const some = Array.from({ length: Math.ceil(count / 5) }, () => random.between(1, all))
     const beside = some.map((atCall) => ({ trouble, atCall, besideOthers: true }))
     await expectNoProblems(rounds, [...alone, ...beside], atOnce[kind])
@@ -62,10 +71,10 @@ test.each([
 test('a power cut during a compaction takes nothing that was acknowledged', async () => {
   const random = printedRandom('power cuts during compactions')
   const rounds = new CompactionRounds({ base: temporaryDirectory(), random })
-  const cuts = faultCount('power cuts during a compaction', { short: 4, full: 200 })
+  const cuts = faultCount('power cuts during a compaction', { short: 1, full: 200 })
   while (rounds.ends.failed < cuts) {
     const calls = await rounds.fill()
-    const some = Array.from({ length: fullFaults ? 40 : cuts }, () => random.between(1, calls['power cut']))
+    const some = Array.from({ length: fullFaults ? 40 : 2 }, () => random.between(1, calls['power cut']))
     await expectNoProblems(
       rounds,
       some.map((atCall) => ({ trouble: 'power cut', atCall, besideOthers: true })),

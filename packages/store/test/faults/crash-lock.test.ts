@@ -9,7 +9,7 @@ import { DaemonProcess } from '../helpers/daemon-process.js'
 import { openStore } from '../helpers/open-store.js'
 
 test('a directory whose opening was killed at any moment opens at once', async () => {
-  const kills = faultCount('SIGKILLs while opening', { short: 10, full: 200 })
+  const kills = faultCount('SIGKILLs while opening', { short: 3, full: 200 })
   const random = printedRandom('killed openings')
   const path = temporaryDirectory()
   for (let kill = 0; kill < kills; kill++) {

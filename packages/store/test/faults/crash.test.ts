@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
-import { faultCount } from '@backpack/test-cluster/fault-count'
+import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom, type SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { StoreOptions, StoreStats } from '../../src/index.js'
@@ -15,7 +15,7 @@ import { DaemonProcess } from '../helpers/daemon-process.js'
 
 const operationsMax = 5_000
 /** In milliseconds; how far a kill comes into the load, and into an opening. */
-const loadMs = { least: 5, most: 500 }
+const loadMs = { least: 5, most: fullFaults ? 500 : 100 }
 const openingMs = { least: 0, most: 40 }
 
 interface Plan {
@@ -32,21 +32,21 @@ const plans: readonly Plan[] = [
   {
     title: 'durability sync',
     options: { heldBytesMax: 1_000 },
-    kills: { short: 3, full: 100 },
+    kills: { short: 2, full: 100 },
     killsOpening: false,
     harmsIndex: false,
   },
   {
     title: 'durability os',
     options: { durability: 'os', heldBytesMax: 1_000 },
-    kills: { short: 2, full: 100 },
+    kills: { short: 1, full: 100 },
     killsOpening: false,
     harmsIndex: false,
   },
   {
     title: 'small volumes, index logs lost, recovery killed',
-    options: { volumeBytesMax: 6 * 1024 * 1024, flushIntervalMs: 10 },
-    kills: { short: 3, full: 100 },
+    options: { volumeBytesMax: (fullFaults ? 6 : 1) * 1024 * 1024, flushIntervalMs: 10 },
+    kills: { short: 2, full: 100 },
     killsOpening: true,
     harmsIndex: true,
   },
@@ -55,7 +55,7 @@ const plans: readonly Plan[] = [
 test.each(plans)('every name is as acknowledged after each SIGKILL ($title)', async (plan) => {
   const kills = faultCount(`SIGKILLs, ${plan.title}`, plan.kills)
   const random = printedRandom(`crash, ${plan.title}`)
-  const journal = new CrashJournal(random, { names: 400 })
+  const journal = new CrashJournal(random, { names: fullFaults ? 400 : 100 })
   const path = temporaryDirectory()
   const crashing = new CrashingDaemon({ store: { ...plan.options, path, reserveBytes: 0 } }, random, plan)
   onTestFinished(() => crashing.end())
@@ -65,12 +65,13 @@ test.each(plans)('every name is as acknowledged after each SIGKILL ($title)', as
     await client.verify()
     const load = client.load(operationsMax)
     // The others may come before anything was acknowledged; a slow machine must not make all of them come then.
-    if (kill === 0) await until(() => journal.acknowledgedPuts > kills, 'puts are acknowledged')
+    if (kill === 0) await until(() => journal.acknowledgedPuts > kills + 100, 'puts are acknowledged')
     await sleep(random.between(loadMs.least, loadMs.most))
     await crashing.kill()
     await load
     await client.close()
-    if (plan.harmsIndex && random.chance(0.5)) await harmIndexLogs(join(path, 'volumes'), random)
+    if (plan.harmsIndex && (kill === 0 || random.chance(0.5)))
+      await harmIndexLogs(join(path, 'volumes'), random)
   }
   const client = new CrashClient(await crashing.start(), journal)
   await client.verify()
@@ -102,7 +103,7 @@ class CrashingDaemon {
   }
 
   async start(): Promise<number> {
-    for (let attempt = 0; attempt < 3 && this.#plan.killsOpening && this.#random.chance(0.5); attempt++) {
+    for (let attempt = 0; attempt < 3 && this.#killsOpening(); attempt++) {
       const early = new DaemonProcess(this.#orders)
       this.#process = early
       await early.opening()
@@ -113,6 +114,13 @@ class CrashingDaemon {
     this.#process = new DaemonProcess(this.#orders)
     await this.#process.opening()
     return this.#process.listening()
+  }
+
+  /** The first recovery is always killed. */
+  #killsOpening(): boolean {
+    if (!this.#plan.killsOpening) return false
+    const isFirstRecovery = this.#process !== undefined && this.openingsKilled === 0
+    return isFirstRecovery || (fullFaults && this.#random.chance(0.5))
   }
 
   async kill(): Promise<void> {

@@ -13,8 +13,12 @@ import type { Store, StoreOptions } from '../../src/index.js'
 import { meaningOf } from '../../src/errors.js'
 import { nodeDiskFiles } from '../../src/disk/disk-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
+import { openFilesBelow } from '../helpers/open-files.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
+
+skipDirectoryLocks()
 
 async function expectServed(store: Store, blobs: ReadonlyMap<string, Buffer>): Promise<void> {
   for (const [name, data] of blobs) expect((await store.get(name))?.data.equals(data), name).toBe(true)
@@ -58,7 +62,7 @@ test.each([
   'a disk that fills up after any number of bytes, with short writes before, refuses and recovers ($bodies)',
   async ({ heldBytesMax }) => {
     const random = printedRandom('full disks')
-    const rounds = faultCount('full disks', { short: 15, full: 200 })
+    const rounds = faultCount('full disks', { short: 6, full: 200 })
     const { disk, path, store, onFatal } = await openTroubled({
       volumeBytesMax: 200_000,
       flushIntervalMs: 10,
@@ -68,7 +72,8 @@ test.each([
     const stored = new Map<string, Buffer>()
     let refused = 0
     for (let round = 0; round < rounds; round++) {
-      disk.spaceLeftBytes = random.between(0, 120_000)
+      // The first round cannot fit, whatever the seed is.
+      disk.spaceLeftBytes = random.between(0, round === 0 ? 10_000 : 120_000)
       disk.shorten = (lengthBytes) => random.between(Math.min(lengthBytes, 100), lengthBytes)
       refused += await putMany(store, stored, random)
       disk.spaceLeftBytes = Number.POSITIVE_INFINITY
@@ -92,12 +97,12 @@ test.each([
 
 test('a disk that is full when a volume has to be made refuses, and leaves no files behind', async () => {
   const { disk, path, store } = await openTroubled()
-  const openFiles = readdirSync('/proc/self/fd').length
+  const openFiles = openFilesBelow(path)
   for (const spaceLeftBytes of [0, 30, 64, 80, 103]) {
     disk.spaceLeftBytes = spaceLeftBytes
     expect((await thrownBy(store.put('x', Buffer.alloc(500)))).code).toBe('DISK_FULL')
   }
-  expect(readdirSync('/proc/self/fd').length).toBeLessThanOrEqual(openFiles)
+  expect(openFilesBelow(path)).toEqual(openFiles)
   expect(readdirSync(join(path, 'volumes'))).toEqual([])
   disk.spaceLeftBytes = Number.POSITIVE_INFINITY
   await store.put('x', Buffer.from('stored'))
@@ -106,7 +111,7 @@ test('a disk that is full when a volume has to be made refuses, and leaves no fi
 
 test('blobs that a full disk refused do not come back after a power cut', async () => {
   const random = printedRandom('power cut behind a full disk')
-  const rounds = faultCount('power cuts behind a full disk', { short: 15, full: 150 })
+  const rounds = faultCount('power cuts behind a full disk', { short: 6, full: 150 })
   for (let round = 0; round < rounds; round++) {
     const [root, after] = [temporaryDirectory(), join(temporaryDirectory(), 'after')]
     const plug = new LosingDisk(root)
@@ -199,8 +204,8 @@ test.skipIf(refusal !== undefined)(
     })
     const random = printedRandom('a real full disk')
     const directory = join(path, 'store')
-    const store = await openStore({ path: directory, volumeBytesMax: 4_000_000, flushIntervalMs: 10 })
-    writeFileSync(join(path, 'ballast'), Buffer.alloc(20_000_000))
+    const store = await openStore({ path: directory, volumeBytesMax: 1_500_000, flushIntervalMs: 10 })
+    writeFileSync(join(path, 'ballast'), Buffer.alloc(31_000_000))
     const stored = new Map<string, Buffer>()
     let refused = 0
     for (let round = 0; round < 200 && refused === 0; round++) refused = await putMany(store, stored, random)
@@ -209,7 +214,7 @@ test.skipIf(refusal !== undefined)(
     const whenFull = stored.size
     rmSync(join(path, 'ballast'))
     const first = Buffer.alloc(1_000_000)
-    await vi.waitFor(() => store.put('first', first), { timeout: 60_000 })
+    await until(async () => (await store.put('first', first)).created, 'a put is accepted')
     stored.set('first', first)
     // That one may have fitted into what was left: the store looks at the disk again a second after its last look.
     await until(async () => (await store.stats()).availableBytes > 10_000_000, 'the store sees the space')

@@ -47,7 +47,9 @@ export class ErasureRounds {
     await store.delete('older film')
     for (let step = 0; step < 120; step++) {
       const name = `photo ${random.between(1, nameCount)}`
-      const options = { contentType: 'image/png', headers: { 'x-amz-meta-of': `SECRET ${++this.#secrets} ` } }
+      // The header carries the same secret as the data, which is made next.
+      const headers = { 'x-amz-meta-of': `SECRET ${this.#secrets + 1} header` }
+      const options = { contentType: 'image/png', headers }
       if (random.chance(0.2)) await store.delete(name)
       else if (random.chance(0.1))
         await store.put(name, this.#secret(900), { expiresAtMs: 1_000_000_000_000 })
@@ -213,9 +215,9 @@ async function oldBytesOf(store: Store, path: string, when: string): Promise<str
   const observed = await observe(store, names)
   let left: string[] = []
   const isGone = async () => {
-    // Looking takes long, and the store needs some time, too.
-    await delay(50)
     left = forgottenIn(path, observed)
+    // A search reads every file, so it leaves the store time to erase before the next one.
+    if (left.length > 0) await delay(50)
     return left.length === 0
   }
   return until(isGone, 'all is erased').then(

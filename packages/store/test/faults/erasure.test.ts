@@ -4,7 +4,10 @@ import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { ErasureRounds, troubles } from './erasure-round.js'
+
+skipDirectoryLocks()
 
 test.each(['table', 'redis'])(
   'at any system call while a store erases, with the key map %s',
@@ -15,7 +18,7 @@ test.each(['table', 'redis'])(
     const rounds = new ErasureRounds({ base: temporaryDirectory(), random, store })
     const calls = await rounds.fill()
     const count = faultCount(`system calls of ${calls} at which each trouble comes`, {
-      short: 2,
+      short: 1,
       full: calls,
     })
     for (const trouble of troubles) {

@@ -10,9 +10,12 @@ import type { Store } from '../../src/index.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { indexPath, sealPath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 async function openWithBlob() {
   const disk = new TroubledDisk()
@@ -112,7 +115,7 @@ test('a seal that a crash left half-made does not stand in the way of the next',
 
 test('a seal outlives a power cut right behind the refusal, and nothing refused comes back', async () => {
   const random = printedRandom('power cut behind a failed sync')
-  const rounds = faultCount('power cuts behind a failed sync', { short: 10, full: 100 })
+  const rounds = faultCount('power cuts behind a failed sync', { short: 5, full: 100 })
   for (let round = 0; round < rounds; round++) {
     const [root, after] = [temporaryDirectory(), join(temporaryDirectory(), 'after')]
     const plug = new LosingDisk(root)

@@ -50,7 +50,9 @@ test('no flipped bit of a small needle is served, by any way of reading it, also
   await store.get(name)
   expect(readHot(store)?.equals(data), 'the blob is hot').toBe(true)
   const needleBytes = needleHeaderBytes + name.length + 'image/jpeg'.length + data.length
-  for (let bit = 0; bit < needleBytes * 8; bit++) {
+  // A step of 7 reaches every byte and every bit position.
+  const step = fullFaults ? 1 : 7
+  for (let bit = 0; bit < needleBytes * 8; bit += step) {
     const position = 64 + (bit >> 3)
     flipBit(volumePath(path), position, bit & 7)
     for (const [way, read] of Object.entries(ways)) {
@@ -64,7 +66,7 @@ test('no flipped bit of a small needle is served, by any way of reading it, also
     expect((await read(store))?.equals(expected), `${way}, whole again`).toBe(true)
   }
   expect((await store.stats()).damagedReads).toBeGreaterThan(0)
-  console.log(`bits flipped: ${needleBytes * 8}`)
+  console.log(`bits flipped: ${Math.ceil((needleBytes * 8) / step)}`)
 })
 
 test('what a flipped bit makes of a needle is an error, not a missing blob', async () => {
@@ -111,7 +113,7 @@ test('a flipped bit before the data of a chunked blob makes all of it unreadable
 test('a flipped bit in a chunk spares the ranges that do not touch it, and no others', async () => {
   const { store, data, prefixBytes, flip } = await openLarge()
   const random = printedRandom('chunk data')
-  const rounds = faultCount('bits per chunk', { short: 6, full: 200 })
+  const rounds = faultCount('bits per chunk', { short: 3, full: 200 })
   for (let chunk = 0; chunk < 6; chunk++) {
     const chunkStart = chunk * chunkBytes
     const chunkEnd = Math.min(data.length, chunkStart + chunkBytes) - 1

@@ -7,6 +7,9 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import type { PutOptions, Store } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
+
+skipDirectoryLocks()
 
 async function open() {
   const path = temporaryDirectory()

@@ -12,8 +12,7 @@ import type { HalfDeleted } from '../helpers/half-deleted-main.js'
 const run = promisify(execFile)
 const overLiveSizeMax = 1.05
 
-async function halfDelete(photos: number): Promise<HalfDeleted> {
-  const bundle = bundleSource(join(import.meta.dirname, '../helpers/half-deleted-main.ts'))
+async function halfDelete(bundle: string, photos: number): Promise<HalfDeleted> {
   const path = temporaryDirectory()
   const { stdout } = await run(process.execPath, [bundle, JSON.stringify({ path, photos })])
   rmSync(path, { recursive: true })
@@ -30,9 +29,10 @@ async function halfDelete(photos: number): Promise<HalfDeleted> {
 }
 
 test('half of the photos deleted and compacted leave the size of the other half', async () => {
-  const photos = faultCount('photos of which half are deleted', { short: 6_000, full: 2_000_000 })
-  const few = await halfDelete(photos / 10)
-  const many = await halfDelete(photos)
+  const photos = faultCount('photos of which half are deleted', { short: 3_000, full: 2_000_000 })
+  const bundle = bundleSource(join(import.meta.dirname, '../helpers/half-deleted-main.ts'))
+  const few = await halfDelete(bundle, photos / 10)
+  const many = await halfDelete(bundle, photos)
   for (const { diskBytes, wrongPhotos } of [few, many]) {
     expect(wrongPhotos).toBe(0)
     expect(diskBytes.compacted).toBeLessThanOrEqual((diskBytes.full / 2) * overLiveSizeMax)

@@ -24,7 +24,7 @@ const processNoiseBytes = 16 * mebibyte
 const waitMs = 600_000
 
 test('parallel uploads and downloads of 20 MB stay within 300 MB above idle', async () => {
-  const count = faultCount('parallel transfers of 20 MB', { short: 10, full: 200 })
+  const count = faultCount('parallel transfers of 20 MB', { short: 4, full: 200 })
   const loadBundle = bundleSource(join(helpers, 'daemon-load.ts'))
   // On a busy machine a transfer may wait long for its turn. That is no fault here.
   const daemon = new DaemonProcess({
@@ -35,7 +35,7 @@ test('parallel uploads and downloads of 20 MB stay within 300 MB above idle', as
   const port = await daemon.listening()
   // One of each first, so that idle means a process that has seen work.
   for (const action of ['upload', 'download'] as const)
-    await load({ port, action, count: 1, sizeBytes, slowEvery: 2 })
+    await load({ port, action, count: 1, sizeBytes, slowEvery: 0 })
   const idleBytes = residentBytes(daemon.pid).now
   const aboveIdleBytes: number[] = []
   for (const action of ['upload', 'download'] as const) {
@@ -58,14 +58,22 @@ test('parallel uploads and downloads of 20 MB stay within 300 MB above idle', as
 test('the table takes at most 18 bytes per name', async () => {
   const bundle = bundleSource(join(helpers, 'daemon-table-memory.ts'))
   for (const names of fullFaults ? [5_000_000, 7_000_000, 10_000_000] : [500_000]) {
-    const { stdout } = await run(process.execPath, [...steadyHeap, bundle, String(names)])
+    const { stdout } = await run(process.execPath, [
+      ...steadyHeap,
+      bundle,
+      String(names),
+      ...(fullFaults ? ['timed'] : []),
+    ])
     const memory = JSON.parse(stdout) as TableMemory
     const perName = (bytes: number) => bytes / names
     console.log(
       `table of ${names} names: ${perName(memory.tableBytes).toFixed(2)} bytes per name in its arrays, ` +
-        `${perName(memory.arrayBufferBytes).toFixed(2)} in ArrayBuffers, ${perName(memory.residentBytes).toFixed(2)} resident; ` +
-        `longest publish ${memory.longestPublishMs.toFixed(2)} ms, by processor time ${memory.longestPublishCpuMs.toFixed(2)} ms`,
+        `${perName(memory.arrayBufferBytes).toFixed(2)} in ArrayBuffers, ${perName(memory.residentBytes).toFixed(2)} resident`,
     )
+    if (fullFaults)
+      console.log(
+        `longest publish ${memory.longestPublishMs.toFixed(2)} ms, by processor time ${memory.longestPublishCpuMs.toFixed(2)} ms`,
+      )
     expect(memory.names).toBe(names)
     expect(perName(memory.tableBytes)).toBeLessThanOrEqual(bytesPerNameMax)
     expect(perName(memory.arrayBufferBytes)).toBeLessThanOrEqual(bytesPerNameMax)

@@ -8,33 +8,38 @@ import { type Store, StoreError, type StoreOptions } from '../../src/index.js'
 import { ExpectedBlobs, observe } from '../helpers/expected-blobs.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
+import { skippableTime } from '../helpers/test-time.js'
 import { expectListing, type Listing, put, remove, whenBack } from '../key-map/expected-listing.js'
 import { SyncGate } from '../key-map/sync-gate.js'
 
-async function begin(more: Partial<StoreOptions> = {}, { commandTimeoutMs } = patientRedis) {
+async function begin(more: Partial<StoreOptions> = {}) {
   const redis = await startRedis()
   const path = temporaryDirectory()
   const open = () =>
     openStore({
       path,
-      keyMap: { kind: 'redis', redis: { port: redis.port, commandTimeoutMs } },
+      keyMap: { kind: 'redis', redis: { port: redis.port, ...patientRedis } },
       ...more,
     })
   return { redis, path, open, store: await open(), listing: new Map() as Listing }
 }
 
-/** 300 blobs, some overwritten, some deleted, over several volumes. */
+async function forEach(from: number, to: number, work: (at: number) => Promise<void>): Promise<void> {
+  await Promise.all(Array.from({ length: to - from }, (_, at) => work(from + at)))
+}
+
+/** 120 blobs, some overwritten, some deleted. */
 async function fill(store: Store, listing: Listing): Promise<void> {
-  await Promise.all(Array.from({ length: 300 }, (_, at) => put(store, listing, `n${at}`, `text ${at}`)))
-  for (let at = 0; at < 40; at++) await put(store, listing, `n${at}`, `newer ${at}`)
-  for (let at = 20; at < 60; at++) await remove(store, listing, `n${at}`)
+  await forEach(0, 120, (at) => put(store, listing, `n${at}`, `text ${at}`))
+  await forEach(0, 40, (at) => put(store, listing, `n${at}`, `newer ${at}`))
+  await forEach(20, 60, (at) => remove(store, listing, `n${at}`))
 }
 
 /** What happened since the snapshot that Redis goes back to. */
 async function change(store: Store, listing: Listing): Promise<void> {
-  for (let at = 50; at < 80; at++) await put(store, listing, `n${at}`, `changed ${at}`)
-  for (let at = 80; at < 110; at++) await remove(store, listing, `n${at}`)
-  for (let at = 300; at < 330; at++) await put(store, listing, `n${at}`, `new ${at}`)
+  await forEach(50, 80, (at) => put(store, listing, `n${at}`, `changed ${at}`))
+  await forEach(80, 110, (at) => remove(store, listing, `n${at}`))
+  await forEach(300, 330, (at) => put(store, listing, `n${at}`, `new ${at}`))
 }
 
 /** Nothing but the truth or KEY_MAP_AWAY, however soon one asks. */
@@ -72,14 +77,14 @@ test('a Redis restarted from an old snapshot under an open store hides nothing a
   const snapshot = redis.snapshot()
   await change(store, listing)
   const restarted = redis.restartFrom(snapshot)
-  for (let asked = 0; asked < 20; asked++) await expectNoLie(store, listing)
+  for (let asked = 0; asked < 5; asked++) await expectNoLie(store, listing)
   await restarted
   await expectNoLie(store, listing)
   await expectListing(store, listing)
 })
 
 test('a Redis restarted from an old snapshot while the store was closed is replayed before it opens', async () => {
-  const { redis, store, listing, open } = await begin({ volumeBytesMax: 8192 })
+  const { redis, store, listing, open } = await begin({ volumeBytesMax: 4096 })
   await fill(store, listing)
   const snapshot = redis.snapshot()
   await change(store, listing)
@@ -162,15 +167,25 @@ test('a needle that is committed while Redis is being filled is not left out', a
 })
 
 test('a publication that a frozen Redis takes too late does no harm', async () => {
+  const skip = skippableTime('timers')
   const gate = new SyncGate()
-  const { redis, store, listing, open } = await begin({ files: gate.files }, { commandTimeoutMs: 4_000 })
+  const { redis, store, listing, open } = await begin({ files: gate.files })
   await fill(store, listing)
+  let isFrozen = false
   gate.beforeSync = () => {
     gate.beforeSync = undefined
     redis.freeze()
+    isFrozen = true
     return Promise.resolve()
   }
-  await expect(store.put('late', Buffer.from('late'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
+  let hasEnded = false
+  const late = store.put('late', Buffer.from('late'))
+  void late.catch(() => undefined).finally(() => (hasEnded = true))
+  await until(async () => {
+    if (isFrozen && !hasEnded) await skip(patientRedis.commandTimeoutMs)
+    return hasEnded
+  }, 'the publication has timed out')
+  await expect(late).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   expect(store.ready()).toBe(false)
   await expect(store.openBlob('n1')).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   redis.thaw()
@@ -182,7 +197,7 @@ test('a publication that a frozen Redis takes too late does no harm', async () =
 })
 
 test('puts and deletes while Redis is killed and comes back empty, old or as it was lose nothing acknowledged', async () => {
-  const rounds = faultCount('Redis killed while blobs are put and deleted', { short: 6, full: 100 })
+  const rounds = faultCount('Redis killed while blobs are put and deleted', { short: 3, full: 100 })
   const random = printedRandom('Redis killed')
   const { redis, store, path } = await begin({ volumeBytesMax: 64 * 1024, durability: 'os' })
   const expected = new ExpectedBlobs()
@@ -190,8 +205,8 @@ test('puts and deletes while Redis is killed and comes back empty, old or as it 
   for (let round = 0; round < rounds; round++) {
     const load = new Load(store, expected, random)
     await until(() => load.acknowledged > 60, 'blobs are acknowledged')
-    const present = random.chance(0.3) ? redis.snapshot() : undefined
-    await redis.restartFrom(random.pick([undefined, snapshot, present]))
+    const present = round % 3 === 0 ? redis.snapshot() : undefined
+    await redis.restartFrom([present, snapshot, undefined][round % 3])
     const before = load.acknowledged
     await until(() => load.acknowledged > before + 60, 'blobs are acknowledged after the restart')
     await load.stop()

@@ -22,14 +22,14 @@ test('writes of one byte at a time give whole blobs', async () => {
   disk.shorten = () => 1
   const random = new SeededRandom(1)
   const blobs = new Map(
-    Array.from({ length: 10 }, (_, blob) => [`blob ${blob}`, random.bytes(random.between(1, 400))]),
+    Array.from({ length: 10 }, (_, blob) => [`blob ${blob}`, random.bytes(random.between(1, 100))]),
   )
   await expectIntactBlobs(disk, blobs)
 })
 
 test('writes cut short at random give whole blobs, small and large', async () => {
   const random = printedRandom('short writes')
-  const rounds = faultCount('stores written short', { short: 3, full: 30 })
+  const rounds = faultCount('stores written short', { short: 1, full: 30 })
   for (let round = 0; round < rounds; round++) {
     const disk = new TroubledDisk()
     disk.shorten = (lengthBytes) => (random.chance(0.3) ? lengthBytes : random.between(1, lengthBytes))

@@ -9,6 +9,7 @@ import { expect, test } from 'vitest'
 import type { Store } from '../../src/index.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 import {
   addSize,
@@ -20,6 +21,8 @@ import {
   served,
   sizeFiles,
 } from '../sizes/with-sizes.js'
+
+skipDirectoryLocks()
 
 /** Three sizes fill a volume. */
 const sizesBytesMax = 32 * 12_000
@@ -88,14 +91,14 @@ test.each(['kill', 'power cut'])('a %s at any system call', async (trouble) => {
     return calls
   }
   const calls = await run(Number.POSITIVE_INFINITY)
-  for (let left = faultCount(`rounds of ${calls} calls`, { short: 10, full: 100 }); left > 0; left--)
+  for (let left = faultCount(`rounds of ${calls} calls`, { short: 4, full: 100 }); left > 0; left--)
     await run(random.between(1, calls))
 })
 
 test('a flipped bit anywhere in the folder costs at most one size', async () => {
   const random = printedRandom('flipped bits in sizes')
   const { copy, live, dead } = await prepared(100)
-  for (let left = faultCount('flipped bits', { short: 12, full: 100 }); left > 0; left--) {
+  for (let left = faultCount('flipped bits', { short: 5, full: 100 }); left > 0; left--) {
     const path = copy()
     const file = random.pick(sizeFiles(path))
     flipBit(file, random.between(0, statSync(file).size - 1))

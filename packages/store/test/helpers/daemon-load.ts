@@ -8,7 +8,7 @@ export interface LoadOrders {
   readonly action: 'upload' | 'download'
   readonly count: number
   readonly sizeBytes: number
-  /** Every so many-th client takes its time. */
+  /** Every so many-th client takes its time. With 0, none does. */
   readonly slowEvery: number
 }
 
@@ -70,4 +70,8 @@ async function download(blob: number, slow: boolean): Promise<void> {
 }
 
 const act = orders.action === 'upload' ? upload : download
-await Promise.all(Array.from({ length: orders.count }, (_, blob) => act(blob, blob % orders.slowEvery === 0)))
+await Promise.all(
+  Array.from({ length: orders.count }, (_, blob) =>
+    act(blob, orders.slowEvery > 0 && blob % orders.slowEvery === 0),
+  ),
+)

@@ -18,6 +18,8 @@ export interface TableMemory {
 
 const warmUpNames = 500_000
 const names = Number(process.argv[2])
+/** Timing a publication costs more than the publication. Without it, the longest times are 0. */
+const isTimed = process.argv[3] === 'timed'
 
 // The first names pay for what any busy process takes: compiled code, V8's young generation.
 fill(newMap(), warmUpNames)
@@ -49,6 +51,10 @@ function fill(filled: TableKeyMap, count: number) {
     const offsetBytes = (at & 0xf_ffff) * 2048 + 64
     const entry = { volumeId: 1 + (at >>> 20), offsetBytes, lengthBytes: 2000, tombstone: false }
     const publications: Publication[] = [{ name, entry, replaces: undefined, version: 1n }]
+    if (!isTimed) {
+      filled.publish(publications)
+      continue
+    }
     const startedAtMs = performance.now()
     const cpu = process.cpuUsage()
     filled.publish(publications)

@@ -1,32 +1,44 @@
 // A store whose directory was put back from a backup must not serve what its cluster has deleted since.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { cp, rm, writeFile } from 'node:fs/promises'
+import { until } from '@backpack/test-cluster/until'
+import { chmod, cp, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { StoreOptions } from '../../src/index.js'
 import { lookAtVolumeFiles } from '../../src/lineage/volume-files.js'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
+import { frozenDate } from '../helpers/test-time.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 
 /** A file counts as a copy if it is a second younger than its volume. */
-const copyAgeMs = 1_100
+const copyAgeMs = 5_000
+
+/** Times of creation count as known only if one of them differs from the time of the last change, and the kernel's clock is coarse. */
+function untilChangedAfterCreation(folder: string): Promise<void> {
+  return until(async () => {
+    await chmod(folder, 0o700)
+    const { birthtimeMs, ctimeMs } = await stat(folder)
+    return ctimeMs > birthtimeMs
+  }, 'the clock of the file system has ticked')
+}
 
 /** A store that a replicator has compared, and that was then put back from a backup without the last delete. */
 async function putBack({ compared = true, ...options }: Partial<StoreOptions> & { compared?: boolean } = {}) {
   const [path, backup] = [temporaryDirectory(), temporaryDirectory()]
+  frozenDate()(-copyAgeMs)
   const store = await openStore({ path })
   if (compared) await store.lineage.settle('4')
   await store.put('deleted', Buffer.from('secret'))
   await store.put('kept', Buffer.from('kept'))
-  await delay(copyAgeMs)
+  vi.useRealTimers()
   await cp(path, backup, { recursive: true, preserveTimestamps: true })
   await store.delete('deleted')
   await store.close()
   await rm(path, { recursive: true })
   await cp(backup, path, { recursive: true, preserveTimestamps: true })
+  await untilChangedAfterCreation(join(path, 'volumes'))
   return runDaemon({ storeOptions: { path, ...options } })
 }
 
@@ -36,10 +48,10 @@ async function openPlain(options: Partial<StoreOptions> = {}) {
   return { store, path, lineage: store.lineage, close: () => store.close() }
 }
 
-/** It takes so long to make a volume. */
+/** The clock, which the test has set back, catches up while a volume is made. */
 class SlowDisk extends TroubledDisk {
   override async open(...[path, flags]: Parameters<TroubledDisk['open']>) {
-    if (flags === 'wx+' && path.endsWith('.volume')) await delay(copyAgeMs)
+    if (flags === 'wx+' && path.endsWith('.volume')) vi.useRealTimers()
     return super.open(path, flags)
   }
 }
@@ -111,11 +123,13 @@ test('a doubt that could not be written is written when the store hears of it ag
 })
 
 test('a volume that a busy disk made late is no copy', async () => {
+  frozenDate()(-copyAgeMs)
   const files = new SlowDisk()
   const { store, lineage, path, close } = await openPlain({ files })
   await lineage.settle('4')
   await store.put('kept', Buffer.from('kept'))
   await close()
+  await untilChangedAfterCreation(join(path, 'volumes'))
   expect((await openStore({ path })).lineage.inDoubt).toBe(false)
 })
 
@@ -131,7 +145,8 @@ test('a restart continues the runs before it', async () => {
   const report = second.lineage.report()
   expect(report).toMatchObject({ earlierRuns: [run], inDoubt: false, node: '4' })
   expect(report.run).not.toBe(run)
-  expect(report.openedWithChangeMs).toBeGreaterThanOrEqual(changedAtMs - 10)
+  // File times come from a coarser clock.
+  expect(report.openedWithChangeMs).toBeGreaterThanOrEqual(changedAtMs - 1_000)
 })
 
 test('a restart after compaction has removed the newest volume continues as well', async () => {
@@ -140,7 +155,11 @@ test('a restart after compaction has removed the newest volume continues as well
   await first.lineage.settle('4')
   for (let number = 0; number < 8; number++) await first.put('a', Buffer.alloc(1_000, `${number}`))
   const { changedAtMs } = first.lineage.report()
-  await delay(copyAgeMs)
+  const probe = join(temporaryDirectory(), 'probe')
+  await until(async () => {
+    await writeFile(probe, 'x')
+    return (await stat(probe)).mtimeMs > changedAtMs
+  }, 'the clock of the file system has passed the last change')
   await first.compact({ garbageRatioMin: 0.000_1 })
   await first.close()
   const report = (await openStore({ path })).lineage.report()
@@ -149,7 +168,7 @@ test('a restart after compaction has removed the newest volume continues as well
 
 test('a file that was copied within one tick of the clock has its time of creation, too', async () => {
   const folder = temporaryDirectory()
-  await delay(50)
+  await untilChangedAfterCreation(folder)
   await writeFile(join(folder, '00000001.volume'), '', { flag: 'wx' })
   expect((await lookAtVolumeFiles(folder)).get('00000001.volume')?.existsSinceMs).toBeGreaterThan(0)
 })

@@ -1,11 +1,15 @@
 // A volume that ends anywhere inside its last three needles opens again to exactly the needles that are whole.
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { Store } from '../../src/index.js'
 import { needleHeaderBytes } from '../../src/volume/needle-format.js'
 import { type Contents, copyStore, expectContents, fillStore } from '../helpers/filled-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { indexPath, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 /** What the first `count` needles of the volume amount to. */
 async function contentsOfPrefix(path: string, count: number): Promise<Contents> {
@@ -19,7 +23,7 @@ async function contentsOfPrefix(path: string, count: number): Promise<Contents> 
   return contents
 }
 
-/** Opening a store mostly waits for files and a command, so several cuts are tried at once, each in its own copy. */
+/** Opening a store mostly waits for files, so several cuts are tried at once, each in its own copy. */
 const cutsAtOnce = 8
 
 test.each([
@@ -47,16 +51,19 @@ test.each([
     await store.put('after', Buffer.from(`the cut at ${size}`))
     await store.close()
     contents.set('after', Buffer.from(`the cut at ${size}`))
-    // Reading takes no lock, which costs more than everything else here.
     store = await Store.open({ path, readOnly: true })
     await expectContents(store, contents)
     await store.close()
   }
-  let size = from
+  // The short form cuts at every third byte and around the start of each needle.
+  const isNearStart = (size: number) => needles.some(({ offsetBytes }) => Math.abs(offsetBytes - size) <= 1)
+  const sizes = Array.from({ length: volume.length - from }, (_, at) => from + at).filter(
+    (size) => fullFaults || size % 3 === 0 || isNearStart(size),
+  )
+  console.log(`volume cut at ${sizes.length} bytes`)
   const work = async () => {
     const path = copyStore(original)
-    while (size < volume.length) await cutAt(path, size++)
+    for (let size = sizes.shift(); size !== undefined; size = sizes.shift()) await cutAt(path, size)
   }
   await Promise.all(Array.from({ length: cutsAtOnce }, work))
-  console.log(`volume cut at ${volume.length - from} bytes`)
 })

@@ -8,7 +8,10 @@ import type { IndexRecord } from '../../src/volume/index-format.js'
 import { needleHeaderBytes } from '../../src/volume/needle-format.js'
 import { type Contents, expectContents, fillStore } from '../helpers/filled-store.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { flipBit, indexPath, needlesOf, patch, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 async function damagedStore(damage: (needle: IndexRecord, path: string) => void) {
   const { path, contents } = await fillStore()

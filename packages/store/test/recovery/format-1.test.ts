@@ -8,8 +8,11 @@ import { checkDirectory } from '../../src/check/check-directory.js'
 import { Store } from '../../src/index.js'
 import { backpack } from '../cli/backpack.js'
 import { type Contents, expectContents } from '../helpers/filled-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { storeOfFormat1 } from '../helpers/store-of-format-1.js'
 import { indexPath, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 /** The hashes of the volumes of the fixture, to show that nobody writes to them. */
 function oldVolumes(path: string): string[] {

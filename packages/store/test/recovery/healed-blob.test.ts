@@ -5,7 +5,10 @@ import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { flipBit, needlesOf, patch, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 const mebibyte = 1024 * 1024
 const precious = Buffer.from('precious')

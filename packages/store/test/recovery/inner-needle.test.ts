@@ -6,7 +6,10 @@ import { Store } from '../../src/index.js'
 import type { IndexRecord } from '../../src/volume/index-format.js'
 import { type Contents, expectContents, fillStore } from '../helpers/filled-store.js'
 import { encodeNeedle, needleFields } from '../helpers/needles.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { flipBit, indexPath, needlesOf, saltOf, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 /** A whole, valid needle of this volume, for the given offset. */
 function forgeNeedle(path: string, offsetBytes: number, name: string): Buffer {

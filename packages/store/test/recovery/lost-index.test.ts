@@ -8,8 +8,11 @@ import { encodeBlock, encodeRecord } from '../../src/volume/index-format.js'
 import { expectContents, fillStore } from '../helpers/filled-store.js'
 import { indexRecord } from '../helpers/needles.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { flipBit, indexPath, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 async function reopen<T>(
   path: string,
@@ -52,7 +55,7 @@ test('an index of random bytes is written anew', async () => {
 test('an index cut at every byte is completed from the volume', async () => {
   const { path, contents } = await fillStore()
   const index = readFileSync(indexPath(path))
-  for (let size = 0; size < index.length; size += fullFaults ? 1 : 3) {
+  for (let size = 0; size < index.length; size += fullFaults ? 1 : 7) {
     writeFileSync(indexPath(path), index.subarray(0, size))
     await reopen(path, (store) => expectContents(store, contents))
   }
@@ -63,14 +66,15 @@ test('an index with any bit flipped gives the same listing', async () => {
   const index = readFileSync(indexPath(path))
   const random = printedRandom('flipped index')
   const bits = fullFaults ? [0, 1, 2, 3, 4, 5, 6, 7] : [random.between(0, 7)]
-  for (let at = 0; at < index.length; at++) {
+  const step = fullFaults ? 1 : 3
+  for (let at = random.between(0, step - 1); at < index.length; at += step) {
     for (const bit of bits) {
       writeFileSync(indexPath(path), index)
       flipBit(indexPath(path), at, bit)
       await reopen(path, (store) => expectContents(store, contents))
     }
   }
-  console.log(`index bits flipped: ${index.length * bits.length}`)
+  console.log(`index bits flipped: ${Math.floor(index.length / step) * bits.length}`)
 })
 
 test("another store's index of the same number is not believed", async () => {

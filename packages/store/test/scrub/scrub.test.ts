@@ -7,9 +7,12 @@ import { until } from '@backpack/test-cluster/until'
 import type { Store } from '../../src/index.js'
 import { halfDeletedStore } from '../helpers/half-deleted-store.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 import { WatchedDisk } from '../helpers/watched-disk.js'
+
+skipDirectoryLocks()
 
 /** As fast as the limit of the scrub lets it. */
 const always = 0.000_001

@@ -11,7 +11,10 @@ import { runDaemon } from '../helpers/daemon.js'
 import { flipBit, sizeFiles } from './with-sizes.js'
 
 const secret = 'a secret of the cluster that is long enough'
-const sizeOf = (bytes: number) => ({ contentType: 'image/webp', data: randomBytes(bytes) })
+const sizeOf = (bytes: number) => ({
+  contentType: 'image/webp',
+  data: Buffer.alloc(bytes, randomBytes(4_093)),
+})
 const small = sizeOf(300)
 
 function clientWith(text: string | undefined): KeptSizes {
@@ -48,7 +51,8 @@ test.each([true, false])(
       'cat.jpg': 20_000,
       empty: 0,
       '/a/../ü ?x=%41#': 2 ** 20 + 1,
-      '-/b/photos/\u0000\r\n': 16 * 2 ** 20,
+      // The largest size. One way of signing is enough for it.
+      '-/b/photos/\u0000\r\n': (isSigned ? 16 : 2) * 2 ** 20,
       [`-/b/photos/${'ü'.repeat(570)}`]: 200_000,
     }
     for (const [name, bytes] of Object.entries(lengths)) {

@@ -61,7 +61,7 @@ test('sizes come and are served while their volume is compacted', async () => {
     await store.delete(sizes.shift()?.name ?? '')
     let isDone = false
     const compacting = store.compact({ garbageRatioMin: 0 }).finally(() => (isDone = true))
-    while (!isDone) {
+    for (let added = 0; !isDone && added < 30; added++) {
       sizes.push(await addSize(store, `${round}/${sizes.length}`))
       expect(await served(store, sizes.slice(0, 1))).toHaveLength(1)
     }

@@ -6,7 +6,10 @@ import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { type DiskFiles, nodeDiskFiles } from '../../src/disk/disk-files.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { addSize, addSizes, bytesOfSizes, namesOf, served, sizeFiles } from './with-sizes.js'
+
+skipDirectoryLocks()
 
 test('nothing that tells of photos changes with a size, and there is no folder before the first', async () => {
   const path = temporaryDirectory()
@@ -68,7 +71,7 @@ test('their space counts as free, and they go when photos need it', async () => 
   freeBytes = 300_000
   await until(async () => (await store.stats()).availableBytes <= 200_000, 'the store has looked at its disk')
   expect((await store.stats()).availableBytes).toBe(200_000)
-  expect(await served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
+  await expect.poll(() => served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
   sizes.push(await addSize(store, 'new.jpg', 20_000))
   expect(await served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
   await store.put('large.jpg', Buffer.alloc(190_000))

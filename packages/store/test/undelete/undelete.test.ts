@@ -7,7 +7,10 @@ import type { Store } from '../../src/index.js'
 import { IndexLog } from '../../src/volume/index-log.js'
 import { needleKinds } from '../../src/volume/needle-format.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { appendNeedle, flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
+
+skipDirectoryLocks()
 
 const bytes = (text: string) => Buffer.from(text)
 

@@ -1,5 +1,5 @@
 // What a store holds open, and how it lets go of it.
-import { readdirSync, readlinkSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { finished } from 'node:stream/promises'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -7,22 +7,11 @@ import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { leftBytes } from '../../src/disk/free-memory.js'
 import { Store } from '../../src/index.js'
 import { fillStore } from '../helpers/filled-store.js'
+import { openFilesBelow } from '../helpers/open-files.js'
 import { openStore } from '../helpers/open-store.js'
 import { patch, volumePath } from '../helpers/volume-on-disk.js'
 
 const film = Buffer.alloc(12 * 1024 * 1024, 'film')
-
-/** The files below a directory that this process has open. */
-function openFiles(path: string): string[] {
-  return readdirSync('/proc/self/fd').flatMap((fd) => {
-    try {
-      const file = readlinkSync(`/proc/self/fd/${fd}`)
-      return file.startsWith(path) ? [file] : []
-    } catch {
-      return []
-    }
-  })
-}
 
 test('a store closes although nobody reads a stream and a scan to their end', async () => {
   const path = temporaryDirectory()
@@ -34,7 +23,7 @@ test('a store closes although nobody reads a stream and a scan to their end', as
   await new Promise((resolve) => stream.once('readable', resolve))
   expect((await scan.next()).value?.info.name).toBe('film')
   await store.close()
-  expect(openFiles(path)).toEqual([])
+  expect(openFilesBelow(path)).toEqual([])
   expect((await thrownBy(finished(stream.resume()))).code).toBe('STORE_CLOSED')
 })
 
@@ -58,7 +47,7 @@ test('a store that cannot be opened leaves no file open', async () => {
   patch(volumePath(path).replace('.volume', '.index'), 8, Buffer.from([9]))
   for (const readOnly of [false, true]) {
     expect((await thrownBy(Store.open({ path, readOnly }))).code).toBe('VOLUME_UNREADABLE')
-    expect(openFiles(path)).toEqual([])
+    expect(openFilesBelow(path)).toEqual([])
   }
   rmSync(volumePath(path))
 })

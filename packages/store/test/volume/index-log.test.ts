@@ -25,6 +25,14 @@ function makeRecords(count: number, nameBytes = 20): IndexRecord[] {
   })
 }
 
+/** Vitest compares buffers byte by byte, which takes seconds for many records. */
+function asText(records: readonly IndexRecord[]): string[] {
+  return records.map(({ name, ...fields }) => {
+    const values = Object.entries(fields).map(([field, value]) => `${field}=${String(value)}`)
+    return `${name.toString('latin1')} ${values.sort().join()}`
+  })
+}
+
 async function createLog(files = new TroubledDisk()) {
   const path = join(temporaryDirectory(), '00000001.index')
   const log = await IndexLog.create(files, path, superblock)
@@ -108,7 +116,7 @@ test('reading stops at the first block that is cut, and says where it was', asyn
   for (let size = log.sizeBytes - 1; size >= firstBytes; size--) {
     truncateSync(path, size)
     const { records: read, reader } = await readLog(path)
-    expect(read).toEqual(records.slice(0, 5))
+    expect(asText(read)).toEqual(asText(records.slice(0, 5)))
     expect(reader.validBytes).toBe(firstBytes)
   }
 })
@@ -198,6 +206,8 @@ test('a reader who looks for a few places passes over the other blocks', async (
     1,
     (from, to) => wanted.some(({ offsetBytes }) => offsetBytes >= from && offsetBytes < to),
   )
-  expect(seen).toEqual([...records.slice(0, 500), ...records.slice(1_500, 2_000), ...records.slice(2_500)])
+  expect(asText(seen)).toEqual(
+    asText([...records.slice(0, 500), ...records.slice(1_500, 2_000), ...records.slice(2_500)]),
+  )
   expect(log.isDamaged).toBe(false)
 })

@@ -5,6 +5,9 @@ import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { NameLocks } from '../../src/blob/name-locks.js'
 import { versionMs } from '../../src/volume/blob-version.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
+
+skipDirectoryLocks()
 
 const recent = () => BigInt(Date.now()) << 16n
 

@@ -6,6 +6,9 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { chunkBytes, wholeChecksumBytesMax } from '../../src/volume/needle-format.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
+
+skipDirectoryLocks()
 
 const around = (bytes: number) => [bytes - 1, bytes, bytes + 1]
 const sizes = [

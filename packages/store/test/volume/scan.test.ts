@@ -4,6 +4,9 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import type { ScanOptions, Store } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
+import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
+
+skipDirectoryLocks()
 
 interface Seen {
   readonly name: string
@@ -15,6 +18,11 @@ async function scanAll(store: Store, options: ScanOptions = {}): Promise<Seen[]>
   const seen: Seen[] = []
   for await (const { info, data, cursor } of store.scan(options)) seen.push({ name: info.name, data, cursor })
   return seen
+}
+
+/** Vitest compares buffers byte by byte, which takes seconds for many entries. */
+function asText(seen: readonly Seen[]): string[] {
+  return seen.map(({ name, cursor, data }) => `${name} ${cursor} ${data?.toString('base64')}`)
 }
 
 /** Forty names over several volumes, a few of them overwritten, deleted, or large. */
@@ -77,7 +85,7 @@ test.each([false, true])(
     const all = await scanAll(store, { withData })
     for (const [at, { cursor }] of all.entries()) {
       const rest = await scanAll(store, { withData, after: cursor })
-      expect(rest).toEqual(all.slice(at + 1))
+      expect(asText(rest)).toEqual(asText(all.slice(at + 1)))
     }
   },
 )
@@ -98,7 +106,7 @@ test.each(['', 'x', '1', '1:2:3', '-1:5', '1:99999999999'])('the cursor %j is re
 test('the data of an entry stays what it was while the scan goes on', async () => {
   const store = await openStore()
   const random = new SeededRandom(11)
-  const blobs = Array.from({ length: 12 }, () => random.bytes(900_000))
+  const blobs = Array.from({ length: 12 }, () => Buffer.alloc(900_000, random.bytes(4_093)))
   for (const [at, data] of blobs.entries()) await store.put(`${at}`, data)
   const seen = await scanAll(store, { withData: true })
   expect(seen).toHaveLength(12)

@@ -1,0 +1,19 @@
+import type { ProcessLock } from '@backpack/protocol'
+import { afterAll, beforeAll } from 'vitest'
+import { DirectoryLock } from '../../src/disk/directory-lock.js'
+
+const noLock: Pick<ProcessLock, 'onLost' | 'release'> = { onLost() {}, release() {} }
+
+/**
+ * Stores that this file opens in its own process take no lock. Taking one forks the test worker to run flock(1), which costs more than
+ * the rest of opening a small store. Call it at the top of a file that opens many stores and does not test the lock.
+ */
+export function skipDirectoryLocks(): void {
+  const original = { ...DirectoryLock }
+  beforeAll(() => {
+    DirectoryLock.take = () => noLock as ProcessLock
+  })
+  afterAll(() => {
+    Object.assign(DirectoryLock, original)
+  })
+}

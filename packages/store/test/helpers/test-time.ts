@@ -1,0 +1,23 @@
+// Control over time until the end of the current test. Timers from node:timers/promises are not affected.
+import { onTestFinished, vi } from 'vitest'
+
+const faked = {
+  clock: ['Date', 'performance'],
+  // Not setInterval: all servers of a process share their intervals, also across test files.
+  timers: ['setTimeout', 'clearTimeout'],
+} as const
+
+/** The given parts run as usual, and the returned function fast-forwards them. Call it before a store is opened. */
+export function skippableTime(...parts: readonly (keyof typeof faked)[]): (ms: number) => Promise<void> {
+  const toFake = parts.flatMap((part) => [...faked[part]])
+  vi.useFakeTimers({ toFake, shouldAdvanceTime: true, advanceTimeDelta: 5 })
+  onTestFinished(() => void vi.useRealTimers())
+  return async (ms) => void (await vi.advanceTimersByTimeAsync(ms))
+}
+
+/** Stops Date. The returned function moves it, and vi.useRealTimers() restores it. */
+export function frozenDate(): (ms: number) => void {
+  vi.useFakeTimers({ toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+  return (ms) => void vi.setSystemTime(Date.now() + ms)
+}
