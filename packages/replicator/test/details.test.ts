@@ -3,7 +3,10 @@ import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
+import { advanceClock } from './helpers/advance-clock.js'
 
+/** How long a replicator remembers that a store is of an earlier release. */
+const askAgainMs = 5_000
 const headers = {
   'cache-control': 'max-age=5',
   'content-encoding': 'gzip',
@@ -125,6 +128,7 @@ describe('a store of an earlier release', () => {
     expect(earlier.sent.toSorted()).toEqual(Array.from({ length: 20 }, (_, at) => `plain-${at}`).toSorted())
     expect(await replicator.stats()).toMatchObject({ parked: 0, awayNodes: [] })
     earlier.upgrade()
+    advanceClock(askAgainMs)
     await cluster.drained()
     for (const name of ['a', 'b', 'c']) expect((await keptAt(cluster, '2', name))?.headers).toEqual(headers)
   })
@@ -138,6 +142,7 @@ describe('a store of an earlier release', () => {
     await until(async () => (await cluster.read('2', 'without')) !== undefined, 'it is copied')
     expect(cluster.earlierStores.get('2')!.sent).toEqual(['without'])
     cluster.earlierStores.get('2')!.upgrade()
+    advanceClock(askAgainMs)
     await until(async () => (await keptAt(cluster, '2', 'with-29')) !== undefined, 'they are copied')
     expect(await replicator.stats()).toMatchObject({ awayNodes: [] })
   })

@@ -8,6 +8,7 @@ import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { beforeAll, expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
+import { firstComparison } from '../helpers/first-comparison.js'
 
 const servers = sharedServers({ redis: 1 })
 
@@ -40,8 +41,7 @@ test('the daemon says that it started, copies, and ends with 0 on SIGTERM', asyn
   )
   expect(daemon.stdout).toContain('Replicator is ready!\n')
   // Otherwise the first comparison of the nodes may copy the blob before its task does.
-  for (const { store } of cluster.stores.values())
-    await expect.poll(() => store.lineage.report().node).toBeDefined()
+  await firstComparison(cluster)
   await cluster.upload('cat?.jpg', patternBytes(10_000))
   await cluster.drained()
   expect(await cluster.read('2', 'cat?.jpg')).toEqual(await cluster.read('1', 'cat?.jpg'))

@@ -1,9 +1,10 @@
 // A replicator that is killed in the middle of a repair: another one goes on, and copies only the rest.
-import { askRepair, repairRequestCodec, repairStateCodec } from '@backpack/cluster-model'
+import { askRepair, repairRequestCodec } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { expect, test } from 'vitest'
+import { firstComparison } from '../helpers/first-comparison.js'
 import { contentsOf } from '../repair/store-nodes.js'
 
 const servers = sharedServers({ redis: 1 })
@@ -18,12 +19,7 @@ test('SIGKILL of the leader: the other replicator ends the repair, and nothing i
   const { tree } = cluster
   // Slow enough to be killed in the middle.
   const daemons = await Promise.all([1, 2].map(() => cluster.startDaemon('4', '--bandwidth', '3mb')))
-  const stateOf = async () => {
-    const node = await tree.get('/repair-state/1')
-    return node && repairStateCodec.decode('', node.data)
-  }
-  const isKnown = () => [one, two].every(({ store }) => store.lineage.report().node !== undefined)
-  await until(async () => isKnown() && (await stateOf())?.phase === 'done', 'all are known', takeoverMs)
+  await firstComparison(cluster)
   for (let number = 0; number < photos; number++)
     await one.store.put(`n${number}`, Buffer.alloc(sizeBytes, number))
 

@@ -1,7 +1,19 @@
 // Bugs of a cluster that the suites of its packages must find.
 import type { Mutant } from '@backpack/test-cluster/mutants'
 
+/** The short form runs only the first one. Its suite fails at once, while others wait for a timeout. */
 export const mutants: readonly Mutant[] = [
+  {
+    title: 'leaves tombstones out of digests',
+    suite: 'store/test/server/digest-routes',
+    edits: [
+      {
+        file: 'store/src/digest/store-digests.ts',
+        text: 'if (deleted && versionMs < tombstonesFromMs) continue',
+        replacement: 'if (deleted) continue',
+      },
+    ],
+  },
   {
     title: 'takes every store for what it was',
     suite: 'replicator/test/lineage/changed-nodes',
@@ -21,17 +33,6 @@ export const mutants: readonly Mutant[] = [
         file: 'replicator/src/work/settle-task.ts',
         text: 'return queue.fail(claim.id, claim.attempts)',
         replacement: 'return acknowledger.complete(claim.id)',
-      },
-    ],
-  },
-  {
-    title: 'leaves tombstones out of digests',
-    suite: 'store/test/server/digest-routes',
-    edits: [
-      {
-        file: 'store/src/digest/store-digests.ts',
-        text: 'if (deleted && versionMs < tombstonesFromMs) continue',
-        replacement: 'if (deleted) continue',
       },
     ],
   },

@@ -6,8 +6,9 @@ import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import type { RepairLoopOptions } from '../../src/repair/repair-loop.js'
+import { advanceClock } from '../helpers/advance-clock.js'
 import { begin, snapshotOf } from '../repair/loop-of-stores.js'
 import {
   contentsOf,
@@ -214,9 +215,7 @@ test('a node that was put back answers if no other node can', async () => {
   await one.stop()
   await putBack(two, backup)
   // A silent node counts as unreachable after ten seconds.
-  const now = performance.now.bind(performance)
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 10_000)
-  onTestFinished(() => clock.mockRestore())
+  advanceClock(10_000)
   await until(async () => (await fetch(`${two.url}/b`)).status === 200, 'the node answers')
 })
 
