@@ -1,16 +1,22 @@
-// The dependencies of the root package are for those who install it from the repository, with npm in a clone. In the
-// workspace each package has its own: without this, pnpm would link a second set into the root, and npm fails on its links.
-// Only the types of Node are wanted there too, by whoever compiles a program against the workspace.
+// The dependencies in the root package.json are for installs from git. In the workspace the root gets others instead: the tools,
+// where npx, editors and configuration files look for them, and the published packages, for their commands and for test-cluster.
+// docs/decisions/0009-root-package.md has the reasons.
 'use strict'
 
-const rootPackage = 'backpack'
+const { devDependencies: tools } = require('./tools/package.json')
+
+const published = {
+  '@backpack/coordinator': 'workspace:*',
+  '@backpack/replicator': 'workspace:*',
+  '@backpack/store': 'workspace:*',
+}
 
 module.exports = {
   hooks: {
+    /** @param {{ name?: string }} manifest */
     readPackage(manifest) {
-      if (manifest.name !== rootPackage) return manifest
-      const types = '@types/node'
-      const devDependencies = { [types]: manifest.devDependencies[types] }
+      if (manifest.name !== 'backpack') return manifest
+      const devDependencies = { ...tools, ...published }
       return { ...manifest, dependencies: {}, optionalDependencies: {}, devDependencies }
     },
   },

@@ -4,15 +4,93 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
-pnpmfileChecksum: sha256-5Qqemf6KV9FVZqVkXoBxpQNFA9Rk0pOamumtiY7FN0s=
+pnpmfileChecksum: sha256-zFXwoU5ICvd0OQwWo80Zma/nTOS77/xTTQp4nRaIk/k=
 
 importers:
 
   .:
     devDependencies:
+      '@arethetypeswrong/cli':
+        specifier: ~0.18.0
+        version: 0.18.5
+      '@backpack/cluster-model':
+        specifier: workspace:*
+        version: link:packages/cluster-model
+      '@backpack/command-line':
+        specifier: workspace:*
+        version: link:packages/command-line
+      '@backpack/coordinator':
+        specifier: workspace:*
+        version: link:packages/coordinator
+      '@backpack/protocol':
+        specifier: workspace:*
+        version: link:packages/protocol
+      '@backpack/replicator':
+        specifier: workspace:*
+        version: link:packages/replicator
+      '@backpack/store':
+        specifier: workspace:*
+        version: link:packages/store
+      '@backpack/test-cluster':
+        specifier: workspace:*
+        version: link:test-cluster
+      '@biomejs/biome':
+        specifier: ~2.6.0
+        version: 2.6.8
+      '@changesets/cli':
+        specifier: ~2.31.0
+        version: 2.31.1(@types/node@20.19.43)
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
+      '@types/yargs':
+        specifier: ^17.0.0
+        version: 17.0.35
+      bytes:
+        specifier: ^3.1.2
+        version: 3.1.2
+      cli-progress:
+        specifier: ^3.12.0
+        version: 3.12.0
+      fast-check:
+        specifier: ^4.10.0
+        version: 4.10.2
+      oxlint:
+        specifier: ~1.98.0
+        version: 1.98.0(oxlint-tsgolint@7.0.2009)
+      oxlint-tsgolint:
+        specifier: ~7.0.2009
+        version: 7.0.2009
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+      publint:
+        specifier: ~0.3.0
+        version: 0.3.25
+      rolldown:
+        specifier: ~1.2.0
+        version: 1.2.19
+      rolldown-plugin-dts:
+        specifier: ~0.23.0
+        version: 0.23.2(rolldown@1.2.19)(typescript@7.0.2)
+      tsup:
+        specifier: 8.5.1
+        version: 8.5.1(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      turbo:
+        specifier: ~2.11.14
+        version: 2.11.14
+      typescript:
+        specifier: 7.0.2
+        version: 7.0.2
+      vitest:
+        specifier: ~4.1.0
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+      yargs:
+        specifier: ^18.2.0
+        version: 18.2.0
+      zod:
+        specifier: ^4.6.0
+        version: 4.6.7
 
   packages/cluster-model:
     devDependencies:
@@ -31,9 +109,6 @@ importers:
       ioredis:
         specifier: ^6.0.0
         version: 6.0.0
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -71,9 +146,6 @@ importers:
       cli-progress:
         specifier: ^3.12.0
         version: 3.12.0
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -198,9 +270,6 @@ importers:
       hot-shots:
         specifier: ^17.1.0
         version: 17.1.1
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       unpic:
         specifier: ^4.2.2
         version: 4.2.2
@@ -262,9 +331,6 @@ importers:
       mime-types:
         specifier: ^3.0.2
         version: 3.0.2
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       undici:
         specifier: ~7.30.0
         version: 7.30.2
@@ -292,9 +358,6 @@ importers:
       prom-client:
         specifier: ^15.1.0
         version: 15.1.3
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -313,9 +376,6 @@ importers:
       mime-types:
         specifier: ^3.0.2
         version: 3.0.2
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -381,9 +441,6 @@ importers:
       fast-check:
         specifier: ^4.10.0
         version: 4.10.2
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -461,9 +518,6 @@ importers:
       fast-check:
         specifier: ^4.10.0
         version: 4.10.2
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       undici:
         specifier: ~7.30.0
         version: 7.30.2
@@ -495,9 +549,6 @@ importers:
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       undici:
         specifier: ~7.30.0
         version: 7.30.2
@@ -528,9 +579,6 @@ importers:
       fast-check:
         specifier: ^4.10.0
         version: 4.10.2
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -547,9 +595,6 @@ importers:
         specifier: ~7.30.0
         version: 7.30.2
     devDependencies:
-      '@backpack/store':
-        specifier: workspace:*
-        version: link:../packages/store
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
@@ -562,9 +607,6 @@ importers:
       playwright-core:
         specifier: ~1.65.1
         version: 1.65.1
-      typescript:
-        specifier: 7.0.2
-        version: 7.0.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -636,6 +678,9 @@ importers:
       oxlint-tsgolint:
         specifier: ~7.0.2009
         version: 7.0.2009
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
       publint:
         specifier: ~0.3.0
         version: 0.3.25
@@ -648,6 +693,9 @@ importers:
       tsup:
         specifier: 8.5.1
         version: 8.5.1(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      turbo:
+        specifier: ~2.11.14
+        version: 2.11.14
       typescript:
         specifier: 7.0.2
         version: 7.0.2
@@ -1832,6 +1880,36 @@ packages:
   '@tokenizer/token@0.3.0':
     resolution: {integrity: sha512-OvjF+z51L3ov0OyAU0duzsYuvO01PH7x4t6DJx+guahgTnBHkhJdG7soQeTSFLWN3efnHyibZ4Z8l2EuWwJN3A==}
 
+  '@turbo/darwin-64@2.11.14':
+    resolution: {integrity: sha512-ti7YYdhZf2RemBVwDAl1fp3GfpnmSX/mT6tfMzAroFhg6r/b4fB+bTUGLCH8sHDe4Bg2uy91mM4ASsrc84NDRg==}
+    cpu: [x64]
+    os: [darwin]
+
+  '@turbo/darwin-arm64@2.11.14':
+    resolution: {integrity: sha512-4kT3JrXkyn9DHvBmwkFJBxN1uz83cXoHl/JSlwyi2QADpVhb63Wj8ItRFNssOQcIl5siU44EL0eiXz7JIBQrng==}
+    cpu: [arm64]
+    os: [darwin]
+
+  '@turbo/linux-64@2.11.14':
+    resolution: {integrity: sha512-AqmDeAQy8w4ABe4PQ9letFbE6OW/2VZu+O6yG9mxTPoXtc4kMR3sG6k4oJnzrt01bc7S5csVgxL80zqbp8NMOA==}
+    cpu: [x64]
+    os: [android, linux]
+
+  '@turbo/linux-arm64@2.11.14':
+    resolution: {integrity: sha512-iOWbqKASlqtE0hvOAgvdxZkAeC/oeZIzkGNpwjXFHZh+VpGo83PkB5e+LHY04f0/0xxOfCTD75fQ4QCKjGk6Mw==}
+    cpu: [arm64]
+    os: [android, linux]
+
+  '@turbo/windows-64@2.11.14':
+    resolution: {integrity: sha512-Yg1b0RZLzcahJiaJKkYdPkFzZjrNBoffe+3moSXsXlHQQD5SW7hrn6xLhwtRdUCjK3wmQbaM9Dt/vKoNun2O5Q==}
+    cpu: [x64]
+    os: [win32]
+
+  '@turbo/windows-arm64@2.11.14':
+    resolution: {integrity: sha512-jPN+YTn5XkP7OY8Wh2qhdbF4XuBCFjIJDAwse2Vp3hHVCxGnosnKYr4bf7Mm1qECxWdeipFObb9WMhA3fvhEAA==}
+    cpu: [arm64]
+    os: [win32]
+
   '@tybys/wasm-util@0.10.5':
     resolution: {integrity: sha512-dOGOPxlaNV+G046mZzN+9C0dAcQZeSKcXiVaM0TYy/LM4ttTmgSBDxYfovcYI8Em3+eAbiAYpvWLOv8+ZVRJKA==}
 
@@ -2935,6 +3013,11 @@ packages:
     engines: {node: '>=20'}
     hasBin: true
 
+  pnpm@10.34.9:
+    resolution: {integrity: sha512-9JtajqD97bRLs8DB1ldQkqU8KVDZW3rRXfEfF5dId6LeOgHAfpNOmyjOcW5RwJqUlixzBtCb4uHksYqMh2L9Mg==}
+    engines: {node: '>=18.12'}
+    hasBin: true
+
   postcss-load-config@6.0.1:
     resolution: {integrity: sha512-oPtTM4oerL+UXmx+93ytZVN82RrlY/wPUV8IeDxFrzIjXOLF1pN+EmKPLbubvKHT2HC20xXsCAH2Z+CKV6Oz/g==}
     engines: {node: '>= 18'}
@@ -3317,6 +3400,10 @@ packages:
         optional: true
       typescript:
         optional: true
+
+  turbo@2.11.14:
+    resolution: {integrity: sha512-Gbr1JioMrSQDTDOsDiyTslb5SHtmsoG51U9N10umeX/in6wvQL0Ph978WyMR1e4nc6L9j/xPFLdq/wMJRuEHbw==}
+    hasBin: true
 
   typescript@5.6.1-rc:
     resolution: {integrity: sha512-E3b2+1zEFu84jB0YQi9BORDjz9+jGbwwy1Zi3G0LUNw7a7cePUrHMRNy8aPh53nXpkFGVHSxIZo5vKTfYaFiBQ==}
@@ -4291,7 +4378,7 @@ snapshots:
 
   '@publint/pack@0.1.7':
     dependencies:
-      tinyexec: 1.3.1
+      tinyexec: 1.6.0
 
   '@rolldown/binding-android-arm-eabi@1.2.19':
     optional: true
@@ -4452,6 +4539,24 @@ snapshots:
       - supports-color
 
   '@tokenizer/token@0.3.0': {}
+
+  '@turbo/darwin-64@2.11.14':
+    optional: true
+
+  '@turbo/darwin-arm64@2.11.14':
+    optional: true
+
+  '@turbo/linux-64@2.11.14':
+    optional: true
+
+  '@turbo/linux-arm64@2.11.14':
+    optional: true
+
+  '@turbo/windows-64@2.11.14':
+    optional: true
+
+  '@turbo/windows-arm64@2.11.14':
+    optional: true
 
   '@tybys/wasm-util@0.10.5':
     dependencies:
@@ -5463,6 +5568,8 @@ snapshots:
 
   playwright-core@1.65.1: {}
 
+  pnpm@10.34.9: {}
+
   postcss-load-config@6.0.1(postcss@8.5.33)(yaml@2.9.1):
     dependencies:
       lilconfig: 3.1.5
@@ -5866,6 +5973,15 @@ snapshots:
       - supports-color
       - tsx
       - yaml
+
+  turbo@2.11.14:
+    optionalDependencies:
+      '@turbo/darwin-64': 2.11.14
+      '@turbo/darwin-arm64': 2.11.14
+      '@turbo/linux-64': 2.11.14
+      '@turbo/linux-arm64': 2.11.14
+      '@turbo/windows-64': 2.11.14
+      '@turbo/windows-arm64': 2.11.14
 
   typescript@5.6.1-rc: {}
 

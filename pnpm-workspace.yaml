@@ -17,9 +17,6 @@ engineStrict: false
 # The lockfile names packages by version and checksum, never by the address they came from.
 lockfileIncludeTarballUrl: false
 
-# The tests of a store need test-cluster, which starts stores.
-ignoreWorkspaceCycles: true
-
 # A test uses the addresses that @nuxt/image makes, and not its own image server.
 ignoredOptionalDependencies:
   - ipx

@@ -45,7 +45,7 @@ services:
     environment:
       npm_config_nodedir: /usr/local
     volumes: [..:/source:ro, workspace:/workspace]
-    command: sh -c 'tar -C /source --exclude=node_modules --exclude=dist --exclude=.git --exclude=./data -cf - . | tar -C /workspace -xf - && cd /workspace && node tools/setup/build.mjs'
+    command: sh -c 'tar -C /source --exclude=node_modules --exclude=dist --exclude=.git --exclude=./data -cf - . | tar -C /workspace -xf - && cd /workspace && npm run build'
 
   store-1:
     <<: *node

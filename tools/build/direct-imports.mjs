@@ -1,4 +1,3 @@
-// @ts-check
 // esbuild puts all exports of a package's index into one chunk, together with everything that imports a part of them. So this
 // plugin lets each import and re-export from a private package name the file that has it. Then a command loads no more than it
 // uses.

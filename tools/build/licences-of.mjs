@@ -1,4 +1,3 @@
-// @ts-check
 // Collects the licences of bundled libraries, as these licences demand.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -8,14 +7,13 @@ import { readManifest } from '../setup/workspace.mjs'
 const licenceFile = /^(licen[cs]e|copying)([.-].*)?$/i
 
 /**
- * The licence text for a package that contains `files`: name, version and licence of every library among them. Undefined when
- * there is none. Throws when a library has no licence text.
+ * The licence text for a package that contains `files`: name, version and licence of every library among them. Throws when a
+ * library has no licence text.
  *
  * @param {readonly string[]} files
  */
 export function licencesOf(files) {
   const folders = new Set(files.filter((file) => file.includes('/node_modules/')).map(packageFolder))
-  if (folders.size === 0) return undefined
   const texts = [...folders].map((folder) => {
     const { name, version, license } = readManifest(folder)
     const file = readdirSync(folder).find((each) => licenceFile.test(each))

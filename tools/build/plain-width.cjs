@@ -1,4 +1,3 @@
-// @ts-check
 // Takes the place of `string-width` in what is bundled. CommonJS, since some import it and some require it.
 'use strict'
 

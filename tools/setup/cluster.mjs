@@ -1,14 +1,10 @@
-// @ts-check
-// `npm run cluster`: a cluster of real processes on this machine until Ctrl-C. `npm run cluster -- --servers 3` makes it larger.
+// `npm run cluster`: installs the servers that a cluster of real processes needs, and runs one until Ctrl-C.
 
-import { join } from 'node:path'
-import { workspaceRoot } from './commands.mjs'
-import { runInForeground } from './foreground.mjs'
-import { prepareCluster } from './prepare-cluster.mjs'
-import { runScript } from './prepare.mjs'
+import { sayError } from './console.mjs'
+import { ensurePrograms } from './programs.mjs'
 
-await runScript(async () => {
-  await prepareCluster()
-  const main = join(workspaceRoot, 'test-cluster', 'bin', 'test-cluster.cjs')
-  return runInForeground(main, process.argv.slice(2))
+await ensurePrograms(['redis', 'zookeeper']).catch((error) => {
+  sayError(error)
+  process.exit(1)
 })
+await import('../../test-cluster/bin/test-cluster.cjs')

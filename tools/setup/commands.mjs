@@ -1,10 +1,10 @@
-// @ts-check
 // Runs child processes, and knows the paths that they run in.
 
 import { spawn } from 'node:child_process'
 import { accessSync, constants, statSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { SetupError } from './setup-error.mjs'
 
 export const workspaceRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 
@@ -54,13 +54,21 @@ export function run(program, args, options = {}) {
 }
 
 /**
- * The full path of a program on PATH, or undefined.
+ * As run(), but throws SetupError with the output when the program fails.
  *
- * @param {string} program
+ * @param {string} what such as `The build`
+ * @param {Parameters<typeof run>} command
  */
+export async function mustRun(what, ...command) {
+  const { exitCode, output } = await run(...command)
+  if (exitCode !== 0) throw new SetupError(`${what} failed.`, output)
+  return output
+}
+
+/** The full path of a program on PATH or in /usr/sbin, which not everybody's PATH has. @param {string} program */
 export function findProgram(program) {
   const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '')
-  return folders.map((folder) => join(folder, program)).find(isExecutable)
+  return [...folders, '/usr/sbin'].map((folder) => join(folder, program)).find(isExecutable)
 }
 
 /** @param {string} path */

@@ -1,27 +1,10 @@
-// @ts-check
 // The output of the set-up: one line when a step begins, and its duration when it ends.
 
 import { SetupError } from './setup-error.mjs'
 
-const eraseLine = '\r\u001b[K'
-let status = ''
-
 /** @param {string} line */
 export function say(line) {
-  const shown = status
-  showStatus('')
   process.stdout.write(`${line}\n`)
-  showStatus(shown)
-}
-
-/**
- * Shows a status line at the end of a terminal until the next call replaces it. Elsewhere it does nothing.
- * @param {string} text
- */
-export function showStatus(text) {
-  if (!process.stdout.isTTY || (text === '' && status === '')) return
-  status = text.slice(0, process.stdout.columns - 1)
-  process.stdout.write(`${eraseLine}${status}`)
 }
 
 /** @param {number} durationMs */
@@ -32,7 +15,7 @@ export function formatDuration(durationMs) {
 }
 
 /**
- * Announces a step, runs it and prints how long it took, even when it throws. Steps may run side by side.
+ * Announces a step, runs it and says how long it took. It prints to stderr, which keeps the output of --json clean.
  *
  * @template T
  * @param {string} title
@@ -40,14 +23,14 @@ export function formatDuration(durationMs) {
  * @returns {Promise<T>}
  */
 export async function step(title, work) {
-  say(`• ${title}`)
+  console.error(`• ${title}`)
   const startedAtMs = performance.now()
   try {
     const result = await work()
-    say(`  ${title}: done in ${formatDuration(performance.now() - startedAtMs)}`)
+    console.error(`  ${title}: done in ${formatDuration(performance.now() - startedAtMs)}`)
     return result
   } catch (error) {
-    say(`  ${title}: failed after ${formatDuration(performance.now() - startedAtMs)}`)
+    console.error(`  ${title}: failed after ${formatDuration(performance.now() - startedAtMs)}`)
     throw error
   }
 }

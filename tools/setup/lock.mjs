@@ -1,32 +1,25 @@
-// @ts-check
 // `npm run lock`: updates the root package.json and the lockfiles after the dependencies or commands of a package have changed.
 // pnpm-lock.yaml is for the workspace, package-lock.json for those who install from the repository.
 
-import { readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { run, workspaceRoot } from './commands.mjs'
-import { step } from './console.mjs'
-import { pnpm } from './pnpm.mjs'
-import { runScript } from './prepare.mjs'
+import { mustRun, workspaceRoot } from './commands.mjs'
+import { s3ClientsFolder } from './programs.mjs'
 import { deriveRootPackage } from './root-package.mjs'
-import { npmOfS3Clients } from './s3-clients.mjs'
-import { SetupError } from './setup-error.mjs'
+import { readManifest } from './workspace.mjs'
 
-const manifestPath = join(workspaceRoot, 'package.json')
-
-await runScript(async () => {
-  const manifest = JSON.parse(readFileSync(manifestPath, 'utf8'))
-  writeFileSync(manifestPath, `${JSON.stringify({ ...manifest, ...deriveRootPackage() }, null, 2)}\n`)
-  await update('pnpm-lock.yaml', () => pnpm(['install', '--lockfile-only', '--no-frozen-lockfile']))
-  await update('package-lock.json', () => run('npm', ['install', '--package-lock-only', '--ignore-scripts']))
-  await update('the lockfile of the S3 clients', () => npmOfS3Clients(['install', '--package-lock-only']))
-  return 0
-})
-
-/** @param {string} name @param {() => Promise<import('./commands.mjs').CommandResult>} work */
-function update(name, work) {
-  return step(`Updating ${name}`, async () => {
-    const { exitCode, output } = await work()
-    if (exitCode !== 0) throw new SetupError(`${name} could not be updated.`, output)
-  })
+const manifest = { ...readManifest(workspaceRoot), ...deriveRootPackage() }
+writeFileSync(join(workspaceRoot, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+const pnpm = ['tools/bootstrap.mjs', 'pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile']
+await mustRun('pnpm install', process.execPath, pnpm)
+for (const folder of [workspaceRoot, s3ClientsFolder]) {
+  // In a copy, because npm would take the links that pnpm has made in node_modules for dependencies.
+  const copy = mkdtempSync(join(tmpdir(), 'backpack-lock-'))
+  for (const name of ['package.json', 'package-lock.json', '.npmrc']) {
+    copyFileSync(join(folder, name), join(copy, name))
+  }
+  await mustRun('npm install', 'npm', ['install', '--package-lock-only', '--ignore-scripts'], { cwd: copy })
+  copyFileSync(join(copy, 'package-lock.json'), join(folder, 'package-lock.json'))
+  rmSync(copy, { recursive: true })
 }

@@ -1,10 +1,8 @@
-// @ts-check
 // Makes tarballs of the published packages, as npm users get them.
 
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { run } from './commands.mjs'
-import { SetupError } from './setup-error.mjs'
+import { mustRun } from './commands.mjs'
 import { listPackages } from './workspace.mjs'
 
 /** npm adds these to the `files` of a package.json by itself. */
@@ -26,10 +24,9 @@ const alwaysPacked = ['README.md', 'LICENSE']
 export async function packPublished(folder) {
   const packages = listPackages().filter((each) => each.published)
   const stagingFolder = join(folder, 'staging')
-  const staged = packages.map((each) => stage(each, stagingFolder))
-  const { exitCode, output } = await run('npm', ['pack', '--json', '--silent', ...staged], { cwd: folder })
+  const staged = packages.map((each) => stage(each.folder, stagingFolder))
+  const output = await mustRun('npm pack', 'npm', ['pack', '--json', '--silent', ...staged], { cwd: folder })
   rmSync(stagingFolder, { recursive: true })
-  if (exitCode !== 0) throw new SetupError('npm pack failed.', output)
   /** @type {{ name: string, filename: string }[]} */
   const packed = JSON.parse(output)
   return packed.map(({ name, filename }) => ({
@@ -42,10 +39,10 @@ export async function packPublished(folder) {
 /**
  * Copies a package without what only works in this workspace: the scripts, and dependencies that nobody can install.
  *
- * @param {import('./workspace.mjs').WorkspacePackage} workspacePackage
+ * @param {string} folder
  * @param {string} stagingFolder
  */
-function stage({ folder }, stagingFolder) {
+function stage(folder, stagingFolder) {
   const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
   delete manifest.scripts
   delete manifest.devDependencies

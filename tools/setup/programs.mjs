@@ -1,222 +1,157 @@
-// @ts-check
-// The programs besides Node that tests and `npm run cluster` start. `npm start` needs none of them.
+// The programs besides Node that tests, benchmarks and `npm run cluster` start, and their installation. `npm start` needs none.
 
-import { existsSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram, run, workspaceRoot } from './commands.mjs'
-import { say, step } from './console.mjs'
+import { step } from './console.mjs'
 import { SetupError } from './setup-error.mjs'
 
 /**
  * @typedef {object} Program
- * @property {readonly string[]} debian the packages it comes in
- * @property {string} elsewhere what to install where there are no Debian packages
- * @property {() => boolean} isThere
+ * @property {readonly string[]} [commands] that must be on PATH
+ * @property {() => boolean} [isThere] checks what is not a command
+ * @property {() => readonly string[]} [debian] its packages; default: those named like its missing commands
+ * @property {readonly string[]} [setup] a command that completes the installation and needs no root
+ * @property {string} [elsewhere] what to install without Debian's packages; default: its commands
  */
 
-const javaFolder = '/usr/share/java'
-const profilesFolder = '/usr/share/color/icc/ghostscript'
-const imageFilter = 'modules/ngx_http_image_filter_module.so'
+const jars = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-nop.jar']
+const compilers = ['g++', 'make', 'python3']
+const colourProfile = '/usr/share/color/icc/ghostscript/a98.icc'
+export const s3ClientsFolder = join(workspaceRoot, 'tools', 's3-clients')
 
-/** By their names in messages. @satisfies {Record<string, Program>} */
-const catalogue = {
-  'redis-server': {
-    debian: ['redis-server'],
-    elsewhere:
-      'Redis 7 or newer, redis-server on PATH (Fedora: dnf install redis; macOS: brew install redis)',
-    isThere: () => isOnPath('redis-server'),
+/** By the names that test files use as tags. @type {Readonly<Record<string, Program>>} */
+export const catalogue = {
+  linux: { isThere: () => process.platform === 'linux', elsewhere: 'Linux' },
+  redis: {
+    commands: ['redis-server'],
+    elsewhere: 'Redis 7 or newer (macOS: brew install redis; Fedora: dnf install redis)',
   },
-  java: {
-    debian: ['default-jre-headless'],
-    elsewhere: 'a Java runtime, 11 or newer, java on PATH',
-    isThere: () => isOnPath('java'),
-  },
-  // Debian's package `zookeeper` would add a desktop's Java and a service to these jars.
-  'ZooKeeper (its jars)': {
-    debian: ['libzookeeper-java', 'libslf4j-java'],
-    elsewhere: `ZooKeeper 3.8 as Debian and Ubuntu have it: zookeeper.jar and slf4j-nop.jar in ${javaFolder}`,
-    isThere: () => ['zookeeper.jar', 'slf4j-nop.jar'].every((jar) => existsSync(join(javaFolder, jar))),
-  },
-  'g++': {
-    debian: ['g++'],
-    elsewhere: 'a C++ compiler, g++ on PATH',
-    isThere: () => isOnPath('g++'),
-  },
-  make: {
-    debian: ['make'],
-    elsewhere: 'make',
-    isThere: () => isOnPath('make'),
-  },
-  python3: {
-    debian: ['python3'],
-    elsewhere: 'Python 3, python3 on PATH',
-    isThere: () => isOnPath('python3'),
+  zookeeper: {
+    commands: ['java'],
+    isThere: () => jars.every((jar) => existsSync(jar)) && canLoadZooKeeperClient(),
+    debian: () => [
+      // Debian's package `zookeeper` would add a desktop's Java and a service to these jars.
+      ...(jars.every((jar) => existsSync(jar)) ? [] : ['libzookeeper-java', 'libslf4j-java']),
+      ...(isMissing('java') ? ['default-jre-headless'] : []),
+      ...(canLoadZooKeeperClient() ? [] : compilers.filter(isMissing)),
+    ],
+    setup: ['node', 'tools/bootstrap.mjs', 'pnpm', 'install', '--frozen-lockfile', '--force'],
+    elsewhere: `Java 11 or newer, ZooKeeper 3.8 as ${jars.join(' and ')}, and ${compilers.join(', ')} for its client, which does not compile on Node 26`,
   },
   nginx: {
-    debian: ['nginx'],
-    elsewhere: 'nginx, on PATH or in /usr/sbin',
-    isThere: () => isOnPath('nginx') || existsSync('/usr/sbin/nginx'),
-  },
-  "nginx's image filter": {
-    debian: ['libnginx-mod-http-image-filter'],
-    elsewhere: "nginx's dynamic module ngx_http_image_filter_module.so",
+    commands: ['nginx'],
     isThere: () =>
-      ['/usr/lib/nginx', '/usr/lib64/nginx', '/usr/share/nginx'].some((folder) =>
-        existsSync(join(folder, imageFilter)),
+      ['/usr/lib', '/usr/lib64', '/usr/share'].some((folder) =>
+        existsSync(join(folder, 'nginx/modules/ngx_http_image_filter_module.so')),
       ),
+    debian: () => ['nginx', 'libnginx-mod-http-image-filter'],
+    elsewhere: 'nginx with the dynamic module ngx_http_image_filter_module.so',
   },
-  curl: {
-    debian: ['curl'],
-    elsewhere: 'curl',
-    isThere: () => isOnPath('curl'),
+  imagemagick: {
+    commands: ['convert', 'exiftool', 'rsvg-convert'],
+    isThere: () => existsSync(colourProfile),
+    debian: () => ['imagemagick', 'libimage-exiftool-perl', 'libgs-common', 'librsvg2-bin'],
+    elsewhere: `ImageMagick, ExifTool, rsvg-convert and Ghostscript's ${colourProfile}`,
   },
-  wget: {
-    debian: ['wget'],
-    elsewhere: 'GNU Wget',
-    isThere: () => isOnPath('wget'),
-  },
-  'ffmpeg and ffprobe': {
-    debian: ['ffmpeg'],
-    elsewhere: 'FFmpeg, ffmpeg and ffprobe on PATH',
-    isThere: () => isOnPath('ffmpeg') && isOnPath('ffprobe'),
-  },
-  chromium: {
-    debian: ['chromium'],
-    elsewhere: 'Chromium as /usr/bin/chromium',
-    isThere: () => existsSync('/usr/bin/chromium'),
-  },
-  rclone: {
-    debian: ['rclone'],
-    elsewhere: 'rclone on PATH',
-    isThere: () => isOnPath('rclone'),
-  },
-  s3cmd: {
-    debian: ['s3cmd'],
-    elsewhere: 's3cmd on PATH',
-    isThere: () => isOnPath('s3cmd'),
-  },
-  restic: {
-    debian: ['restic'],
-    elsewhere: 'restic on PATH',
-    isThere: () => isOnPath('restic'),
-  },
-  'ImageMagick, ExifTool and colour profiles': {
-    debian: ['imagemagick', 'libimage-exiftool-perl', 'libgs-common', 'librsvg2-bin'],
-    elsewhere: `ImageMagick as /usr/bin/convert, exiftool and rsvg-convert on PATH, and Ghostscript's profiles in ${profilesFolder}`,
+  ffmpeg: { commands: ['ffmpeg', 'ffprobe'], debian: () => ['ffmpeg'] },
+  promtool: { commands: ['promtool'], debian: () => ['prometheus'] },
+  // These npm packages are not in the workspace, so that `npm start` does not fetch them.
+  's3-clients': {
     isThere: () =>
-      existsSync('/usr/bin/convert') &&
-      ['exiftool', 'rsvg-convert'].every(isOnPath) &&
-      existsSync(join(profilesFolder, 'a98.icc')),
+      changedAtMs(join(s3ClientsFolder, 'node_modules/.package-lock.json')) >=
+      changedAtMs(join(s3ClientsFolder, 'package-lock.json')),
+    setup: ['npm', 'ci', '--prefix', s3ClientsFolder, '--ignore-scripts', '--no-audit', '--no-fund'],
+    elsewhere: 'npm ci --prefix tools/s3-clients',
   },
-  rsync: {
-    debian: ['rsync'],
-    elsewhere: 'rsync',
-    isThere: () => isOnPath('rsync'),
-  },
-  promtool: {
-    debian: ['prometheus'],
-    elsewhere: 'promtool of Prometheus on PATH',
-    isThere: () => isOnPath('promtool'),
-  },
-  openssl: {
-    debian: ['openssl'],
-    elsewhere: 'openssl on PATH',
-    isThere: () => isOnPath('openssl'),
-  },
+  ...Object.fromEntries(
+    ['chromium', 'curl', 'openssl', 'rclone', 'restic', 'rsync', 's3cmd', 'vmtouch', 'wget', 'wrk'].map(
+      (name) => [name, { commands: [name] }],
+    ),
+  ),
 }
 
-/** @typedef {keyof typeof catalogue} ProgramName */
-
-/** Needed to start a cluster. @type {readonly ProgramName[]} */
-export const clusterPrograms = ['redis-server', 'java', 'ZooKeeper (its jars)']
-
-/** Needed to compile npm's `zookeeper`. @type {readonly ProgramName[]} */
-export const compilerPrograms = ['g++', 'make', 'python3']
-
-/** Needed by the tests of the edge. @type {readonly ProgramName[]} */
-export const edgePrograms = ['nginx', "nginx's image filter"]
-
-/** They make pictures for the tests of the image server, and judge its sizes. @type {readonly ProgramName[]} */
-export const imagePrograms = ['ImageMagick, ExifTool and colour profiles']
-
-/** Needed by the commands on the pages about operations, and to check the alerts. @type {readonly ProgramName[]} */
-export const operationsPrograms = ['rsync', 'promtool']
-
-/** The clients in the tests of the gateway, and the program that makes their certificates. @type {readonly ProgramName[]} */
-export const gatewayPrograms = ['curl', 'wget', 'ffmpeg and ffprobe', 'chromium', 'openssl']
-
-/** The programs of docs/works-with.md. @type {readonly ProgramName[]} */
-export const s3Programs = ['rclone', 's3cmd', 'restic']
+/** @param {readonly string[]} names */
+export function findMissing(names) {
+  return [...new Set(names)].filter((name) => {
+    const { commands = [], isThere } = programOf(name)
+    return commands.some(isMissing) || isThere?.() === false
+  })
+}
 
 /**
- * Installs all missing programs at once. If that is not possible, throws SetupError, which says what to install.
- *
- * @param {readonly ProgramName[]} names
+ * Installs what is missing, as far as this machine and this user allow it. Returns the names that are still missing.
+ * @param {readonly string[]} names
  */
+export async function installPrograms(names) {
+  const packages = findMissing(names).flatMap(debianPackages)
+  const asRoot = packages.length === 0 || isMissing('apt-get') ? undefined : findWayToRoot()
+  if (asRoot !== undefined) {
+    const command = [...asRoot, 'sh', join(workspaceRoot, 'tools/setup/install-debian.sh'), ...packages]
+    await attempt(`Installing Debian's ${packages.join(', ')} (no service is started)`, command)
+  }
+  for (const name of findMissing(names)) {
+    const { setup } = programOf(name)
+    if (setup !== undefined && debianPackages(name).length === 0) await attempt(`Setting up ${name}`, setup)
+  }
+  return findMissing(names)
+}
+
+/** As installPrograms(), but throws SetupError if something is still missing. @param {readonly string[]} names */
 export async function ensurePrograms(names) {
-  const missing = findMissing(names)
-  if (missing.length === 0) {
-    say(`• ${names.join(', ')}: installed`)
-    return
-  }
-  if (findProgram('apt-get') === undefined) {
-    throw missingError(missing, 'there is no apt-get to install it with')
-  }
-  const asRoot = await findWayToRoot()
-  if (asRoot === undefined)
-    throw missingError(missing, 'installing it needs root, or sudo without a password')
-  const packages = debianPackages(missing)
-  await step(
-    `Installing Debian's ${packages.join(', ')} (programs only; no service is started)`,
-    async () => {
-      const script = join(workspaceRoot, 'tools', 'setup', 'install-debian.sh')
-      const [program = 'sh', ...args] = [...asRoot, 'sh', script, ...packages]
-      const { output } = await run(program, args)
-      const lacking = findMissing(missing)
-      if (lacking.length === 0) return
-      process.stderr.write(output)
-      throw missingError(lacking, 'apt-get says above why it could not be installed')
-    },
-  )
+  const missing = await installPrograms(names)
+  if (missing.length > 0) throw new SetupError(`Missing: ${missing.join(', ')}.`, howToInstall(missing))
 }
 
-/**
- * @param {readonly ProgramName[]} names
- * @returns {ProgramName[]}
- */
-function findMissing(names) {
-  return names.filter((name) => !catalogue[name].isThere())
+/** Instructions for a person, in several lines. @param {readonly string[]} names */
+export function howToInstall(names) {
+  const packages = names.flatMap(debianPackages).join(' ')
+  const debian = `On Debian or Ubuntu: sudo apt-get install --no-install-recommends ${packages}`
+  const elsewhere = names.map((name) => {
+    const { commands = [], elsewhere = `${commands.join(' and ')} on PATH` } = programOf(name)
+    return `${name} needs ${elsewhere}`
+  })
+  return [...elsewhere, ...(packages === '' ? [] : [debian])].join('\n')
 }
 
-/** @param {readonly ProgramName[]} names */
-function debianPackages(names) {
-  return names.flatMap((name) => catalogue[name].debian)
+/** @param {string} name */
+function programOf(name) {
+  const program = catalogue[name]
+  if (program === undefined) throw new TypeError(`tools/setup/programs.mjs knows no program ${name}`)
+  return program
 }
 
-/**
- * @param {readonly ProgramName[]} names
- * @param {string} reason
- */
-function missingError(names, reason) {
-  return new SetupError(
-    `Missing: ${names.join(', ')}; ${reason}.`,
-    [
-      'Install this, then run it again:',
-      `  Debian, Ubuntu   sudo apt-get install --no-install-recommends ${debianPackages(names).join(' ')}`,
-      ...names.map((name) => `  elsewhere        ${catalogue[name].elsewhere}`),
-    ].join('\n'),
-  )
+/** @param {string} name */
+function debianPackages(name) {
+  const { debian, commands = [] } = programOf(name)
+  return debian?.() ?? commands.filter(isMissing)
 }
 
-/** @returns {Promise<string[] | undefined>} what to put before a command that needs root */
-async function findWayToRoot() {
+/** Prints the output of a command that fails. @param {string} title @param {readonly string[]} command */
+async function attempt(title, [program = '', ...args]) {
+  const { exitCode, output } = await step(title, () => run(program, args))
+  if (exitCode !== 0) process.stderr.write(output)
+}
+
+/** What to put before a command that needs root. Undefined if that would need a password. */
+function findWayToRoot() {
   if (process.getuid?.() === 0) return []
-  if (findProgram('sudo') === undefined) return undefined
-  const probe = await run('sudo', ['-n', 'true'])
-  return probe.exitCode === 0 ? ['sudo', '-n'] : undefined
+  return spawnSync('sudo', ['-n', 'true']).status === 0 ? ['sudo', '-n'] : undefined
 }
 
-/** @param {string} program */
-function isOnPath(program) {
-  return findProgram(program) !== undefined
+/** The client is an optional package that compiles when it is installed. */
+function canLoadZooKeeperClient() {
+  const cwd = join(workspaceRoot, 'packages', 'cluster-model')
+  return spawnSync(process.execPath, ['--eval', "require('zookeeper')"], { cwd }).status === 0
+}
+
+/** @param {string} command */
+function isMissing(command) {
+  return findProgram(command) === undefined
+}
+
+/** @param {string} path */
+function changedAtMs(path) {
+  return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 }

@@ -1,7 +1,5 @@
-// @ts-check
-// Derives what the root package.json repeats of the others. Package managers install Backpack from its repository by that file
-// alone. So it has the commands and the dependencies of all published packages. Its `overrides` hold only while npm prepares the
-// clone. There zookeeper and unix-dgram need not compile, so a small package replaces what they need for that.
+// Derives what the root package.json repeats of the others: the commands and dependencies of all published packages. Package
+// managers install Backpack from its repository by that file alone (docs/decisions/0009-root-package.md).
 
 import { readFileSync, readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -15,13 +13,13 @@ const buildTools = ['@types/node', 'rolldown', 'rolldown-plugin-dts', 'tsup', 't
 const importPattern = /(?:\bfrom|\bimport\(?|\brequire\()\s*['"]((?:@[\w.-]+\/)?[\w-][\w.-]*)/g
 
 /** The sections of the root package.json that follow from the packages. */
-export function deriveRootPackage(root = workspaceRoot) {
-  const packages = listPackages(root).filter(({ folder }) => folder.startsWith(join(root, 'packages')))
-  const manifests = packages.map(({ folder }) => readManifest(folder))
-  const published = manifests.filter((each) => each.private !== true)
+export function deriveRootPackage() {
+  const packages = listPackages()
+  const published = packages.filter((each) => each.published)
+  const tools = readManifest(join(workspaceRoot, 'tools'))
   const dependencies = merge(published.map((each) => each.dependencies))
   const optionalDependencies = merge(published.map((each) => each.optionalDependencies))
-  const known = merge([readManifest(join(root, 'tools')), ...manifests].map((each) => each.devDependencies))
+  const known = merge([tools, ...packages].map((each) => each.devDependencies))
   const bundled = packages.flatMap(({ folder }) => listImports(join(folder, 'src')))
   const needed = new Set([
     ...buildTools,
@@ -29,7 +27,8 @@ export function deriveRootPackage(root = workspaceRoot) {
   ])
   const runtime = { ...dependencies, ...optionalDependencies }
   return {
-    bin: merge(packages.filter((each) => each.published).map((each) => commandsFrom(root, each))),
+    packageManager: `pnpm@${tools.devDependencies?.['pnpm']}`,
+    bin: merge(published.map(commandsOf)),
     dependencies,
     optionalDependencies,
     devDependencies: Object.fromEntries(
@@ -38,10 +37,10 @@ export function deriveRootPackage(root = workspaceRoot) {
   }
 }
 
-/** @param {string} root @param {import('./workspace.mjs').WorkspacePackage} workspacePackage */
-function commandsFrom(root, { folder, commands }) {
+/** @param {{ folder: string, bin?: Record<string, string> }} workspacePackage */
+function commandsOf({ folder, bin = {} }) {
   return Object.fromEntries(
-    Object.entries(commands).map(([name, path]) => [name, relative(root, join(folder, path))]),
+    Object.entries(bin).map(([name, path]) => [name, relative(workspaceRoot, join(folder, path))]),
   )
 }
 

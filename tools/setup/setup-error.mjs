@@ -1,5 +1,3 @@
-// @ts-check
-
 /** A problem that the reader can solve: what is missing, and what to do about it. */
 export class SetupError extends Error {
   /** @readonly */

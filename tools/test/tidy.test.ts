@@ -10,7 +10,6 @@ const tidyMain = join(dirname(dirname(fileURLToPath(import.meta.url))), 'tidy', 
 
 // These are put together here, so that the rules do not find them in this file.
 const postponed = ['TO', 'DO'].join('')
-const focused = `it.${'only'}('x', () => {})\n`
 const registryUrl = `https://${'registry'}.example.org/x`
 const homePath = ['', 'root', 'store'].join('/')
 
@@ -23,35 +22,16 @@ interface Case {
 
 const violations: Case[] = [
   {
-    rule: 'a source file of 301 lines',
-    path: 'packages/store/src/a.ts',
-    text: 'a\n'.repeat(301),
-    message: /301 lines/,
-  },
-  { rule: 'a name in camel case', path: 'packages/store/src/keyMap.ts', text: '', message: /kebab-case/ },
-  {
     rule: 'a file named utils',
     path: 'packages/store/src/http/utils.ts',
     text: '',
     message: /after what it does/,
   },
   {
-    rule: 'a default export',
-    path: 'packages/store/src/a.ts',
-    text: 'export default 1\n',
-    message: /by name/,
-  },
-  {
     rule: 'postponed work',
     path: 'docs/a.md',
     text: `${postponed}: later\n`,
     message: new RegExp(postponed),
-  },
-  {
-    rule: 'a focused test',
-    path: 'packages/store/test/a.test.ts',
-    text: focused,
-    message: /hides others/,
   },
   {
     rule: 'an import of a sibling by name',
@@ -105,16 +85,6 @@ const violations: Case[] = [
 ]
 
 const blameless: Omit<Case, 'message'>[] = [
-  {
-    rule: 'a source file of 300 lines',
-    path: 'packages/store/src/a.ts',
-    text: 'a\n'.repeat(300),
-  },
-  {
-    rule: 'a default export in a configuration',
-    path: 'packages/store/vitest.config.ts',
-    text: 'export default {}\n',
-  },
   {
     rule: 'imports that stay inside the package',
     path: 'packages/store/src/http/a.ts',

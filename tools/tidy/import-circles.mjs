@@ -1,4 +1,3 @@
-// @ts-check
 // Finds imports that run in a circle. In every folder of a package's src, the files and subfolders must have an order in which
 // each one imports only those below it. Pure.
 

@@ -1,4 +1,3 @@
-// @ts-check
 // `node tools/tidy/main.mjs [directory]`: checks every file of the project against the rules, even if it is not committed yet.
 // Prints `path:line message` for each problem. The exit code is 1 when there is one.
 

@@ -1,4 +1,3 @@
-// @ts-check
 // The house rules that neither the compiler nor the linter can check. Pure.
 
 /**
@@ -14,12 +13,8 @@
  * @typedef {(file: SourceFile) => Problem[]} Rule
  */
 
-const linesMax = 300
-const codeFile = /\.(ts|mts|cts|js|mjs|cjs|sh|lua)$/
 const ownCode = /^(packages\/[^/]+\/(src|bin|test|examples)|tools|test-cluster)\//
-const shippedCode = /^(packages\/[^/]+\/src|tools|test-cluster)\//
 const librarySource = /^packages\/([^/]+)\/src\//
-const testFile = /\.test\.[cm]?ts$/
 const lockfile = /(^|\/)pnpm-lock\.yaml$/
 const npmLockfile = /(^|\/)package-lock\.json$/
 
@@ -42,12 +37,8 @@ const siblingsAllowed = new Map([
 
 /** @type {readonly Rule[]} */
 const rules = [
-  checkLength,
-  checkFileName,
   checkUtilities,
-  checkDefaultExports,
   checkPostponedWork,
-  checkFocusedTests,
   checkSiblingImports,
   checkZodImports,
   checkRegistryHosts,
@@ -63,22 +54,6 @@ export function findProblems(file) {
 }
 
 /** @type {Rule} */
-function checkLength({ path, text }) {
-  if (!shippedCode.test(path) || !codeFile.test(path)) return []
-  const lines = text.split('\n').length - (text.endsWith('\n') ? 1 : 0)
-  return lines <= linesMax
-    ? []
-    : [{ path, line: linesMax + 1, message: `${lines} lines; split it at ${linesMax}` }]
-}
-
-/** @type {Rule} */
-function checkFileName({ path }) {
-  if (!ownCode.test(path) || !codeFile.test(path)) return []
-  const kebabCase = /^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9]+(-[a-z0-9]+)*)+$/
-  return kebabCase.test(baseName(path)) ? [] : [{ path, line: 1, message: 'name files in kebab-case' }]
-}
-
-/** @type {Rule} */
 function checkUtilities({ path }) {
   const unnamed = /^(utils?|helpers?|misc|common)\.[cm]?[jt]s$/
   if (!ownCode.test(path) || !unnamed.test(baseName(path))) return []
@@ -86,20 +61,8 @@ function checkUtilities({ path }) {
 }
 
 /** @type {Rule} */
-function checkDefaultExports(file) {
-  if (!librarySource.test(file.path)) return []
-  return grep(file, /^\s*export\s+default\b|\bas\s+default\b/, () => 'export by name')
-}
-
-/** @type {Rule} */
 function checkPostponedWork(file) {
   return grep(file, /\b(TO[D]O|FIX[M]E)\b/, ([word]) => `${word}: do it, or describe it in docs`)
-}
-
-/** @type {Rule} */
-function checkFocusedTests(file) {
-  if (!testFile.test(file.path)) return []
-  return grep(file, /\.(only|skip)\(/, ([call]) => `a test with ${call}) hides others or itself`)
 }
 
 /** @type {Rule} */

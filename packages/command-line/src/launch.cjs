@@ -5,23 +5,16 @@
 
 const path = require('path')
 
-const nodeMin = { major: 20, minor: 19 }
+const nodeMin = [20, 19]
 const threads = '8'
-const commands = './cli/main.js'
 
-/**
- * The files in `bin` load the copy with `module.require`, which the type checker does not follow into dist, and give it this type.
- * @template Cli
- * @typedef {{ launch(run: (cli: Cli, version: string) => unknown): Promise<unknown> | undefined }} Launcher
- */
-
-/** Loads the commands of the package and passes them to `run`, together with the version. @type {Launcher<unknown>['launch']} */
+/** Loads the commands of the package and passes them to `run`, together with the version. */
 exports.launch = function launch(run) {
-  const node = process.versions.node.split('.')
-  const major = Number(node[0])
-  if (major < nodeMin.major || (major === nodeMin.major && Number(node[1]) < nodeMin.minor)) {
-    const needed = nodeMin.major + '.' + nodeMin.minor
-    console.error('Backpack needs Node.js ' + needed + ' or newer; this is ' + process.version + '.')
+  const node = process.versions.node.split('.').map(Number)
+  if (node[0] < nodeMin[0] || (node[0] === nodeMin[0] && node[1] < nodeMin[1])) {
+    console.error(
+      'Backpack needs Node.js ' + nodeMin.join('.') + ' or newer; this is ' + process.version + '.',
+    )
     console.error('Install a newer one (https://nodejs.org/) and try again.')
     process.exit(1)
   }
@@ -32,5 +25,5 @@ exports.launch = function launch(run) {
     return undefined
   }
   if (process.env.UV_THREADPOOL_SIZE === undefined) process.env.UV_THREADPOOL_SIZE = threads
-  return import(commands).then((cli) => run(cli, version))
+  return import('./cli/main.js').then((cli) => run(cli, version))
 }

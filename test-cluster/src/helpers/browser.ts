@@ -1,14 +1,20 @@
 // Chromium, without a window, for tests of what a browser lets pages do.
+import { execFileSync } from 'node:child_process'
 import { type Browser, chromium } from 'playwright-core'
 import { onTestFinished } from 'vitest'
 
-/** Ends with the test. `hosts` are names that lead to 127.0.0.1 in this browser. */
-export async function openBrowser(hosts: readonly string[] = []): Promise<Browser> {
+/** The caller closes it. `hosts` are names that lead to 127.0.0.1 in this browser. */
+export function launchBrowser(hosts: readonly string[] = []): Promise<Browser> {
   const rules = hosts.map((host) => `MAP ${host} 127.0.0.1`).join(', ')
-  const browser = await chromium.launch({
-    executablePath: '/usr/bin/chromium',
-    args: ['--no-sandbox', ...(rules === '' ? [] : [`--host-resolver-rules=${rules}`])],
+  return chromium.launch({
+    executablePath: execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim(),
+    args: rules === '' ? [] : [`--host-resolver-rules=${rules}`],
   })
+}
+
+/** As launchBrowser(), but it ends with the test. */
+export async function openBrowser(hosts: readonly string[] = []): Promise<Browser> {
+  const browser = await launchBrowser(hosts)
   onTestFinished(() => browser.close())
   return browser
 }

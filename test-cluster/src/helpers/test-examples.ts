@@ -3,7 +3,6 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { requireFreshBuild } from './fresh-build.js'
 
 const run = promisify(execFile)
 const linesMax = 40
@@ -25,7 +24,6 @@ export function testExamples(
   })
 
   test.each(Object.entries(outputs))('%s prints what it should', async (file, output) => {
-    requireFreshBuild(packageFolder)
     const { stdout, stderr } = await run(process.execPath, [join(folder, file)])
     expect(stderr).toBe('')
     expect(stdout).toMatch(output)

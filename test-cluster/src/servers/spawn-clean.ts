@@ -7,8 +7,11 @@ import {
   type SpawnOptions,
 } from 'node:child_process'
 
+/** With a socket as its input, bash believes that sshd has started it, and reads ~/.bashrc. */
+const noProfile = '--norc'
+
 const closeDescriptors = [
-  'for each in /proc/self/fd/*; do',
+  'for each in /dev/fd/*; do',
   '  number=${each##*/}',
   '  if [ "$number" -gt 2 ]; then eval "exec $number>&-"; fi',
   'done',
@@ -26,7 +29,7 @@ export function spawnClean(
   args: readonly string[],
   options: SpawnOptions = {},
 ): ChildProcess {
-  return spawn('bash', ['-c', closeThenRun, 'bash', program, ...args], options)
+  return spawn('bash', [noProfile, '-c', closeThenRun, 'bash', program, ...args], options)
 }
 
 /**
@@ -38,7 +41,7 @@ export function spawnGuarded(
   args: readonly string[],
   options: { readonly cwd?: string | undefined; readonly env?: NodeJS.ProcessEnv | undefined } = {},
 ): ChildProcessWithoutNullStreams {
-  const child = spawn('bash', ['-c', guardThenRun, 'bash', program, ...args], {
+  const child = spawn('bash', [noProfile, '-c', guardThenRun, 'bash', program, ...args], {
     ...options,
     detached: true,
     stdio: ['pipe', 'pipe', 'pipe'],

@@ -41,7 +41,7 @@ export class TemporaryDirectory {
 }
 
 function startKeeper(path: string): ChildProcess {
-  const keeper = spawnClean('bash', ['-c', removeWhenOwnerEnds, 'bash', path], {
+  const keeper = spawnClean('bash', ['--norc', '-c', removeWhenOwnerEnds, 'bash', path], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   })

@@ -71,7 +71,7 @@ export const yarn4PlugAndPlay: PackageManager = {
 }
 
 function yarnSettings(nodeLinker: string): Record<string, string> {
-  const settings = { nodeLinker, enableTelemetry: false, approvedGitRepositories: ['http://127.0.0.1:*/**'] }
+  const settings = { nodeLinker, enableTelemetry: false }
   // JSON is valid YAML.
   return { '.yarnrc.yml': JSON.stringify(settings), 'yarn.lock': '' }
 }

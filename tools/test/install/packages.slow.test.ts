@@ -1,4 +1,5 @@
 // The packages of `npm run pack`, installed together and alone, by their own names and without the scope.
+import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
@@ -6,17 +7,17 @@ import { beforeAll, expect, test } from 'vitest'
 import { packPublished, type Tarball } from '../../setup/pack-published.mjs'
 import { findTool, readManifest } from '../../setup/workspace.mjs'
 import { consumer, consumerOptions } from '../pack/consumer.js'
-import { npm10, pnpm10, yarn1, yarn4Modules } from './package-managers.js'
-import { type LibraryNames, tryEverything } from './photo-round-trip.js'
+import { npm10, pnpm10, yarn1, yarn4Modules, yarn4PlugAndPlay } from './package-managers.js'
+import {
+  type LibraryNames,
+  scopedNames as scoped,
+  tryEverything,
+  tryStoreCommands,
+  tryStoreLibrary,
+} from './photo-round-trip.js'
 import { UserProject } from './user-project.js'
 
-const limitMs = 30 * 60_000
 const folder = commonTemporaryDirectory()
-const scoped = {
-  store: '@backpack/store',
-  coordinator: '@backpack/coordinator',
-  replicator: '@backpack/replicator',
-}
 const plain = { store: 'backpack', coordinator: 'backpack-coordinator', replicator: 'backpack-replicator' }
 let tarballs: Tarball[] = []
 
@@ -25,19 +26,31 @@ beforeAll(async () => {
 })
 
 test.each([
-  { manager: npm10, names: scoped },
   { manager: npm10, names: plain },
   { manager: pnpm10, names: scoped },
-  { manager: pnpm10, names: plain },
   { manager: yarn1, names: plain },
   { manager: yarn4Modules, names: plain },
-])('$manager.title installs $names.store and the others together', { timeout: limitMs }, async (example) => {
+  ...(fullFaults
+    ? [
+        { manager: npm10, names: scoped },
+        { manager: pnpm10, names: plain },
+      ]
+    : []),
+])('$manager.title installs $names.store and the others together', async (example) => {
   const project = await UserProject.create(example)
   await project.add(...specsOf(example.names))
   await tryEverything(project, example.names)
 })
 
-test.each(Object.values(scoped))('%s works alone', { timeout: limitMs }, async (name) => {
+// Yarn's own file functions cannot sync, and the queue in files needs that. docs/install.md says so.
+test("with Plug'n'Play a store takes a photo and returns it", async () => {
+  const project = await UserProject.create({ manager: yarn4PlugAndPlay })
+  await project.add(...specsOf(plain).filter((spec) => spec.startsWith('backpack@')))
+  await tryStoreCommands(project)
+  await tryStoreLibrary(project, plain)
+})
+
+test.each(Object.values(scoped))('%s works alone', async (name) => {
   const project = await UserProject.create({ manager: npm10 })
   await project.add(...specsOf(scoped).filter((spec) => spec.startsWith(`${name}@`)))
   const { bin = {} } = readManifest(join(project.directory, 'node_modules', name))
@@ -46,7 +59,7 @@ test.each(Object.values(scoped))('%s works alone', { timeout: limitMs }, async (
   expect((await project.runModule('import.mjs', module)).trim()).toBe('true')
 })
 
-test('the declarations compile with those of the dependencies', { timeout: limitMs }, async () => {
+test('the declarations compile with those of the dependencies', async () => {
   const project = await UserProject.create({ manager: npm10 })
   await project.add(...specsOf(scoped), '@types/node@20')
   project.write('consumer.ts', consumer)
@@ -56,7 +69,7 @@ test('the declarations compile with those of the dependencies', { timeout: limit
   expect([exitCode, stdout]).toEqual([0, ''])
 })
 
-test('arethetypeswrong finds nothing', { timeout: limitMs }, async () => {
+test('arethetypeswrong finds nothing', async () => {
   for (const { path } of tarballs) {
     const { exitCode, stdout } = await runProgram(findTool('attw'), [
       path,

@@ -1,4 +1,5 @@
 // Tries what an installation is for: a photo is uploaded and comes back, through the commands and through the libraries.
+import type { TreeAddress } from '@backpack/coordinator'
 import { copyFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
@@ -12,6 +13,12 @@ export interface LibraryNames {
   readonly store: string
   readonly coordinator: string
   readonly replicator: string
+}
+
+export const scopedNames: LibraryNames = {
+  store: '@backpack/store',
+  coordinator: '@backpack/coordinator',
+  replicator: '@backpack/replicator',
 }
 
 /** Runs `backpack serve`, `upload` and `get`, each in its own process. Returns the address of the store. */
@@ -39,37 +46,54 @@ await store.close()
   expect((await project.runModule('store.mjs', module)).trim()).toBe('true')
 }
 
-/** Uses a coordinator and a replicator in the process. The only node of their cluster is the store at `url`. */
-export async function tryClusterLibraries(
+/** Uploads, downloads, lists and resizes through a coordinator in the process. Its only node is the store at `url`. */
+async function tryClusterLibraries(
   project: UserProject,
   { coordinator, replicator }: LibraryNames,
-  url: string,
+  { url, model }: { url: string; model: TreeAddress },
 ): Promise<void> {
   const module = `
 import { readFile } from 'node:fs/promises'
-import { addServer, addShard, Coordinator, initCluster, openTree, setShardWritable } from '${coordinator}'
+import { addBucket, addServer, addShard, Coordinator, initCluster, openTree } from '${coordinator}'
 import { GatewayClient } from '${coordinator}/client'
 import { Replicator } from '${replicator}'
 const photo = await readFile('dog.png')
-const tree = await openTree({ file: './tree.json' })
+const tree = await openTree(${JSON.stringify(model)})
 await initCluster(tree, { queueKey: 'backpack', queueServers: [] })
-await addServer(tree, { id: '1', url: process.argv[2], ifExists: 'refuse' })
-await addShard(tree, { id: '1', nodes: ['1'], capacityBytes: 2 ** 30, ifExists: 'refuse' })
-await setShardWritable(tree, { id: '1', writable: true })
-const coordinator = await Coordinator.open({ cluster: tree, queue: { directory: './queue' } })
+await addServer(tree, { id: '1', url: '${url}', ifExists: 'refuse' })
+await addShard(tree, { id: '1', nodes: ['1'], capacityBytes: 2 ** 30, ifExists: 'refuse', writable: true })
+await addBucket(tree, { name: 'photos' })
+const coordinator = await Coordinator.open({ cluster: tree, queue: { directory: './queue' }, images: {} })
 const replicator = await Replicator.open({ cluster: tree, queue: coordinator.queue })
-const { shardId } = await coordinator.put('cluster/dog.png', photo)
-const { body } = await coordinator.get(shardId, 'cluster/dog.png')
-console.log(Buffer.concat(await body.toArray()).equals(photo), typeof GatewayClient)
+const s3 = await coordinator.listenS3({ host: '127.0.0.1', port: 0 })
+const images = await coordinator.listenImages({ host: '127.0.0.1', port: 0 })
+const read = async (address) => Buffer.from(await (await fetch(address)).arrayBuffer())
+const { status } = await fetch(s3.url + 'photos/dog.png', { method: 'PUT', body: photo })
+console.log(JSON.stringify({
+  status,
+  isEqual: photo.equals(await read(s3.url + 'photos/dog.png')),
+  listing: String(await read(s3.url + 'photos?list-type=2')),
+  pngWidth: (await read(images.url + 'photos/dog.png?w=40&fm=png')).readUInt32BE(16),
+  client: typeof GatewayClient,
+}))
+await Promise.all([s3.drain(), images.drain()])
 await replicator.close()
 await coordinator.close()
 await tree.close()
 `
-  expect((await project.runModule('cluster.mjs', module, url)).trim()).toBe('true function')
+  const { listing, ...results } = JSON.parse(await project.runModule('cluster.mjs', module)) as {
+    listing: string
+  }
+  expect(results).toEqual({ status: 200, isEqual: true, pngWidth: 40, client: 'function' })
+  expect(listing).toContain('<Key>dog.png</Key>')
 }
 
-export async function tryEverything(project: UserProject, names: LibraryNames): Promise<void> {
+export async function tryEverything(
+  project: UserProject,
+  names: LibraryNames,
+  model: TreeAddress = { file: './tree.json' },
+): Promise<void> {
   const url = await tryStoreCommands(project)
   await tryStoreLibrary(project, names)
-  await tryClusterLibraries(project, names, url)
+  await tryClusterLibraries(project, names, { url, model })
 }

@@ -4,18 +4,17 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, readdirSync, symlinkSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 
-/** The newest version with long-term support. */
-const newestNode = '26.10.0'
+const nodeVersions = { 22: '22.24.0', 24: '24.23.0', 26: '26.10.0' }
 const compiler = /^(.*-)?(g\+\+|gcc|c\+\+|cc|clang|clang\+\+|make)(-\d+)?$/
 
-/** Installs a Node from npm and returns its folder. Call it in a test. */
-export async function newestNodeFolder(): Promise<string> {
+/** Installs a Node from npm and returns its folder, which has bin/ and include/. Call it in a test. */
+export async function installNode(major: keyof typeof nodeVersions): Promise<string> {
   const name = `node-${process.platform}-${process.arch}`
   const folder = temporaryDirectory()
-  const args = ['install', '--no-audit', '--no-fund', '--prefix', folder, `${name}@${newestNode}`]
+  const args = ['install', '--no-audit', '--no-fund', '--prefix', folder, `${name}@${nodeVersions[major]}`]
   const { exitCode, stderr } = await runProgram('npm', args, { cwd: folder, limitMs: 10 * 60_000 })
   if (exitCode !== 0) throw new Error(stderr)
-  return join(folder, 'node_modules', name, 'bin')
+  return join(folder, 'node_modules', name)
 }
 
 /** Makes a folder with links to every program on PATH except compilers. Call it in a test. */

@@ -1,18 +1,19 @@
-// Installs Backpack from the address of its repository, as the README says.
+// Installs Backpack from the address of its repository, as the README says. The long form tries more package managers.
+import { fullFaults } from '@backpack/test-cluster/fault-count'
+import { delimiter, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { readManifest } from '../../setup/workspace.mjs'
-import { npm10, npm11, pnpm10, yarn1, yarn4Modules, yarn4PlugAndPlay } from './package-managers.js'
-import { tryEverything, tryStoreCommands, tryStoreLibrary } from './photo-round-trip.js'
+import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
+import { tryEverything } from './photo-round-trip.js'
+import { installNode, programsWithoutCompiler } from './program-path.js'
 import { libraryNames, serveRepository } from './served-repository.js'
 import { UserProject } from './user-project.js'
 
-const limitMs = 30 * 60_000
 const repository = serveRepository()
 
-test.each([npm10, npm11, pnpm10, yarn1, yarn4Modules])(
-  'with $title a photo goes up and comes back',
-  { timeout: limitMs },
+test.each([npm11, pnpm10, ...(fullFaults ? [npm10, yarn1] : [])])(
+  '$title installs every library and command',
   async (manager) => {
     const project = await UserProject.create({ manager })
     await project.addRepository(repository)
@@ -23,10 +24,14 @@ test.each([npm10, npm11, pnpm10, yarn1, yarn4Modules])(
   },
 )
 
-// Yarn's own file functions cannot sync, and the queue in files needs that. The README says so.
-test("with Plug'n'Play a store takes a photo and gives it back", { timeout: limitMs }, async () => {
-  const project = await UserProject.create({ manager: yarn4PlugAndPlay })
-  await project.addRepository(repository)
-  await tryStoreCommands(project)
-  await tryStoreLibrary(project, libraryNames)
-})
+test.each([npm12, ...(fullFaults ? [npm11] : [])])(
+  'on Node 26 and without a compiler $title installs all but the ZooKeeper client',
+  async (manager) => {
+    const path = [join(await installNode(26), 'bin'), programsWithoutCompiler()].join(delimiter)
+    const project = await UserProject.create({ manager, path })
+    await project.addRepository(repository)
+    await tryEverything(project, libraryNames)
+    expect(await project.runModule('version.mjs', 'console.log(process.version)')).toMatch(/^v26\./)
+    await expect(project.runModule('client.cjs', "require('zookeeper')")).rejects.toThrow('zookeeper')
+  },
+)

@@ -12,7 +12,7 @@ import { workspaceRoot } from '../../setup/commands.mjs'
 const identity = ['-c', 'user.name=Tests', '-c', 'user.email=tests@example.com', '-c', 'commit.gpgsign=false']
 
 export interface ServedRepository {
-  /** The address for package managers. It uses HTTP, because Yarn 4 knows no repositories of files. */
+  /** The address for package managers. */
   readonly url: string
   readonly commit: string
 }

@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest'
 import type { PackageManager } from './package-managers.js'
 import type { ServedRepository } from './served-repository.js'
 
-const limitMs = 20 * 60_000
+const limitMs = 8 * 60_000
 
 export interface UserProjectOptions {
   readonly manager: PackageManager
@@ -71,14 +71,19 @@ export class UserProject {
   /** Adds packages that are already built. Rejects with everything that was printed. */
   async add(...specs: readonly string[]): Promise<void> {
     const { add, withoutScripts = [] } = this.#manager
-    await this.#node([this.#program, ...add, ...withoutScripts, ...specs])
+    await this.manage(...add, ...withoutScripts, ...specs)
+  }
+
+  /** Runs the package manager. */
+  async manage(...args: readonly string[]): Promise<void> {
+    await this.#node([this.#program, ...args])
   }
 
   /** Adds Backpack from its repository, as `backpack`. */
   async addRepository({ url, commit }: ServedRepository): Promise<void> {
     const { add, allow } = this.#manager
     const permission = allow === undefined ? [] : [allow(url, commit)]
-    await this.#node([this.#program, ...add, ...permission, `backpack@${url}`])
+    await this.manage(...add, ...permission, `backpack@${url}`)
   }
 
   /** Runs an installed command to its end and returns its output. */

@@ -55,7 +55,7 @@ test('the root package repeats the commands and dependencies of all: `npm run lo
   const root = readManifest(workspaceRoot)
   const derived = deriveRootPackage()
   expect(root).toMatchObject(derived)
-  const { bin, ...ranges } = derived
+  const { bin, packageManager: _, ...ranges } = derived
   const lockfile = readFileSync(join(workspaceRoot, 'package-lock.json'), 'utf8')
   const locked = (JSON.parse(lockfile) as { packages: Record<string, Manifest> }).packages['']
   expect(locked).toMatchObject(ranges)

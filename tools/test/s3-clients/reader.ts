@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { pino } from 'pino'
 import { expect, onTestFinished } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
-import { s3ClientsFolder } from '../../setup/s3-clients.mjs'
+import { s3ClientsFolder } from '../../setup/programs.mjs'
 import { startEmbedded } from '../../src/embedded/embedded-cluster.js'
 
 const page = 'works-with.md'

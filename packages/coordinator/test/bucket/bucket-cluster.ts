@@ -1,7 +1,12 @@
 // A small cluster with the bucket `photos` over all its shards.
 import { addBucket, setShardWritable } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
-import { type ClusterPlan, patientLimits, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
+import {
+  type ClusterPlan,
+  patientLimits,
+  smallCluster,
+  untilSeen,
+} from '@backpack/test-cluster/small-cluster'
 import { text } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
 import type { Bucket, PageOptions } from '../../src/bucket/bucket.js'

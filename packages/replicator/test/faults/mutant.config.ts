@@ -1,9 +1,12 @@
 // The vitest configuration with which a suite meets a mutant.
 import { mergeConfig } from 'vitest/config'
 import { mutantPlugin } from '../../../../test-cluster/src/helpers/mutants.js'
-import { packageTests } from '../../../../test-cluster/vitest-package.js'
+import { sharedSettings } from '../../../../vitest.config.js'
 import { mutants } from './mutants.js'
 
-export default mergeConfig(packageTests(), {
-  plugins: [mutantPlugin(mutants)],
-})
+export default mergeConfig(
+  { test: sharedSettings },
+  {
+    plugins: [mutantPlugin(mutants)],
+  },
+)

@@ -1,0 +1,8 @@
+import { tsupPreset } from '../../tools/build/tsup-preset.mjs'
+
+export default tsupPreset({
+  index: 'src/index.ts',
+  client: 'src/client.ts',
+  'image-child': 'src/images/work/child.ts',
+  'cli/main': 'src/cli/main.ts',
+})

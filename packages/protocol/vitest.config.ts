@@ -1,3 +1,0 @@
-import { packageTests } from '../../test-cluster/vitest-package.js'
-
-export default packageTests()

@@ -1,0 +1,7 @@
+import { tsupPreset } from '../../tools/build/tsup-preset.mjs'
+
+export default tsupPreset({
+  index: 'src/index.ts',
+  'cli/main': 'src/cli/main.ts',
+  'names-worker': 'src/names/worker.ts',
+})
