@@ -1,4 +1,7 @@
 // What needs neither coordinators nor replicators: stores, Redis and ZooKeeper as groups.
+// @module-tag linux
+// @module-tag redis
+// @module-tag zookeeper
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

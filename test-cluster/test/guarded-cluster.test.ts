@@ -1,11 +1,16 @@
 // The whole cluster as processes, with all that keeps strangers out: a secret among the daemons, an ACL, signed links. Chromium
 // is the stranger.
+// @module-tag chromium
+// @module-tag linux
+// @module-tag redis
+// @module-tag zookeeper
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Browser, chromium, type Page } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pollUntil } from '../src/cluster/poll-until.js'
 import { workspaceFolder } from '../src/cluster/workspace-programs.js'
+import { launchBrowser } from '../src/helpers/browser.js'
 import { GuardedCluster, guardedShard } from './helpers/guarded-cluster.js'
 
 const photoPath = join(workspaceFolder(), 'packages/store/test/fixtures/images/animals/clown_loach_01.jpg')
@@ -21,7 +26,7 @@ beforeAll(async () => {
     { headers: { 'Access-Control-Allow-Origin': '*' } },
     { clusterSecret, shardCount: 2 },
   )
-  browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] })
+  browser = await launchBrowser()
 })
 
 afterAll(async () => {

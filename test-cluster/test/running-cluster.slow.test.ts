@@ -1,4 +1,6 @@
 // Changes to a cluster while uploads run through both coordinators, none of which is restarted.
+// @module-tag redis
+// @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../src/cluster/test-cluster.js'
 import { until } from '../src/helpers/until.js'

@@ -1,4 +1,6 @@
 // The life of a photo in the smallest real cluster: ZooKeeper, Redis, two stores, a coordinator and a replicator.
+// @module-tag redis
+// @module-tag zookeeper
 import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { pollUntil } from '../src/cluster/poll-until.js'

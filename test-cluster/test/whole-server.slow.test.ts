@@ -1,4 +1,7 @@
 // One server of three goes with all that is on it: store, ZooKeeper, Redis, coordinator, replicator.
+// @module-tag linux
+// @module-tag redis
+// @module-tag zookeeper
 import { expect, test } from 'vitest'
 import { TestCluster } from '../src/cluster/test-cluster.js'
 import { faultCount, fullFaults } from '../src/helpers/fault-count.js'

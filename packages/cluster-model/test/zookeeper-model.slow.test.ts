@@ -1,4 +1,5 @@
 // The suites that other files run on a file tree. They share one ZooKeeper server, whose start costs more than most of them.
+// @module-tag zookeeper
 import { describe } from 'vitest'
 import { describeEdits } from './edit/edit-cluster-contract.js'
 import { describeBucketImports } from './edit/import-buckets-contract.js'

@@ -1,5 +1,6 @@
 // One client sends many requests at once, each on its own connection. The request of another client, which comes after all of
 // them, is served as one of the first.
+// @module-tag linux
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'

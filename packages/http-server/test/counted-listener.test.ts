@@ -1,4 +1,5 @@
 // Who gets a place when all are taken. The clients have addresses of their own.
+// @module-tag linux
 import { type ServerResponse } from 'node:http'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { headerOf, RawConnection, type RawResponse } from '@backpack/test-cluster/raw-http'

@@ -1,4 +1,5 @@
 // Whoever can write to the queue's Redis can make up tasks. They may cost requests, but no store changes for them.
+// @module-tag redis
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { until } from '@backpack/test-cluster/until'

@@ -1,4 +1,7 @@
 // What `npm run cluster` runs once everything is built, as a process of its own.
+// @module-tag linux
+// @module-tag redis
+// @module-tag zookeeper
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,5 +1,6 @@
 // compose.yaml cannot be started where these tests run: its structure is checked, and the script that describes its cluster is
 // run for real.
+// @module-tag zookeeper
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -1,5 +1,7 @@
 // Any process of three servers is killed, or a whole server, while photos change and stores compact. Nothing acknowledged is lost,
 // and all copies become equal without anybody's help.
+// @module-tag redis
+// @module-tag zookeeper
 import { expect, onTestFinished, test } from 'vitest'
 import type { ClusterMember } from '../../src/cluster/cluster-member.js'
 import type { Daemon } from '../../src/cluster/daemon.js'

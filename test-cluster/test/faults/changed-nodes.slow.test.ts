@@ -1,4 +1,6 @@
 // A store loses its directory, or gets last week's, while the cluster is used. Its refill is killed again and again.
+// @module-tag redis
+// @module-tag zookeeper
 import { cpSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

@@ -1,4 +1,6 @@
 // Coordinators and replicators killed in the middle of uploads: what was acknowledged ends on all nodes, nothing stays behind.
+// @module-tag redis
+// @module-tag zookeeper
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

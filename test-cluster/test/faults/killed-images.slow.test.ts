@@ -1,4 +1,7 @@
 // Stores, the image server and its child processes are killed while sizes are made. Each size has one right answer, byte for byte.
+// @module-tag linux
+// @module-tag redis
+// @module-tag zookeeper
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

@@ -1,4 +1,7 @@
 // Large files, slow clients, too many of them, and a node that takes connections and never says a word.
+// @module-tag linux
+// @module-tag redis
+// @module-tag zookeeper
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { connect, createServer, type Server, type Socket } from 'node:net'

@@ -1,4 +1,6 @@
 // Stores that are gone, stand still, or lost what they had.
+// @module-tag redis
+// @module-tag zookeeper
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'

@@ -1,4 +1,6 @@
 // The network to a store, to a server of the queue or to ZooKeeper is lost in one direction, in both, or refuses. Nobody waits long for it.
+// @module-tag redis
+// @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'

@@ -1,6 +1,8 @@
 // The queue's Redis servers killed, emptied, back with old data and all away, under uploads through real daemons. A later
 // server waits a minute for its turn, so most of it runs with full counts only; packages/replicator/test/faults/lost-queue.slow.test.ts
 // shows the same with shorter turns, and what becomes of a node that is away for a day.
+// @module-tag redis
+// @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import { until } from '../../src/helpers/until.js'

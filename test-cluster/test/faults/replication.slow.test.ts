@@ -1,5 +1,7 @@
 // Copies, overwrites and deletes in a healthy cluster, and beside a node that comes back. That shards are picked by their
 // free ratio (25, 25, 50 % of 10,000 picks) is shown by packages/coordinator/test/placement/score-shards.test.ts.
+// @module-tag redis
+// @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import type { Uploaded } from '../../src/cluster/coordinator-answers.js'

@@ -1,4 +1,6 @@
 // A cluster of the first release is upgraded daemon by daemon, in two orders, while it is used, and rolled back. Nothing is refused or lost.
+// @module-tag redis
+// @module-tag zookeeper
 import { execFileSync } from 'node:child_process'
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

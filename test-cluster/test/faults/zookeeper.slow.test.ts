@@ -1,4 +1,6 @@
 // ZooKeeper's leader killed, all of it away, sessions that expired: photos come and go all the same.
+// @module-tag redis
+// @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'

@@ -1,4 +1,11 @@
 // Programs that people use on a gateway's signed links: curl, wget, ffprobe, and nginx as a proxy before it.
+// @module-tag curl
+// @module-tag ffmpeg
+// @module-tag nginx
+// @module-tag openssl
+// @module-tag redis
+// @module-tag wget
+// @module-tag zookeeper
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { GuardedCluster, guardedShard } from '../helpers/guarded-cluster.js'

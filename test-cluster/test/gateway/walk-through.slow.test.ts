@@ -1,4 +1,7 @@
 // The life of a user: taken over from a bucket file, uploads, gives a link away, loses the right. On every coordinator.
+// @module-tag curl
+// @module-tag redis
+// @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
 import { GuardedCluster, guardedShard, reader, writer } from '../helpers/guarded-cluster.js'

@@ -1,4 +1,7 @@
 // One client cannot stop the others: while a greedy one does its worst, an honest one gets all its answers.
+// @module-tag linux
+// @module-tag redis
+// @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
 import { fullFaults } from '../../src/helpers/fault-count.js'

@@ -1,9 +1,11 @@
 // Every command in docs/operations-cluster.md does what the page says.
+// @module-tag redis
+// @module-tag rsync
+// @module-tag zookeeper
 import { mkdirSync, readFileSync, readlinkSync, renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
-import { hasProgram } from '../../src/helpers/page-commands.js'
 import { RedisProcess } from '../../src/servers/redis-process.js'
 import { untilQueueEmpty } from '../helpers/redis-tasks.js'
 import { OperatedCluster, sections } from './operated-cluster.js'
@@ -21,7 +23,7 @@ test('each section with commands is tested here', () => {
   for (const [heading] of withCommands) expect(tested).toContain(`'${heading}'`)
 })
 
-describe.runIf(hasProgram('rsync'))('in a cluster as on the page', { timeout: limitMs }, () => {
+describe('in a cluster as on the page', { timeout: limitMs }, () => {
   let operated: OperatedCluster
 
   beforeAll(async () => {

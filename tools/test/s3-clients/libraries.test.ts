@@ -1,4 +1,7 @@
 // The JavaScript of docs/works-with.md. What is done with each library is in tools/s3-clients/trials.
+// @module-tag chromium
+// @module-tag openssl
+// @module-tag s3-clients
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { readFileSync } from 'node:fs'

@@ -1,4 +1,9 @@
 // The programs of docs/works-with.md, and the backup of a bucket in docs/operations.md.
+// @module-tag openssl
+// @module-tag rclone
+// @module-tag restic
+// @module-tag s3-clients
+// @module-tag s3cmd
 import { randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { Reader } from './reader.js'

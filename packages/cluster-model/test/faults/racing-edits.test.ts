@@ -1,3 +1,4 @@
+// @module-tag zookeeper
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { describe, expect, test } from 'vitest'
 import { addServer, addShard, initCluster, setShardWritable } from '../../src/edit/edit-cluster.js'

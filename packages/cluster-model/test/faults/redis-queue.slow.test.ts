@@ -1,4 +1,5 @@
 // The queue on Redis while its servers are killed, emptied, restored, frozen, or all away.
+// @module-tag redis
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { until } from '@backpack/test-cluster/until'

@@ -1,4 +1,5 @@
 // A server of the queue behind an address that follows the primary, such as a name or a proxy.
+// @module-tag redis
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'

@@ -1,5 +1,6 @@
 // A Redis server of the queue that has reached its `maxmemory` takes no new tasks. It goes on with those that it has, because only
 // that makes room.
+// @module-tag redis
 import { beforeEach, expect, test } from 'vitest'
 import type { RedisQueue } from '../../src/queue/redis-queue.js'
 import { claimAll, pathsOf } from './queue-contract.js'

@@ -1,3 +1,4 @@
+// @module-tag redis
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'

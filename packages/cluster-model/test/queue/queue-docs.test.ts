@@ -1,4 +1,5 @@
 // docs/formats/queue.md says what is written.
+// @module-tag redis
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

@@ -1,4 +1,6 @@
 // Queues on Redis servers that ask for a password or speak TLS. Whatever is wrong with that is said, once, and without the password.
+// @module-tag openssl
+// @module-tag redis
 import { type RedisAccess, Secret } from '@backpack/protocol'
 import { type GuardedRedis, startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'

@@ -1,3 +1,4 @@
+// @module-tag redis
 import { expect, test } from 'vitest'
 import { claimAll, pathsOf } from './queue-contract.js'
 import { copyTask } from './some-tasks.js'

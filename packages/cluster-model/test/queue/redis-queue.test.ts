@@ -1,3 +1,4 @@
+// @module-tag redis
 import { until } from '@backpack/test-cluster/until'
 import { describe, test } from 'vitest'
 import type { Claim } from '../../src/queue/replication-queue.js'

@@ -1,4 +1,5 @@
 // A Redis server of the queue whose settings can cost tasks is used, but it is logged what to set.
+// @module-tag redis
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { expect, onTestFinished, test } from 'vitest'
 import { RedisQueue } from '../../src/queue/redis-queue.js'

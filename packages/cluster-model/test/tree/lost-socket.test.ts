@@ -1,4 +1,6 @@
 // A request that finds the link broken makes the client close its socket, whose number is free then for anything else.
+// @module-tag linux
+// @module-tag zookeeper
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { until } from '@backpack/test-cluster/until'
 import { once } from 'node:events'

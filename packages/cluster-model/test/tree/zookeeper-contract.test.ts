@@ -1,3 +1,4 @@
+// @module-tag zookeeper
 import { describe } from 'vitest'
 import { describeContract } from './describe-contract.js'
 

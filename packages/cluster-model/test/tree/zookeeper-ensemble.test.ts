@@ -1,3 +1,4 @@
+// @module-tag zookeeper
 import { until } from '@backpack/test-cluster/until'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
 import { afterAll, beforeAll, expect, test } from 'vitest'

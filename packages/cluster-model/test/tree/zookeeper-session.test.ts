@@ -1,3 +1,4 @@
+// @module-tag zookeeper
 import { until } from '@backpack/test-cluster/until'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { addServer, addShard, initCluster, resizeShard } from '../../src/edit/edit-cluster.js'

@@ -1,3 +1,4 @@
+// @module-tag zookeeper
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'

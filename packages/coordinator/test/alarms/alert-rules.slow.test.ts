@@ -1,4 +1,5 @@
 // docs/alerts.yaml, checked by promtool.
+// @module-tag promtool
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'

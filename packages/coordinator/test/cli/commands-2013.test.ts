@@ -1,5 +1,6 @@
 // The admin part of the coordinator's README of 2013, command for command against a real ZooKeeper, with its slips mended:
 // shard 3 has id 3, server 6 a port of its own.
+// @module-tag zookeeper
 import { runHosted } from '@backpack/test-cluster/command-host'
 import type { CommandResult } from '@backpack/test-cluster/run-command'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'

@@ -1,4 +1,6 @@
 // `backpack-coordinator --config`: the gateway of the real daemon, its configuration file, SIGHUP, and what is refused.
+// @module-tag redis
+// @module-tag zookeeper
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { runHosted } from '@backpack/test-cluster/command-host'

@@ -1,4 +1,7 @@
 // The programs of a cluster whose queue is on a Redis with a password and TLS.
+// @module-tag openssl
+// @module-tag redis
+// @module-tag zookeeper
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { type GuardedRedis, startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'

@@ -1,4 +1,6 @@
 // `backpack-coordinator` as users start it, against a real ZooKeeper and a real Redis.
+// @module-tag redis
+// @module-tag zookeeper
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { StoreNode } from '@backpack/test-cluster/store-node'

@@ -1,4 +1,6 @@
 // `backpack-cluster doctor` on a cluster with real ZooKeeper, Redis and stores, of which some are not as they should be.
+// @module-tag redis
+// @module-tag zookeeper
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'

@@ -1,4 +1,5 @@
 // A root that has no cluster, most likely because it is mistyped: no command and no daemon takes it for an empty cluster.
+// @module-tag zookeeper
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'

@@ -1,4 +1,5 @@
 // `backpack-cluster repair` with a real replicator, on a model in a file and one in ZooKeeper.
+// @module-tag zookeeper
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startCluster } from './cli-cluster.js'

@@ -1,4 +1,6 @@
 // The same commands on a cluster as it runs on many machines: ZooKeeper, a queue on Redis.
+// @module-tag redis
+// @module-tag zookeeper
 import { type CommandResult } from '@backpack/test-cluster/run-command'
 import { RedisQueue } from '@backpack/cluster-model'
 import { freePort } from '@backpack/test-cluster/servers/free-port'

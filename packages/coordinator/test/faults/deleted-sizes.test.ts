@@ -1,4 +1,5 @@
 // Photos are deleted while their sizes are asked for.
+// @module-tag nginx
 import { signLink } from '@backpack/gateway'
 import { KeptSizes, StoreRequests } from '@backpack/store-client'
 import { faultCount } from '@backpack/test-cluster/fault-count'

@@ -1,4 +1,5 @@
 // One very large blob through a coordinator in a process of its own, whose memory is measured from outside.
+// @module-tag linux
 import { forgetPeak, residentBytes } from '@backpack/test-cluster/resident-bytes'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { addServer, addShard, FileTree, initCluster, setShardWritable } from '@backpack/cluster-model'

@@ -1,4 +1,6 @@
 // Forms with a file as curl and Chromium send them.
+// @module-tag chromium
+// @module-tag curl
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFile } from 'node:child_process'

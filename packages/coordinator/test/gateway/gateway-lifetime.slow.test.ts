@@ -1,4 +1,5 @@
 // The part of the lifetime of a gateway that needs a certificate from openssl.
+// @module-tag openssl
 import { isListening } from '@backpack/test-cluster/is-listening'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'

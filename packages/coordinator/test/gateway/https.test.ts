@@ -1,4 +1,5 @@
 // The gateway's listeners: HTTP, HTTPS or both, certificates that change, connections that stay idle, and the end of all.
+// @module-tag openssl
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { type ClusterPlan, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'

@@ -1,3 +1,4 @@
+// @module-tag chromium
 import { registerDaemon } from '@backpack/cluster-model'
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { send } from '@backpack/test-cluster/http-request'

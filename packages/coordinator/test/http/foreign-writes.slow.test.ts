@@ -1,4 +1,5 @@
 // What Chromium sends for a page of another site changes nothing. Pages of the gateway itself may write.
+// @module-tag chromium
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { send } from '@backpack/test-cluster/http-request'

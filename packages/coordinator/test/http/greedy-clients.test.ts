@@ -1,4 +1,5 @@
 // One client that takes all it can get, and another one that is served all the same. Each has an address of its own.
+// @module-tag linux
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { setTimeout } from 'node:timers/promises'
 import { expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 // A client may end its side right behind its request, also over HTTPS. The certificate needs openssl.
+// @module-tag openssl
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

@@ -1,3 +1,4 @@
+// @module-tag redis
 import { RedisQueue } from '@backpack/cluster-model'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { dueTasks, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'

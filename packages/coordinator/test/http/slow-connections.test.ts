@@ -1,4 +1,5 @@
 // The minimum rates of connections: of readers, and of bodies that no route waits for.
+// @module-tag openssl
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { connect as connectPlain, type Socket } from 'node:net'
 import { connect as connectSecure } from 'node:tls'

@@ -1,4 +1,5 @@
 // The image server behind a real nginx.
+// @module-tag nginx
 import { send } from '@backpack/test-cluster/http-request'
 import { expect, test } from 'vitest'
 import { startTier } from '../cluster-cli/nginx/start-tier.js'

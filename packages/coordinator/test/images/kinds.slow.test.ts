@@ -1,4 +1,6 @@
 // Every kind of picture, made smaller by the image server and by ImageMagick, and shown by Chromium.
+// @module-tag chromium
+// @module-tag imagemagick
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFile } from 'node:child_process'

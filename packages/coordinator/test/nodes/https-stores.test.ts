@@ -1,4 +1,5 @@
 // A store behind something that speaks TLS, as stunnel, HAProxy or nginx do. Its address in the model begins with https://.
+// @module-tag openssl
 import { addServer, addShard, FileTree, initCluster, setShardWritable } from '@backpack/cluster-model'
 import { send } from '@backpack/test-cluster/http-request'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'

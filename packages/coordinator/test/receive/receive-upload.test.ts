@@ -1,4 +1,5 @@
 // Bodies over real HTTP into memory or spool files, and nothing left of those that do not arrive whole.
+// @module-tag linux
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import type { ResendableBody } from '@backpack/store-client'

@@ -1,4 +1,5 @@
 // Configurations with real certificates, which openssl makes.
+// @module-tag openssl
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'

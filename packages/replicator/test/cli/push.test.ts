@@ -1,4 +1,6 @@
 // `backpack-replicator-push` with its arguments and output of 2013, against real Redis servers.
+// @module-tag redis
+// @module-tag zookeeper
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'

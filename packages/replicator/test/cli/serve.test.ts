@@ -1,4 +1,6 @@
 // `backpack-replicator` as users start it, against a real ZooKeeper and a real Redis.
+// @module-tag redis
+// @module-tag zookeeper
 import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
 import { initCluster, ZooKeeperTree } from '@backpack/cluster-model'
 import { runHosted } from '@backpack/test-cluster/command-host'

@@ -1,5 +1,6 @@
 // A node that is away while more is uploaded than the queue keeps for it, as in a day at full rate, with limits and times
 // shrunk: the queue's memory stays bounded, and the node gets what it missed by being compared.
+// @module-tag redis
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'
 import { Redis } from 'ioredis'

@@ -1,4 +1,6 @@
 // A replicator that is killed in the middle of a repair: another one goes on, and copies only the rest.
+// @module-tag redis
+// @module-tag zookeeper
 import { askRepair, repairRequestCodec } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'

@@ -1,4 +1,6 @@
 // A replicator that is killed at any point leaves nothing undone that another one does not do.
+// @module-tag redis
+// @module-tag zookeeper
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { expect, test } from 'vitest'

@@ -1,5 +1,6 @@
 // Coordinator and replicators while Redis servers of the queue are killed, emptied, or back with old data.
 // test-cluster/test/faults/queue.slow.test.ts does the same to daemons, with turns of a minute.
+// @module-tag redis
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'

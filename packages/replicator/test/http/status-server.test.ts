@@ -1,4 +1,5 @@
 // Metrics and health while one client wants everything.
+// @module-tag linux
 import { send } from '@backpack/test-cluster/http-request'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'

@@ -1,4 +1,5 @@
 // `backpack compact`, beside a running store and without one.
+// @module-tag redis
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { once } from 'node:events'
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag redis
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { mkdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

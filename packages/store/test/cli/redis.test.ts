@@ -1,3 +1,5 @@
+// @module-tag openssl
+// @module-tag redis
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { startGuardedRedis } from '@backpack/test-cluster/guarded-redis'

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'

@@ -1,4 +1,5 @@
 // Redis must know how far the volumes of the bin are, though no name points there.
+// @module-tag redis
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'

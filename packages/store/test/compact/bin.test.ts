@@ -1,4 +1,5 @@
 // While undelete() may bring deleted and overwritten photos back, compaction keeps them.
+// @module-tag redis
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

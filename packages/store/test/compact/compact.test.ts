@@ -1,4 +1,5 @@
 // Compaction gives back the space of what was deleted and overwritten, and loses nothing else, whatever goes on meanwhile.
+// @module-tag redis
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'

@@ -1,4 +1,5 @@
 // The tombstone of a deleted photo goes when nothing can need it any more, and not before.
+// @module-tag redis
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store, StoreOptions } from '../../src/index.js'

@@ -1,4 +1,5 @@
 // What a store says it holds: the same as any other store with the same blobs, however they came there.
+// @module-tag redis
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import {

@@ -1,3 +1,5 @@
+// @module-tag openssl
+// @module-tag redis
 import { startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'

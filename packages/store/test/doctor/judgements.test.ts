@@ -1,4 +1,5 @@
 // What the doctor says of each figure. The figures themselves come from real machines in doctor.test.ts.
+// @module-tag linux
 import { expect, test } from 'vitest'
 import { judgeClock } from '../../src/doctor/check-clock.js'
 import { judgeInodes } from '../../src/doctor/check-inodes.js'

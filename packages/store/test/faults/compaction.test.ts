@@ -1,4 +1,5 @@
 // A compaction that fails or dies at any system call loses nothing and brings nothing back, and the next one does its work.
+// @module-tag redis
 import { expect, test } from 'vitest'
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'

@@ -1,4 +1,5 @@
 // A full disk stops puts and nothing else: what is there is served, and puts work again once there is space.
+// @module-tag linux
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

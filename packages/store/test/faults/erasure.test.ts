@@ -1,4 +1,5 @@
 // A store that fails or dies at any system call while it erases loses nothing and brings nothing back, and erases the rest later.
+// @module-tag redis
 import { expect, test } from 'vitest'
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'

@@ -1,4 +1,5 @@
 // What the daemon and the table take, measured from outside of their processes.
+// @module-tag linux
 import { forgetPeak, residentBytes } from '@backpack/test-cluster/resident-bytes'
 import { bundleSource } from '@backpack/test-cluster/bundle-source'
 import { execFile } from 'node:child_process'

@@ -1,4 +1,5 @@
 // Redis is emptied, restarted older, killed, frozen: what the store answers meanwhile and afterwards.
+// @module-tag redis
 import { expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { faultCount } from '@backpack/test-cluster/fault-count'

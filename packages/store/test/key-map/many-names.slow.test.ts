@@ -1,4 +1,5 @@
 // Both key maps with more names than one command takes, and with random operations.
+// @module-tag redis
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { describe, expect, test } from 'vitest'

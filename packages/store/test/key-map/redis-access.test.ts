@@ -1,4 +1,6 @@
 // A key map in a Redis that asks for a password or speaks TLS.
+// @module-tag openssl
+// @module-tag redis
 import { type GuardedRedis, startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { expect, test } from 'vitest'

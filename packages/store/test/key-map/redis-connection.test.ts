@@ -1,4 +1,5 @@
 // Connections that die without a word, and publications that overtake each other's refusals.
+// @module-tag redis
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import type { Socket } from 'node:net'

@@ -1,3 +1,4 @@
+// @module-tag redis
 import { redisKeyMap, testKeyMap } from './key-map-contract.js'
 
 testKeyMap('redis', redisKeyMap)

@@ -1,4 +1,5 @@
 // The marker says how far Redis is. Here it is ahead, gone, garbage or of another history.
+// @module-tag redis
 import { cpSync, rmSync, truncateSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

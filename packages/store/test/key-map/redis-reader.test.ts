@@ -1,4 +1,5 @@
 // A store opened to read only, on a Redis that it must leave as it is.
+// @module-tag redis
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'

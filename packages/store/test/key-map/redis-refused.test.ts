@@ -1,4 +1,5 @@
 // What a store says of a Redis that it cannot use, at open and beside others.
+// @module-tag redis
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { cpSync } from 'node:fs'
 import { expect, test } from 'vitest'

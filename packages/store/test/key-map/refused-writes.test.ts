@@ -1,5 +1,6 @@
 // A Redis that can be read and takes no writes: blobs are served, puts and deletes are refused with the reason, and all by itself
 // it is as before once Redis takes writes.
+// @module-tag redis
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'

@@ -1,4 +1,6 @@
 // Listings of a store that runs: what was acknowledged is there, what was deleted is not, whatever goes on meanwhile.
+// @module-tag linux
+// @module-tag redis
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'

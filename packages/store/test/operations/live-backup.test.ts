@@ -1,9 +1,10 @@
 // docs/operations.md says that a store may run while rsync or restic copies its directory. Here it writes, deletes and compacts all the time,
 // and its sizes come and go.
+// @module-tag restic
+// @module-tag rsync
 import { renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { faultCount } from '@backpack/test-cluster/fault-count'
-import { hasProgram } from '@backpack/test-cluster/page-commands'
 import { expect, test } from 'vitest'
 import type { CheckReport, VolumeReport } from '../../src/check/check-report.js'
 import { openStore } from '../helpers/open-store.js'
@@ -57,8 +58,7 @@ async function copyWithRestic(machine: Machine, isFirst: boolean): Promise<void>
 
 test.for(['rsync', 'restic'])(
   'a copy of a busy store by %s has all that was stored before, and nothing that was deleted',
-  async (program, { skip }) => {
-    skip(!hasProgram(program))
+  async (program) => {
     const rounds = faultCount(`copies by ${program}`, { short: program === 'rsync' ? 2 : 1, full: 12 })
     const machine = new Machine()
     // Photos of this size go straight to the end of a volume, with the header last.

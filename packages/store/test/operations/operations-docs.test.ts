@@ -1,12 +1,12 @@
 // Every command in docs/operations.md does what the page says.
+// @module-tag curl
+// @module-tag rsync
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { hasProgram } from '@backpack/test-cluster/page-commands'
 import { expect, test } from 'vitest'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 import { Machine, sections } from './run-page.js'
 
-const hasRsync = hasProgram('rsync')
 const photos = ['cat.jpg', 'old.jpg', 'pets/dog.jpg']
 
 async function put(machine: Machine, name: string, body = `the photo ${name}`): Promise<number> {
@@ -50,19 +50,16 @@ test('the doctor looks at the machine', async () => {
   expect(printed).toMatch(/^ok +permissions/m)
 })
 
-test.skipIf(!hasRsync)(
-  'a backup of a store that runs can be restored, as a directory and as files',
-  async () => {
-    const machine = await startMachine()
-    expect(await machine.run('Back up')).toContain('no problems')
-    expect(readdirSync(machine.path('/backup/photos')).filter((name) => name.startsWith('lock'))).toEqual([])
-    expect(readFileSync(machine.path('/backup/files/pets/dog.jpg'), 'utf8')).toBe('the photo pets/dog.jpg')
-    await put(machine, 'cat.jpg', 'a dog')
-    await put(machine, 'later.jpg')
-    await machine.run('Restore')
-    expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 404])
-  },
-)
+test('a backup of a store that runs can be restored, as a directory and as files', async () => {
+  const machine = await startMachine()
+  expect(await machine.run('Back up')).toContain('no problems')
+  expect(readdirSync(machine.path('/backup/photos')).filter((name) => name.startsWith('lock'))).toEqual([])
+  expect(readFileSync(machine.path('/backup/files/pets/dog.jpg'), 'utf8')).toBe('the photo pets/dog.jpg')
+  await put(machine, 'cat.jpg', 'a dog')
+  await put(machine, 'later.jpg')
+  await machine.run('Restore')
+  expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 404])
+})
 
 test('a full disk serves and deletes', async () => {
   const machine = await startMachine()
@@ -94,7 +91,7 @@ test('a damaged photo is named, and stored again from a backup', async () => {
   expect(await contents(machine)).toEqual(allPhotos)
 })
 
-test.skipIf(!hasRsync)('a store moves to a larger disk', async () => {
+test('a store moves to a larger disk', async () => {
   const machine = await startMachine()
   const [first = '', ...others] = sections.get('A larger disk') ?? []
   await machine.runCommand(first)

@@ -1,4 +1,5 @@
 // The daemon's deadlines and bounds, shortened; each holds in both lanes.
+// @module-tag linux
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'

@@ -1,4 +1,5 @@
 // What becomes of the sizes of photos that are gone.
+// @module-tag redis
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 // What a store holds open, and how it lets go of it.
+// @module-tag linux
 import { rmSync } from 'node:fs'
 import { finished } from 'node:stream/promises'
 import { expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 // Frontend, two caches, storage edge and stores, all real: nothing is cached twice.
+// @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { readFileSync } from 'node:fs'

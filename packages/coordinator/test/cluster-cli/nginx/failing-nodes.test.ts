@@ -1,4 +1,5 @@
 // The edge before stores of which one is down, sick, or does not have the photo.
+// @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { expect, test } from 'vitest'

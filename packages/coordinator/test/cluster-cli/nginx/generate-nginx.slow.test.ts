@@ -1,4 +1,5 @@
 // Generated configurations for models of every kind, each checked by a real nginx -t.
+// @module-tag nginx
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 // Photos with an access list behind caches: generated tiers before a gateway, before stores, and a cache that others made.
+// @module-tag nginx
 import { pathOfName, Secret, signedText, signText } from '@backpack/protocol'
 import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'

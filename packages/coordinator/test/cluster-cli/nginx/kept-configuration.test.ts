@@ -1,4 +1,5 @@
 // What --watch does, with a real nginx that reads the file: written, checked, reloaded, or kept.
+// @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import type { ClusterSnapshot, ClusterWatch } from '@backpack/cluster-model'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

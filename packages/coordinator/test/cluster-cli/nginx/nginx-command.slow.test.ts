@@ -1,4 +1,5 @@
 // `backpack-cluster nginx` with a real nginx: what it writes, checks and follows.
+// @module-tag nginx
 import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

@@ -1,4 +1,5 @@
 // The headers that a photo keeps pass through every tier, and no tier keeps it beyond its end.
+// @module-tag nginx
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { readFileSync } from 'node:fs'

@@ -1,4 +1,6 @@
 // A small file can be a huge picture. With the limit of docs/edge.md a worker refuses it and goes on.
+// @module-tag linux
+// @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'

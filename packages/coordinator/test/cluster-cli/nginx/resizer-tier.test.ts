@@ -1,4 +1,5 @@
 // Real photos made smaller on the fly: client → resizer → storage edge → stores.
+// @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { readFileSync } from 'node:fs'

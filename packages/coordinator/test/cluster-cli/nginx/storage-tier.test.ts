@@ -1,4 +1,5 @@
 // The edge right before real stores: which requests it takes, and which name it asks for.
+// @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
 import { shardOf, snapshotOf } from './snapshots.js'

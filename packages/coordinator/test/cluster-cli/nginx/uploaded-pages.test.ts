@@ -1,4 +1,6 @@
 // An uploaded page runs no script, whichever tier of the edge sends it, and from the cache too.
+// @module-tag chromium
+// @module-tag nginx
 import { openBrowser } from '@backpack/test-cluster/browser'
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'

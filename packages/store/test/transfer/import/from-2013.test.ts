@@ -1,3 +1,4 @@
+// @module-tag redis
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { appendFileSync, rmSync, truncateSync } from 'node:fs'
 import type { Redis } from 'ioredis'
