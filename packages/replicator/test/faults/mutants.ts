@@ -16,7 +16,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'takes every store for what it was',
-    suite: 'replicator/test/lineage/changed-nodes',
+    suite: 'replicator/test/lineage/changed-nodes.slow',
     edits: [
       {
         file: 'replicator/src/lineage/judge-past.ts',
@@ -27,7 +27,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'drops a task when its copy fails',
-    suite: 'replicator/test/sources',
+    suite: 'replicator/test/sources.slow',
     edits: [
       {
         file: 'replicator/src/work/settle-task.ts',

@@ -1,4 +1,4 @@
-// What the doctor says of each figure. The figures themselves come from real machines in doctor.test.ts.
+// What the doctor says of each figure. The figures themselves come from real machines in doctor.slow.test.ts.
 // @module-tag linux
 import { expect, test } from 'vitest'
 import { judgeClock } from '../../src/doctor/check-clock.js'

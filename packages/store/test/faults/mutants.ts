@@ -4,7 +4,7 @@ import type { Mutant } from '@backpack/test-cluster/mutants'
 export const mutants: readonly Mutant[] = [
   {
     title: 'acknowledges before the sync',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/blob/volume-writer.ts',
@@ -15,7 +15,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'publishes a location before the data is written',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/blob/volume-writer.ts',
@@ -40,7 +40,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'takes a short write for a whole one',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/disk/whole-io.ts',
@@ -51,7 +51,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'does not sync the directory of a new volume',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/volume/volume-file.ts',
@@ -63,7 +63,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'tries a failed sync again',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/blob/volume-syncer.ts',
@@ -80,7 +80,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'removes a volume before the copies are synced',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/store-writers.ts',
@@ -96,7 +96,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'moves a location without comparing it',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/compact/move-needle.ts',
@@ -107,7 +107,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'drops a tombstone while there is an older photo',
-    suite: 'store/test/faults/any-compaction',
+    suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
         file: 'store/src/compact/census.ts',

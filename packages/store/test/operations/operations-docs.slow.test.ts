@@ -34,7 +34,7 @@ async function startMachine(): Promise<Machine> {
 const allPhotos = photos.map((name) => `the photo ${name}`)
 
 test('each section with commands is tested here, or with the S3 clients', () => {
-  const ofBuckets = new URL('../../../../tools/test/s3-clients/programs.test.ts', import.meta.url)
+  const ofBuckets = new URL('../../../../tools/test/s3-clients/programs.slow.test.ts', import.meta.url)
   const tested = readFileSync(import.meta.filename, 'utf8') + readFileSync(ofBuckets, 'utf8')
   const withCommands = [...sections].filter(([, commands]) => commands.length > 0)
   expect(withCommands.length).toBeGreaterThan(5)
