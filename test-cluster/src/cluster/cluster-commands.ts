@@ -1,5 +1,6 @@
 // Runs the commands that describe a cluster in ZooKeeper, with the arguments that admins give.
 import { runProgram } from '../servers/run-program.js'
+import { allSettled } from './all-settled.js'
 import type { ResolvedOptions } from './cluster-options.js'
 import { SharedCommandProcess } from './shared-command-process.js'
 import { findProgram } from './workspace-programs.js'
@@ -33,6 +34,21 @@ export class ClusterCommands {
 
   async init(queueKey: string, redisServers: string): Promise<void> {
     await this.of2013('backpack-coordinator-init', queueKey, redisServers)
+  }
+
+  /** Adds all stores and shards, and enables the shards if the options say so. */
+  async describe(
+    stores: ReadonlyMap<number, { readonly url: string }>,
+    shards: ReadonlyMap<string, readonly number[]>,
+  ): Promise<void> {
+    const options = this.#options
+    options.onStep('backpack-coordinator-add-server, for each store')
+    await allSettled([...stores].map(([id, { url }]) => this.addServer(id, url)))
+    options.onStep('backpack-coordinator-add-shard, for each shard')
+    await allSettled([...shards].map(([id, nodes]) => this.addShard(id, nodes)))
+    if (options.shards !== 'enabled') return
+    options.onStep('backpack-coordinator-enable-shard, for each shard')
+    await allSettled([...shards].map(([id]) => this.enableShard(id)))
   }
 
   async addServer(id: number, url: string): Promise<void> {

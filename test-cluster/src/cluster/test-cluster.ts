@@ -271,20 +271,9 @@ export class TestCluster implements AsyncDisposable {
       this.#parts.startCoordinator(id, serverOf(id, servers), this.root),
     )
     // Coordinators follow the model at once. Replicators would notice a new shard only after some seconds.
-    await allSettled([...starts, this.#describeShards().then(() => this.#startReplicators())])
+    const described = this.#commands.describe(this.stores, this.#shards)
+    await allSettled([...starts, described.then(() => this.#startReplicators())])
     await this.#untilShardsKnown()
-  }
-
-  async #describeShards(): Promise<void> {
-    const { shards, onStep } = this.#options
-    onStep('backpack-coordinator-add-server, for each store')
-    await allSettled([...this.stores].map(([id, { url }]) => this.#commands.addServer(id, url)))
-    onStep('backpack-coordinator-add-shard, for each shard')
-    await allSettled([...this.#shards].map(([id, nodes]) => this.#commands.addShard(id, nodes)))
-    if (shards === 'enabled') {
-      onStep('backpack-coordinator-enable-shard, for each shard')
-      await allSettled([...this.#shards].map(([id]) => this.#commands.enableShard(id)))
-    }
   }
 
   async #startReplicators(): Promise<void> {

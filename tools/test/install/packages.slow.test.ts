@@ -50,7 +50,7 @@ test("with Plug'n'Play a store takes a photo and returns it", async () => {
   await tryStoreLibrary(project, plain)
 })
 
-test.each(Object.values(scoped))('%s works alone', async (name) => {
+test.each([scoped.store, scoped.coordinator, scoped.replicator])('%s works alone', async (name) => {
   const project = await UserProject.create({ manager: npm10 })
   await project.add(...specsOf(scoped).filter((spec) => spec.startsWith(`${name}@`)))
   const { bin = {} } = readManifest(join(project.directory, 'node_modules', name))

@@ -4,11 +4,11 @@
 
 const fs = require('node:fs')
 
-const path = process.env.INTERRUPT_WHEN_FILLED
+const path = process.env.INTERRUPT_WHEN_FILLED ?? ''
 
 function look() {
   const stats = fs.statSync(path, { throwIfNoEntry: false })
-  const isFilled = stats?.isDirectory() ? fs.readdirSync(path).length > 0 : stats?.size > 0
+  const isFilled = stats?.isDirectory() ? fs.readdirSync(path).length > 0 : (stats?.size ?? 0) > 0
   if (isFilled) process.kill(process.pid, 'SIGINT')
   else setImmediate(look).unref()
 }
