@@ -118,7 +118,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'decides between equal needles by their places alone',
-    suite: 'store/test/faults/compaction-flips',
+    suite: 'store/test/faults/compaction-flips.slow',
     edits: [
       {
         file: 'store/src/key-map/newest-needle.ts',
