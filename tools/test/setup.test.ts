@@ -31,6 +31,11 @@ test('findProgram() finds a program on PATH and nothing else', () => {
   expect(findProgram('backpack-no-such-program')).toBeUndefined()
 })
 
+test('a test file cannot start a program that its tags do not name', async () => {
+  const { exitCode, output } = await run('redis-server', ['--version'])
+  expect([exitCode, output]).toEqual([127, expect.stringMatching(/needs the line: .*-tag redis/)])
+})
+
 test('ensurePrograms() names each missing program and its packages where it cannot install them', async () => {
   vi.stubEnv('PATH', '')
   onTestFinished(() => void vi.unstubAllEnvs())

@@ -53,9 +53,9 @@ function describeSlow(modules: readonly TestModule[]): string[] {
   ]
 }
 
+/** Without its imports, which the first file of a worker loads for all that follow. */
 function durationMsOf(module: TestModule): number {
-  const { duration, collectDuration } = module.diagnostic()
-  return duration + collectDuration
+  return module.diagnostic().duration
 }
 
 function pathOf({ moduleId }: TestModule): string {

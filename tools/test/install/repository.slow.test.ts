@@ -6,7 +6,7 @@ import { workspaceRoot } from '../../setup/commands.mjs'
 import { readManifest } from '../../setup/workspace.mjs'
 import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
 import { tryEverything } from './photo-round-trip.js'
-import { installNode, programsWithoutCompiler } from './program-path.js'
+import { compilers, installNode, programsWithout } from './program-path.js'
 import { libraryNames, serveRepository } from './served-repository.js'
 import { UserProject } from './user-project.js'
 
@@ -27,7 +27,7 @@ test.each([npm11, pnpm10, ...(fullFaults ? [npm10, yarn1] : [])])(
 test.each([npm12, ...(fullFaults ? [npm11] : [])])(
   'on Node 26 and without a compiler $title installs all but the ZooKeeper client',
   async (manager) => {
-    const path = [join(await installNode(26), 'bin'), programsWithoutCompiler()].join(delimiter)
+    const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
     const project = await UserProject.create({ manager, path })
     await project.addRepository(repository)
     await tryEverything(project, libraryNames)
