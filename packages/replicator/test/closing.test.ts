@@ -65,6 +65,21 @@ test('a task that takes longer than its lease stays in the hands of its replicat
   expect(await replicator.stats()).toMatchObject({ copied: 1, closed: 0, failed: 0 })
 })
 
+test('a task that is claimed again while its failure is still being logged does not wait for its lease', async () => {
+  const cluster = await LocalCluster.start()
+  await cluster.upload('blob', patternBytes(100))
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(HttpNodeClient.prototype, 'put').mockRejectedValueOnce(new Error('The first attempt fails'))
+  const { queue } = cluster
+  const fail = queue.fail.bind(queue)
+  vi.spyOn(queue, 'fail').mockImplementationOnce(async (...failure) => {
+    await fail(...failure)
+    await until(async () => (await queue.figures()).leased === 1, 'it is claimed again')
+  })
+  const replicator = await cluster.replicate({ leaseMs: 3_600_000 })
+  await expect.poll(() => replicator.stats()).toMatchObject({ failed: 1, copied: 1 })
+})
+
 test('a replicator shows itself in the tree as long as it runs', async () => {
   const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate({ port: 0 })

@@ -95,9 +95,7 @@ export class LocalCluster {
   async replicate(options: Partial<ReplicatorOptions> = {}): Promise<Replicator> {
     const queue = this.#options.redis ? await this.#openQueue() : this.queue
     const limits = { compareMs: patientMs, probeMs: patientMs, ...options.limits }
-    // A task that is due again before the local queue has logged its failure waits for the end of a lease.
-    const leaseMs = this.#options.redis ? undefined : 1_000
-    const defaults = { cluster: this.tree, queue, leaseMs, repairEveryMs: 0 }
+    const defaults = { cluster: this.tree, queue, repairEveryMs: 0 }
     const replicator = await Replicator.open({ ...defaults, ...options, limits })
     onTestFinished(() => replicator.close())
     return replicator

@@ -29,6 +29,8 @@ export class WorkLoop {
   readonly #breakers: CircuitBreakers
   readonly #claimer: Claimer
   readonly #underWay = new Map<string, UnderWay>()
+  /** The ids of tasks that have run, while their result is being reported to the queue. */
+  readonly #settling = new Set<string>()
   readonly #abort = new AbortController()
   readonly #renewals: NodeJS.Timeout
   readonly #running: Promise<void>
@@ -114,10 +116,13 @@ export class WorkLoop {
   }
 
   #start(claim: Claim): void {
-    // A pause of its target may have given back a task that is still running here.
-    if (this.#underWay.has(claim.id)) return
-    const ended = this.#work(claim).finally(() => {
-      this.#underWay.delete(claim.id)
+    const previous = this.#underWay.get(claim.id)
+    // A pause of its target may have given back a task that is still running here. Its result settles this claim too.
+    if (previous !== undefined && !this.#settling.has(claim.id)) return
+    // A failed task can be due again before the queue has confirmed the failure. Then this claim is its next attempt.
+    const work = previous === undefined ? this.#work(claim) : previous.ended.then(() => this.#work(claim))
+    const ended = work.finally(() => {
+      if (this.#underWay.get(claim.id)?.claim === claim) this.#underWay.delete(claim.id)
       this.#wake()
     })
     this.#underWay.set(claim.id, { claim, ended })
@@ -129,11 +134,14 @@ export class WorkLoop {
     const startedAtMs = performance.now()
     try {
       const result = await this.#runTask(claim)
+      this.#settling.add(claim.id)
       if (result === undefined) return await giveBack(queue, claim)
       await settleTask(this.#parts, claim, result)
       if (result.outcome === 'done') counters.onDone((performance.now() - startedAtMs) / 1_000)
     } catch (error) {
       log.warn({ err: error, path: claim.task.path }, 'the queue was not told how a task ended')
+    } finally {
+      this.#settling.delete(claim.id)
     }
   }
 
