@@ -79,8 +79,8 @@ test('an idle connection of the client that has most gives way, the one that was
   // Nobody else in this process has an interval of this length, so that its timer is the test's.
   const checkEveryMs = 1_003
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
-  const { idle, ask, listener } = await rig(4, { checkEveryMs })
   onTestFinished(() => void vi.useRealTimers())
+  const { idle, ask, listener } = await rig(4, { checkEveryMs })
   const other = await idle(others[0])
   const used = await idle(greedy)
   const silent = await idle(greedy)

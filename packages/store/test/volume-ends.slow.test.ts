@@ -1,11 +1,13 @@
 // Large bodies whose length is known. A few at a time go straight to the end of a volume, with the header last.
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { send } from '@backpack/test-cluster/http-request'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { until } from '@backpack/test-cluster/until'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { quickMsMax } from '../src/blob/incoming/receive-body.js'
 import { heldBytesMax } from '../src/options.js'
 import { checkDirectory } from '../src/check/check-directory.js'
 import type { PutOptions, Store, StoreOptions } from '../src/index.js'
@@ -129,14 +131,16 @@ test.each(lanes)('a large upload is written once ($lane)', async ({ fastLane }) 
   }
   const { port, store } = await runDaemon({ fastLane, storeOptions: { files: disk } })
   const data = Buffer.alloc(heldBytesMax + 12_345, random.bytes(4_093))
-  // On a busy machine, it may come too slowly for that.
-  await until(async () => {
-    writtenBytes = 0
-    const answer = await fetch(`http://127.0.0.1:${port}/large`, { method: 'PUT', body: data })
-    expect(answer.status).toBe(201)
-    await expectBlob(store, 'large', data)
-    return writtenBytes < data.length + 100_000
-  }, 'an upload is written once')
+  // On a busy machine the body may miss the deadline for its first mebibyte, so that deadline is suspended.
+  const start = globalThis.setTimeout
+  const startLater = (work: () => void, ms?: number, ...args: []) =>
+    start(work, ms === quickMsMax ? 3_600_000 : ms, ...args)
+  const spy = vi.spyOn(globalThis, 'setTimeout').mockImplementation(startLater)
+  onTestFinished(() => spy.mockRestore())
+  writtenBytes = 0
+  expect((await send(port, 'PUT', '/large', { body: data })).status).toBe(201)
+  await expectBlob(store, 'large', data)
+  expect(writtenBytes).toBeLessThan(data.length + 100_000)
 })
 
 test.each<[string, PutOptions, string]>([

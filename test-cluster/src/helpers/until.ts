@@ -9,7 +9,8 @@ export async function until(
   what: string,
   limitMs = 60_000,
 ): Promise<void> {
-  const deadlineMs = Date.now() + limitMs
+  // Tests may freeze or advance Date and performance.now(), but not this clock.
+  const deadlineS = process.uptime() + limitMs / 1000
   let cause: unknown
   while (true) {
     try {
@@ -17,7 +18,7 @@ export async function until(
     } catch (error) {
       cause = error
     }
-    if (Date.now() > deadlineMs) throw new Error(`Waited ${limitMs} ms in vain until ${what}`, { cause })
+    if (process.uptime() > deadlineS) throw new Error(`Waited ${limitMs} ms in vain until ${what}`, { cause })
     await new Promise((resolve) => setTimeout(resolve, lookAgainMs))
   }
 }

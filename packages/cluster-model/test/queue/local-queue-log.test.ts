@@ -20,7 +20,7 @@ let opened: ReplicationQueue[]
 beforeEach(() => {
   home = temporaryDirectory()
   opened = []
-  // A real lock spawns flock(1), and these tests open a queue hundreds of times. local-queue-process.test.ts covers the lock.
+  // A real lock spawns flock(1), and these tests open a queue hundreds of times. local-queue-process.slow.test.ts covers the lock.
   vi.spyOn(DirectoryLock, 'take').mockReturnValue({ release() {} } as DirectoryLock)
 })
 

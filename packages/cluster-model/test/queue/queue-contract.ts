@@ -371,8 +371,12 @@ export function testQueueContract(name: string, home: QueueHome): void {
       const held = new Set<string>()
       /** From here on it may come again: servers close a task one after the other. */
       const closed = new Set<string>()
-      // Before the first claim: a task that has not reached all servers yet may be handed out twice.
-      await one.push(tasks)
+      const push = async () => {
+        for (let from = 0; from < count; from += 25) await one.push(tasks.slice(from, from + 25))
+      }
+      const pushed = push()
+      // With several servers, a task that has not reached all of them yet may be handed out twice.
+      if ((await one.figures()).servers > 1) await pushed
       const work = async (queue: ReplicationQueue) => {
         while (left.size > 0) {
           const claims = await claimAll(queue, { limit: random.between(1, 12) })
@@ -393,7 +397,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
           }
         }
       }
-      await Promise.all([work(one), work(one), work(two), work(two)])
+      await Promise.all([pushed, work(one), work(one), work(two), work(two)])
       expect((await one.figures()).total).toBe(0)
     })
 

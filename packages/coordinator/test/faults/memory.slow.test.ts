@@ -61,8 +61,8 @@ async function download(port: number, name: string): Promise<string> {
   return hash.digest('hex')
 }
 
-test('1 GiB goes in, to two nodes, and out again within 150 MB above idle', async () => {
-  const sizeBytes = (fullFaults ? 1024 : 32) * mebibyte
+test('a large photo goes in, to two nodes, and out again within 150 MB above idle', async () => {
+  const sizeBytes = (fullFaults ? 1024 : 192) * mebibyte
   const directory = temporaryDirectory()
   const file = join(directory, 'tree.json')
   const spoolDirectory = join(directory, 'spool')

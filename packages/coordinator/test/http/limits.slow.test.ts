@@ -220,6 +220,7 @@ describe('slow clients', () => {
 
 describe('connections', () => {
   test('beyond the limit get 503 with Retry-After, the others are served, and then there is room again', async () => {
+    expect(coordinatorLimits.connectionsMax).toBe(1_024)
     const connectionsMax = fullFaults ? coordinatorLimits.connectionsMax : 64
     const count = faultCount('connections', { short: 200, full: 2_000 })
     // All of them are connected before the first says a word, and served by one process, like the node.

@@ -4,6 +4,7 @@ import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
+import { coordinatorLimits } from '../../src/limits.js'
 
 const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
 
@@ -35,6 +36,8 @@ test('uploads give up on a silent node, and later ones skip it', async () => {
 test('reads give up on a silent node, and later ones skip it', async () => {
   const { port, node, requests } = await clusterWithSilentNode()
   for (const name of names) await node('11').store.put(name, Buffer.from(name))
+  // The manual promises that a silent node costs at most 5 s.
+  expect(coordinatorLimits.readSilenceMsMax).toBeLessThanOrEqual(4_500)
   const readAll = async () => {
     const responses = await Promise.all(names.map((name) => send(port, 'GET', `/1:${name}`)))
     expect(responses.map(({ body }) => body.toString())).toEqual(names)

@@ -56,8 +56,7 @@ test.each([
       short: 1,
       full: Math.ceil(all * part),
     })
-    // The short form with Redis has only the rounds under load.
-    const alone = spread(all, fullFaults || kind === 'table' ? count : 0).map((atCall) => ({
+    const alone = spread(all, count).map((atCall) => ({
       trouble,
       atCall,
       besideOthers: false,

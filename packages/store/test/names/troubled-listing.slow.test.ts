@@ -52,6 +52,8 @@ test.each<[string, () => Promise<Partial<StoreOptions>>]>([
   const photos = new Map<string, { isThere: boolean | undefined; changes: number }>()
   let isLoaded = true
   let listings = 0
+  let isPaused = false
+  let compaction: Promise<unknown> | undefined
   const writer = async (id: number) => {
     for (let count = 0; count < changesEach || listings < 5; count++) {
       const name = `${id}/${random.between(0, 60)}${random.pick(['', '/x'])}`
@@ -66,12 +68,14 @@ test.each<[string, () => Promise<Partial<StoreOptions>>]>([
   const reader = async () => {
     while (isLoaded) {
       const before = [...photos]
-      const found = await namesIn(store, { limit: 37 }).catch((error: unknown) => {
-        // A store refuses a listing if a volume is removed during each of its attempts, as happens when its worker is slow.
+      const found = await namesIn(store, { limit: 37 }).catch(async (error: unknown) => {
+        // A store refuses a listing if a volume is removed during each of its attempts. Without compaction it must not.
         expect(error).toMatchObject({ code: 'NAME_INDEX_BEHIND' })
         expect((error as Error).cause).toBeUndefined()
+        isPaused = true
+        await compaction
+        return namesIn(store, { limit: 37 }).finally(() => (isPaused = false))
       })
-      if (found === undefined) continue
       listings++
       expect(found).toEqual(inOrder(new Set(found)))
       const listed = new Set(found)
@@ -84,7 +88,8 @@ test.each<[string, () => Promise<Partial<StoreOptions>>]>([
   }
   const compactor = async () => {
     while (isLoaded) {
-      await store.compact({ garbageRatioMin: 0.1 })
+      if (!isPaused) compaction = store.compact({ garbageRatioMin: 0.1 })
+      await compaction
       await setTimeout(20)
     }
   }

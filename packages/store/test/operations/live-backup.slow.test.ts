@@ -59,7 +59,7 @@ async function copyWithRestic(machine: Machine, isFirst: boolean): Promise<void>
 test.for(['rsync', 'restic'])(
   'a copy of a busy store by %s has all that was stored before, and nothing that was deleted',
   async (program) => {
-    const rounds = faultCount(`copies by ${program}`, { short: program === 'rsync' ? 2 : 1, full: 12 })
+    const rounds = faultCount(`copies by ${program}`, { short: 2, full: 12 })
     const machine = new Machine()
     // Photos of this size go straight to the end of a volume, with the header last.
     const heldBytesMax = 2_500

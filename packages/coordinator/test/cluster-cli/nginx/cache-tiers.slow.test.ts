@@ -79,14 +79,18 @@ describe('nothing is cached twice', () => {
     for (const name of names) await putOn(node, `/${name}`, Buffer.from(name))
     const askAll = async (members: readonly NginxProcess[]) => {
       const frontend = await startTier({ tier: 'frontend', caches: members.map(({ address }) => address) })
-      for (const name of names) await ask(frontend.port, `/1:${name}`)
+      let misses = 0
+      for (const name of names) if (statusOf(await ask(frontend.port, `/1:${name}`)) === 'MISS') misses++
+      return misses
     }
     await askAll(caches)
-    await askAll([...caches, third])
+    await expect.poll(() => caches.flatMap(keysOf)).toHaveLength(namesMax)
+    const moved = await askAll([...caches, third])
+    expect(moved).toBeGreaterThan(0)
+    expect(moved).toBeLessThan(namesMax * 0.7)
     // What is kept twice now is what moved to the third; between the first two nothing moved.
     await expect.poll(() => caches.flatMap(keysOf).sort()).toEqual(names.map((name) => `/1:${name}`).sort())
-    await expect.poll(() => keysOf(third).length).toBeGreaterThan(0)
-    await expect.poll(() => keysOf(third).length).toBeLessThan(namesMax * 0.7)
+    await expect.poll(() => keysOf(third)).toHaveLength(moved)
   })
 })
 

@@ -21,7 +21,7 @@ const streamBytes = 2 * chunkBytes
 /** How long a body above 1 MiB may stay in memory without being whole. */
 export const heldMsMax = 2_000
 /** The first mebibyte of a larger body must come within this time. Otherwise a slow client would keep the end of a volume for itself. */
-const quickMsMax = 500
+export const quickMsMax = 500
 /** How much of a body is summed up before others have their turn. */
 const turnBytes = 1024 * 1024
 
