@@ -37,7 +37,7 @@ export const catalogue = {
       ...(isMissing('java') ? ['default-jre-headless'] : []),
       ...(canLoadZooKeeperClient() ? [] : compilers.filter(isMissing)),
     ],
-    setup: ['node', 'tools/bootstrap.mjs', 'pnpm', 'install', '--frozen-lockfile', '--force'],
+    setup: ['node', 'tools/bootstrap.mjs', 'pnpm', 'rebuild', '--recursive', 'zookeeper'],
     elsewhere: `Java 11 or newer, ZooKeeper 3.8 as ${jars.join(' and ')}, and ${compilers.join(', ')} for its client, which does not compile on Node 26`,
   },
   nginx: {
