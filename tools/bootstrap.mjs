@@ -9,17 +9,20 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const { engines, packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const binFolder = join(root, 'node_modules', '.bin')
 const networkFailure = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|META_FETCH_FAIL/
 const orphanCheckMs = 500
 
 const env = {
   ...findNodeHeaders(),
   ...process.env,
-  PATH: [join(root, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
+  PATH: [binFolder, process.env['PATH']].join(delimiter),
   TURBO_TELEMETRY_DISABLED: '1',
   // The test report counts its total time from here.
   BACKPACK_STARTED_AT_MS: String(Date.now()),
 }
+// pnpm runs the root's `prepare` script, which BACKPACK_SETUP tells that there is nothing to do.
+const pnpmOptions = { cwd: root, env: { ...env, BACKPACK_SETUP: '1' }, maxBuffer: 2 ** 26 }
 
 requireNode(engines.node.replace('>=', ''))
 const args = process.argv.slice(2)
@@ -41,11 +44,13 @@ function requireNode(versionMin) {
   )
 }
 
-/** pnpm returns within a second when nothing has changed. */
+/** Takes two seconds when nothing has changed. pnpm's `optimisticRepeatInstall` is faster, but misses a changed lockfile. */
 function install() {
   if (!existsSync(join(root, 'node_modules'))) console.log('• Installing the packages (about a minute)')
   // Without a terminal, pnpm would stop to ask before it replaces a node_modules with another layout.
   const options = ['--frozen-lockfile', '--config.confirmModulesPurge=false']
+  // The workspace's own pnpm starts faster than npx. It fails where it is missing, or has to replace itself.
+  if (spawnSync(join(binFolder, 'pnpm'), ['install', ...options], pnpmOptions).status === 0) return
   const { status, error, stdout, stderr } = runPnpm(['install', ...options], 'pipe')
   if (status === 0) return
   if (error !== undefined) fail(`npx could not be run: ${error.message}`, 'Install npm 10 or newer.')
@@ -60,9 +65,7 @@ function install() {
 
 /** @param {readonly string[]} pnpmArgs @param {'pipe' | 'inherit'} stdio */
 function runPnpm(pnpmArgs, stdio) {
-  // pnpm runs the root's `prepare` script, which BACKPACK_SETUP tells that there is nothing to do.
-  const options = { cwd: root, env: { ...env, BACKPACK_SETUP: '1' }, stdio, maxBuffer: 2 ** 26 }
-  return spawnSync('npx', ['--yes', packageManager, ...pnpmArgs], { ...options, encoding: 'utf8' })
+  return spawnSync('npx', ['--yes', packageManager, ...pnpmArgs], { ...pnpmOptions, stdio, encoding: 'utf8' })
 }
 
 /** Lets the ZooKeeper client compile with the system's headers, also where they cannot be downloaded. */
