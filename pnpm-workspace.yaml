@@ -20,3 +20,12 @@ lockfileIncludeTarballUrl: false
 # A test uses the addresses that @nuxt/image makes, and not its own image server.
 ignoredOptionalDependencies:
   - ipx
+
+# oxlint runs the rules of this ESLint plugin itself.
+packageExtensions:
+  eslint-plugin-regexp:
+    peerDependenciesMeta:
+      eslint: { optional: true }
+  "@eslint-community/eslint-utils":
+    peerDependenciesMeta:
+      eslint: { optional: true }

@@ -22,7 +22,7 @@ const npmLockfile = /(^|\/)package-lock\.json$/
 const siblingsAllowed = new Map([
   ['command-line', ['protocol']],
   ['protocol', []],
-  ['http-server', []],
+  ['http-server', ['protocol']],
   ['store-client', ['protocol']],
   ['transfer', ['command-line', 'protocol', 'store-client']],
   ['store', ['command-line', 'http-server', 'protocol', 'store-client', 'transfer']],

@@ -46,7 +46,7 @@ export function formatBytes(sizeBytes: number): string {
 
 /** A whole number for people: `1,234,567`. Intl is not used, because loading it takes longer than many commands run. */
 export function formatCount(count: number): string {
-  return String(count).replace(/\B(?=(\d{3})+$)/g, ',')
+  return String(count).replace(/\B(?=(\d{3}){1,7}$)/g, ',')
 }
 
 /** A time for people, to the second: `2026-01-02T03:04:05Z`. */

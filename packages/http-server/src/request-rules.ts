@@ -176,7 +176,7 @@ export class RequestRules {
 /** A client may name the whole address, as for a proxy, and a server must take that (RFC 9112, 3.2.2). */
 function originFormOf(target = '/'): string {
   if (target.startsWith('/')) return target
-  const [, rest] = /^https?:\/\/[^/?]*(.*)$/is.exec(target) ?? []
-  if (rest === undefined) return target
+  const rest = target.replace(/^https?:\/\/[^/?]*/i, '')
+  if (rest === target) return target
   return rest.startsWith('/') ? rest : `/${rest}`
 }

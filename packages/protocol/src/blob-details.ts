@@ -2,7 +2,8 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { ClusterError } from './errors.js'
 import { parseHttpDate } from './http-date.js'
-import { type BlobHeaders, headersToKeep, isKeptHeader, outerSpace } from './kept-headers.js'
+import { type BlobHeaders, headersToKeep, isKeptHeader } from './kept-headers.js'
+import { trimHeaderValue } from './trim-header-value.js'
 
 /** Only in a PUT: `30s`, `10m`, `24h` or `7d`. The first daemon that takes the upload makes a time of it. */
 export const expireAfterHeader = 'X-Backpack-Expire-After'
@@ -103,7 +104,7 @@ export function detailsToSign(headers: Readonly<Record<string, unknown>>): strin
     const name = given.toLowerCase()
     if (!isKeptHeader(name) && !ends.has(name)) continue
     lines ??= []
-    lines.push(`${name}:${String(headers[given]).replace(outerSpace, '')}`)
+    lines.push(`${name}:${trimHeaderValue(String(headers[given]))}`)
   }
   return lines?.sort().join('\n')
 }

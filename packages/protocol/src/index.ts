@@ -133,6 +133,7 @@ export {
   uncached,
 } from './cache-control.js'
 export { type BlobHeaders, headerLines, headersInLines, headersToKeep, isKeptHeader } from './kept-headers.js'
+export { trimHeaderValue } from './trim-header-value.js'
 export {
   type BlobDetails,
   detailsHeader,

@@ -1,5 +1,6 @@
 // The headers of an upload that a photo keeps. Every answer about the photo gives them back.
 import { ClusterError } from './errors.js'
+import { trimHeaderValue } from './trim-header-value.js'
 
 /** By lower-case name, such as `cache-control`. */
 export type BlobHeaders = Readonly<Record<string, string>>
@@ -15,8 +16,6 @@ const countMax = 64
 
 const namePattern = /^[\w!#$%&'*+.^`|~-]+$/
 const valuePattern = /^[\t\u0020-\u007e\u0080-\u00ff]*$/
-/** HTTP allows only these characters around a value. trim() would remove others too, such as the end of an UTF-8 `à`. */
-export const outerSpace = /^[ \t]+|[ \t]+$/g
 
 /** Whether a photo keeps this header of an upload. `name` is in lower case. */
 export function isKeptHeader(name: string): boolean {
@@ -40,7 +39,7 @@ export function headersToKeep(headers: BlobHeaders): BlobHeaders | undefined {
     const text: unknown = headers[given]
     if (text === undefined) continue
     if (typeof text !== 'string') throw invalid(`The value of ${name} is no text`)
-    const value = checkedValue(name, text.replace(outerSpace, ''))
+    const value = checkedValue(name, trimHeaderValue(text))
     if (value === '' && !name.startsWith(ownPrefix)) continue
     if (Object.hasOwn(result, name)) throw invalid(`The header ${name} is there twice`)
     result[name] = value
@@ -81,7 +80,7 @@ function checkedValue(name: string, value: string): string {
 
 /** `identity` means that nothing was done to the data, and does not belong into an answer (RFC 9110, 8.4). */
 function appliedCodings(value: string): string {
-  const codings = value.split(',').map((coding) => coding.replace(outerSpace, ''))
+  const codings = value.split(',').map(trimHeaderValue)
   const applied = codings.filter((coding) => coding !== '' && coding.toLowerCase() !== 'identity')
   if (!applied.every((coding) => namePattern.test(coding)))
     throw invalid('Content-Encoding is a list of names, such as gzip')

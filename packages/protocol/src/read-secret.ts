@@ -10,7 +10,7 @@ export const secretBytesMax = 4096
 /** Decoding puts this character in place of invalid UTF-8. Different secrets could then become the same text. */
 const replacement = '\ufffd'
 const controlCharacter = /\p{Cc}/u
-const lineEnd = /[ \t]*(?:\r?\n)+/
+const lineEnd = /(?<![ \t])[ \t]*(?:\r?\n)+/
 /** This includes the white space around the secret. */
 const secretFileBytesMax = 64 * 1024
 

@@ -1,5 +1,11 @@
 // Signs requests to stores that have a cluster secret. Every client of a store signs in this way.
-import { type Secret, signDaemonRequest, daemonSignatureHeader, detailsToSign } from '@backpack/protocol'
+import {
+  type Secret,
+  signDaemonRequest,
+  daemonSignatureHeader,
+  detailsToSign,
+  trimHeaderValue,
+} from '@backpack/protocol'
 
 export interface RequestToSign {
   readonly method: string
@@ -33,8 +39,7 @@ export function signRequest(
     seal,
     storeUuid,
     version: headers['X-Backpack-Version'],
-    // The store gets the value without surrounding spaces and tabs (RFC 9110, 5.5). Other white space stays.
-    contentType: headers['Content-Type']?.replace(/^[ \t]+|[ \t]+$/g, ''),
+    contentType: headers['Content-Type'] && trimHeaderValue(headers['Content-Type']),
     details: method === 'PUT' ? detailsToSign(headers) : undefined,
   })
   return { ...headers, [daemonSignatureHeader]: signature }

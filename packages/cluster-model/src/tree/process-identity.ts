@@ -6,7 +6,7 @@ import { hostname } from 'node:os'
 import { basename, dirname } from 'node:path'
 
 /** Matches such a name. It has no anchors. */
-export const identityPattern = /(\d+)-(\w+)-([0-9a-f]{12})-([0-9a-f]{12})/
+export const identityPattern = /(\d{1,10})-(\w+)-([0-9a-f]{12})-([0-9a-f]{12})/
 
 /** A new name at each call. `ending` has up to 12 hexadecimal digits. The random part ends with them. */
 export function newIdentity(ending = ''): string {

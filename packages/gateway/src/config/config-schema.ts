@@ -1,6 +1,6 @@
 // What the configuration file may contain. The names are Backrunner's, except for redirect-token-file, upload-idle-timeout,
 // trusted-proxies, and the value `node` of redirect-port.
-import { Secret, secretBytesMax, secretBytesMin } from '@backpack/protocol'
+import { Secret, secretBytesMax, secretBytesMin, trimHeaderValue } from '@backpack/protocol'
 import { validateHeaderName, validateHeaderValue } from 'node:http'
 import { isIP } from 'node:net'
 import * as z from 'zod'
@@ -133,7 +133,7 @@ const headersSchema = mapSchema.default({}).transform((map, context) => {
     else if (seen.has(lowerCase)) refuse('is given twice')
     else if (value.length > textCharactersMax || !isHeaderValue(name, value)) refuse('cannot be in a header')
     // The space around a value is removed, because HTTP drops it and a redirect signs what the client gets.
-    else headers.push([name, value.replace(/^[ \t]+|[ \t]+$/g, '')])
+    else headers.push([name, trimHeaderValue(value)])
     seen.add(lowerCase)
   }
   return headers

@@ -46,7 +46,7 @@ function decodeConfig(bytes: Buffer): string {
   try {
     return decodeText(bytes)
   } catch {
-    const text = bytes.toString('latin1').replace(/^((?:[^"'#\n]*[ \t])?)#.*$/gm, '$1')
+    const text = bytes.toString('latin1').replace(/^((?:[^"'#\n\r\u2028\u2029]*[ \t])?)#.*$/gm, '$1')
     return decodeText(Buffer.from(text, 'latin1'))
   }
 }

@@ -1,6 +1,6 @@
 // Finds out which bytes a read asks for (RFC 9110, section 14), by its Range header or by `offset` and `size` in the query.
 // Pure functions.
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, trimHeaderValue } from '@backpack/protocol'
 
 /** Both ends are included. */
 export interface ByteRange {
@@ -31,7 +31,7 @@ export function parseRangeHeader(
   if (!unitPattern.test(header)) return /^[\w!#$%&'*+.^`|~-]+=/.test(header) ? undefined : 'malformed'
   const asked: AskedRange[] = []
   for (const element of header.slice('bytes='.length).split(',')) {
-    const text = element.replace(/^[ \t]+|[ \t]+$/g, '')
+    const text = trimHeaderValue(element)
     // A list may have empty elements (RFC 9110, 5.6.1.2).
     if (text === '') continue
     const range = parseOne(text)

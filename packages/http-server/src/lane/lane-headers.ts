@@ -1,4 +1,5 @@
 // Decides which headers a fast lane accepts: those that do not change how a blob is served or stored. Pure.
+import { trimHeaderValue } from '@backpack/protocol'
 
 const carriageReturn = 0x0d
 const lineFeed = 0x0a
@@ -6,8 +7,6 @@ const colon = 0x3a
 /** Requests with more headers than this go to node:http. */
 const headersMax = 64
 const fieldValue = /^[\t\u0020-\u007e\u0080-\u00ff]*$/
-/** HTTP allows only these characters around a value. trim() would remove others too, such as the no-break space. */
-const outerSpace = /^[ \t]+|[ \t]+$/g
 const hostValue = /^[\w.:[\]-]*$/
 const lengthValue = /^[1-9]\d{0,7}$/
 const bodyHeaders = new Set(['content-length', 'content-type'])
@@ -83,7 +82,7 @@ export function readLaneHeaders<Own>(
     const name = bytes.toString('latin1', at, nameEnd).toLowerCase()
     const given = bytes.toString('latin1', nameEnd + 1, lineEnd)
     if (!fieldValue.test(given)) return undefined
-    const value = given.replace(outerSpace, '')
+    const value = trimHeaderValue(given)
     if (name === 'host') {
       if (++hosts > 1 || !hostValue.test(value)) return undefined
     } else if (name === 'connection') {

@@ -1,8 +1,9 @@
 // Reads the head of a store's answer. Whatever is unusual is left to a whole HTTP client. Pure.
+import { trimHeaderValue } from '@backpack/protocol'
 
 const headEnd = Buffer.from('\r\n\r\n')
 const statusLine = /^HTTP\/1\.1 ([2-5]\d\d)(?: [\t -~]*)?$/
-const headerLine = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([\t -~]*?)[ \t]*$/
+const headerLine = /^([\w!#$%&'*+.^`|~-]+):([\t -~]*)$/
 const length = /^\d{1,15}$/
 
 /** What a client gets is little larger. So it has room before the body, in the same memory. */
@@ -58,5 +59,6 @@ function readLine(line: string, at: number): HeaderLine | undefined {
   if (last?.line === line) return last
   const match = headerLine.exec(line)
   if (match === null) return undefined
-  return (lastLines[at] = { line, name: (match[1] as string).toLowerCase(), value: match[2] as string })
+  const [, name = '', value = ''] = match
+  return (lastLines[at] = { line, name: name.toLowerCase(), value: trimHeaderValue(value) })
 }
