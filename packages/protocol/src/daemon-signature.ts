@@ -1,7 +1,7 @@
 // Coordinators and replicators sign their requests to a store with the cluster secret, and the store checks the signature. It is
 // sent in one header: `X-Backpack-Signature: 2:<unix ms>:<checksum>:<seal>:<128 hex digits>`. It covers everything that decides
 // what the request does, and which store it is for. So a request cannot be replayed for another store, blob, version or body.
-// A store whose UUID is not known yet gets the first form, `<unix ms>:<checksum>:<128 hex digits>`, without store and seal. The
+// A store that has no UUID gets the first form, `<unix ms>:<checksum>:<128 hex digits>`, without store and seal. The
 // functions are pure except for the clock.
 import { type ExpectedSeal, followsBody } from './body-seal.js'
 import { derivedKey } from './derived-key.js'
@@ -31,7 +31,7 @@ export interface DaemonRequest {
   readonly contentType: string | undefined
   /** See detailsToSign(). Undefined if the request says nothing of that kind, as those of earlier releases. */
   readonly details?: string | undefined
-  /** Undefined: not known to the signer. */
+  /** Undefined: the store has none. */
   readonly storeUuid?: string | undefined
 }
 

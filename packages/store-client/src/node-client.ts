@@ -6,7 +6,7 @@ export interface StoreNode {
   readonly id: string
   /** `http://host:port`, without a trailing slash. */
   readonly url: string
-  /** The requests are signed for this store. Undefined: it is not known. */
+  /** The requests are signed for this store. Undefined: the store is queried for it. */
   readonly storeUuid?: string | undefined
 }
 

@@ -234,7 +234,7 @@ class ReadAttempt implements Dispatcher.DispatchHandler {
     this.#end({ outcome: 'sent', whole: true })
   }
 
-  onResponseError(_controller: Dispatcher.DispatchController, cause: Error): void {
+  onResponseError(_controller: Dispatcher.DispatchController | undefined, cause: Error): void {
     if (this.#over) return
     if (!this.#response.headersSent) {
       this.#end({ outcome: 'failed', status: this.#status === 0 ? undefined : this.#status, cause })

@@ -1,5 +1,5 @@
 // Sends requests to stores and signs them if there is a cluster secret. Everything that talks to a store does it through this.
-import { ClusterError, type Secret } from '@backpack/protocol'
+import { ClusterError, identityTarget, type Secret } from '@backpack/protocol'
 import type { Dispatcher } from 'undici'
 import { readBytes, showNode } from './node-answers.js'
 import type { StoreNode } from './node-client.js'
@@ -10,6 +10,7 @@ import type { AnswerTaker } from './plain/node-line.js'
 import { AnswerOpener } from './plain/opened-answer.js'
 import { askWhole, type WholeAnswer } from './plain/whole-answer.js'
 import { signRequest } from './sign-request.js'
+import { StoreIdentities, type StoreIdentity } from './store-identities.js'
 
 /** A request target: a slash, then only printable ASCII. Any other character could smuggle in a second request. */
 const targetPattern = /^\/[\u0021-\u007e]*$/
@@ -18,6 +19,7 @@ const targetPattern = /^\/[\u0021-\u007e]*$/
 const headerPattern = /^[\w!#$%&'*+.^`|~-]+: [\t\u0020-\u007e\u0080-\u00ff]*$/
 
 const noHeaders = {}
+const unbound: StoreIdentity = {}
 const nothing = Buffer.alloc(0)
 
 export interface StoreRequestsOptions extends NodePoolsOptions {
@@ -50,9 +52,15 @@ export interface PassedOnRequest {
   readonly headers: Readonly<Record<string, string>>
 }
 
+export interface PassOnHandler extends Dispatcher.DispatchHandler {
+  /** There is no controller if the request was not sent. */
+  onResponseError(controller: Dispatcher.DispatchController | undefined, error: Error): void
+}
+
 export class StoreRequests {
   readonly #pools: NodePools
   readonly #lines: NodeLines
+  readonly #identities: StoreIdentities
   readonly #linesMax: number
   /** The addresses of those that have said how long an answer is. */
   readonly #plainNodes = new Set<string>()
@@ -63,6 +71,7 @@ export class StoreRequests {
   constructor({ silenceMsMax, clusterSecret, ...pools }: StoreRequestsOptions) {
     this.#pools = new NodePools(pools)
     this.#lines = new NodeLines({ connectMs: pools.connectMs, silenceMsMax })
+    this.#identities = new StoreIdentities({ connectMs: pools.connectMs, silenceMsMax })
     this.#linesMax = pools.connectionsPerNodeMax
     this.#silenceMsMax = silenceMsMax
     this.#clusterSecret = clusterSecret
@@ -127,22 +136,43 @@ export class StoreRequests {
   /** Returns the headers with the signature. */
   async #sign(node: StoreNode, request: StoreRequest): Promise<Readonly<Record<string, string>>> {
     const { method, path, headers, checksum, body } = request
-    if (this.#closed) throw nodeAway(placeOf(node), 'the client to it is closed')
+    this.#requireOpen(node)
     if (!targetPattern.test(path)) {
       const message = `${JSON.stringify(path)} is no request target`
       throw new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status: 400, code: 'BAD_REQUEST' })
     }
     const secret = this.#clusterSecret
-    const seals = secret !== undefined && node.storeUuid !== undefined && body !== undefined
+    const { storeUuid } = this.#identityFor(node, path) ?? (await this.identityOf(node, request.signal))
+    const seals = secret !== undefined && storeUuid !== undefined && body !== undefined
     if (seals && request.isArriving === true) {
       const { seal, sizeBytes } = body.sealBehind(secret)
       const longer = { ...headers, 'Content-Length': String(sizeBytes) }
-      return signRequest(secret, { method, path, headers: longer, sizeBytes, seal }, node.storeUuid)
+      return signRequest(secret, { method, path, headers: longer, sizeBytes, seal }, storeUuid)
     }
     const seal = seals ? await body.seal(secret) : undefined
     // Field by field, here and in passOn(): V8 makes slow objects of several spreads.
     const toSign = { method, path, headers, sizeBytes: body?.sizeBytes, checksum, seal }
-    return signRequest(secret, toSign, node.storeUuid)
+    return signRequest(secret, toSign, storeUuid)
+  }
+
+  /** What to sign for. Queries the store if the model has no UUID for it. Throws NODE_AWAY, NODE_REFUSED and the signal's reason. */
+  async identityOf(node: StoreNode, signal?: AbortSignal): Promise<StoreIdentity> {
+    this.#requireOpen(node)
+    const identity = this.#identities.known(node) ?? (await this.#identities.query(node, signal))
+    this.#requireOpen(node)
+    return identity
+  }
+
+  /** Undefined if the request has to wait for identityOf(). */
+  #identityFor(node: StoreNode, path: string): StoreIdentity | undefined {
+    if (this.#clusterSecret === undefined) return unbound
+    // This request is for whichever store is at the address. Repeated elsewhere, it reveals and changes nothing.
+    if (node.storeUuid === undefined && path.startsWith(`${identityTarget}?`)) return unbound
+    return this.#identities.known(node)
+  }
+
+  #requireOpen(node: StoreNode): void {
+    if (this.#closed) throw nodeAway(placeOf(node), 'the client to it is closed')
   }
 
   #exchange(
@@ -158,9 +188,16 @@ export class StoreRequests {
   }
 
   /** For answers that are passed on as they arrive. undici watches the silence; it is accurate to half a second. */
-  passOn(node: StoreNode, request: PassedOnRequest, handler: Dispatcher.DispatchHandler): void {
+  passOn(node: StoreNode, request: PassedOnRequest, handler: PassOnHandler): void {
     const { method, path } = request
-    const headers = signRequest(this.#clusterSecret, request, node.storeUuid)
+    const identity = this.#identityFor(node, path)
+    if (identity === undefined) {
+      this.identityOf(node)
+        .then(() => this.passOn(node, request, handler))
+        .catch((error: unknown) => handler.onResponseError(undefined, error as Error))
+      return
+    }
+    const headers = signRequest(this.#clusterSecret, request, identity.storeUuid)
     const silenceMsMax = this.#silenceMsMax
     // undici reads 17 properties of this object.
     const options = {
@@ -184,7 +221,15 @@ export class StoreRequests {
     taker: AnswerTaker,
   ): boolean {
     if (this.#closed || !targetPattern.test(path)) return false
-    const signed = signRequest(this.#clusterSecret, { method, path, headers: noHeaders }, node.storeUuid)
+    const identity = this.#identityFor(node, path)
+    if (identity === undefined) {
+      this.identityOf(node).then(
+        () => this.askPlainly(node, { method, path }, taker) || taker.onFailure(undefined),
+        (error: unknown) => taker.onFailure(error as Error),
+      )
+      return true
+    }
+    const signed = signRequest(this.#clusterSecret, { method, path, headers: noHeaders }, identity.storeUuid)
     const lines = linesOf(method, path, signed)
     const asked = { isHead: method === 'HEAD', taker, body: undefined }
     return lines !== undefined && this.#lines.ask(node.url, lines, asked)
@@ -194,7 +239,7 @@ export class StoreRequests {
   async close(): Promise<void> {
     this.#closed = true
     this.#lines.close()
-    await this.#pools.close()
+    await Promise.all([this.#pools.close(), this.#identities.close()])
   }
 }
 

@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { buffer, text } from 'node:stream/consumers'
 import { crc32 } from 'node:zlib'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { StoreRequests } from '../src/store-requests.js'
 import { httpNode, type ListeningNode } from './listening-node.js'
 import { openClient } from './open-client.js'
@@ -16,10 +16,11 @@ const bytes = Buffer.alloc(600_000, 'abc')
 const checksum = crc32(bytes).toString(16).padStart(8, '0')
 const options = { sizeBytes: bytes.length, contentType: ' image/gif ', version, checksum }
 
-/** A node that says of every request whether its signature is right, and which checksum it holds. */
+/** A node of a release without UUIDs that says of every request whether its signature is right, and which checksum it holds. */
 async function checkingNode(): Promise<{ node: ListeningNode; seen: string[] }> {
   const seen: string[] = []
   const node = await httpNode((request, response) => {
+    if (isIdentityQuery(request)) return void response.end('{"usedBytes":0}')
     seen.push(signatureOf(request))
     request.resume().on('end', () => {
       response.setHeader('ETag', etag).setHeader('X-Backpack-Version', version)
@@ -28,6 +29,10 @@ async function checkingNode(): Promise<{ node: ListeningNode; seen: string[] }> 
     })
   })
   return { node, seen }
+}
+
+function isIdentityQuery({ url, headers }: IncomingMessage): boolean {
+  return url === '/-/stats' && headers[daemonSignatureHeader] === undefined
 }
 
 function signatureOf({ method = '', url = '', headers }: IncomingMessage): string {
@@ -87,12 +92,79 @@ describe('a client with the cluster secret', () => {
   })
 })
 
+describe('a store whose UUID is not in the model', () => {
+  const uuid = '0a1b2c3d-0000-4000-8000-000000000001'
+  const old = { status: 200, body: '{"usedBytes":0}' }
+  const current = { status: 200, body: JSON.stringify({ usedBytes: 0, uuid }) }
+
+  /** `validAt` says of each DELETE where its signature is valid. Without a status, the statistics never come. */
+  async function storeWith(stats: { status: number | undefined; body: string }) {
+    const store = { stats, queries: 0, validAt: [] as string[] }
+    const node = await httpNode((request, response) => {
+      if (isIdentityQuery(request)) {
+        store.queries++
+        if (store.stats.status !== undefined) response.writeHead(store.stats.status).end(store.stats.body)
+        return
+      }
+      const signed = { method: 'DELETE', target: '/a', sizeBytes: 0, version, contentType: undefined }
+      const header = request.headers[daemonSignatureHeader] as string
+      const isValid = (storeUuid: string) =>
+        checkDaemonSignature(clusterSecret, { ...signed, storeUuid }, { header }).valid
+      store.validAt.push(isValid('another') ? 'every store' : isValid(uuid) ? 'this store' : 'no store')
+      response.writeHead(404).end()
+    })
+    const client = openClient({ clusterSecret })
+    return { store, remove: (signal?: AbortSignal) => client.delete(node, '/a', version, signal) }
+  }
+
+  test.each([
+    { ...current, validAt: 'this store' },
+    { ...old, validAt: 'every store' },
+    { status: 200, body: '{}', validAt: 'no store' },
+    { status: 200, body: '<p>Starting', validAt: 'no store' },
+    { status: 200, body: '{"usedBytes":0,"uuid":"x"}', validAt: 'no store' },
+    { status: 404, body: old.body, validAt: 'no store' },
+  ])('and that reports $status $body gets signatures for $validAt', async ({ validAt, ...stats }) => {
+    const { store, remove } = await storeWith(stats)
+    await Promise.all([remove(), remove(), remove()])
+    expect(store).toMatchObject({ queries: 1, validAt: [validAt, validAt, validAt] })
+  })
+
+  test('gets nothing signed while it is starting, and the next request as soon as it is ready', async () => {
+    const { store, remove } = await storeWith({ status: 503, body: '' })
+    await expect(remove()).rejects.toMatchObject({ code: 'NODE_AWAY' })
+    store.stats = current
+    await remove()
+    expect(store.validAt).toEqual(['this store'])
+  })
+
+  test('gets bound signatures after its upgrade', async () => {
+    const { store, remove } = await storeWith(old)
+    await remove()
+    store.stats = current
+    const now = performance.now.bind(performance)
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 1_000)
+    onTestFinished(() => clock.mockRestore())
+    await remove()
+    expect(store.validAt).toEqual(['every store', 'this store'])
+  })
+
+  test('does not hold up a request that is aborted', async () => {
+    const { store, remove } = await storeWith({ status: undefined, body: '' })
+    const controller = new AbortController()
+    const removed = remove(controller.signal)
+    await expect.poll(() => store.queries).toBe(1)
+    controller.abort(new Error('Cancelled'))
+    await expect(removed).rejects.toThrow('Cancelled')
+  })
+})
+
 test('without a secret nothing is signed', async () => {
   const { node, seen } = await checkingNode()
   const client = openClient()
   await client.put(node, '/a', bytes, options)
   await client.delete(node, '/a', version)
-  await client.getJson(node, '/-/stats')
+  await client.getJson(node, '/-/ready')
   expect(seen).toEqual(['PUT unsigned', 'DELETE unsigned', 'GET unsigned'])
 })
 
@@ -120,7 +192,7 @@ describe('a node that answers with another address', () => {
     const { node: other, seen } = await checkingNode()
     const asked: string[] = []
     const node = await httpNode((request, response) => {
-      asked.push(`${request.method} ${request.url}`)
+      if (request.url !== '/-/stats') asked.push(`${request.method} ${request.url}`)
       request.resume().on('end', () => response.writeHead(status, { Location: `${other.url}/b` }).end())
     })
     const client = openClient({ clusterSecret })
@@ -129,7 +201,7 @@ describe('a node that answers with another address', () => {
       () => client.get(node, '/a'),
       () => client.put(node, '/a', bytes, options),
       () => client.delete(node, '/a', version),
-      () => client.getJson(node, '/-/stats'),
+      () => client.getJson(node, '/-/ready'),
       () => client.getStream(node, '/-/digest?before=1'),
     ]
     for (const ask of requests)
@@ -154,6 +226,6 @@ describe('a node that answers with another address', () => {
       .get(node, target)
       .catch((error: unknown) => expect(error).toMatchObject({ code: 'NODE_REFUSED' }))
     expect(seen).toEqual([])
-    expect(asked.filter((each) => each !== target)).toEqual([])
+    expect(asked.filter((each) => each !== target && each !== '/-/stats')).toEqual([])
   })
 })

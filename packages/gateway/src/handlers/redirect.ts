@@ -69,6 +69,7 @@ function askedBytes({ raw, target }: FastifyRequest): (sizeBytes: number) => boo
 }
 
 interface Holder {
+  /** With the store's UUID, even if the model does not have it yet. */
   readonly node: ServerNode
   readonly blob: NodeBlob
 }
@@ -86,7 +87,8 @@ async function findHolder(parts: GatewayParts, shard: Shard, key: string): Promi
     try {
       const result = await parts.headAt(node, path)
       if (result.outcome === 'found' && result.blob.version > (deletedVersion ?? '')) {
-        return { node, blob: result.blob }
+        const { storeUuid } = await parts.reads.identityOf(node)
+        return { node: { ...node, storeUuid }, blob: result.blob }
       }
       if (result.outcome === 'deleted') deletedVersion = newerOf(deletedVersion, result.version)
     } catch (error) {

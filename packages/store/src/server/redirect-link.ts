@@ -28,8 +28,7 @@ export function parseLink(target: string): RedirectLink | undefined {
 export type LinkState = 'good' | 'wrong' | 'expired'
 
 /**
- * The keys that a signature may be made with. Gateways that do not know this store's UUID, such as older ones, sign with the token
- * itself.
+ * The keys that a signature may be made with. Gateways of earlier releases sign with the token itself.
  */
 export function linkKeys(token: Secret, storeUuid: string | undefined): readonly Secret[] {
   const own = storeUuid === undefined ? [] : token.all.map((each) => derivedKey(each, 'link', storeUuid))
