@@ -11,7 +11,11 @@ const readableByOthers = 0o044
 
 /** Returns undefined if there is no secret. Throws CliError if the secret cannot be read or is not valid. */
 export function readClusterSecret(file: string | undefined): Promise<Secret | undefined> {
-  return readSecretOf({ file, environment: process.env[clusterSecretVariable], noun: 'cluster secret' })
+  const environment = process.env[clusterSecretVariable]
+  // An empty value means no secret, but it is also what `$(cat FILE)` gives for a file that cannot be read.
+  if (file === undefined && environment === '')
+    printNote(`Warning: ${clusterSecretVariable} is set but empty, so there is no cluster secret.`)
+  return readSecretOf({ file, environment, noun: 'cluster secret' })
 }
 
 /** Like readClusterSecret(), for a secret that can only be in a file. `noun` is its name in messages: `redirect token`. */

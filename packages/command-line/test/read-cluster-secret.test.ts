@@ -43,3 +43,11 @@ test('a secret in the environment that was no text is refused, and it is said ho
     message: expect.stringContaining('openssl rand -hex 32') as string,
   })
 })
+
+test('an empty variable is no secret, with a warning', async () => {
+  const written = notes()
+  vi.stubEnv('BACKPACK_CLUSTER_SECRET', '')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  expect(await readClusterSecret(undefined)).toBeUndefined()
+  expect(written).toEqual([expect.stringContaining('BACKPACK_CLUSTER_SECRET is set but empty')])
+})

@@ -42,7 +42,7 @@ test('what cannot be used is refused with the reason', async () => {
   await expect(readRedisAccess({ redisUser: 'me' })).rejects.toThrow('needs --redis-password-file')
   const missing = '/does/not/exist'
   await expect(readRedisAccess({ redisPasswordFile: missing })).rejects.toThrow(/Redis password .*ENOENT/)
-  await expect(readRedisAccess({ redisPasswordFile: fileOf('\n') })).rejects.toThrow('has 0 bytes')
+  await expect(readRedisAccess({ redisPasswordFile: fileOf('\n') })).rejects.toThrow('the file is empty')
   await expect(readRedisAccess({ redisCaFile: missing })).rejects.toThrow('ENOENT')
   await expect(readRedisAccess({ redisCaFile: fileOf('no PEM') })).rejects.toThrow('has no certificate')
   stub({ TLS: 'yes' })

@@ -101,7 +101,10 @@ export {
   secretBytesMax,
   secretBytesMin,
   SecretError,
+  secretFileBytesMax,
+  secretLinesOf,
   type SecretSource,
+  whyNoSecret,
 } from './read-secret.js'
 export { parseHttpDate } from './http-date.js'
 export { type DiskSpace, spaceOf } from './disk-space.js'

@@ -11,8 +11,8 @@ export const secretBytesMax = 4096
 const replacement = '\ufffd'
 const controlCharacter = /\p{Cc}/u
 const lineEnd = /(?<![ \t])[ \t]*(?:\r?\n)+/
-/** This includes the white space around the secret. */
-const secretFileBytesMax = 64 * 1024
+/** This includes comments and white space. */
+export const secretFileBytesMax = 64 * 1024
 
 /** Says what is wrong with a secret without showing the secret. */
 export class SecretError extends Error {
@@ -20,7 +20,7 @@ export class SecretError extends Error {
 }
 
 export interface SecretSource {
-  /** A file that contains only the secret, or two of them. See parseSecret(). */
+  /** A file that contains the secret, or two of them. See secretLinesOf() and parseSecret(). */
   readonly file: string | undefined
   /** The value of the environment variable. It is used only if there is no file. */
   readonly environment: string | undefined
@@ -31,8 +31,8 @@ export interface SecretSource {
 }
 
 /**
- * Returns undefined if there is neither a file nor a value. Throws SecretError if the file cannot be read or is not a regular
- * file. Also throws the errors of parseSecret().
+ * Returns undefined if there is neither a file nor a value. Throws SecretError if the file cannot be read, is not a regular
+ * file or has no secret. Also throws the errors of parseSecret().
  */
 export async function readSecret({
   file,
@@ -51,7 +51,23 @@ export async function readSecret({
     throw new SecretError(`The ${noun} cannot be read from ${file}: ${reasonOfUnread(cause)}`, { cause })
   }
   const place = `${noun} in ${file}`
-  return parseSecret(textOf(bytes, place), place, bytesMin)
+  const text = textOf(bytes, place)
+  const lines = secretLinesOf(text)
+  if (lines.length === 0) throw new SecretError(`The ${place} is missing: the file ${whyNoSecret(text)}`)
+  return parseSecret(lines.join('\n'), place, bytesMin)
+}
+
+/**
+ * The lines of a secret file, unchanged, without blank lines and those that begin with `#`. Only files have comments: a secret
+ * from anywhere else is literal.
+ */
+export function secretLinesOf(text: string): string[] {
+  return text.split(/\r?\n/).filter((line) => line.trim() !== '' && !line.trimStart().startsWith('#'))
+}
+
+/** For a file in which secretLinesOf() finds nothing. Continues a sentence that names the file. */
+export function whyNoSecret(text: string): string {
+  return text.trim() === '' ? 'is empty' : 'has only comments (lines that begin with #)'
 }
 
 function textOf(bytes: Buffer, place: string): string {

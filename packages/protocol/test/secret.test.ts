@@ -104,6 +104,31 @@ it('may be two, while it is changed: the first one signs, and both are accepted'
   await expect(read()).rejects.toThrow(SecretError)
 })
 
+it.each([16, 1])('of at least %i bytes is never a comment or a blank line of its file', async (bytesMin) => {
+  const file = join(temporaryDirectory(), 'secret')
+  const read = () => readSecret({ file, environment: undefined, noun: 'token', bytesMin })
+  for (const content of [
+    `# token for the photo site\n${text}\n`,
+    `\ufeff#\r\n \t\r\n${text}\r\n \r\n\t# the previous one: ${text}`,
+  ]) {
+    writeFileSync(file, content)
+    expect((await read())?.revealAll()).toBe(text)
+  }
+  writeFileSync(file, `# ${text}\n\n`)
+  await expect(read()).rejects.toThrow(`The token in ${file} is missing: the file has only comments`)
+  await expect(read()).rejects.not.toThrow(text)
+  writeFileSync(file, ' \n\n')
+  await expect(read()).rejects.toThrow(`The token in ${file} is missing: the file is empty`)
+})
+
+it('keeps a # inside its line, and any # in the environment', async () => {
+  const file = join(temporaryDirectory(), 'secret')
+  writeFileSync(file, `${text} # a#b\n`)
+  expect((await readSecret({ file, environment: undefined, noun: 'x' }))?.reveal()).toBe(`${text} # a#b`)
+  const environment = `# ${text}`
+  expect((await readSecret({ file: undefined, environment, noun: 'x' }))?.reveal()).toBe(environment)
+})
+
 it('is text in the environment, too, where bytes that are no UTF-8 have become something else', async () => {
   const mangled = Buffer.alloc(32, 0xff).toString('utf8')
   const read = readSecret({ file: undefined, environment: mangled, noun: 'secret' })

@@ -1,6 +1,14 @@
 // Reads a file that a command is given, or standard input for `-`. Secrets are given this way, never as arguments.
 import { CliError } from '@backpack/command-line'
-import { decodeText, TextError, Secret, secretBytesMax } from '@backpack/protocol'
+import {
+  decodeText,
+  TextError,
+  Secret,
+  secretBytesMax,
+  secretFileBytesMax,
+  secretLinesOf,
+  whyNoSecret,
+} from '@backpack/protocol'
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 
@@ -27,9 +35,16 @@ export function nameOfInput(file: string): string {
   return file === '-' ? 'Standard input' : file
 }
 
-/** Only the line end is removed, because a token may contain spaces. Throws CliError. */
+/** Skips comments and blank lines. The token keeps its spaces, because a stored one may have them. Throws CliError. */
 export async function readToken(file: string): Promise<Secret> {
-  const text = (await readInput(file, { bytesMax: secretBytesMax + 2 })).replace(/\r?\n$/, '')
-  if (text === '') throw new CliError(`${nameOfInput(file)} is empty: it must hold a token.`)
-  return new Secret(text)
+  const text = await readInput(file, { bytesMax: secretFileBytesMax })
+  const name = nameOfInput(file)
+  const lines = secretLinesOf(text)
+  const [token] = lines
+  if (token === undefined) throw new CliError(`${name} ${whyNoSecret(text)}: it must hold a token.`)
+  if (lines.length > 1)
+    throw new CliError(`${name} has ${lines.length} lines that are not comments: it must hold one token.`)
+  if (Buffer.byteLength(token) > secretBytesMax)
+    throw new CliError(`${name} has a token of more than ${secretBytesMax} bytes.`)
+  return new Secret(token)
 }

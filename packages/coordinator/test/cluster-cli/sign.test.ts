@@ -124,7 +124,7 @@ describe('sign', () => {
     // As Notepad and PowerShell save it.
     const saved = (['utf8', 'utf16le'] as const).map((encoding) => Buffer.from(`\ufeff${lines[2]}`, encoding))
     const results = [await backpackCluster([...args, '--token-file', cluster.write('token', lines[1] ?? '')])]
-    for (const input of [...lines, ...saved])
+    for (const input of [...lines, ...saved, `# for the photo site\n\n${lines[1]}\n`])
       results.push(await backpackCluster([...args, '--token-file', '-'], { input }))
     for (const { code, stdout, stderr } of results) {
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
@@ -137,6 +137,13 @@ describe('sign', () => {
     })
     const empty = await backpackCluster([...args, '--token-file', '-'], { input: '\n' })
     expect(empty).toMatchObject({ code: 1, stderr: 'Standard input is empty: it must hold a token.\n' })
+    for (const [input, says] of [
+      ['# for the photo site\n', /^Standard input has only comments/],
+      [`${writerToken}\n${readerToken}\n`, /^Standard input has 2 lines/],
+    ] as const) {
+      const { code, stderr } = await backpackCluster([...args, '--token-file', '-'], { input })
+      expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(says) as string })
+    }
   })
 
   test('of an upload without a shard goes where there is room, with a token that all shards share', async () => {
