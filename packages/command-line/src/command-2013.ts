@@ -1,4 +1,5 @@
 // Runs the commands of 2013. They take positional arguments only, and no options except --help and --version.
+import { checkEnvironment } from './check-environment.js'
 import { exitCodes } from './cli-error.js'
 import type { Step } from './command.js'
 import { printSteps } from './first-steps.js'
@@ -27,6 +28,7 @@ export async function runCommandOf2013(
   { arguments: wanted, about, firstSteps, load }: CommandOf2013,
   { args, version }: Invocation,
 ): Promise<void> {
+  if (!checkEnvironment()) return
   if (args[0] === '--version') {
     printLine(version)
     return

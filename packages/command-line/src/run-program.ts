@@ -1,3 +1,4 @@
+import { checkEnvironment } from './check-environment.js'
 import { exitCodes } from './cli-error.js'
 import { type Invocation, type ProgramOfArguments, type ProgramOfCommands, usageOf } from './command.js'
 import { asTyped, printCommands, printSteps } from './first-steps.js'
@@ -17,6 +18,8 @@ export async function runProgram(
     process.exitCode = exitCodes.failed
     return
   }
+  // Before the arguments are parsed, because a systemd unit builds them from these variables.
+  if (!checkEnvironment()) return
   // Everything below needs yargs, so yargs is loaded only here.
   const { runArguments, runCommands } = await import('./run-command-line.js')
   if ('commands' in program) await runCommands(program, { args, version })

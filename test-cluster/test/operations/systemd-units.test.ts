@@ -79,6 +79,28 @@ describe.each(units)('%s', (unit) => {
 
   test('starts a command that its program takes', () => expectAccepted(unit, defaultsOf(unit)))
 
+  test('keeps running when the kernel kills a worker process, if it has any', () => {
+    expect(read(unit).includes('\nOOMPolicy=continue\n')).toBe(unit !== 'backpack-replicator.service')
+  })
+
+  test('refuses a comment after a value, and names the variable', async () => {
+    const defaults = defaultsOf(unit)
+    const names = Object.keys(defaults).filter((name) => name.startsWith('BACKPACK_'))
+    // systemd drops the white space after a closing quote.
+    for (const [name, comment] of names.flatMap((name) => [
+      [name, ' # live'] as const,
+      [name, '# live'] as const,
+    ])) {
+      const env = { ...defaults, [name]: `${defaults[name]}${comment}` }
+      const [command, args] = commandOf(unit, env)
+      const { code, stderr } = await runHosted(command, [...args, '--log-level', 'wrong'], { env })
+      expect({ code, stderr }).toEqual({
+        code: 2,
+        stderr: expect.stringContaining(`${name}: contains a comment`) as string,
+      })
+    }
+  })
+
   test('takes every line of its example for /etc/default', async () => {
     const example = unit.replace(/@?\.service$/, '.default')
     expect(existsSync(join(folder, example))).toBe(true)
