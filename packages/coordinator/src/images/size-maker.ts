@@ -7,6 +7,7 @@ import { orderNodes } from '../nodes/node-order.js'
 import type { CoordinatorParts } from '../parts.js'
 import type { Original } from './original.js'
 import { keyOf, type Size } from './size.js'
+import { fromStoredVariant, toStoredVariant } from './stored-variant.js'
 import type { Picture } from './work/jobs.js'
 import type { Turn, WorkerPool } from './work/worker-pool.js'
 
@@ -47,12 +48,13 @@ export class SizeMaker {
     this.#kept = new KeptSizes(parts.reads)
   }
 
-  /** Undefined if no node that answers has it. */
+  /** Undefined if no node that answers has it in a form that may be served. */
   async find({ shard, photo: { name, version } }: Original, size: Size): Promise<SizedPicture | undefined> {
     const { health, isUp } = this.#parts
     const address = { name, version, key: keyOf(size) }
     for (const node of orderNodes(shard.nodes, name, isUp).filter(isUp)) {
-      const picture = await askNode(health, node, () => this.#kept.get(node, address)).catch(unlessOfNode)
+      const stored = await askNode(health, node, () => this.#kept.get(node, address)).catch(unlessOfNode)
+      const picture = stored && fromStoredVariant(stored)
       if (picture === undefined) continue
       this.counts.found++
       return { contentType: picture.contentType, data: picture.data, isNew: false }
@@ -102,7 +104,7 @@ export class SizeMaker {
     try {
       const picture = await this.#make(original, size, turn)
       if (picture === undefined) return undefined
-      const isKept = await this.#keep(original, size, picture)
+      const isKept = await this.#keep(original, size, toStoredVariant(picture))
       this.counts.made++
       if (!isKept) this.#noteFailure(idOf(original, size), undefined)
       return { ...picture, isNew: true }

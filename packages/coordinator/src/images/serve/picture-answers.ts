@@ -8,6 +8,7 @@ import { isRangeWanted, isUnchanged, parseRange } from '../../s3/operations/cond
 import type { AnswerHeaders, S3Answer, S3Request } from '../../s3/wire/messages.js'
 import type { Original } from '../original.js'
 import type { SizedPicture } from '../size-maker.js'
+import { mayHaveExif } from '../stored-variant.js'
 
 /** So long caches keep a picture whose AVIF is being made. */
 const interimSeconds = 60
@@ -22,9 +23,10 @@ export interface Answering {
 
 export function sizeAnswer(
   answering: Answering,
-  { contentType, data, isNew }: SizedPicture,
+  picture: SizedPicture,
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
 ): S3Answer {
+  const { contentType, data, isNew } = picture
   const { photo } = answering.original
   const etag = `"${photo.version}-${formatChecksum(crc32(data))}"`
   const headers = commonHeaders(answering, etag)
@@ -33,8 +35,11 @@ export function sizeAnswer(
     const nowMs = Date.now()
     headers['cache-control'] = keptUntil(headers['cache-control'] ?? '', nowMs + interimSeconds * 1000, nowMs)
   }
-  if (isUnchanged({ etag, modifiedAtMs: photo.modifiedAtMs }, answering.request.headers))
-    return { status: 304, headers }
+  let conditions = answering.request.headers
+  // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail.
+  if (conditions.has('if-modified-since') && mayHaveExif(picture))
+    conditions = new Map([...conditions].filter(([name]) => name !== 'if-modified-since'))
+  if (isUnchanged({ etag, modifiedAtMs: photo.modifiedAtMs }, conditions)) return { status: 304, headers }
   headers['content-type'] = contentType
   headers['x-backpack-size'] = isNew ? 'made' : 'kept'
   return { status: 200, headers, body: data }

@@ -39,8 +39,11 @@ export async function render({ original, size, limits }: Job): Promise<Picture |
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')
     return { width: header.width, height: header.height, type: typeOf(metadata), thumbhash }
   }
-  keepCopyright(image, metadata)
-  return { contentType: `image/${plan.format}`, data: await encode(image, plan, size.quality).toBuffer() }
+  if (plan.format === 'jpeg') image.flatten({ background: 'white' })
+  // Without a notice, sharp writes no metadata at all. It writes none into a GIF in any case.
+  const notice = plan.format === 'gif' ? undefined : copyrightIn(metadata)
+  const output = notice === undefined ? image : withCopyright(await pixelsOnly(image, plan, metadata), notice)
+  return { contentType: `image/${plan.format}`, data: await encode(output, plan, size.quality).toBuffer() }
 }
 
 function headerOf({ format, compression, autoOrient, pages = 1, hasAlpha }: Metadata): Header {
@@ -55,15 +58,25 @@ function typeOf({ format, compression }: Metadata): string {
   return format === 'svg' ? 'image/svg+xml' : `image/${format}`
 }
 
-/** sharp drops all metadata. The notice is written anew, so that nothing else can come with it. */
-function keepCopyright(image: Sharp, metadata: Metadata): void {
-  const notice = copyrightIn(metadata)
-  if (notice === undefined) return
+/**
+ * Returns an image that has only the pixels and the timing of `image`. withExif() edits the EXIF block of its input and leaves the
+ * thumbnail in it, so the encoder must never see the original.
+ */
+async function pixelsOnly(image: Sharp, plan: PicturePlan, { delay, loop }: Metadata): Promise<Sharp> {
+  const { data, info } = await image.raw().toBuffer({ resolveWithObject: true })
+  const { width, height, channels } = info
+  const { animated } = plan
+  const raw = { width, height, channels, ...(animated && { pageHeight: plan.height }) }
+  const pixels = sharp(data, { raw, animated, limitInputPixels: false })
+  return animated ? pixels.webp({ delay, loop }) : pixels
+}
+
+function withCopyright(image: Sharp, notice: string): Sharp {
   image.withExif({ IFD0: { Copyright: notice } })
   // EXIF is written in ASCII.
-  if (/^[ -~]*$/.test(notice)) return
+  if (/^[ -~]*$/.test(notice)) return image
   const text = notice.replace(/[&<>]/g, (mark) => `&#${mark.charCodeAt(0)};`)
-  image.withXmp(
+  return image.withXmp(
     '<x:xmpmeta xmlns:x="adobe:ns:meta/"><rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#">' +
       '<rdf:Description rdf:about="" xmlns:dc="http://purl.org/dc/elements/1.1/">' +
       `<dc:rights><rdf:Alt><rdf:li xml:lang="x-default">${text}</rdf:li></rdf:Alt></dc:rights>` +
@@ -74,7 +87,7 @@ function keepCopyright(image: Sharp, metadata: Metadata): void {
 function encode(image: Sharp, { format }: PicturePlan, quality: number | undefined): Sharp {
   switch (format) {
     case 'jpeg':
-      return image.flatten({ background: 'white' }).jpeg({ quality: quality ?? 80 })
+      return image.jpeg({ quality: quality ?? 80 })
     case 'webp':
       return image.webp({ quality: quality ?? 78, effort: 2 })
     case 'avif':

@@ -3,6 +3,7 @@
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { readFileSync } from 'node:fs'
+import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { defaultSizes, resizeSideMax } from '../../../src/cluster-cli/nginx/default-sizes.js'
 import { imageSize } from './image-size.js'
@@ -78,6 +79,21 @@ test('a side that is not on the list becomes the next larger one that is, or the
   }
   expect(await sideOf('w=60&h=2000', 'width')).toEqual(['w=60&h=2000', 200, 64])
   expect(await sideOf('w=2000&h=60', 'height')).toEqual(['w=2000&h=60', 200, 64])
+})
+
+test('a resized photo has no metadata, and one that already fits is the unchanged original', async () => {
+  const { node, resizer } = await startEdge([100, 2000])
+  for (const format of ['jpeg', 'png'] as const) {
+    const original = await sharp(jpeg)
+      .withExif({ IFD0: { Copyright: 'Private' } })
+      .withXmp('<x:xmpmeta xmlns:x="adobe:ns:meta/">Private</x:xmpmeta>')
+      .toFormat(format)
+      .toBuffer()
+    await putOn(node, '/a', original)
+    const { exif, xmp, width } = await sharp((await ask(resizer.port, '/1:a?w=100')).body).metadata()
+    expect({ exif, xmp, width }).toEqual({ width: 100 })
+    expect((await ask(resizer.port, '/1:a?w=2000')).body.equals(original)).toBe(true)
+  }
 })
 
 test('a photo is never made larger', async () => {
