@@ -1,4 +1,4 @@
-import { allowUser, importBuckets } from '@backpack/cluster-model'
+import { addBucket, allowUser, importBuckets } from '@backpack/cluster-model'
 import { signLink } from '@backpack/gateway'
 import { Secret, signedText, signText } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
@@ -30,8 +30,11 @@ test('access lists and signed links hold for sizes as for originals', async () =
     const link = { method: 'GET', path, user, token, expiresAtSeconds }
     const answer = await get(`${signLink(link)}&w=10`)
     expect([await shown(answer), answer.headers['cache-control']]).toEqual(['jpeg 10x5', 'private, no-store'])
-    const query = new URLSearchParams({ w: '10', user, expires: String(expiresAtSeconds) })
-    const forOneSize = `${path}?${query.toString()}&signature=${signText(new Secret(token), signedText({ method: 'GET', path, query }))}`
+    const signedLink = (parameters: Record<string, string>) => {
+      const query = new URLSearchParams({ ...parameters, user, expires: String(expiresAtSeconds) })
+      return `${path}?${query.toString()}&signature=${signText(new Secret(token), signedText({ method: 'GET', path, query }))}`
+    }
+    const forOneSize = signedLink({ w: '10' })
     expect(await shown(get(forOneSize))).toBe('jpeg 10x5')
     const refused = [
       ...[
@@ -40,6 +43,8 @@ test('access lists and signed links hold for sizes as for originals', async () =
         `${signLink({ ...link, token: 'wrong' })}&w=10`,
         `${signLink({ ...link, expiresAtSeconds: 1 })}&w=10`,
       ],
+      // At the gateway this link opens only the end of the photo.
+      signedLink({ offset: '100' }),
       ...['', 'w=400&', 'w=&w=10&', 'w=10&dpr=5&'].map((other) => forOneSize.replace('w=10&', other)),
     ]
     for (const target of refused) expect(await shown(get(target)), target).toBe('403 ACCESS_DENIED')
@@ -51,6 +56,40 @@ test('access lists and signed links hold for sizes as for originals', async () =
     const { target, headers } = await prepare('GET', '/photos/a', { user, token: given, expiresIn: 600 })
     expect(await shown(get(`${target}&w=10`, headers))).toBe(result)
   }
+})
+
+test('an S3 signature opens only the object that it opens at the S3 port', async () => {
+  const { coordinator, photos, tree, get } = await smallImages()
+  await photos.put('a', await jpegOf(400, 200))
+  const user = 'reader'
+  await addBucket(tree, { name: 'other' })
+  await allowUser(tree, { name: 'photos', user, token: new Secret(tokenOf(user)), flags: 0 })
+  await until(() => {
+    const { buckets } = coordinator.snapshot
+    return buckets.has('other') && buckets.get('photos')?.access !== 'open'
+  }, 'the list is known')
+  const results = async (query: string, signedHeaders = {}) => {
+    const signing = { user, headers: signedHeaders }
+    const link = await prepare('GET', `/photos/a?${query}`, { ...signing, expiresIn: 600 })
+    const request = await prepare('GET', `/photos/a?${query}`, signing)
+    const answers = [link, request].flatMap(({ target, headers }) =>
+      ['', '&w=10'].map(async (size) => (await get(target + size, headers)).status),
+    )
+    return Promise.all(answers)
+  }
+  const ofGetObject = [
+    'x-id=GetObject&x-amz-checksum-mode=ENABLED',
+    'response-content-disposition=attachment&response-content-type=image/jpeg',
+    'versionId=null&partNumber=1',
+    'v=1',
+  ]
+  for (const query of ofGetObject) expect.soft(await results(query), query).toEqual([200, 200, 200, 200])
+  expect.soft(await results('h=10')).toEqual([200, 403, 200, 403])
+  const ofOthers = ['uploadId=1', 'acl', 'tagging', 'attributes', 'future', 'versionId=7', 'partNumber=2']
+  for (const query of ofOthers) expect.soft(await results(query), query).toEqual([403, 403, 403, 403])
+  expect.soft(await results('', { range: 'bytes=0-9' })).toEqual([206, 403, 206, 403])
+  // At the S3 port this is the key `photos/a` in the bucket `other`.
+  expect.soft(await results('', { host: 'other.localhost:9000' })).toEqual([403, 403, 403, 403])
 })
 
 test('what is no picture is refused, or served as it is', async () => {

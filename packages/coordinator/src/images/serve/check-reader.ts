@@ -13,7 +13,7 @@ import { Signature } from '../../s3/access/signature.js'
 import type { S3Request } from '../../s3/wire/messages.js'
 import type { Target } from '../../s3/wire/target.js'
 import type { OriginalAddress } from '../original.js'
-import { sizeParameters } from '../size.js'
+import { isGetObject, isVariantParameter } from './signed-operation.js'
 
 export interface ImageRequest extends S3Request {
   readonly raw: IncomingMessage
@@ -27,20 +27,20 @@ export interface Reading extends OriginalAddress {
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, the errors of names, and those of a malformed signature of S3. */
 export function checkReader(parts: CoordinatorParts, request: ImageRequest, target: Target): Reading {
   const { access, name, shardId } = addressOf(parts, target)
-  const bare = target.parameters.filter(
-    ([each]) => !sizeParameters.has(each) && each !== 'size' && each !== 's',
-  )
-  const signable = [target.parameters.filter(([each]) => each !== 's'), bare]
+  const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
+  const asSent = target.parameters.filter(([each]) => each !== 's')
+  const signable = [asSent, bare]
   const isOfS3 =
     target.query.has('X-Amz-Signature') || request.headers.get('authorization')?.startsWith('AWS4') === true
   const claim = isOfS3 && shardId === undefined ? readClaim(request.headers, target, Date.now()) : undefined
-  if (
-    claim &&
-    signable.some((parameters) =>
-      may(access, new Signature(claim, request, { ...target, parameters }), 'read'),
+  if (claim && isGetObject(parts.watch.snapshot, request.headers, target)) {
+    // A variant shows the whole photo, so none can be added to a signature for a range.
+    const candidates = claim.signedHeaders.includes('range') ? [asSent] : signable
+    const signatures = candidates.map(
+      (parameters) => new Signature(claim, request, { ...target, parameters }),
     )
-  )
-    return { name, isPersonal: true }
+    if (signatures.some((signature) => may(access, signature, 'read'))) return { name, isPersonal: true }
+  }
   const askerOf = (query: Target['parameters']) => {
     const credentials = readCredentials(request.raw, {
       path: target.path,
@@ -50,6 +50,9 @@ export function checkReader(parts: CoordinatorParts, request: ImageRequest, targ
   }
   const asker = askerOf(bare)
   if (!signable.some((query) => mayAccess(access, askerOf(query)))) checkAccess(access, asker)
+  // At a gateway, `offset` limits a link to a part of the photo.
+  if (target.query.has('offset') && !mayAccess(access, askerOf([])))
+    throw new ClusterError('ACCESS_DENIED', 'A link with an offset is valid only at a gateway')
   return { name, shardId, isPersonal: isPersonal(asker.credentials) }
 }
 
