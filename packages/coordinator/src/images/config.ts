@@ -32,8 +32,7 @@ const schema = z.strictObject({
 
 /** Throws INVALID_OPTIONS. */
 export async function readImageConfig({ configFile, ...given }: ImageOptions): Promise<ImageConfig> {
-  const filed =
-    configFile === undefined ? {} : checked(parseConfigText(await readConfigText(configFile)) ?? {})
+  const filed = configFile === undefined ? {} : checked(await readSettings(configFile))
   if (filed.tokenFile !== undefined) filed.tokenFile = resolve(dirname(configFile ?? ''), filed.tokenFile)
   const said = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
   const options = { ...filed, ...checked(said) }
@@ -58,6 +57,15 @@ export async function readImageConfig({ configFile, ...given }: ImageOptions): P
   const limits = { ...imageLimits, workers: availableParallelism(), ...options.limits }
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
   return { sizes, widths, token, unresizable, presets, describe, limits }
+}
+
+/** The defaults allow every size, so a file that was emptied by accident must not select them. */
+async function readSettings(file: string): Promise<unknown> {
+  const settings = parseConfigText(await readConfigText(file))
+  if (settings !== null && settings !== undefined) return settings
+  throw refusal([
+    `${file} is empty or has only comments: list the allowed widths, or write {} to allow any size`,
+  ])
 }
 
 function checked(value: unknown): z.output<typeof schema> {

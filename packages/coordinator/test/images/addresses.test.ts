@@ -113,6 +113,17 @@ test('all mistakes of a configuration are named', async () => {
   await expect(reading).rejects.toThrow(/sizes\.thumb: .*presets: .*tokenFile: /)
 })
 
+test.each(['', ' \n', '# widths: [400]\n', '---\n', 'null', '\ufeff'])(
+  'a configuration file without settings is refused: %j',
+  async (text) => {
+    const configFile = join(temporaryDirectory(), 'images.yaml')
+    writeFileSync(configFile, text)
+    await expect(readImageConfig({ configFile })).rejects.toThrow(/images\.yaml is empty/)
+    writeFileSync(configFile, '{}')
+    expect((await readImageConfig({ configFile })).widths).toBeUndefined()
+  },
+)
+
 test('any query is refused, or gives a key that stores take', () => {
   const value = fc.oneof(
     fc.string(),
