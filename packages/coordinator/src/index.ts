@@ -41,6 +41,7 @@ export type {
   ListedPhoto,
   OpenPhoto,
   PageOptions,
+  PartPageOptions,
   PartUploads,
   Photo,
   PhotoOptions,

@@ -8,6 +8,7 @@ import {
 import { HttpNodeClient, StoreRequests } from '@backpack/store-client'
 import { BodyReader } from '@backpack/http-server'
 import { AlarmWatch } from './alarms/alarm-watch.js'
+import { PartListCache } from './nodes/part-list-cache.js'
 import { PartsUpkeep } from './bucket/parts-upkeep.js'
 import type { CoordinatorParts } from './parts.js'
 import { InFlight } from './receive/in-flight.js'
@@ -84,6 +85,7 @@ export function makeParts(
     health,
     images: {},
     places: new KnownPlaces(limits),
+    partLists: new PartListCache(),
     releaseParts: (owner) => upkeep.release(owner),
     lateNodes: new LateNodes(limits.lateNodeTriedEveryMs),
     isUp: ({ id }) => health.isUp(id),

@@ -4,6 +4,7 @@ import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from './image-options.js'
 import type { AlarmWatch } from './alarms/alarm-watch.js'
+import type { PartListCache } from './nodes/part-list-cache.js'
 import type { InFlight } from './receive/in-flight.js'
 import type { CoordinatorLimits, FreeSpaceLimits } from './limits.js'
 
@@ -52,6 +53,7 @@ export interface CoordinatorParts {
   readonly reads: StoreRequests
   readonly health: NodeHealth
   readonly places: KnownPlaces
+  readonly partLists: PartListCache
   /** Has the parts of an upload removed some time later, except those that its photo has then. */
   readonly releaseParts: (owner: PartsOwner) => void
   readonly lateNodes: LateNodes

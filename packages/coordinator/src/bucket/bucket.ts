@@ -115,6 +115,13 @@ export interface UploadedPart extends Pick<ListedPhoto, 'sizeBytes' | 'etag' | '
   readonly number: number
 }
 
+export interface PartPageOptions {
+  /** Only parts with higher numbers. Default: 0. */
+  readonly after?: number | undefined
+  /** At most so many. Default: all. */
+  readonly limit?: number | undefined
+}
+
 export interface UploadPage {
   /** By name, then by age. */
   readonly uploads: readonly (UploadAddress & { readonly startedAtMs: number })[]
@@ -142,7 +149,7 @@ export interface PartUploads<Body = PhotoBody> {
     options?: BodyOptions,
   ): Promise<UploadedPart>
   /** The last one that came of each number, in the order of the numbers. */
-  parts(upload: UploadAddress): Promise<UploadedPart[]>
+  parts(upload: UploadAddress, options?: PartPageOptions): Promise<UploadedPart[]>
   /** Makes a photo of these parts. It may be repeated. Throws PART_INVALID if one is unknown, or if their numbers do not rise. */
   complete(
     upload: UploadAddress,

@@ -80,15 +80,16 @@ export async function listNames(scope: BucketScope, query: NameQuery, count: num
   }
 }
 
-/** Like listNames(), to the end. */
+/** Like listNames(), to the end. A caller that expects to stop early says after how many lines. */
 export async function* walkNames(
   scope: BucketScope,
   query: NameQuery,
+  firstCount = pageLinesMax,
 ): AsyncGenerator<NameLine, void, undefined> {
-  for (let { after } = query; ; ) {
-    const lines = await listNames(scope, { ...query, after }, pageLinesMax)
+  for (let { after } = query, count = firstCount; ; count = Math.min(2 * count, pageLinesMax)) {
+    const lines = await listNames(scope, { ...query, after }, count)
     yield* lines
-    if (lines.length < pageLinesMax) return
+    if (lines.length < count) return
     after = lines.at(-1)?.name
   }
 }

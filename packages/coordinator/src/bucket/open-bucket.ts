@@ -39,7 +39,7 @@ export function openBucket(
     uploads: {
       begin: (name, options = {}) => run(() => beginUpload(scope, name, options)),
       putPart: (part, body, options) => run(() => putPart(scope, part, { ...options, body })),
-      parts: (upload) => run(() => listParts(scope, upload)),
+      parts: (upload, options) => run(() => listParts(scope, upload, options)),
       complete: (upload, wanted, options) => run(() => completeUpload(scope, upload, { ...options, wanted })),
       abort: (upload) => run(() => closeUpload(scope, upload)),
       list: (options = {}) => run(() => listUploads(scope, options)),

@@ -6,6 +6,7 @@ import * as z from 'zod'
 import { bucketOf, type BucketScope } from './bucket-scope.js'
 import type { OpenPhoto } from './bucket.js'
 import { findName, liveIn } from './find-name.js'
+import type { PlacedPart } from '../nodes/part-list-cache.js'
 import { folderOfUpload, type PartsPointer } from './photo-of.js'
 import { readNeedle } from './read-needle.js'
 
@@ -45,28 +46,56 @@ export async function readParts(
   { start, end }: NonNullable<OpenPhoto['range']>,
 ): Promise<Readable> {
   const folder = folderOfUpload(scope.bucketName, pointer.uploadId)
-  const openers: (() => Promise<Readable>)[] = []
-  let offset = 0
-  for (const { id, shardId, sizeBytes } of (await readPartList(scope, pointer)).parts) {
-    const piece = { start: Math.max(0, start - offset), end: Math.min(sizeBytes - 1, end - offset) }
-    offset += sizeBytes
-    if (piece.start > piece.end) continue
-    const range = piece.end - piece.start + 1 === sizeBytes ? undefined : piece
-    openers.push(async () => {
+  const parts = await placedParts(scope, pointer)
+  async function* bodies() {
+    for (let at = indexOfByte(parts, start); at < parts.length; at++) {
+      const { id, shardId, offset, sizeBytes } = parts[at] as PlacedPart
+      if (offset > end) return
+      if (sizeBytes === 0) continue
+      const piece = { start: Math.max(0, start - offset), end: Math.min(sizeBytes - 1, end - offset) }
+      const range = piece.end - piece.start + 1 === sizeBytes ? undefined : piece
       const shard = bucketOf(scope).shards.find((each) => each.id === shardId)
       const read = shard && (await readNeedle(scope.parts, { shard, name: folder + id, range }))
       if (read === undefined) throw partMissing()
-      return read.body
-    })
+      yield read.body
+    }
+    return undefined
   }
-  const first = await openers.shift()?.()
+  const rest = bodies()
+  const { value: first } = await rest.next()
   // Until somebody reads, nobody else listens. He gets the error then.
   first?.on('error', () => undefined)
   async function* chunks() {
     if (first !== undefined) yield* first as AsyncIterable<Buffer>
-    for (const open of openers) yield* (await open()) as AsyncIterable<Buffer>
+    for await (const body of rest) yield* body as AsyncIterable<Buffer>
   }
   return Readable.from(chunks(), { objectMode: false }).once('close', () => first?.destroy())
+}
+
+async function placedParts(scope: BucketScope, pointer: PartsPointer): Promise<readonly PlacedPart[]> {
+  const name = folderOfUpload(scope.bucketName, pointer.uploadId) + listPrefix + pointer.listId
+  const cached = scope.parts.partLists.get(name)
+  if (cached !== undefined) return cached
+  const placed: PlacedPart[] = []
+  let offset = 0
+  for (const { id, shardId, sizeBytes } of (await readPartList(scope, pointer)).parts) {
+    placed.push({ id, shardId, offset, sizeBytes })
+    offset += sizeBytes
+  }
+  scope.parts.partLists.set(name, placed)
+  return placed
+}
+
+/** The index of the part that has this byte of the photo, by binary search. */
+function indexOfByte(parts: readonly PlacedPart[], byte: number): number {
+  let [low, high] = [0, parts.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    const { offset, sizeBytes } = parts[middle] as PlacedPart
+    if (offset + sizeBytes <= byte) low = middle + 1
+    else high = middle
+  }
+  return low
 }
 
 function partMissing(): ClusterError {

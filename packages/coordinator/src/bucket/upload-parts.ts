@@ -3,7 +3,14 @@ import { ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
 import { formatChecksum } from '../receive/receive-upload.js'
 import { type BucketScope, storedNameOf } from './bucket-scope.js'
-import type { CompleteOptions, ListedPhoto, PhotoOptions, UploadAddress, UploadedPart } from './bucket.js'
+import type {
+  CompleteOptions,
+  ListedPhoto,
+  PartPageOptions,
+  PhotoOptions,
+  UploadAddress,
+  UploadedPart,
+} from './bucket.js'
 import { withQuotes } from './conditions.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
@@ -20,6 +27,8 @@ const nothing = Buffer.alloc(0)
 type WantedPart = Pick<UploadedPart, 'number' | 'etag'>
 /** Its name is that in the folder of the upload. */
 type StoredPart = ListedPhoto & WantedPart
+type PartQuery = Pick<NameQuery, 'needs'> &
+  Pick<PartPageOptions, 'after'> & { readonly firstCount?: number | undefined }
 
 /** See PartUploads.putPart(). Each one gets a name of its own, so that a late one cannot change a photo. */
 export async function putPart(
@@ -30,18 +39,28 @@ export async function putPart(
   if (!Number.isInteger(number) || number < 1 || number > partsMax)
     throw new ClusterError('PART_INVALID', `The number of a part is from 1 to ${partsMax}`)
   await requireOpen(scope, upload)
-  const id = `${String(number).padStart(5, '0')}.${randomBytes(8).toString('hex')}`
+  const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
   const name = folderOfUpload(scope.bucketName, upload.uploadId) + id
   const receipt = await writeNeedle(scope, { name, body, sizeBytes, client })
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
 }
 
 /** See PartUploads.parts(). */
-export async function listParts(scope: BucketScope, upload: UploadAddress): Promise<UploadedPart[]> {
+export async function listParts(
+  scope: BucketScope,
+  upload: UploadAddress,
+  { after = 0, limit = partsMax }: PartPageOptions = {},
+): Promise<UploadedPart[]> {
+  if (!Number.isInteger(after) || after < 0 || !Number.isInteger(limit) || limit < 1)
+    throw new ClusterError('INVALID_OPTIONS', 'after must be a whole number from 0, and limit one from 1')
   await requireOpen(scope, upload)
   const latest = new Map<number, StoredPart>()
-  for await (const part of storedParts(scope, upload))
+  // A number may have several parts. Only the next number shows that all of them were seen.
+  const firstCount = limit < partsMax ? limit + 1 : undefined
+  for await (const part of storedParts(scope, upload, { after, firstCount })) {
+    if (latest.size === limit && !latest.has(part.number)) break
     if (part.version > (latest.get(part.number)?.version ?? '')) latest.set(part.number, part)
+  }
   return [...latest.values()].map(uploadedPartOf)
 }
 
@@ -129,7 +148,7 @@ async function findParts(
   const etags = new Map(wanted.map(({ number, etag }) => [number, withQuotes(etag)]))
   const found = new Map<number, StoredPart>()
   for (const needs of ['nobody', 'every shard'] as const) {
-    for await (const part of storedParts(scope, upload, needs))
+    for await (const part of storedParts(scope, upload, { needs }))
       if (etags.get(part.number) === part.etag) found.set(part.number, part)
     if (found.size === wanted.length) return wanted.flatMap(({ number }) => found.get(number) ?? [])
   }
@@ -160,14 +179,20 @@ async function sumUp(
 async function* storedParts(
   scope: BucketScope,
   { uploadId }: UploadAddress,
-  needs?: NameQuery['needs'],
+  { needs, after = 0, firstCount }: PartQuery,
 ): AsyncGenerator<StoredPart, void, undefined> {
   const prefix = folderOfUpload(scope.bucketName, uploadId)
-  for await (const { name, shard, blob } of walkNames(scope, { prefix, needs })) {
+  // A slash sorts directly after the dot that follows the number in an id.
+  const query = { prefix, needs, after: `${prefix}${digitsOf(Math.min(after, partsMax))}/` }
+  for await (const { name, shard, blob } of walkNames(scope, query, firstCount)) {
     const id = name.slice(prefix.length)
     if (blob !== undefined && !id.startsWith(listPrefix))
       yield { ...listedPhotoOf(id, shard.id, blob), number: Number.parseInt(id, 10) }
   }
+}
+
+function digitsOf(number: number): string {
+  return String(number).padStart(5, '0')
 }
 
 function uploadedPartOf({ number, sizeBytes, etag, checksum, modifiedAtMs }: StoredPart): UploadedPart {

@@ -75,7 +75,8 @@ export async function listUploads(
   const uploads: UploadPage['uploads'][number][] = []
   const prefixes: string[] = []
   let last: UploadPage['next']
-  for await (const line of walkNames(scope, { prefix: namespace + prefix, after: namespace + behind })) {
+  const query = { prefix: namespace + prefix, after: namespace + behind }
+  for await (const line of walkNames(scope, query, limit + 1)) {
     const [name, uploadId] = [line.name.slice(namespace.length, -idLength - 1), line.name.slice(-idLength)]
     const at = delimiter === '' ? -1 : name.indexOf(delimiter, prefix.length)
     const folder = at < 0 ? undefined : name.slice(0, at + delimiter.length)

@@ -1,8 +1,12 @@
+import { HttpNodeClient } from '@backpack/store-client'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { PartListCache } from '../../src/nodes/part-list-cache.js'
+import { textOf, uploadOf } from '../bucket/bucket-cluster.js'
 import { crc32Of } from './signing.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 import { beginUpload, ownS3, partXml } from './begin-upload.js'
+import { smallS3 } from './small-s3.js'
 
 const sharedS3 = sharedFixture(ownS3)
 
@@ -72,4 +76,47 @@ test('the size is that of the parts that are named, not of later ones with their
   const first = await part(1, 'one')
   await part(1, 'a longer one')
   expect((await complete(first, { 'x-amz-mp-object-size': '3' })).outcome).toBe('200')
+})
+
+test('a page of ListParts reads about as many names as it has, and shows the last upload of each number', async () => {
+  const { ask, coordinator } = await smallS3({ lists: true })
+  const photos = coordinator.bucket('photos')
+  const { upload } = await uploadOf(photos, 'a', Array<string>(80).fill('x'))
+  const page = async (query: string) => {
+    const { all } = await ask(`GET /photos/a?uploadId=${upload.uploadId}&${query}`)
+    return ['PartNumber', 'Size', 'IsTruncated'].flatMap(all).join(' ')
+  }
+  const requests = vi.spyOn(HttpNodeClient.prototype, 'getStream')
+  onTestFinished(() => requests.mockRestore())
+  expect(await page('max-parts=2&part-number-marker=9')).toBe('10 11 1 1 true')
+  const limits = requests.mock.calls.map(([, path]) => Number(/limit=(\d+)/.exec(path)?.[1]))
+  expect(limits).toHaveLength(1)
+  expect(limits[0]).toBeLessThan(30)
+  for (const text of ['xx', 'xxx', 'xxxx', 'xxxxx'])
+    await photos.uploads.putPart({ ...upload, number: 10 }, Buffer.from(text))
+  expect(await page('max-parts=1&part-number-marker=9')).toBe('10 5 true')
+  expect(await page('max-parts=2&part-number-marker=78')).toBe('79 80 1 1 false')
+  for (const query of ['part-number-marker=80', 'part-number-marker=100000', 'max-parts=0'])
+    expect(await page(query)).toBe('false')
+})
+
+test('the list of parts is read for the first range only', async () => {
+  const { coordinator, node, storedNames } = await smallS3({ lists: true })
+  const photos = coordinator.bucket('photos')
+  const { upload, parts } = await uploadOf(photos, 'a', ['he', 'l', '', 'lo'])
+  await photos.uploads.complete(upload, parts)
+  expect(await textOf(photos, 'a', { range: { start: 0, end: 0 } })).toBe('h')
+  await node('11').store.delete((await storedNames()).find((name) => name.includes('/list.'))!)
+  expect(await textOf(photos, 'a', { range: { start: 2, end: 3 } })).toBe('ll')
+})
+
+test('the cache of part lists drops the least recently used', () => {
+  const cache = new PartListCache()
+  const list = Array.from({ length: 10_000 }, (_, offset) => ({ id: '', shardId: '1', offset, sizeBytes: 1 }))
+  const names = [...'abcdefghijk']
+  for (const name of names) {
+    cache.get('a')
+    cache.set(name, list)
+  }
+  expect(names.filter((name) => cache.get(name) === undefined)).toEqual(['b'])
 })

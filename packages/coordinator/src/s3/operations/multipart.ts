@@ -49,7 +49,7 @@ export async function listParts(call: Call): Promise<S3Answer> {
   const upload = uploadAddressOf(call)
   const limit = pageSizeIn(query, 'max-parts')
   const marker = wholeNumberIn(query, 'part-number-marker') ?? 0
-  const rest = (await bucketOf(call).uploads.parts(upload)).filter(({ number }) => number > marker)
+  const rest = await bucketOf(call).uploads.parts(upload, { after: marker, limit: limit + 1 })
   const page = rest.slice(0, limit)
   const head = {
     Bucket: bucket,
