@@ -27,6 +27,9 @@ export interface Finding extends ShardAnswers<HeadResult> {
   readonly newest: Needle | undefined
 }
 
+/** A read queues the copies that it finds missing. A write is about to replace or delete them. */
+type Purpose = 'read' | 'write'
+
 const roundsMax = 4
 
 export function lookUp(
@@ -42,6 +45,7 @@ export async function findIn(
   parts: CoordinatorParts,
   shards: readonly Shard[],
   name: string,
+  purpose: Purpose = 'read',
 ): Promise<Finding> {
   const { answers, away, isComplete, cause } = await askShards(parts, shards, (node) =>
     lookUp(parts, node, name),
@@ -52,18 +56,30 @@ export async function findIn(
     const needle = { shard, version: versionIn(said), blob: said.outcome === 'found' ? said.blob : undefined }
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
+  if (purpose === 'read' && isLive(newest)) queueReadRepair(parts, { name, newest, answers })
   return { answers, away, isComplete, cause, newest }
+}
+
+function queueReadRepair(
+  { readRepair }: CoordinatorParts,
+  { name, newest, answers }: { name: string; newest: LiveNeedle; answers: Finding['answers'] },
+): void {
+  const own = answers.filter(({ shard }) => shard === newest.shard)
+  const lacking = own.filter(({ said }) => versionIn(said) < newest.version).map(({ node }) => node)
+  const from = own.find(({ said }) => versionIn(said) === newest.version)?.node
+  if (from !== undefined && lacking.length > 0)
+    readRepair.note({ shardId: newest.shard.id, name, lacking, from })
 }
 
 /**
  * A photo that moves is written to one shard and then gets a tombstone in another. Whoever asks the first too early and the second late
  * enough sees only that, so a tombstone counts when it is seen for the second time.
  */
-export async function findName(scope: BucketScope, name: string): Promise<Finding> {
+export async function findName(scope: BucketScope, name: string, purpose?: Purpose): Promise<Finding> {
   let seen: string | undefined
   for (let round = 1; ; round++) {
     const { shards } = bucketOf(scope)
-    const finding = await findIn(scope.parts, shards, name)
+    const finding = await findIn(scope.parts, shards, name, purpose)
     const { newest } = finding
     if (newest === undefined || isLive(newest) || shards.length === 1) return finding
     if (newest.version === seen || round === roundsMax) return finding

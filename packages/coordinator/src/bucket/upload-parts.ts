@@ -120,7 +120,7 @@ async function completedBefore(
   upload: UploadAddress,
   { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto | undefined> {
-  const live = liveIn(await findName(scope, storedNameOf(scope, upload.name)))
+  const live = liveIn(await findName(scope, storedNameOf(scope, upload.name), 'write'))
   const pointer = live && pointerIn(live.blob)
   if (live === undefined || pointer?.uploadId !== upload.uploadId) return undefined
   const parts = await findParts(scope, upload, wanted)

@@ -70,7 +70,7 @@ export async function dropOlder(
   const own = shards.find(({ id }) => id === written.shardId)
   if (shards.length === 1 || own === undefined) return
   const others = shards.filter((shard) => shard !== own)
-  const { newest, answers, away } = await findIn(parts, others, name)
+  const { newest, answers, away } = await findIn(parts, others, name, 'write')
   if (newest === undefined && away.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
   const winner = isBeaten ? newest : { shard: own, version: written.version }

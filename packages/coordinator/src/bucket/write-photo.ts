@@ -27,7 +27,7 @@ export async function putPhoto(
   const isConditional = hasConditions(conditions)
   const predecessor: Predecessor = { shardId: undefined, version: undefined }
   const find = async () => {
-    const finding = await findName(scope, name)
+    const finding = await findName(scope, name, 'write')
     if (isConditional) checkConditions(finding, conditions)
     predecessor.shardId = finding.newest?.shard.id
     predecessor.version = finding.newest?.version
@@ -77,7 +77,7 @@ export async function deletePhoto(
   const name = storedNameOf(scope, photoName)
   const lock = hasConditions(conditions) ? await lockName(scope, name) : undefined
   try {
-    const finding = await findName(scope, name)
+    const finding = await findName(scope, name, 'write')
     checkConditions(finding, conditions)
     const { newest, answers, isComplete } = finding
     // A delete that failed half-way may have left the photo on some nodes.

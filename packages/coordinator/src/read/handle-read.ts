@@ -1,7 +1,7 @@
 // Serves reads of a calling program, from the first node of the shard that has the blob. http/serve-blob.ts serves HTTP.
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
-import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
+import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import { askNode } from '../nodes/ask-node.js'
 import { orderNodes } from '../nodes/node-order.js'
@@ -44,15 +44,21 @@ async function firstFound<T>(
   const shard = shardToRead(parts, shardId)
   if (shard === undefined) return undefined
   const path = pathOfName(name)
+  const lacking: ServerNode[] = []
   let cause: unknown
   for (const node of orderNodes(shard.nodes, name, parts.isUp)) {
     try {
       const asked = await askNode(parts.health, node, () => ask(node, path))
-      if ('found' in asked) return asked.found
+      if ('found' in asked) {
+        if (lacking.length > 0) parts.readRepair.note({ shardId, name, lacking, from: node })
+        return asked.found
+      }
       // A tombstone is final: a node that still has the blob missed the delete.
       if (asked.outcome === 'deleted') return undefined
+      lacking.push(node)
     } catch (error) {
       if (codeOf(error) === undefined) throw error
+      if (detailOf(error, 'code') === 'BLOB_DAMAGED') lacking.push(node)
       cause = error
     }
   }

@@ -52,6 +52,9 @@ test('without a size the answer is the original, with ranges and conditions', as
   expect([String(body), headers.etag, headers['cache-control']]).toEqual(['hello', etag, 'max-age=7'])
   expect(headers['content-security-policy']).toContain('sandbox')
   expect(String((await get('/photos/a%20b.html', { Range: 'bytes=1-2' })).body)).toBe('el')
+  const resume = (validator: string) =>
+    get('/photos/a%20b.html', { Range: 'bytes=1-2', 'If-Range': validator })
+  expect([(await resume(etag)).status, (await resume(headers['last-modified']!)).status]).toEqual([206, 200])
   expect((await get('/photos/a%20b.html', { 'If-None-Match': etag })).status).toBe(304)
   expect((await send(images.port, 'DELETE', '/photos/a%20b.html')).status).toBe(405)
   for (const target of ['/', '/photos/b', '/9:a', '/other/a']) expect((await get(target)).status).toBe(404)

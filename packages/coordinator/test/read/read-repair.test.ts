@@ -5,7 +5,10 @@ import { until } from '@backpack/test-cluster/until'
 import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
+import { textOf } from '../bucket/bucket-cluster.js'
+import { smallImages } from '../images/small-images.js'
 
 const limits = { readRepairAfterMs: 20 }
 
@@ -30,23 +33,51 @@ test('a copy that a node lacks is queued once, however often the photo is read',
     expect({ op, from, to }).toEqual({ op: 'copy', from: ['11'], to: '12' })
 })
 
-test('a damaged copy is queued to be replaced', async () => {
-  const cluster = await smallCluster({ limits })
-  const names = Array.from({ length: 12 }, (_, at) => `${at}`)
-  for (const name of names) {
-    for (const id of ['11', '12']) {
-      await cluster.node(id).store.put(name, Buffer.from(`photo ${name}`), { version: 7n << 16n })
-    }
+type Reading = (cluster: Awaited<ReturnType<typeof smallImages>>, name: string) => Promise<unknown>
+
+test.each<[string, string, Reading]>([
+  ['coordinator.get()', '', async ({ coordinator }, name) => text((await coordinator.get('1', name))!.body)],
+  ['coordinator.head()', '', ({ coordinator }, name) => coordinator.head('1', name)],
+  ['bucket.head()', '-/b/photos/', ({ photos }, name) => photos.head(name)],
+  [
+    'bucket.get() of a range',
+    '-/b/photos/',
+    ({ photos }, name) => textOf(photos, name, { range: { last: 1 } }),
+  ],
+  ['a HEAD at the image server', '', ({ images }, name) => send(images.port, 'HEAD', `/1:${name}`)],
+])('%s queues the copy that a node lacks', async (_, prefix, read) => {
+  const cluster = await smallImages({}, { limits })
+  for (let at = 0; at < 12; at++) {
+    await cluster.node('11').store.put(`${prefix}${at}`, Buffer.from('photo'))
+    await read(cluster, `${at}`)
   }
-  const folder = join(cluster.node('12').path, 'volumes')
-  for (const file of (await readdir(folder)).filter((each) => each.endsWith('.volume'))) {
-    const bytes = await readFile(join(folder, file))
-    const damaged = Buffer.from(bytes.toString('latin1').replaceAll('photo ', 'Photo '), 'latin1')
-    await writeFile(join(folder, file), damaged, { flag: 'r+' })
-  }
-  const tasks = await tasksAfterReads(cluster, names)
-  for (const { path, to } of tasks) {
-    expect(to).toBe('12')
-    expect(names.map(pathOfName)).toContain(path)
-  }
+  await expect.poll(async () => (await cluster.queue.figures()).total).toBeGreaterThan(0)
+  for (const { task } of await dueTasks(cluster.queue))
+    expect(task).toMatchObject({ op: 'copy', from: ['11'], to: '12' })
 })
+
+test.each(['HTTP', 'the library'])(
+  'a damaged copy that %s reads is queued to be replaced',
+  async (reader) => {
+    const cluster = await smallCluster({ limits })
+    const names = Array.from({ length: 12 }, (_, at) => `${at}`)
+    for (const name of names) {
+      for (const id of ['11', '12']) {
+        await cluster.node(id).store.put(name, Buffer.from(`photo ${name}`), { version: 7n << 16n })
+      }
+    }
+    const folder = join(cluster.node('12').path, 'volumes')
+    for (const file of (await readdir(folder)).filter((each) => each.endsWith('.volume'))) {
+      const bytes = await readFile(join(folder, file))
+      const damaged = Buffer.from(bytes.toString('latin1').replaceAll('photo ', 'Photo '), 'latin1')
+      await writeFile(join(folder, file), damaged, { flag: 'r+' })
+    }
+    for (const name of reader === 'HTTP' ? [] : names)
+      await text((await cluster.coordinator.get('1', name))!.body)
+    const tasks = await tasksAfterReads(cluster, reader === 'HTTP' ? names : [])
+    for (const { path, to } of tasks) {
+      expect(to).toBe('12')
+      expect(names.map(pathOfName)).toContain(path)
+    }
+  },
+)

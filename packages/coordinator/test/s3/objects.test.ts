@@ -82,6 +82,8 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
       [{ range: 'bytes=4-2' }, '200'],
       [{ range: 'bytes=2-', 'if-range': etag }, '206', 'bytes 2-9/10'],
       [{ range: 'bytes=2-', 'if-range': '"old"' }, '200'],
+      [{ range: 'bytes=2-', 'if-range': modified }, '200'],
+      [{ range: 'bytes=2-', 'if-range': `W/${etag}` }, '200'],
       [{ 'if-match': etag.slice(1, -1), 'if-unmodified-since': before }, '200'],
       [{ 'if-match': '"old"' }, '412'],
       [{ 'if-unmodified-since': before }, '412'],

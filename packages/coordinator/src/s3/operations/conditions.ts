@@ -46,14 +46,10 @@ export function conditionFailed(): S3Error {
   return new S3Error('PreconditionFailed', 'At least one of the pre-conditions you specified did not hold')
 }
 
-/** Whether If-Range lets the range count. */
-export function isRangeWanted(photo: Validators, headers: RequestHeaders): boolean {
+/** Whether If-Range lets the range count. A date never does, because two versions can be from the same second. */
+export function isRangeWanted({ etag }: Pick<Validators, 'etag'>, headers: RequestHeaders): boolean {
   const condition = headers.get('if-range')
-  return (
-    condition === undefined ||
-    quoted(condition) === photo.etag ||
-    parseHttpDate(condition) === inWholeSeconds(photo)
-  )
+  return condition === undefined || quoted(condition) === etag
 }
 
 function inWholeSeconds({ modifiedAtMs }: Validators): number {
