@@ -7,6 +7,8 @@ import type { Target } from './wire/target.js'
 
 const movedHeader =
   /^x-amz-(?!(?:algorithm|credential|date|expires|signedheaders|signature|content-sha256)$)/i
+const lockHeader = /^x-amz-(?:bucket-)?object-lock-/i
+const noLock = /^(?:off|false|)$/i
 /** The SDK for JavaScript puts the checksum of an empty body into every link for an upload. */
 const checksumOfNothing = 'AAAAAA=='
 
@@ -17,6 +19,8 @@ export function withHeadersOfLink(request: S3Request, { query }: Target): S3Requ
     if (!movedHeader.test(parameter)) continue
     const name = parameter.toLowerCase()
     if (name === crc32Header && value === checksumOfNothing) continue
+    // checkWriteHeaders() looks at the query itself, and an `OFF` there must not hide a header.
+    if (lockHeader.test(name)) continue
     headers ??= new Map(request.headers)
     headers.set(name, asHeaderValue(value))
   }
@@ -29,7 +33,6 @@ const unimplemented: ReadonlySet<string> = new Set([
   'x-amz-if-match-initiated-time',
   'x-amz-if-match-last-modified-time',
   'x-amz-if-match-size',
-  'x-amz-object-lock-mode',
   'x-amz-server-side-encryption-customer-key',
   'x-amz-write-offset-bytes',
 ])
@@ -38,8 +41,11 @@ const unimplemented: ReadonlySet<string> = new Set([
 const judgedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
 
 /** Throws S3Error if a change asks for something that nobody here understands. */
-export function checkWriteHeaders({ method, headers }: S3Request): void {
+export function checkWriteHeaders({ method, target, headers }: S3Request): void {
+  const mark = target.indexOf('?')
+  if (mark >= 0) for (const [name, value] of new URLSearchParams(target.slice(mark))) refuseLock(name, value)
   for (const [name, value] of headers) {
+    refuseLock(name, value)
     if (unimplemented.has(name))
       throw new S3Error('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
     // The type in a POST becomes that of an object, too, and stores take no form as one.
@@ -48,4 +54,10 @@ export function checkWriteHeaders({ method, headers }: S3Request): void {
       : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
     if (fault !== undefined) throw new S3Error('InvalidRequest', fault.error)
   }
+}
+
+function refuseLock(name: string, value: string): void {
+  if (!lockHeader.test(name) || noLock.test(value)) return
+  const message = `Backpack has no object lock, so ${name} would protect nothing: leave it out`
+  throw new S3Error('NotImplemented', message, { Header: name })
 }
