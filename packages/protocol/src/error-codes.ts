@@ -1,6 +1,6 @@
 // What an error means to a client. Errors are recognised by their code, not by their class, because they may come from
 // another bundle's copy of the class.
-import { clusterErrorCatalogue, codeOf, detailOf } from './errors.js'
+import { clusterErrorCatalogue, type ClusterErrorCode, codeOf, detailOf, messageOf } from './errors.js'
 import { copiesHeader } from './request-headers.js'
 import { uncached } from './cache-control.js'
 
@@ -35,7 +35,42 @@ export function blamesRequest(error: unknown): boolean {
   return requestFaults.has(detailOf(error, 'status'))
 }
 
-/** What a client learns about an error. */
+/** The server errors whose messages are written for clients. The others may name addresses, hosts or files. */
+const publicCodes: ReadonlySet<ClusterErrorCode> = new Set([
+  'COORDINATOR_BUSY',
+  'COORDINATOR_CLOSED',
+  'COPIES_MISSING',
+  'MODEL_MISSING',
+  'NODES_AWAY',
+  'NOTHING_FITS',
+  'NO_NODE_TOOK_IT',
+  'NO_WRITABLE_SHARD',
+  'OUT_OF_SPACE',
+  'QUEUE_AWAY',
+  'SHARD_FULL',
+])
+
+const replacements: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
+  EDIT_LOCKED: 'The cluster is being edited: try again',
+  IMAGE_FAILED: 'The picture was not made; see the log',
+  NODE_AWAY: 'A store does not answer',
+  NODE_REFUSED: 'A store refused the request',
+  NOT_CONFIGURED: 'The server is not configured for this request; see the log',
+  SPOOL_FAILED: 'There is no room for uploads now',
+  TREE_AWAY: 'The model of the cluster is unreachable: try again',
+}
+
+/** The message that any client may read. Whoever sends it logs the error itself. */
+function publicMessageOf(thrown: unknown, code: ClusterErrorCode, status: number): string {
+  // The message of a refusal has the address of its store. What the store says about the request has not.
+  if (code === 'NODE_REFUSED' && detailOf(thrown, 'nodeId') !== undefined) {
+    const said = detailOf(thrown, 'said')
+    if (status < 500 && typeof said === 'string' && said !== '') return said
+  } else if (status < 500 || publicCodes.has(code)) return messageOf(thrown)
+  return replacements[code] ?? `The request failed with ${code}; see the log`
+}
+
+/** What a client learns about an error. Its message names no address, host or file. */
 export interface Refusal {
   readonly status: number
   readonly code: string
@@ -54,6 +89,6 @@ export function refusalOf(thrown: unknown): Refusal {
   const copies = detailOf(thrown, 'copies')
   if (typeof copies === 'number') headers[copiesHeader] = String(copies)
   const saidByNode = code === 'NODE_REFUSED' ? detailOf(thrown, 'code') : undefined
-  const { message } = thrown as Error
-  return { status, code: typeof saidByNode === 'string' ? saidByNode : code, error: message, headers }
+  const error = publicMessageOf(thrown, code, status)
+  return { status, code: typeof saidByNode === 'string' ? saidByNode : code, error, headers }
 }

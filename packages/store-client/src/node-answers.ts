@@ -77,7 +77,8 @@ export function refusalIn(node: StoreNode, status: number, text: string): Cluste
     return new ClusterError('NODE_AWAY', away, { nodeId: node.id, status, code })
   }
   const message = `Store ${showNode(node)} refused with ${status}${said === '' ? '' : `: ${said}`}`
-  return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code, said })
+  // Clients may get to read details.said, so it never has the error page of a proxy.
+  return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code, said: error ?? '' })
 }
 
 /**

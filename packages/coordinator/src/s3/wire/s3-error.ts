@@ -1,5 +1,5 @@
 // The errors of S3, and which of them the errors of the cluster become. Clients decide by these codes.
-import { type ClusterErrorCode, codeOf, detailOf, meaningOf, messageOf } from '@backpack/protocol'
+import { type ClusterErrorCode, codeOf, detailOf, refusalOf } from '@backpack/protocol'
 
 export const s3Statuses = {
   AuthorizationHeaderMalformed: 400,
@@ -93,9 +93,13 @@ export function asS3Error(thrown: unknown): S3Error {
   const code = codeOf(thrown)
   if (code === undefined) return new S3Error('InternalError', 'The request failed; see the log')
   if (isConditionOnMissing(thrown)) return new S3Error('NoSuchKey', keyMissing)
+  const { status, error } = refusalOf(thrown)
   if (code === 'HEADERS_INVALID' && detailOf(thrown, 'tooLarge') === true)
-    return new S3Error('MetadataTooLarge', messageOf(thrown))
-  return new S3Error(translations[code] ?? codeOfStatus(meaningOf(thrown).status), messageOf(thrown))
+    return new S3Error('MetadataTooLarge', error)
+  // The reasons have the capacities of shards and disks, which only the clients that choose shards need.
+  const message =
+    detailOf(thrown, 'reasons') === undefined ? error : 'The bucket cannot take this upload now; see the log'
+  return new S3Error(translations[code] ?? codeOfStatus(status), message)
 }
 
 function codeOfStatus(status: number): S3Code {
