@@ -135,6 +135,8 @@ export interface CompleteOptions extends WriteConditions {
   readonly partBytesMin?: number | undefined
   /** The CRC-32 that the whole must have, or the call throws CHECKSUM_MISMATCH. */
   readonly checksum?: string | undefined
+  /** Replaces the expiry of begin(); null removes it. If the expiry has passed, the call throws HEADERS_INVALID. */
+  readonly expiresAtMs?: number | null | undefined
   /** Gets the sizes of the parts before anything is written. The call throws what this throws. */
   readonly checkSizes?: ((sizesBytes: readonly number[]) => Promise<void>) | undefined
 }

@@ -15,11 +15,11 @@ import { withQuotes } from './conditions.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
-import { listPrefix, type PartList, readJson, readPartList, readParts } from './part-list.js'
+import { listPrefix, type PartList, readPartList, readParts } from './part-list.js'
 import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
-import { closeUpload, recordNameOf, requireOpen, uploadUnknown } from './upload-records.js'
+import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
 import { type NeedleToWrite, writeNeedle } from './write-needle.js'
-import { putPhoto } from './write-photo.js'
+import { detailsOfPhoto, putPhoto } from './write-photo.js'
 
 export const partsMax = 10_000
 const nothing = Buffer.alloc(0)
@@ -71,7 +71,7 @@ export async function completeUpload(
   { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto> {
   const { name, uploadId } = upload
-  const kept = (await readJson(scope, recordNameOf(scope, upload))) as PhotoOptions | undefined
+  const kept = await readUploadOptions(scope, upload)
   const before = await completedBefore(scope, upload, { wanted, ...options }).catch((error: unknown) => {
     // Like other uploads, an open one goes on while a shard is away.
     if (kept === undefined || codeOf(error) !== 'NODES_AWAY') throw error
@@ -81,6 +81,7 @@ export async function completeUpload(
     return before
   }
   if (kept === undefined) throw uploadUnknown()
+  const expiresAtMs = expiryOf(kept, options)
   const parts = await findParts(scope, upload, wanted)
   const whole = await sumUp(parts, options)
   const list: PartList = {
@@ -96,7 +97,7 @@ export async function completeUpload(
   })
   const pointer = { uploadId, listId, ...whole }
   const { sizeBytes } = whole
-  const said = { headers: { ...kept.headers, ...pointerHeader(pointer) }, expiresAtMs: kept.expiresAtMs }
+  const said = { headers: { ...kept.headers, ...pointerHeader(pointer) }, expiresAtMs }
   const { watcher } = scope.parts.images
   const body = () => readParts(scope, pointer, { start: 0, end: sizeBytes - 1 })
   const described = await watcher?.describe({ body, sizeBytes, contentType: kept.contentType, details: said })
@@ -112,6 +113,16 @@ export async function completeUpload(
   if (described === undefined) return photo
   watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image)
   return { ...photo, image: described.image }
+}
+
+/** Throws HEADERS_INVALID if it has passed: the photo would replace another one and be gone at once. */
+function expiryOf(begun: PhotoOptions, { expiresAtMs }: CompleteOptions): number | undefined {
+  if (expiresAtMs !== undefined) return detailsOfPhoto({ expiresAtMs: expiresAtMs ?? undefined })?.expiresAtMs
+  if (begun.expiresAtMs === undefined || begun.expiresAtMs > Date.now()) return begun.expiresAtMs
+  throw new ClusterError(
+    'HEADERS_INVALID',
+    'The expiry of this upload has passed: complete it with a new one',
+  )
 }
 
 /** For a client that has missed the first answer. Undefined unless the photo is made of just these parts. */

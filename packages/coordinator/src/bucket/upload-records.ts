@@ -6,6 +6,7 @@ import type { BucketScope } from './bucket-scope.js'
 import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from './bucket.js'
 import { findName, liveIn, type LiveNeedle } from './find-name.js'
 import { parsePageOptions, walkNames } from './list-names.js'
+import { readJson } from './part-list.js'
 import { partsHeader } from './photo-of.js'
 import { deleteNeedle, writeNeedle } from './write-needle.js'
 import { detailsOfPhoto } from './write-photo.js'
@@ -49,6 +50,14 @@ export async function beginUpload(
     details: detailsOfPhoto({ expiresAtMs: Date.now() + scope.parts.limits.partUploadMs }),
   })
   return upload
+}
+
+/** The options of begin(). Undefined if the upload is not open. */
+export async function readUploadOptions(
+  scope: BucketScope,
+  upload: UploadAddress,
+): Promise<PhotoOptions | undefined> {
+  return (await readJson(scope, recordNameOf(scope, upload))) as PhotoOptions | undefined
 }
 
 /** Throws UPLOAD_UNKNOWN. */

@@ -11,6 +11,7 @@ import { fields, xmlAnswer } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
 import { quoted, writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'
+import { statedExpiryOf } from './put-object.js'
 
 const partBytesMin = 5 * 1024 * 1024
 /** 10,000 parts with their checksums have about 2 MB. */
@@ -35,7 +36,13 @@ export async function completeMultipartUpload(call: Call): Promise<S3Answer> {
     checkSize(headers, sizesBytes)
     others = await checkOtherChecksums(headers, parts, sizesBytes)
   }
-  const options = { ...writeConditionsOf(headers), partBytesMin, checksum, checkSizes }
+  const options = {
+    ...writeConditionsOf(headers),
+    partBytesMin,
+    checksum,
+    checkSizes,
+    expiresAtMs: statedExpiryOf(headers),
+  }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)
   // Libraries keep this as the address of the photo. Only its sender gets it, so the headers can be believed.
   const scheme = headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'

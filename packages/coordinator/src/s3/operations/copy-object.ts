@@ -10,8 +10,8 @@ import { parseTarget, type Target } from '../wire/target.js'
 import { fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
-import { partAddressOf } from './multipart.js'
-import { photoOptionsOf } from './put-object.js'
+import { checkPartExpiry, partAddressOf } from './multipart.js'
+import { photoOptionsOf, statedExpiryOf } from './put-object.js'
 
 export const copySourceHeader = 'x-amz-copy-source'
 /** As in S3. Clients copy larger objects in parts. */
@@ -26,20 +26,25 @@ export async function copyObject(call: Call): Promise<S3Answer> {
   const directive = headers.get('x-amz-metadata-directive') ?? 'COPY'
   if (directive !== 'COPY' && directive !== 'REPLACE')
     throw new S3Error('InvalidArgument', 'x-amz-metadata-directive must be COPY or REPLACE')
-  if (
-    directive === 'COPY' &&
-    source.bucket === bucket &&
-    source.key === key &&
-    !headers.has('x-amz-storage-class')
-  )
+  const isOntoItself = source.bucket === bucket && source.key === key
+  const stated = statedExpiryOf(headers)
+  if (directive === 'COPY' && isOntoItself && stated === undefined && !headers.has('x-amz-storage-class'))
     throw new S3Error('InvalidRequest', 'To copy an object to itself, set x-amz-metadata-directive: REPLACE')
   const replaced = directive === 'REPLACE' ? photoOptionsOf(headers) : undefined
   const result = await copyFrom(call, { source, range: undefined }, ({ photo, body }) => {
-    const { sizeBytes, contentType, expiresAtMs } = photo
+    const { sizeBytes, contentType } = photo
     if (sizeBytes > copyBytesMax)
       throw new S3Error('InvalidRequest', 'Copy an object of more than 5 GiB in parts')
-    const kept = replaced ?? { contentType, headers: photo.headers, expiresAtMs }
-    return bucketOf(call).put(key, body, { ...kept, ...writeConditionsOf(headers), sizeBytes, client })
+    const kept = replaced ?? { contentType, headers: photo.headers }
+    // The expiry belongs to the key. Clients rename with a copy, and edit metadata with a copy onto itself.
+    const expiresAtMs = stated === undefined && isOntoItself ? photo.expiresAtMs : (stated ?? undefined)
+    return bucketOf(call).put(key, body, {
+      ...kept,
+      expiresAtMs,
+      ...writeConditionsOf(headers),
+      sizeBytes,
+      client,
+    })
   })
   return xmlAnswer('CopyObjectResult', result)
 }
@@ -47,6 +52,7 @@ export async function copyObject(call: Call): Promise<S3Answer> {
 export async function uploadPartCopy(call: Call): Promise<S3Answer> {
   const { headers, client } = call.request
   const part = partAddressOf(call)
+  await checkPartExpiry(call)
   const range = sourceRangeOf(headers.get('x-amz-copy-source-range'))
   const result = await copyFrom(call, { source: sourceOf(call), range }, ({ photo, body }) => {
     if (range !== undefined && range.end >= photo.sizeBytes)

@@ -1,5 +1,6 @@
 // An upload in parts, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
 import type { UploadAddress } from '../../bucket/bucket.js'
+import { readUploadOptions, uploadUnknown } from '../../bucket/upload-records.js'
 import type { S3Answer } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
 import { wholeNumberIn } from '../wire/target.js'
@@ -7,7 +8,7 @@ import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { owner, ownerFields } from './fixed-answers.js'
 import { pageSizeIn } from './listings.js'
-import { photoOptionsOf } from './put-object.js'
+import { photoOptionsOf, statedExpiryOf } from './put-object.js'
 
 export const partsMax = 10_000
 
@@ -21,6 +22,19 @@ export function partAddressOf(call: Call): UploadAddress & { readonly number: nu
   if (number < 1 || number > partsMax)
     throw new S3Error('InvalidArgument', `partNumber must be 1 to ${partsMax}`)
   return { ...uploadAddressOf(call), number }
+}
+
+/** A part cannot set an expiry. Clients that add the header to every request of an upload have set it already. */
+export async function checkPartExpiry(call: Call): Promise<void> {
+  const { parts, request, target } = call
+  const stated = statedExpiryOf(request.headers)
+  if (stated === undefined) return
+  const options = await readUploadOptions({ parts, bucketName: target.bucket }, uploadAddressOf(call))
+  if (options === undefined) throw uploadUnknown()
+  if ((stated === null) === (options.expiresAtMs === undefined)) return
+  const message =
+    'A part cannot change the expiry: send the header with CreateMultipartUpload or CompleteMultipartUpload'
+  throw new S3Error('InvalidRequest', message)
 }
 
 export async function createMultipartUpload(call: Call): Promise<S3Answer> {
@@ -38,6 +52,7 @@ export async function createMultipartUpload(call: Call): Promise<S3Answer> {
 
 export async function uploadPart(call: Call): Promise<S3Answer> {
   const part = partAddressOf(call)
+  await checkPartExpiry(call)
   const { payload, receive } = uploadOf(call)
   const options = { sizeBytes: payload.sizeBytes, client: call.request.client }
   const { etag } = await bucketOf(call).uploads.putPart(part, receive, options)

@@ -6,6 +6,9 @@ import type { RequestHeaders, S3Answer } from '../wire/messages.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'
 
+const expireAfter = 'x-backpack-expire-after'
+const expiresAt = 'x-backpack-expires-at'
+
 export async function putObject(call: Call): Promise<S3Answer> {
   const { request, target } = call
   const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
@@ -33,9 +36,16 @@ export function photoOptionsOf(headers: RequestHeaders): PhotoOptions {
     if (name === 'content-encoding') said[name] = withoutFraming(value)
     else if (isKeptHeader(name) || name === 'pragma' || name.startsWith('x-backpack-')) said[name] = value
   }
+  if (said[expireAfter] === 'never' && !headers.has(expiresAt)) delete said[expireAfter]
   const details = detailsOfUpload(said)
   const contentType = headers.get('content-type') || undefined
   return { contentType, headers: details?.headers, expiresAtMs: details?.expiresAtMs }
+}
+
+/** The expiry that a request states: null for `never`, undefined if it has no such header. Throws HEADERS_INVALID. */
+export function statedExpiryOf(headers: RequestHeaders): number | null | undefined {
+  const stated = [...headers].filter(([name]) => name === expireAfter || name === expiresAt)
+  return stated.length === 0 ? undefined : (photoOptionsOf(new Map(stated)).expiresAtMs ?? null)
 }
 
 function withoutFraming(codings: string): string {
