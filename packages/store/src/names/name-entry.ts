@@ -4,12 +4,14 @@ import type { NeedleRank } from '../volume/blob-version.js'
 import { type IndexRecord, needsNewerRelease } from '../volume/index-format.js'
 
 /** With another number, every store makes its index anew. */
-export const namesFormat = 1
+export const namesFormat = 2
 const entryBytes = 24
 const checksumBytes = 4
 
 /** The first byte of a key says what the entry is. */
 export const keySpaces = {
+  /** A listed entry that had expired, out of the way of listings. It still keeps older needles out. */
+  expired: 0x45,
   /** What keeps older needles of a name out: a tombstone, or a needle that only a newer release can serve. */
   hidden: 0x48,
   /** A photo that listings show. */
@@ -17,6 +19,8 @@ export const keySpaces = {
   /** How far the index log of a volume was read. */
   mark: 0x4d,
   state: 0x53,
+  /** The numbers of the first and the last write. Any other number shows that a write was lost. */
+  write: 0x57,
 } as const
 
 export interface NameEntry extends NeedleRank {
@@ -53,7 +57,7 @@ export function encodeEntry(key: Buffer, entry: NameEntry): Buffer {
 /** Throws NameIndexDamaged. */
 export function decodeEntry(key: Buffer, bytes: Buffer): NameEntry {
   requireSound(key, bytes)
-  const isPhoto = key[0] === keySpaces.listed
+  const isPhoto = key[0] !== keySpaces.hidden
   const [first, second] = [bytes.readUInt32BE(16), bytes.readUInt32BE(20)]
   return {
     version: bytes.readBigUInt64BE(0),

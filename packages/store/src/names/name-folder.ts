@@ -8,6 +8,16 @@ import { nodeDiskFiles } from '../disk/disk-files.js'
 import { replaceFile } from '../disk/replace-file.js'
 import { NameIndexDamaged, namesFormat } from './name-entry.js'
 import { type Mark, NameTable } from './name-table.js'
+import { TableCheck, type TablePaths } from './table-check.js'
+
+/** So much of the newest tables is verified before the first listing, and the rest afterwards. */
+const verifiedAtStartBytes = 64 * 1024 * 1024
+
+export interface OpenNames {
+  readonly table: NameTable
+  /** Has the table files that are not verified yet. */
+  readonly check: TableCheck
+}
 
 export interface KnownVolume {
   readonly id: number
@@ -44,21 +54,30 @@ export async function openNames(
   Level: typeof ClassicLevel,
   folder: NameFolder,
   volumes: readonly KnownVolume[],
-): Promise<NameTable> {
-  const table = await openPresent(Level, folder)
-  if (table !== undefined && fits(table, volumes)) return table
-  await table?.database.close()
-  return makeNames(Level, folder, volumes)
+  onDamage: (error: unknown) => void,
+): Promise<OpenNames> {
+  const present = await openPresent(Level, folder).catch((error: unknown) => {
+    if (!isDamage(error)) throw error
+    onDamage(error)
+    return undefined
+  })
+  if (present !== undefined && fits(present.table, volumes)) return present
+  await present?.table.database.close()
+  return { table: await makeNames(Level, folder, volumes), check: new TableCheck(tablePaths(folder)) }
 }
 
-async function openPresent(Level: typeof ClassicLevel, folder: NameFolder): Promise<NameTable | undefined> {
+async function openPresent(Level: typeof ClassicLevel, folder: NameFolder): Promise<OpenNames | undefined> {
   const text = await fs.readFile(identityPath(folder.path), 'utf8').catch(() => '')
   if (text !== identityText(folder)) return undefined
+  const paths = tablePaths(folder)
+  const check = await TableCheck.prepare(paths)
+  const table = await NameTable.open(Level, paths.level)
   try {
-    return await NameTable.open(Level, databasePath(folder))
+    await check.verify(verifiedAtStartBytes)
+    return { table, check }
   } catch (error) {
-    if (!isDamage(error)) throw error
-    return undefined
+    await table.database.close()
+    throw error
   }
 }
 
@@ -70,8 +89,9 @@ async function makeNames(
   const { path } = folder
   await fs.mkdir(path, { recursive: true, mode: privateDirectoryMode })
   await disown(path)
-  await fs.rm(databasePath(folder), { recursive: true, force: true })
-  const table = await NameTable.open(Level, databasePath(folder))
+  const { level, unchecked } = tablePaths(folder)
+  for (const directory of [level, unchecked]) await fs.rm(directory, { recursive: true, force: true })
+  const table = await NameTable.open(Level, level)
   try {
     await table.addVolumes(volumes)
     await replaceFile(nodeDiskFiles, {
@@ -86,8 +106,8 @@ async function makeNames(
   }
 }
 
-function databasePath({ path }: NameFolder): string {
-  return join(path, 'level')
+function tablePaths({ path }: NameFolder): TablePaths {
+  return { level: join(path, 'level'), unchecked: join(path, 'unchecked') }
 }
 
 function identityText({ uuid }: NameFolder): string {
@@ -108,9 +128,12 @@ export function fits(
   return later.length === Math.max(0, ...volumes.map(({ id }) => id - volumeIdMax))
 }
 
-/** Missing files count. Other errors, such as a full disk, leave the index as it is. */
+/** Missing files count, and tables that are shorter than LevelDB has noted. Other errors, such as a full disk, leave the index as it is. */
 export function isDamage(error: unknown): boolean {
   if (error instanceof NameIndexDamaged) return true
   const { message = '', cause } = error as Error
-  return /corruption|no such file/i.test(message) || (cause instanceof Error && isDamage(cause))
+  return (
+    /corruption|no such file|\.ldb: invalid argument/i.test(message) ||
+    (cause instanceof Error && isDamage(cause))
+  )
 }

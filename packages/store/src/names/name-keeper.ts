@@ -1,9 +1,9 @@
 // Keeps the name index up to date and answers listings. It runs in the worker. One loop does all that changes the index.
 import type { ClassicLevel } from 'classic-level'
+import { ExpirySweeper } from './expiry-sweeper.js'
 import { type FollowedVolume, LogFollower } from './log-follower.js'
-import { disown, isDamage, type NameFolder, openNames } from './name-folder.js'
-import { type PageQuery, readPage } from './name-page.js'
-import type { NameTable } from './name-table.js'
+import { disown, isDamage, type NameFolder, type OpenNames, openNames } from './name-folder.js'
+import type { PageQuery } from './name-page.js'
 
 /** A listing waits for so much of the index logs, which takes about a second. When more is missing, it is refused. */
 const waitedBytesMax = 8 * 1024 * 1024
@@ -24,7 +24,7 @@ export interface KeeperParts extends NameFolder {
   readonly Level: typeof ClassicLevel
   /** `DIR/volumes` */
   readonly volumesPath: string
-  /** Called with each new reason why the index cannot go on. */
+  /** Called with each new reason why the index cannot go on, or is rebuilt. */
   readonly onFailure: (reason: string) => void
 }
 
@@ -37,8 +37,8 @@ interface Waiter {
   reject(error: unknown): void
 }
 
-interface OpenIndex {
-  readonly table: NameTable
+interface OpenIndex extends OpenNames {
+  readonly sweeper: ExpirySweeper
   readonly follower: LogFollower
 }
 
@@ -66,6 +66,7 @@ export class NameKeeper {
     const { behindBytes = Number.POSITIVE_INFINITY, progress = 0 } = this.#open?.follower ?? {}
     if (this.#failure !== undefined) return { state: 'behind', progress, reason: this.#failure.reason }
     if (this.#isStopped) return { state: 'behind', progress, reason: 'The disk is full up to its reserve' }
+    if (this.#open?.sweeper.mustRestore === true) return { state: 'making', progress }
     return behindBytes > waitedBytesMax ? { state: 'making', progress } : { state: 'ready', progress: 1 }
   }
 
@@ -88,11 +89,17 @@ export class NameKeeper {
     await this.#reach([])
     if (this.status.state !== 'ready') return undefined
     await this.#reach([...this.#volumes.keys()])
-    if (this.#open === undefined) return undefined
+    const sweeper = this.#open?.sweeper
+    if (sweeper === undefined || sweeper.mustRestore || this.#startsAgain) return undefined
     try {
-      return await readPage(this.#open.table.database, query)
+      const lines = await sweeper.readPage(query, { maySweep: !this.#isShort })
+      if (sweeper.hasWork) this.#call()
+      return lines
     } catch (error) {
-      if (isDamage(error)) this.startAgain()
+      if (isDamage(error)) {
+        this.#noteDamage(error)
+        this.startAgain()
+      }
       throw error
     }
   }
@@ -159,12 +166,14 @@ export class NameKeeper {
   /** Returns true if there was nothing to do. */
   async #step(): Promise<boolean> {
     if (this.#startsAgain) await this.#drop()
-    const { follower } = (this.#open ??= await this.#start())
+    const { follower, sweeper, check } = (this.#open ??= await this.#start())
     await follower.follow([...this.#volumes.values()])
+    if (sweeper.hasWork) await sweeper.step()
     await this.#settle(follower)
     const next = this.#wanted(follower) ?? (this.#isStopped ? undefined : follower.next())
     if (next !== undefined) await follower.read(next, () => !this.#isCalled)
-    return next === undefined
+    if (this.#waiters.length === 0) await check.verify(1)
+    return next === undefined && !sweeper.hasWork && check.isDone
   }
 
   /** A damaged index is made anew at once, but not all the time. */
@@ -173,7 +182,12 @@ export class NameKeeper {
     this.#startsAgain = true
     const isNews = performance.now() > this.#damagedAtMs + retryMs
     if (isNews) this.#damagedAtMs = performance.now()
+    if (isNews) this.#noteDamage(error)
     return isNews
+  }
+
+  #noteDamage(error: unknown): void {
+    this.#parts.onFailure(`${reasonOf(error)}. It is rebuilt`)
   }
 
   #fail(error: unknown): void {
@@ -185,8 +199,10 @@ export class NameKeeper {
   }
 
   async #start(): Promise<OpenIndex> {
-    const table = await openNames(this.#parts.Level, this.#parts, [...this.#volumes.values()])
-    return { table, follower: new LogFollower(table, this.#parts.volumesPath) }
+    const { Level, volumesPath } = this.#parts
+    const volumes = [...this.#volumes.values()]
+    const { table, check } = await openNames(Level, this.#parts, volumes, (error) => this.#noteDamage(error))
+    return { table, check, follower: new LogFollower(table, volumesPath), sweeper: new ExpirySweeper(table) }
   }
 
   async #drop(): Promise<void> {

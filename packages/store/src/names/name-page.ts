@@ -13,37 +13,70 @@ export interface PageQuery {
   readonly limit: number
 }
 
+/** Consecutive expired names: the keys of the first and the last one, and how many they are. */
+export interface ExpiredRun {
+  readonly first: Buffer
+  readonly last: Buffer
+  readonly names: number
+}
+
 const space = String.fromCharCode(keySpaces.listed)
 const pieceBytesMax = 1024 * 1024
 const pieceNamesMax = 1_000
 /** Behind a folder it is cheaper to read some names too many than to look for the next one. */
 const pieceNamesInFolders = 32
+/** A shorter run of expired names is cheaper to skip than to remove. */
+const runNamesMin = 32
 
 /** Throws the errors of LevelDB, and NameIndexDamaged. */
-export async function readPage(database: NameDatabase, query: PageQuery): Promise<string> {
+export async function readPage(
+  database: NameDatabase,
+  query: PageQuery,
+  onExpired?: (run: ExpiredRun) => void,
+): Promise<string> {
   const { limit, prefix, delimiter } = query
   const pieceNames = delimiter === undefined ? pieceNamesMax : pieceNamesInFolders
   let [lines, count] = ['', 0]
   let folder: string | undefined
+  let [first, last, expired] = ['', '', 0]
+  const endRun = () => {
+    if (expired >= runNamesMin)
+      onExpired?.({ first: Buffer.from(first), last: Buffer.from(last), names: expired })
+    expired = 0
+  }
   const options = { keyEncoding: 'utf8', highWaterMarkBytes: pieceBytesMax } as const
   const iterator = database.iterator<string, Buffer>({ ...rangeOf(query), ...options })
   try {
     while (count < limit) {
-      const entries = await iterator.nextv(Math.min(pieceNames, limit - count))
+      // Pieces double while names are expired.
+      const wanted = Math.max(Math.min(pieceNames, limit - count), Math.min(pieceNamesMax, expired))
+      const entries = await iterator.nextv(wanted)
       if (entries.length === 0) break
       for (const [key, value] of entries) {
         const name = key.slice(1)
         if (folder !== undefined && name.startsWith(folder)) continue
         const fields = listedFields(key, value)
-        if (hasEnded(fields.endSeconds)) continue
+        if (hasEnded(fields.endSeconds)) {
+          if (expired++ === 0) first = key
+          last = key
+          continue
+        }
+        endRun()
         folder = folderOf(name, prefix, delimiter)
         lines += folder === undefined ? photoLine(name, fields) : `{"prefix":${JSON.stringify(folder)}}\n`
-        count++
+        if (++count === limit) break
       }
       if (folder === undefined || entries.at(-1)?.[0].startsWith(folder, 1) !== true) continue
       const next = behind(folder)
       if (next === undefined) break
       iterator.seek(space + next)
+    }
+    endRun()
+    // LevelDB skips a block that it cannot read, and classic-level reports that only when the iterator reaches its end. After an empty
+    // page it has, and this seek would abort the process if the database is empty.
+    if (count > 0) {
+      iterator.seek(String.fromCharCode(keySpaces.listed + 1))
+      await iterator.nextv(1)
     }
   } finally {
     await iterator.close()

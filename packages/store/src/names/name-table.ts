@@ -1,6 +1,7 @@
-// The name index on disk: a LevelDB with an entry for each name, and with how far each index log was read. Both change together, so a
-// crash leaves it as it was at some moment.
+// The name index on disk: a LevelDB with an entry for each name, and with how far each index log was read. Both change together, and the
+// writes form a chain, so after a crash it is as it was at some moment, or does not open.
 import type { ClassicLevel } from 'classic-level'
+import { hasEnded } from '../volume/blob-details.js'
 import { compareRank } from '../volume/blob-version.js'
 import { IndexCursor, type IndexPiece, type IndexRecord, isErased } from '../volume/index-format.js'
 import {
@@ -13,6 +14,7 @@ import {
   keyOf,
   keySpaces,
   type NameEntry,
+  NameIndexDamaged,
 } from './name-entry.js'
 
 export type NameDatabase = ClassicLevel<Buffer, Buffer>
@@ -30,9 +32,17 @@ interface TableState {
   readonly versionMax: string
   /** The highest id of all volumes that the index has known. */
   readonly volumeIdMax: number
+  /** No entry among the expired ones has a later expiry. 0 if there are none. */
+  readonly expiredToSeconds: number
 }
 
 type NameBatch = ReturnType<NameDatabase['batch']>
+
+interface WriteOptions {
+  readonly marks?: readonly (readonly [number, Mark])[]
+  readonly versionMax?: bigint
+  readonly sync?: boolean
+}
 
 const stateKey = Buffer.of(keySpaces.state)
 
@@ -41,12 +51,14 @@ export class NameTable {
   readonly marks = new Map<number, Mark>()
   #versionMax = 0n
   #volumeIdMax = 0
+  #expiredToSeconds = 0
+  #lastWrite = 0n
 
   private constructor(database: NameDatabase) {
     this.database = database
   }
 
-  /** Throws the errors of LevelDB. */
+  /** Throws the errors of LevelDB, and NameIndexDamaged. */
   static async open(Level: typeof ClassicLevel, path: string): Promise<NameTable> {
     const database: NameDatabase = new Level(path, { keyEncoding: 'buffer', valueEncoding: 'buffer' })
     await database.open()
@@ -63,13 +75,31 @@ export class NameTable {
   async #readState(): Promise<void> {
     const state = await this.database.get(stateKey)
     if (state !== undefined) {
-      const { versionMax, volumeIdMax } = decodeJson(stateKey, state) as TableState
+      await this.#readChain()
+      const { versionMax, volumeIdMax, expiredToSeconds } = decodeJson(stateKey, state) as TableState
       this.#versionMax = BigInt(versionMax)
       this.#volumeIdMax = volumeIdMax
+      this.#expiredToSeconds = expiredToSeconds
     }
     const space = { gte: Buffer.of(keySpaces.mark), lt: Buffer.of(keySpaces.mark + 1) }
     for await (const [key, value] of this.database.iterator(space))
       this.marks.set(key.readUInt32BE(1), decodeJson(key, value) as Mark)
+  }
+
+  /**
+   * LevelDB's recovery drops what it cannot read of its log, and goes on with later writes. Each write deletes the number of the one before,
+   * so a gap leaves a number behind for good. A gap at the beginning takes the number 0 with it.
+   */
+  async #readChain(): Promise<void> {
+    const space = { gte: Buffer.of(keySpaces.write), lt: Buffer.of(keySpaces.write + 1) }
+    const [first, last, extra] = await this.database.keys({ ...space, limit: 3 }).all()
+    if (first?.equals(writeKey(0n)) !== true || last?.length !== first.length || extra !== undefined)
+      throw new NameIndexDamaged('The name index has lost a write')
+    this.#lastWrite = last.readBigUInt64BE(1)
+  }
+
+  get expiredToSeconds(): number {
+    return this.#expiredToSeconds
   }
 
   get volumeIdMax(): number {
@@ -80,7 +110,7 @@ export class NameTable {
   async addVolumes(volumes: readonly { id: number; identity: string }[]): Promise<void> {
     if (volumes.length === 0) return
     const marks = volumes.map(({ id, identity }) => [id, { identity, coversToBytes: 0 }] as const)
-    await this.#write(this.database.batch(), marks, this.#versionMax)
+    await this.#write(this.database.batch(), { marks })
   }
 
   /** Takes over some records of the volume's index log, and the mark behind them. */
@@ -103,8 +133,47 @@ export class NameTable {
       batch.put(key, encodeEntry(key, entry))
       if (!isListed(entry)) batch.del(keyOf(keySpaces.listed, name))
       else if (revives) batch.del(keyOf(keySpaces.hidden, name))
+      if (!isListed(entry) && this.#expiredToSeconds !== 0) batch.del(keyOf(keySpaces.expired, name))
     }
-    await this.#write(batch, [[volumeId, mark]], versionMax)
+    await this.#write(batch, { marks: [[volumeId, mark]], versionMax })
+  }
+
+  /** Takes those of these listed entries that have expired out of listings. They must be the current ones. */
+  async moveExpired(entries: readonly (readonly [Buffer, Buffer])[]): Promise<void> {
+    const batch = this.database.batch()
+    for (const [listedKey, value] of entries) {
+      const entry = decodeEntry(listedKey, value)
+      if (!hasEnded(entry.endSeconds)) continue
+      const key = keyOf(keySpaces.expired, listedKey.subarray(1))
+      batch.del(listedKey).put(key, encodeEntry(key, entry))
+      this.#expiredToSeconds = Math.max(this.#expiredToSeconds, entry.endSeconds)
+    }
+    await this.#write(batch)
+  }
+
+  /** Lists those of these expired entries again that have not expired now. They must be the current ones. Returns the latest expiry of the rest. */
+  async restoreExpired(entries: readonly (readonly [Buffer, Buffer])[]): Promise<number> {
+    const batch = this.database.batch()
+    let latestSeconds = 0
+    for (const [expiredKey, value] of entries) {
+      const entry = decodeEntry(expiredKey, value)
+      if (hasEnded(entry.endSeconds)) {
+        latestSeconds = Math.max(latestSeconds, entry.endSeconds)
+        continue
+      }
+      const key = keyOf(keySpaces.listed, expiredKey.subarray(1))
+      batch.del(expiredKey)
+      // A listed entry of the name is a later upload.
+      if (this.database.getSync(key) === undefined) batch.put(key, encodeEntry(key, entry))
+    }
+    await this.#write(batch)
+    return latestSeconds
+  }
+
+  /** Call it when restoreExpired() has seen all expired entries. */
+  async noteRestored(latestSeconds: number): Promise<void> {
+    this.#expiredToSeconds = latestSeconds
+    await this.#write(this.database.batch())
   }
 
   /**
@@ -119,31 +188,41 @@ export class NameTable {
         const value = this.database.getSync(hidden)
         if (value !== undefined && decodeEntry(hidden, value).volumeId === volumeId) batch.del(hidden)
       }
-      await batch.write()
+      if (batch.length > 0) await this.#write(batch)
+      else await batch.close()
     }
-    await this.database.del(markKey(volumeId), { sync: true })
+    await this.#write(this.database.batch().del(markKey(volumeId)), { sync: true })
     this.marks.delete(volumeId)
   }
 
   #find(name: Buffer): NameEntry | undefined {
-    const [listedKey, hiddenKey] = [keyOf(keySpaces.listed, name), keyOf(keySpaces.hidden, name)]
-    const [listed, hidden] = [this.database.getSync(listedKey), this.database.getSync(hiddenKey)]
-    const photo = listed && decodeEntry(listedKey, listed)
-    const other = hidden && decodeEntry(hiddenKey, hidden)
-    if (photo === undefined || other === undefined) return photo ?? other
-    return compareRank(photo, other) > 0 ? photo : other
+    let newest: NameEntry | undefined
+    for (const space of [keySpaces.hidden, keySpaces.listed, keySpaces.expired]) {
+      if (space === keySpaces.expired && this.#expiredToSeconds === 0) continue
+      const key = keyOf(space, name)
+      const value = this.database.getSync(key)
+      const entry = value && decodeEntry(key, value)
+      if (entry !== undefined && (newest === undefined || compareRank(entry, newest) > 0)) newest = entry
+    }
+    return newest
   }
 
-  async #write(
-    batch: NameBatch,
-    marks: readonly (readonly [number, Mark])[],
-    versionMax: bigint,
-  ): Promise<void> {
+  /** Every change goes through here, one at a time. */
+  async #write(batch: NameBatch, options: WriteOptions = {}): Promise<void> {
+    const { marks = [], versionMax = this.#versionMax, sync = false } = options
     const volumeIdMax = Math.max(this.#volumeIdMax, ...marks.map(([id]) => id))
-    const state: TableState = { versionMax: String(versionMax), volumeIdMax }
+    const state: TableState = {
+      versionMax: String(versionMax),
+      volumeIdMax,
+      expiredToSeconds: this.#expiredToSeconds,
+    }
     for (const [id, mark] of marks) batch.put(markKey(id), encodeJson(markKey(id), mark))
     batch.put(stateKey, encodeJson(stateKey, state))
-    await batch.write()
+    if (this.#lastWrite === 0n) batch.put(writeKey(0n), Buffer.alloc(0))
+    else batch.del(writeKey(this.#lastWrite))
+    batch.put(writeKey(this.#lastWrite + 1n), Buffer.alloc(0))
+    await batch.write({ sync })
+    this.#lastWrite++
     this.#versionMax = versionMax
     this.#volumeIdMax = volumeIdMax
     for (const [id, mark] of marks) this.marks.set(id, mark)
@@ -163,6 +242,12 @@ function recordsIn(piece: IndexPiece): IndexRecord[] {
     if (!cursor.damage && !isErased(cursor)) records.push(cursor.record())
   })
   return records
+}
+
+function writeKey(number: bigint): Buffer {
+  const key = Buffer.alloc(9, keySpaces.write)
+  key.writeBigUInt64BE(number, 1)
+  return key
 }
 
 function markKey(volumeId: number): Buffer {

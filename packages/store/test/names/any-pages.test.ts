@@ -76,6 +76,9 @@ async function filledTable(records: readonly IndexRecord[], blocks: number): Pro
     const some = records.slice(at, at + perBlock).map((record) => encodeRecord(record, 2))
     const piece = { format: 2 as const, bytes: Buffer.concat(some), start: 0, count: some.length }
     await table.apply(piece, 1 + (at % 3), { identity: '', coversToBytes: at })
+    // Expired names keep older needles out, whether they were moved or not.
+    const listed = table.database.iterator({ gte: Buffer.from('L'), lt: Buffer.from('M') })
+    await table.moveExpired((await listed.all()).filter((_, number) => (number + at) % 3 !== 0))
   }
   return table
 }
