@@ -148,3 +148,34 @@ test('any markup is a document or MalformedXML', async () => {
     )
   await fc.assert(fc.asyncProperty(fc.string({ unit }), isJudged), { numRuns: 1_000 })
 })
+
+test('a signature builds its canonical request once, and verifies each token once', async () => {
+  const request = await prepare('GET', '/?prefix=a', { user: 'wendy' })
+  const headers = new Map(Object.entries(request.headers))
+  const target = parseTarget(request.target)
+  const claim = readClaim(headers, target, Date.now())!
+  const counts = { canonicalRequests: 0, verifications: 0 }
+  const signature = new Signature(
+    {
+      ...claim,
+      get signature() {
+        counts.verifications++
+        return claim.signature
+      },
+    },
+    { method: 'GET', headers },
+    {
+      ...target,
+      get parameters() {
+        counts.canonicalRequests++
+        return target.parameters
+      },
+    },
+  )
+  // Each access list has its own Secret, even if the token is the same.
+  for (let bucket = 0; bucket < 100; bucket++) {
+    expect(signature.isMadeWith(new Secret(tokenOf('wendy')))).toBe(true)
+    expect(signature.isMadeWith(new Secret(tokenOf('otto')))).toBe(false)
+  }
+  expect(counts).toEqual({ canonicalRequests: 1, verifications: 2 })
+})

@@ -25,8 +25,9 @@ export class Signature {
   readonly claim: Claim
   readonly #request: Pick<S3Request, 'method' | 'headers'>
   readonly #target: Target
-  #checked: Secret | undefined
-  #fits = false
+  /** By the text of the token: each access list has its own Secret, and a user may be in a thousand lists. */
+  readonly #verdicts = new Map<string, boolean>()
+  #stringsToSign: readonly string[] | undefined
 
   constructor(claim: Claim, request: Pick<S3Request, 'method' | 'headers'>, target: Target) {
     this.claim = claim
@@ -35,32 +36,39 @@ export class Signature {
   }
 
   isMadeWith(token: Secret): boolean {
-    if (token !== this.#checked) this.#fits = this.#verify(token)
-    this.#checked = token
-    return this.#fits
+    const verdict = this.#verdicts.get(token.reveal()) ?? this.#verify(token)
+    this.#verdicts.set(token.reveal(), verdict)
+    return verdict
   }
 
   #verify(token: Secret): boolean {
-    const { time, scope, signature } = this.claim
-    const { path, rawPath } = this.#target
+    const { scope, signature } = this.claim
     const key = signingKey(token, scope)
-    const fits = (canonical: string | Buffer) =>
-      isSignatureOf(key, `${algorithm}\n${time}\n${scope}\n${hash('sha256', canonical)}`, signature)
-    // The SDKs for JavaScript and Python sign a header as UTF-8 and send it as Latin-1. Others sign the bytes that they send.
-    const fitsText = (text: string) =>
-      fits(text) || (/[\x80-\xff]/.test(text) && fits(Buffer.from(text, 'latin1')))
-    const encoded = encodePath(path)
-    // curl signs the path as it was typed.
-    return fitsText(this.#canonical(encoded)) || (rawPath !== encoded && fitsText(this.#canonical(rawPath)))
+    this.#stringsToSign ??= this.#buildStringsToSign()
+    return this.#stringsToSign.some((text) => isSignatureOf(key, text, signature))
   }
 
-  #canonical(path: string): string {
-    const { signedHeaders, payloadHash } = this.claim
+  /** One for each way in which clients canonicalise this request. Usually there is only one. */
+  #buildStringsToSign(): string[] {
+    const { time, scope, signedHeaders, payloadHash } = this.claim
     const { method, headers } = this.#request
+    const { path, rawPath } = this.#target
     let lines = ''
     for (const name of signedHeaders)
       lines += `${name}:${(headers.get(name) ?? '').replace(/[ \t]+/g, ' ')}\n`
-    return `${method}\n${path}\n${canonicalQuery(this.#target)}\n${lines}\n${signedHeaders.join(';')}\n${payloadHash}`
+    const rest = `${canonicalQuery(this.#target)}\n${lines}\n${signedHeaders.join(';')}\n${payloadHash}`
+    const encoded = encodePath(path)
+    const strings: string[] = []
+    const add = (canonical: string | Buffer) =>
+      strings.push(`${algorithm}\n${time}\n${scope}\n${hash('sha256', canonical)}`)
+    // curl signs the path as it was typed.
+    for (const signedPath of rawPath === encoded ? [encoded] : [encoded, rawPath]) {
+      const canonical = `${method}\n${signedPath}\n${rest}`
+      add(canonical)
+      // The SDKs for JavaScript and Python sign a header as UTF-8 and send it as Latin-1. Others sign the bytes that they send.
+      if (/[\x80-\xff]/.test(canonical)) add(Buffer.from(canonical, 'latin1'))
+    }
+    return strings
   }
 }
 
