@@ -38,6 +38,7 @@ export {
   removeBucket,
   setBucketCors,
 } from './edit/edit-buckets.js'
+export { whyReserved } from './edit/plan-named-buckets.js'
 export { restoreModel, saveModel } from './edit/kept-model.js'
 export { LocalQueue } from './queue/local-queue.js'
 export { inspectRedis, type RedisInspection } from './queue/inspect-redis.js'

@@ -1,5 +1,5 @@
 // Changes the buckets that have a name of their own, in the way and with the errors of edit-cluster.ts.
-import type { AclEntry, CorsRule } from '../cluster-snapshot.js'
+import type { AclEntry } from '../cluster-snapshot.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { applyEdit, type EditOptions, type EditReport } from './apply-edit.js'
 import { type ClusterModel, readModel } from './cluster-model.js'
@@ -13,6 +13,7 @@ import {
   planGrowBucket,
   planRemoveBucket,
   planSetCors,
+  type SetCorsRequest,
 } from './plan-named-buckets.js'
 
 type BucketEdit<Request> = (
@@ -36,7 +37,7 @@ export const allowUser: BucketEdit<AclEntry> = editBy(planAllowUser)
 export const denyUser: BucketEdit<{ readonly user: string }> = editBy(planDenyUser)
 
 /** Replaces all rules. */
-export const setBucketCors: BucketEdit<{ readonly cors: readonly CorsRule[] }> = editBy(planSetCors)
+export const setBucketCors: BucketEdit<SetCorsRequest> = editBy(planSetCors)
 
 function editBy<Request>(plan: (model: ClusterModel, request: Request) => EditPlan) {
   return (tree: ClusterTree, request: Request, options: EditOptions = {}) =>

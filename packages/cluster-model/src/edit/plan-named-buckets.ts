@@ -11,6 +11,8 @@ import { type ClusterModel, requireInitialised } from './cluster-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
 
 const bucketsMax = 1_000
+/** How far an edit with `leavesReserve` may fill the map. A node of the tree holds 1,000,000 bytes. */
+const clientLimits = { buckets: 900, bytes: 750_000 }
 /** Every shard is asked for every name. */
 const shardsMax = 100
 /** A shard takes photos of a bucket only when all coordinators have had the time to learn that they must look there. */
@@ -22,17 +24,37 @@ export interface BucketRequest {
   readonly name: string
 }
 
-export interface AddBucketRequest extends BucketRequest {
+export interface GrowingRequest extends BucketRequest {
+  /** For edits by clients: refuses to use the part of the map that is reserved for the operator. Default: false. */
+  readonly leavesReserve?: boolean | undefined
+}
+
+export interface SetCorsRequest extends GrowingRequest {
+  readonly cors: readonly CorsRule[]
+}
+
+export interface AddBucketRequest extends GrowingRequest {
   /** Default: all that are enabled, now or later. */
   readonly shardIds?: readonly string[] | undefined
   /** Default: none, so that everybody may do everything. */
   readonly acl?: readonly AclEntry[] | undefined
 }
 
-export function planAddBucket(model: ClusterModel, { name, shardIds, acl = [] }: AddBucketRequest): EditPlan {
+/** Why a new bucket may not have this name. Undefined if it may. An existing bucket keeps its name. */
+export function whyReserved(name: string): string | undefined {
+  if (name !== 'get') return undefined
+  return 'The name get is reserved for the addresses /get/SHARD/NAME of the image server: choose another name'
+}
+
+export function planAddBucket(
+  model: ClusterModel,
+  { name, shardIds, acl = [], leavesReserve }: AddBucketRequest,
+): EditPlan {
   const { shards, buckets } = requireInitialised(model)
   if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is no name of a bucket: ${bucketNameRule}`)
   if (buckets?.has(name) === true) refuse(`There is a bucket ${name} already`)
+  const reserved = whyReserved(name)
+  if (reserved !== undefined) refuse(reserved)
   if (shards.has(name)) refuse(`A shard is called ${name}: choose another name`)
   if ((buckets?.size ?? 0) >= bucketsMax) refuse(`A cluster has at most ${bucketsMax} buckets`)
   const enabled = [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id))
@@ -48,7 +70,7 @@ export function planAddBucket(model: ClusterModel, { name, shardIds, acl = [] }:
     createdAtMs: Date.now(),
   }
   const done = [`Added bucket ${name} with shards ${listIds(ids)}`]
-  return { writes: writeBuckets(model, [[name, entry]]), done, warnings }
+  return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
 }
 
 export function planGrowBucket(
@@ -108,16 +130,17 @@ export function planDenyUser(
   return { writes: writeBuckets(model, [[name, { ...entry, acl }]]), done, warnings: [] }
 }
 
-export function planSetCors(
-  model: ClusterModel,
-  { name, cors }: BucketRequest & { readonly cors: readonly CorsRule[] },
-): EditPlan {
+export function planSetCors(model: ClusterModel, { name, cors, leavesReserve }: SetCorsRequest): EditPlan {
   const entry = requireBucket(model, name)
   const { success, data, error } = corsRulesSchema.safeParse(cors)
   if (!success) refuse(...problemsOf(error, 'cors'))
   const origins = data.flatMap((rule) => rule.origins).join(', ') || 'no other site'
   const done = [`Pages of ${origins} may send requests to bucket ${name}`]
-  return { writes: writeBuckets(model, [[name, { ...entry, cors: data }]]), done, warnings: [] }
+  return {
+    writes: writeBuckets(model, [[name, { ...entry, cors: data }]], leavesReserve),
+    done,
+    warnings: [],
+  }
 }
 
 function requireBucket(model: ClusterModel, name: string): BucketEntry {
@@ -152,6 +175,7 @@ function withShards(entry: BucketEntry, ids: readonly string[]): BucketEntry {
 function writeBuckets(
   model: ClusterModel,
   changes: readonly (readonly [string, BucketEntry | undefined])[],
+  leavesReserve = false,
 ): PlannedWrite[] {
   const present: BucketsMap = model.buckets ?? new Map()
   const wanted = new Map(present)
@@ -160,5 +184,14 @@ function writeBuckets(
     else wanted.set(name, entry)
   }
   const data = bucketsMapCodec.encode(wanted)
-  return data.equals(bucketsMapCodec.encode(present)) ? [] : [{ path: treePaths.bucketsMap, data }]
+  const before = bucketsMapCodec.encode(present)
+  const exceedsLimits =
+    wanted.size > Math.max(present.size, clientLimits.buckets) ||
+    data.length > Math.max(before.length, clientLimits.bytes)
+  if (leavesReserve && exceedsLimits) {
+    refuse(
+      `Clients may create ${clientLimits.buckets} buckets with ${clientLimits.bytes} bytes of users and CORS rules in total: delete some, or ask the operator`,
+    )
+  }
+  return data.equals(before) ? [] : [{ path: treePaths.bucketsMap, data }]
 }

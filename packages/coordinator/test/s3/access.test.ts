@@ -1,5 +1,6 @@
 // Who may do what with objects and buckets, and which pages may.
-import { treePaths } from '@backpack/cluster-model'
+import { addBucket, allowUser, setBucketCors, treePaths } from '@backpack/cluster-model'
+import { Secret } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { tokenOf } from './signing.js'
@@ -85,6 +86,59 @@ test('writers make buckets for themselves until there are admins', async () => {
     expect(await outcome(line, { user: 'root' })).toMatch(/^20/)
   expect((await ask('GET /', { user: 'root' })).all('Name')).toEqual(['more', 'photos'])
   expect(await outcome('GET /photos/a', { user: 'root' })).toBe('403 AccessDenied')
+})
+
+/** Writes buckets into the map directly, as copies of `photos`. */
+async function plantBuckets({ tree, coordinator }: Awaited<ReturnType<typeof smallS3>>, names: string[]) {
+  const { data, version } = (await tree.get(treePaths.bucketsMap))!
+  const map = JSON.parse(data.toString()) as Record<string, unknown>
+  for (const name of names) map[name] = map['photos']
+  await tree.set(treePaths.bucketsMap, Buffer.from(JSON.stringify(map)), version)
+  await until(() => names.every((name) => coordinator.snapshot.buckets.has(name)), 'the buckets are known')
+}
+
+test('the name get is refused for a new bucket, but an existing one keeps working', async () => {
+  const s3 = await smallS3()
+  const { outcome, tree } = s3
+  expect(await outcome('PUT /get')).toBe('400 InvalidBucketName')
+  await expect(addBucket(tree, { name: 'get' })).rejects.toMatchObject({ code: 'EDIT_REFUSED' })
+  await plantBuckets(s3, ['get'])
+  expect(await outcome('PUT /get')).toBe('409 BucketAlreadyOwnedByYou')
+  expect(await outcome('PUT /get/a', { body: 'x' })).toBe('200')
+  await allowUser(tree, { name: 'get', user: 'rita', flags: 0, token: new Secret(tokenOf('rita')) })
+})
+
+test('S3 clients leave the operator a reserve of buckets', async () => {
+  const s3 = await smallS3()
+  await plantBuckets(
+    s3,
+    Array.from({ length: 898 }, (_, at) => `bucket-${at}`),
+  )
+  expect([await s3.outcome('PUT /last'), await s3.outcome('PUT /more')]).toEqual([
+    '200',
+    '409 OperationAborted',
+  ])
+  await addBucket(s3.tree, { name: 'more' })
+})
+
+test('S3 clients leave the operator a reserve of bytes, and can always free some', async () => {
+  const s3 = await smallS3()
+  const { outcome, tree } = s3
+  const origins = Array.from({ length: 100 }, () => 'x'.repeat(250))
+  const rule = { origins, methods: ['GET'], headers: [], exposeHeaders: [] }
+  await setBucketCors(tree, { name: 'photos', cors: [rule] })
+  await plantBuckets(
+    s3,
+    Array.from({ length: 32 }, (_, at) => `bucket-${at}`),
+  )
+  const xml = origins.map((origin) => `<AllowedOrigin>${origin}</AllowedOrigin>`).join('')
+  const rules = `<CORSRule>${xml}<AllowedMethod>GET</AllowedMethod></CORSRule>`.repeat(2)
+  const body = `<CORSConfiguration>${rules}</CORSConfiguration>`
+  expect(await outcome('PUT /photos?cors', { body })).toBe('400 InvalidRequest')
+  expect(await outcome('PUT /more')).toBe('409 OperationAborted')
+  expect(await outcome('DELETE /photos?cors')).toBe('204')
+  await addBucket(tree, { name: 'more' })
+  await setBucketCors(tree, { name: 'more', cors: [rule] })
 })
 
 test('CORS rules decide which pages may read and write', async () => {

@@ -1,5 +1,12 @@
 // ListBuckets, CreateBucket and DeleteBucket.
-import { aclFlags, addBucket, type NamedBucket, readCluster, removeBucket } from '@backpack/cluster-model'
+import {
+  aclFlags,
+  addBucket,
+  type NamedBucket,
+  readCluster,
+  removeBucket,
+  whyReserved,
+} from '@backpack/cluster-model'
 import { bucketNameRule, codeOf, isBucketName, namespaceOf } from '@backpack/protocol'
 import { listNames } from '../../bucket/list-names.js'
 import { deleteNeedle } from '../../bucket/write-needle.js'
@@ -44,7 +51,7 @@ export function listBuckets({ parts, signature, target: { query } }: Call): S3An
   )
 }
 
-/** The body can only name a region, so it is not read. */
+/** checkBody() has read the body. */
 export async function createBucket(call: Call): Promise<S3Answer> {
   const { parts, signature } = call
   const { snapshot } = parts.watch
@@ -57,10 +64,12 @@ export async function createBucket(call: Call): Promise<S3Answer> {
   if (existing !== undefined && (creator !== undefined || may(existing.access, signature, 'write')))
     throw taken(call, existing)
   if (creator === undefined) throw denialOf(snapshot, signature)
+  const reserved = whyReserved(name)
+  if (reserved !== undefined) throw new S3Error('InvalidBucketName', reserved)
   const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
   let earlier: NamedBucket | undefined
   try {
-    await addBucket(parts.tree, { name, ...acl })
+    await addBucket(parts.tree, { name, ...acl, leavesReserve: true })
   } catch (error) {
     if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(parts.tree)).buckets.get(name)
     if (earlier === undefined) throw error
