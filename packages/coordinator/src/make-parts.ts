@@ -94,6 +94,7 @@ export function makeParts(
     alarms,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
     served: new ServedCounts(),
+    s3Endpoints: new Set(),
     inFlight: new InFlight(),
     sharedDraw: new SharedDraw(limits),
     uploads: new UploadCounters(limits),

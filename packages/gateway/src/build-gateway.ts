@@ -63,6 +63,9 @@ export async function buildGateway(parts: GatewayParts): Promise<Gateway> {
     wrongMethod: 'BAD_REQUEST',
     render: (_code, error) => `${error}\n`,
     headers: () => parts.config().headers,
+    ignoresBody: (_method, target) => handlerOf(target) === 'delete',
+    // The gateway is public, and the address of the S3 listener may be internal.
+    s3Endpoint: () => undefined,
   })
   let handleWithFastify: Gateway['handle'] = () => undefined
   const app = makeApp({

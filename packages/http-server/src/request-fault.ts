@@ -3,6 +3,8 @@ import type { IncomingMessage } from 'node:http'
 
 export const faultStatuses = {
   BAD_REQUEST: 400,
+  BODY_UNEXPECTED: 400,
+  NOT_S3_ENDPOINT: 400,
   ORIGIN_FOREIGN: 403,
   REQUEST_TOO_SLOW: 408,
   MEDIA_TYPE_REFUSED: 415,

@@ -1,5 +1,5 @@
 // Rules that node:http leaves to the server: one Host, a limit for headers, the requests of a connection in their order, no
-// changes by pages of other sites, and an answer to what is no request at all.
+// changes by pages of other sites, no ignored bodies, and an answer to what is no request at all.
 import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import { ClientTurns } from './client-turns.js'
@@ -7,8 +7,10 @@ import { endUnread } from './end-unread.js'
 import { isForeignWrite } from './foreign-write.js'
 import { refusalHeaders, uncached } from './refusal-headers.js'
 import { type Fault, type FaultCode, faultOfError, faultOfRequest, faultStatuses } from './request-fault.js'
+import { isS3Request, notS3Endpoint, s3ErrorDocument } from './s3-request.js'
 import type { ServerLimits } from './server-limits.js'
 import { RequestTurns } from './request-turns.js'
+import { announcesBody, checkUnexpectedBody } from './unexpected-body.js'
 import { faultOfWrite } from './write-headers.js'
 import { SlowConnections } from './slow-connections.js'
 
@@ -21,21 +23,27 @@ const foreignWrite: Fault = {
   error: 'A page of another site may not change anything here, because its origin is not allowed',
 }
 
-/** The form of a refusal. The APIs of 2013 use JSON. */
-export interface RefusalForm {
+/** What differs between listeners: the form of a refusal, and what is refused. The APIs of 2013 use JSON. */
+export interface ListenerRules {
   readonly contentType: string
   /** The answer to a CONNECT. */
   readonly wrongMethod: RefusalCode
   render(code: RefusalCode, error: string): string
   /** Headers of every reply. */
   headers(): readonly (readonly [string, string])[]
-  /** Whether the server itself refuses changes by foreign pages, and headers that it does not understand. Default: false. */
+  /** Whether the server itself refuses changes by foreign pages, unexpected bodies and headers that it does not understand. Default: false. */
   readonly judgesWrites?: boolean
+  /** Whether the route of a PUT or POST reads no body. Those of GET, HEAD, DELETE and OPTIONS never read one. Default: false. */
+  readonly ignoresBody?: (method: string, target: string) => boolean
+  /** If given, S3 clients are refused. Returns the endpoint that they should use, if they may learn it. */
+  readonly s3Endpoint?: () => string | undefined
 }
+
+const methodsWithoutBody: ReadonlySet<string> = new Set(['GET', 'HEAD', 'DELETE', 'OPTIONS'])
 
 const noHeaders: readonly (readonly [string, string])[] = []
 
-const jsonForm: RefusalForm = {
+const jsonForm: ListenerRules = {
   contentType: 'application/json; charset=utf-8',
   wrongMethod: 'METHOD_NOT_ALLOWED',
   render: (code, error) => JSON.stringify({ error, code }),
@@ -44,14 +52,14 @@ const jsonForm: RefusalForm = {
 
 export class RequestRules {
   readonly #limits: ServerLimits
-  readonly #form: RefusalForm
+  readonly #form: ListenerRules
   readonly #turns = new WeakMap<Socket, RequestTurns>()
   readonly #clients: ClientTurns
   readonly #slow: SlowConnections
 
-  constructor(limits: ServerLimits, form: RefusalForm = jsonForm) {
+  constructor(limits: ServerLimits, rules: Partial<ListenerRules> = {}) {
     this.#limits = limits
-    this.#form = form
+    this.#form = { ...jsonForm, ...rules }
     this.#clients = new ClientTurns(limits.begunTogetherMax)
     this.#slow = new SlowConnections(limits, (socket) => this.#turns.get(socket)?.served)
   }
@@ -78,16 +86,35 @@ export class RequestRules {
    */
   admit(request: IncomingMessage, response: ServerResponse, proceed: () => void): void {
     this.#turns.get(request.socket)?.wait(response, () => {
-      const fault = faultOfRequest(request, this.#limits.headersCountMax) ?? this.#faultOfWrite(request)
+      const fault =
+        faultOfRequest(request, this.#limits.headersCountMax) ??
+        this.#faultOfS3Client(request) ??
+        this.#faultOfWrite(request)
       request.url = originFormOf(request.url)
-      if (fault === undefined) proceed()
-      else this.#refuse(response, fault.code, fault.error)
+      if (fault !== undefined) this.#refuse(response, fault)
+      else if (!this.#hasUnexpectedBody(request)) proceed()
+      else {
+        checkUnexpectedBody(response, this.#limits.headersMs, (found) =>
+          found === undefined ? proceed() : this.#refuse(response, found),
+        )
+      }
     })
   }
 
   /** Calls `serve` when it is the turn of a client whose request does not come through admit(). */
   takeTurn(clientOf: () => string, serve: () => void): void {
     this.#clients.take(clientOf, serve)
+  }
+
+  #faultOfS3Client(request: IncomingMessage): Fault | undefined {
+    const { s3Endpoint } = this.#form
+    return s3Endpoint !== undefined && isS3Request(request) ? notS3Endpoint(s3Endpoint()) : undefined
+  }
+
+  #hasUnexpectedBody(request: IncomingMessage): boolean {
+    const { method = '', url = '' } = request
+    if (this.#form.judgesWrites === true || !announcesBody(request)) return false
+    return methodsWithoutBody.has(method) || this.#form.ignoresBody?.(method, url) === true
   }
 
   #faultOfWrite(request: IncomingMessage): Fault | undefined {
@@ -122,13 +149,16 @@ export class RequestRules {
     return response !== undefined && !response.req.complete && !response.headersSent
   }
 
-  #refuse(response: ServerResponse, code: RefusalCode, error: string): void {
-    const body = this.#form.render(code, error)
+  #refuse(response: ServerResponse, fault: Fault): void {
+    const { code, error } = fault
+    const isForS3 = code === 'NOT_S3_ENDPOINT'
+    const body = isForS3 ? s3ErrorDocument(fault) : this.#form.render(code, error)
     endUnread(response.req, response)
+    // These two are well-formed requests. Closing at once could reset the connection before the client has read the response.
+    if (!isForS3 && code !== 'BODY_UNEXPECTED') response.setHeader('Connection', 'close')
     response.writeHead(refusalStatuses[code], {
-      Connection: 'close',
       'Cache-Control': uncached,
-      'Content-Type': this.#form.contentType,
+      'Content-Type': isForS3 ? 'application/xml' : this.#form.contentType,
       'Content-Length': Buffer.byteLength(body),
     })
     response.end(response.req.method === 'HEAD' ? undefined : body)

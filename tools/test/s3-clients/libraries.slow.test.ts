@@ -21,6 +21,11 @@ test(`these libraries work: ${trials.join(', ')}`, async () => {
   expect(printed.match(/(?<=^passed: ).*/gm)).toEqual(trials)
 })
 
+test('the SDK shows what to change without path-style addresses, and at the plain port', async () => {
+  const reader = await Reader.start()
+  expect(await reader.type(`${node} trials/run.mjs wrong-endpoint`)).toContain('passed: wrong-endpoint')
+})
+
 test('Chromium uploads to a presigned link, once its origin is allowed', async () => {
   const reader = await Reader.start()
   const site = createServer((request, response) => {

@@ -40,6 +40,7 @@ export class Reader {
       onFatal: (error) => expect.unreachable(error.message),
     })
     onTestFinished(() => cluster.close())
+    reader.#exports.push(`export PLAIN_URL=${cluster.url}`)
     const { host } = new URL(cluster.s3Url)
     here.set(hostOnPage, host)
     const text = fs.readFileSync(join(workspaceRoot, 'docs', page), 'utf8').replaceAll(hostOnPage, host)

@@ -12,7 +12,7 @@ export async function startListening(
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
   let isDraining = false
-  const rules = new RequestRules(parts.limits)
+  const rules = new RequestRules(parts.limits, { s3Endpoint: () => [...parts.s3Endpoints][0] })
   const appParts = { ...parts, metrics: new CoordinatorMetrics(parts), draining: () => isDraining }
   const app = buildApp(appParts, rules)
   await app.ready()

@@ -7,11 +7,12 @@ import { addCorsHeaders, answerPreflight, refuseForeignPage } from './access/cor
 import { readClaim } from './access/read-claim.js'
 import { noSuchBucket } from './access/rights.js'
 import { Signature } from './access/signature.js'
+import { hasBody, refuseBody } from './body/unexpected-body.js'
 import { allowedBucket, type Call } from './operations/call.js'
 import { checkVersionId } from './operations/conditions.js'
 import { getObject } from './operations/get-object.js'
 import { checkWriteHeaders, withHeadersOfLink } from './request-headers.js'
-import { routeOf } from './routes.js'
+import { checkBody, requirePathStyle, routeOf } from './routes.js'
 import type { AnswerHeaders, S3Answer, S3Request } from './wire/messages.js'
 import { asS3Error, s3Statuses } from './wire/s3-error.js'
 import { invalidUri, parseTarget, type Target } from './wire/target.js'
@@ -70,11 +71,12 @@ function bucketOfHost({ buckets }: ClusterSnapshot, { headers }: S3Request): str
   return name !== undefined && buckets.has(name) ? name : undefined
 }
 
-function operate(parts: CoordinatorParts, sent: S3Request, target: Target): S3Answer | Promise<S3Answer> {
+async function operate(parts: CoordinatorParts, sent: S3Request, target: Target): Promise<S3Answer> {
   const { method, headers } = sent
   const cors = parts.watch.snapshot.buckets.get(target.bucket)?.cors
   if (method === 'OPTIONS') {
     if (cors === undefined) throw noSuchBucket(target.bucket)
+    if (hasBody(sent)) await refuseBody(sent)
     return answerPreflight(cors, headers)
   }
   const claim = readClaim(headers, target, Date.now())
@@ -83,6 +85,8 @@ function operate(parts: CoordinatorParts, sent: S3Request, target: Target): S3An
   // Others add what they like to the address of a public photo.
   if (target.isQueryMalformed && (claim !== undefined || operation !== getObject)) throw invalidUri()
   const request = claim?.isLink === true ? withHeadersOfLink(sent, target) : sent
+  requirePathStyle(request, target)
+  if (hasBody(request)) await checkBody(operation, request)
   const call: Call = { parts, request, target, signature, right }
   if (right !== undefined) allowedBucket(call)
   if (method !== 'GET' && method !== 'HEAD') {
@@ -91,7 +95,7 @@ function operate(parts: CoordinatorParts, sent: S3Request, target: Target): S3An
     checkWriteHeaders(request)
   }
   checkVersionId(target.query.get('versionId') || undefined)
-  return operation(call)
+  return await operation(call)
 }
 
 function refusalOf(

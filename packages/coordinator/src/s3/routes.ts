@@ -1,5 +1,6 @@
 // Which operation a request means, and which right it needs. S3 tells operations apart by a word in the query: the subresource.
 import type { Right } from './access/rights.js'
+import { checkBucketConfiguration, pathStyleRequired, refuseBody } from './body/unexpected-body.js'
 import { deleteBucketCors, getBucketCors, putBucketCors } from './operations/bucket-cors.js'
 import { createBucket, deleteBucket, listBuckets } from './operations/buckets.js'
 import type { Call } from './operations/call.js'
@@ -11,7 +12,7 @@ import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { putObject } from './operations/put-object.js'
-import type { S3Answer } from './wire/messages.js'
+import type { S3Answer, S3Request } from './wire/messages.js'
 import { S3Error } from './wire/s3-error.js'
 import type { Target } from './wire/target.js'
 
@@ -38,13 +39,16 @@ const ofBucket = routes({
   'DELETE cors': [deleteBucketCors, 'manage'],
 })
 
+const putOrCopyObject = uploadOrCopy(putObject, copyObject)
+const putOrCopyPart = uploadOrCopy(uploadPart, uploadPartCopy)
+
 const ofObject = routes({
   HEAD: [getObject, 'read'],
   GET: [getObject, 'read'],
   'GET acl': [getAcl, 'read'],
   'GET uploadId': [listParts, 'list'],
-  PUT: [uploadOrCopy(putObject, copyObject), 'write'],
-  'PUT uploadId': [uploadOrCopy(uploadPart, uploadPartCopy), 'write'],
+  PUT: [putOrCopyObject, 'write'],
+  'PUT uploadId': [putOrCopyPart, 'write'],
   'POST uploads': [createMultipartUpload, 'write'],
   'POST uploadId': [completeMultipartUpload, 'write'],
   DELETE: [deleteObject, 'write'],
@@ -53,6 +57,28 @@ const ofObject = routes({
 
 function uploadOrCopy(upload: Operation, copy: Operation): Operation {
   return (call) => (call.request.headers.has(copySourceHeader) ? copy(call) : upload(call))
+}
+
+const uploads: ReadonlySet<Operation> = new Set([putOrCopyObject, putOrCopyPart])
+const documentReaders: ReadonlySet<Operation> = new Set([
+  putBucketCors,
+  deleteObjects,
+  completeMultipartUpload,
+])
+/** Some SDKs name the operation in the parameter `x-id`. */
+const objectOperation = /^(?:Put|Get|Copy|Delete)Object$/
+
+/** Throws InvalidRequest if a request for an object has no key, because its SDK has put the bucket into the host name. */
+export function requirePathStyle({ headers }: S3Request, { key, query }: Target): void {
+  if (key === '' && (headers.has(copySourceHeader) || objectOperation.test(query.get('x-id') ?? '')))
+    throw pathStyleRequired()
+}
+
+/** Rejects with InvalidRequest if the operation would ignore the body of this request. */
+export async function checkBody(operation: Operation, request: S3Request): Promise<void> {
+  const isUpload = uploads.has(operation) && !request.headers.has(copySourceHeader)
+  if (operation === createBucket) await checkBucketConfiguration(request)
+  else if (!isUpload && !documentReaders.has(operation)) await refuseBody(request)
 }
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))

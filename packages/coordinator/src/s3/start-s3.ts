@@ -1,5 +1,5 @@
 // Serves the S3 API on a port of its own. Only coordinators that do so import this folder.
-import { makeServer, type RefusalForm, RequestRules } from '@backpack/http-server'
+import { type ListenerRules, makeServer, RequestRules } from '@backpack/http-server'
 import { type Listening, type ListenOptions, openPort } from '../http/open-port.js'
 import type { CoordinatorParts } from '../parts.js'
 import { answerRequest } from './answer-request.js'
@@ -14,7 +14,7 @@ const faultCodes: Readonly<Record<string, string>> = {
   REQUEST_TOO_SLOW: 'RequestTimeout',
 }
 
-const xmlForm: RefusalForm = {
+const xmlForm: ListenerRules = {
   contentType: xmlType,
   wrongMethod: 'METHOD_NOT_ALLOWED',
   render: (code, error) => errorDocument({ Code: faultCodes[code] ?? 'BadRequest', Message: error }),
@@ -23,12 +23,13 @@ const xmlForm: RefusalForm = {
 }
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
-export function startS3(
+export async function startS3(
   parts: CoordinatorParts,
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
   const rules = new RequestRules(parts.limits, xmlForm)
   let isDraining = false
+  let endpoint = ''
   const server = makeServer((request, response) => {
     if (isDraining) response.setHeader('Connection', 'close')
     rules.admit(
@@ -39,13 +40,20 @@ export function startS3(
   }, parts.limits)
   rules.watch(server)
   const lane = fastLane ? new S3Lane(parts, { server, rules }).connections : undefined
-  return openPort(parts, {
+  const listening = await openPort(parts, {
     host,
     port,
     server,
     rules,
     lane,
-    onDrain: () => (isDraining = true),
+    onDrain: () => {
+      isDraining = true
+      parts.s3Endpoints.delete(endpoint)
+    },
     close: () => void server.close(),
   })
+  const isWildcard = host === '0.0.0.0' || host === '::'
+  endpoint = isWildcard ? `port ${listening.port} of this host` : listening.url.slice(0, -1)
+  parts.s3Endpoints.add(endpoint)
+  return listening
 }

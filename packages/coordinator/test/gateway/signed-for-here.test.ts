@@ -20,7 +20,7 @@ test('a link opens nothing but what it was signed for', async () => {
   }
   const { gatewayPort, port: plainPort } = gateway
   const ask = async (port: number, method: string, target: string) =>
-    (await send(port, method, target, method === 'GET' ? {} : { body: 'forged' })).status
+    (await send(port, method, target, method === 'PUT' ? { body: 'forged' } : {})).status
   const read = linkTo('GET', '/get/1/cat.jpg')
   const write = linkTo('PUT', '/upload/1/cat.jpg')
   expect(await ask(gatewayPort, 'GET', read)).toBe(200)

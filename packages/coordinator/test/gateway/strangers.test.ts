@@ -19,7 +19,7 @@ function seen({ status, headers, body }: Answer) {
 
 function ask(gateway: SmallGateway, method: string, path: string, user?: string): Promise<Answer> {
   const headers = user === undefined ? {} : { Authorization: authorizationOf({ user, method, path }) }
-  return send(gateway.gatewayPort, method, path, { headers, ...(method === 'GET' ? {} : { body: 'x' }) })
+  return send(gateway.gatewayPort, method, path, { headers, ...(method === 'PUT' ? { body: 'x' } : {}) })
 }
 
 describe('a guarded bucket', () => {

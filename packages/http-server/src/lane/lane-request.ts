@@ -2,10 +2,12 @@
 // It must be complete in one chunk, except for the body, and its headers must not change the answer. In any doubt the fast lane does not
 // answer.
 import { isUtf8 } from 'node:buffer'
+import { isPresignedTarget } from '../s3-request.js'
 import { type LaneHeaders, type OwnHeaders, readLaneHeaders } from './lane-headers.js'
 
 const space = 0x20
 const percent = 0x25
+const questionMark = 0x3f
 const headBytesMax = 4096
 const headEnd = Buffer.from('\r\n\r\n')
 const versionEnd = Buffer.from(' HTTP/1.1\r\n')
@@ -106,12 +108,15 @@ export class LaneRequest<Own> {
     const limit = Math.min(chunk.length, headBytesMax)
     let at = start + 1
     let escaped = false
+    let hasQuery = false
     for (; at < limit; at++) {
       const byte = chunk[at] as number
       if (byte <= space || byte >= 0x7f || byte === 0x23) break
       if (byte === percent) escaped = true
+      else if (byte === questionMark) hasQuery = true
     }
     if (chunk[at] !== space || at === start + 1) return undefined
+    if (hasQuery && isPresignedTarget(chunk.toString('latin1', start, at))) return undefined
     if (escaped) return this.#decode(chunk, start + 1, at) && !this.#isReserved() ? at : undefined
     this.name = chunk
     this.nameStart = start + 1

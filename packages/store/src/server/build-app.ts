@@ -2,6 +2,7 @@
 import {
   type BodyReader,
   endUnread,
+  type ListenerRules,
   makeApp,
   makeServer,
   type RequestHandler,
@@ -17,6 +18,7 @@ import { answerCatalogue, refusalOf, sendCode } from './answer-codes.js'
 import { registerBatchRoute } from './batch-route.js'
 import { blobRoute, registerBlobRoutes, versionHeader } from './blob-routes.js'
 import { isAboutBlobs, isReservedTarget, showsBlobs, undeleteTarget } from './blob-target.js'
+import { compactTarget } from './compact-lines.js'
 import { registerCompactRoute } from './compact-route.js'
 import { registerDigestRoutes } from './digest-routes.js'
 import type { HttpLimits } from './http-limits.js'
@@ -42,7 +44,17 @@ export interface AppParts {
   readonly drainSignal: AbortSignal
 }
 
-export function buildApp(parts: AppParts, rules = new RequestRules(parts.limits)): FastifyInstance<Server> {
+export const storeRules: Partial<ListenerRules> = {
+  ignoresBody: (method, target) =>
+    method === 'POST' && !isAboutBlobs(target) && !target.startsWith(compactTarget),
+  // A store does not know the coordinators.
+  s3Endpoint: () => undefined,
+}
+
+export function buildApp(
+  parts: AppParts,
+  rules = new RequestRules(parts.limits, storeRules),
+): FastifyInstance<Server> {
   const { limits, log, access, store } = parts
   const app = makeApp({
     serverFactory: (handler) => makeServer(frontOf(parts, rules, handler), limits),

@@ -4,7 +4,7 @@ import { type DaemonLog, isReachable, urlOf } from '@backpack/protocol'
 import type { Socket } from 'node:net'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
-import { buildApp } from './build-app.js'
+import { buildApp, storeRules } from './build-app.js'
 import { FastLane } from './fast-lane.js'
 import { type HttpLimits, httpLimits } from './http-limits.js'
 import { DaemonMetrics } from './metrics.js'
@@ -64,7 +64,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const logRequest = requestLogOf(log)
   const bodies = new BodyReader(limits, bodyErrors)
   const draining = new AbortController()
-  const rules = new RequestRules(limits)
+  const rules = new RequestRules(limits, storeRules)
   const app = buildApp(
     {
       ...{ store, log, logRequest, limits, metrics, bodies, access },

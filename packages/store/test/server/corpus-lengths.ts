@@ -20,17 +20,24 @@ const missing: readonly CorpusEntry[] = [
     code: 'LENGTH_REQUIRED',
     closes: true,
   },
-  { title: 'a chunked GET', send: get('/plain', chunked) + chunks, status: [200], body: 'hello, world' },
+  {
+    title: 'an empty chunked GET',
+    send: `${get('/plain', chunked)}0\r\n\r\n`,
+    status: [200],
+    body: 'hello, world',
+  },
+  { title: 'a chunked GET', send: get('/plain', chunked) + chunks, status: [400], code: 'BODY_UNEXPECTED' },
   {
     title: 'a GET with a body',
     send: get('/plain', 'Content-Length: 4') + 'data',
-    status: [200],
-    body: 'hello, world',
+    status: [400],
+    code: 'BODY_UNEXPECTED',
   },
   {
     title: 'a DELETE with a body',
     send: request('DELETE', '/nothing', 'Content-Length: 4') + 'data',
-    status: [404],
+    status: [400],
+    code: 'BODY_UNEXPECTED',
   },
   {
     title: 'a length and chunks',

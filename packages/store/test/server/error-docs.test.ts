@@ -12,7 +12,7 @@ const docs = readFileSync(new URL('../../../../docs/errors.md', import.meta.url)
 /** Code → status of the table below a heading. */
 function tableBelow(heading: string): Record<string, number> {
   const [, section = ''] = docs.split(`## ${heading}\n`)
-  const rows = section.split('\n## ')[0]!.matchAll(/^\| `([A-Z_]+)` \| (\d{3}) \| [^|]+ \|[^|]*\|$/gm)
+  const rows = section.split('\n## ')[0]!.matchAll(/^\| `([A-Z\d_]+)` \| (\d{3}) \| [^|]+ \|[^|]*\|$/gm)
   const listed = [...rows].map(([, code, status]) => [code!, Number(status)] as const)
   expect(listed.length, 'every code is listed once').toBe(new Set(listed.map(([code]) => code)).size)
   return Object.fromEntries(listed)
