@@ -11,7 +11,13 @@ import type {
 import type { ShardAclEntry } from './schema/acl-schemas.js'
 import type { BucketEntry, BucketsMap } from './schema/buckets-map.js'
 import { urlOf } from '@backpack/protocol'
-import type { QueueConfig, ServersMap, ShardSize, ShardsMap } from './schema/znode-schemas.js'
+import {
+  localDirectoryOf,
+  type QueueConfig,
+  type ServersMap,
+  type ShardSize,
+  type ShardsMap,
+} from './schema/znode-schemas.js'
 
 export interface ModelParts {
   readonly servers: ServersMap
@@ -32,7 +38,9 @@ export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
   const servers = new Map(
     [...parts.servers].map(([id, address]): [string, ServerNode] => {
       const { host, port, tls, store_uuid: storeUuid } = address
-      return [id, Object.freeze({ id, host, port, tls, url: urlOf({ host, port, tls }), storeUuid })]
+      const localDirectory = localDirectoryOf(address)
+      const url = urlOf({ host, port, tls })
+      return [id, Object.freeze({ id, host, port, tls, url, storeUuid, localDirectory })]
     }),
   )
   const shards = new Map(

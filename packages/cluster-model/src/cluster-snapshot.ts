@@ -33,6 +33,8 @@ export interface ServerNode {
   readonly url: string
   /** Signatures name the store by it. Undefined until a coordinator has seen the store. */
   readonly storeUuid?: string | undefined
+  /** Set if a one-process server runs the store. Absolute, or relative to that server's data directory. */
+  readonly localDirectory?: string | undefined
 }
 
 export interface Shard {

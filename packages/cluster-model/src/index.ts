@@ -39,6 +39,7 @@ export {
   setBucketCors,
 } from './edit/edit-buckets.js'
 export { whyReserved } from './edit/plan-named-buckets.js'
+export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'
 export { restoreModel, saveModel } from './edit/kept-model.js'
 export { LocalQueue } from './queue/local-queue.js'
 export { inspectRedis, type RedisInspection } from './queue/inspect-redis.js'
@@ -73,7 +74,7 @@ export type {
   RepairResult,
   RepairState,
 } from './schema/repair-schemas.js'
-export { type DaemonRegistration, idTextSchema, type NodePast } from './schema/znode-schemas.js'
+export { type DaemonRegistration, idTextSchema, localHost, type NodePast } from './schema/znode-schemas.js'
 export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file-tree.js'
 export { openTree, type TreeAddress } from './tree/open-tree.js'

@@ -52,7 +52,9 @@ export {
   logLevelOption,
   quietOption,
   redisAccessOptions,
+  storeOptions,
   uploadOptions,
 } from './shared-options.js'
+export { storeArguments, type StoreSettings, storeSettingsOf } from './store-arguments.js'
 export { uploadArguments, uploadLimitsOf } from './upload-arguments.js'
 export { imageArguments, imageOptionsOf } from './image-arguments.js'

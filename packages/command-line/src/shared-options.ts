@@ -81,3 +81,55 @@ export const imageOptions = {
     describe: 'A YAML or JSON file with named sizes and limits for pictures',
   },
 } as const
+
+/** What a server's stores do in the background unless told otherwise. A store that is opened as a library does neither. */
+export const maintenanceDefaults = { compactGarbageRatio: 0.25, scrubDays: 30 } as const
+
+/** For every command that runs a store. */
+export const storeOptions = {
+  durability: {
+    type: 'string',
+    default: 'sync',
+    describe: 'Answer a PUT once it survives a power cut (sync), or once the system has it (os)',
+  },
+  'reserve-bytes': {
+    type: 'string',
+    describe: 'Keep so much of the disk free (10gb, 1.5tb); default: 3.5gb and 2 % of the disk',
+  },
+  'sizes-bytes-max': {
+    type: 'string',
+    describe:
+      'Keep so much of the sizes that image servers make (100gb); 0: none; default: 5 % of the disk, at most 32gb',
+  },
+  'compact-garbage': {
+    type: 'string',
+    default: String(100 * maintenanceDefaults.compactGarbageRatio),
+    describe: 'Compact volumes that have so much garbage, in percent; 0: only by `backpack compact`',
+  },
+  'compact-grace': {
+    type: 'string',
+    default: '1m',
+    describe:
+      'An emptied volume stays for so long, so that a copy of the directory that began before is complete',
+  },
+  'keep-deleted': {
+    type: 'string',
+    describe:
+      'For so long, `backpack undelete` brings back deleted and overwritten blobs (12h, 7d); default: only by luck',
+  },
+  'erase-after': {
+    type: 'string',
+    describe:
+      'Within this time, overwrite the bytes of deleted and overwritten blobs on the disk (24h); default: when their volume is compacted',
+  },
+  'scrub-days': {
+    type: 'string',
+    default: String(maintenanceDefaults.scrubDays),
+    describe: 'Read every blob once in so many days, to find damage; 0: never',
+  },
+  'batch-blobs-max': {
+    type: 'string',
+    describe: 'At most so many blobs share one write and sync; default: 1024',
+  },
+  'blob-bytes-max': { type: 'string', describe: 'Refuse blobs larger than this; default: 1gb' },
+} as const

@@ -192,7 +192,7 @@ const optionsSchema = z
   })
 
 /** Whether deleted blobs can be kept as long as one option says, and gone when the other one says. */
-export function isErasable({
+function isErasable({
   keepDeletedMs = 0,
   eraseAfterMs = Number.POSITIVE_INFINITY,
 }: Pick<StoreOptions, 'keepDeletedMs' | 'eraseAfterMs'>): boolean {

@@ -2,12 +2,16 @@
 // queue in a log. The HTTP API is the same as on many machines, and there is nothing to install.
 import {
   addBucket,
-  addServer,
   addShard,
+  adoptLocalStores,
   FileTree,
   initCluster,
+  localHost,
   LocalQueue,
+  type LocalStore,
   readCluster,
+  setLocalStores,
+  treePaths,
 } from '@backpack/cluster-model'
 import {
   type AlarmNews,
@@ -16,10 +20,11 @@ import {
   type Listening,
   type ListenOptions,
 } from '@backpack/coordinator'
+import type { StoreSettings } from '@backpack/command-line'
 import { Replicator } from '@backpack/replicator'
 import { closeToOthers, privateDirectoryMode, type Secret } from '@backpack/protocol'
-import { type Daemon, startDaemon, Store } from '@backpack/store'
-import { mkdir } from 'node:fs/promises'
+import { startDaemon, Store } from '@backpack/store'
+import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Logger } from 'pino'
 import { closeAll } from './close-all.js'
@@ -39,7 +44,7 @@ export interface EmbeddedOptions {
   readonly storePort: number
   /** The size of the shard in bytes. Undefined: half of the disk's free space when the shard is made. */
   readonly capacityBytes: number | undefined
-  readonly durability: 'sync' | 'os'
+  readonly store: Partial<StoreSettings>
   /** With a secret, the stores take writes only from the coordinator and the replicator. */
   readonly clusterSecret: Secret | undefined
   readonly log: Logger
@@ -65,7 +70,6 @@ export interface EmbeddedCluster {
 
 const shardId = '1'
 const storeIds = ['1', '2'] as const
-const storeHost = '127.0.0.1'
 
 /** Throws the errors of its parts, such as DIRECTORY_LOCKED and EADDRINUSE. Then nothing is left running. */
 export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedCluster> {
@@ -76,21 +80,26 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
     await mkdir(directory, { recursive: true, mode: privateDirectoryMode })
     const spoolDirectory = join(directory, 'spool')
     for (const own of [directory, spoolDirectory]) await closeToOthers(own)
-    const stores: Daemon[] = []
+    const tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+    closers.push(() => tree.close())
+    await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
+    const isNew = (await readCluster(tree)).shards.size === 0
+    const stores: LocalStore[] = []
     let capacityBytes = options.capacityBytes
-    for (const [index, id] of storeIds.entries()) {
-      const store = await openStore(options, id)
+    for (const local of await localStores(tree, options, isNew)) {
+      const store = await openStore(options, local)
       closers.push(() => store.close())
-      const storePort = options.storePort === 0 ? 0 : options.storePort + index
-      const daemon = await startDaemon({ store, host: storeHost, port: storePort, log, ...secret })
+      const daemon = await startDaemon({ store, host: localHost, port: local.port, log, ...secret })
       closers.push(() => daemon.drain())
-      stores.push(daemon)
+      stores.push({ ...local, port: daemon.port, storeUuid: store.uuid })
       const { availableBytes, usedBytes } = await store.stats()
       capacityBytes ??= Math.floor(availableBytes / storeIds.length) + usedBytes
     }
-    const tree = await FileTree.open({ path: join(directory, 'cluster.json') })
-    closers.push(() => tree.close())
-    await describeCluster(tree, { stores, capacityBytes: capacityBytes ?? 0 })
+    await setLocalStores(tree, stores)
+    if (isNew) {
+      const shard = { id: shardId, nodes: storeIds, capacityBytes: capacityBytes ?? 0, writable: true }
+      await addShard(tree, { ...shard, ifExists: 'refuse' })
+    }
     await addFirstBucket(tree)
     const queue = await LocalQueue.open({ directory: join(directory, 'queue') })
     closers.push(() => queue.close())
@@ -122,7 +131,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
       s3Url: s3.url,
       imagesUrl: images.url,
       openBuckets: buckets.filter(({ access }) => access === 'open').map(({ name }) => name),
-      storeUrls: stores.map(({ url }) => url),
+      storeUrls: coordinator.snapshot.shards.get(shardId)?.nodes.map(({ url }) => `${url}/`) ?? [],
       queuedAtStart,
       onAlarms: (listener) => void coordinator.onAlarms(listener),
       close: () => closeAll(closers),
@@ -148,38 +157,42 @@ async function listenBeside(
   }
 }
 
-/** A cluster with access lists gets none: an open bucket would let everybody write to its disks. */
+/** Only a cluster that has never had a bucket gets it, and none with access lists: everybody could write to its disks. */
 async function addFirstBucket(tree: FileTree): Promise<void> {
-  const { buckets, shards, adminAccess } = await readCluster(tree)
+  const { shards, adminAccess } = await readCluster(tree)
   const isOpen = adminAccess === 'open' && [...shards.values()].every(({ access }) => access === 'open')
-  if (buckets.size === 0 && isOpen) await addBucket(tree, { name: 'photos' })
+  if (isOpen && (await tree.get(treePaths.bucketsMap)) === undefined)
+    await addBucket(tree, { name: 'photos' })
 }
 
-function openStore({ directory, durability, log, onFatal }: EmbeddedOptions, id: string): Promise<Store> {
-  const path = join(directory, `store-${id}`)
-  return Store.open({ path, durability, log: log.child({ store: id }), onFatal })
+function openStore({ directory, store, log, onFatal }: EmbeddedOptions, local: LocalStore): Promise<Store> {
+  const path = join(directory, local.directory)
+  return Store.open({ path, ...store, log: log.child({ store: local.id }), onFatal })
 }
 
-/** The servers are written anew at each start, because their ports may have changed. */
-async function describeCluster(
+/** Without those that an operator has replaced or removed. */
+async function localStores(
   tree: FileTree,
-  { stores, capacityBytes }: { stores: readonly Daemon[]; capacityBytes: number },
-): Promise<void> {
-  await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
-  const { servers, shards } = await readCluster(tree)
-  const addresses = storeIds.map((id, index) => ({ id, port: stores[index]?.port ?? 0 }))
-  // An address belongs to one server at a time. When the ports move up, the last server moves first to make room.
-  const upwards = addresses.some(({ id, port }) => port > (servers.get(id)?.port ?? port))
-  for (const { id, port } of upwards ? addresses.toReversed() : addresses) {
-    await addServer(tree, { id, url: `http://${storeHost}:${port}`, ifExists: 'update' })
+  { directory, storePort }: EmbeddedOptions,
+  isNew: boolean,
+): Promise<LocalStore[]> {
+  const candidates = await Promise.all(
+    storeIds.map(async (id, index) => ({
+      id,
+      directory: `store-${id}`,
+      port: storePort === 0 ? 0 : storePort + index,
+      storeUuid: await readStoreUuid(join(directory, `store-${id}`)),
+    })),
+  )
+  await adoptLocalStores(tree, candidates)
+  const { servers } = await readCluster(tree)
+  return candidates.filter(({ id }) => isNew || servers.get(id)?.localDirectory !== undefined)
+}
+
+async function readStoreUuid(path: string): Promise<string | undefined> {
+  try {
+    return (JSON.parse(await readFile(join(path, 'store.json'), 'utf8')) as { uuid?: string }).uuid
+  } catch {
+    return undefined
   }
-  if (shards.has(shardId)) return
-  const shard = {
-    id: shardId,
-    nodes: [...storeIds],
-    capacityBytes,
-    ifExists: 'refuse',
-    writable: true,
-  } as const
-  await addShard(tree, shard)
 }

@@ -15,6 +15,9 @@ import {
   runCommand,
   showName,
   sizeArgument,
+  storeArguments,
+  storeOptions,
+  storeSettingsOf,
 } from '@backpack/command-line'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
@@ -33,7 +36,7 @@ const schema = z.object({
   ...imageArguments,
   storePort: listenPortArgument,
   capacity: sizeArgument.optional(),
-  durability: z.enum(['sync', 'os']),
+  ...storeArguments,
   clusterSecretFile: pathArgument.optional(),
   logLevel: z.enum(['debug', 'info', 'warn', 'error', 'silent']),
 })
@@ -72,11 +75,7 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
               describe: "The first store's port, the second takes the next; 0 picks free ones",
             },
             capacity: { type: 'string', describe: 'Of the shard when it is made, such as 100gb' },
-            durability: {
-              choices: ['sync', 'os'],
-              default: 'sync',
-              describe: 'An upload answered survives a power cut (sync) or a kill (os)',
-            },
+            ...storeOptions,
             ...clusterSecretOption,
             'log-level': {
               choices: schema.shape.logLevel.options,
@@ -124,6 +123,7 @@ async function serve(
     log,
     onFatal,
     images: imageOptionsOf(settings),
+    store: storeSettingsOf(settings),
     ...settings,
   })
   announce(cluster, { directory, host: settings.host })

@@ -17,7 +17,14 @@ async function metricsAt(url: string): Promise<string[]> {
 test('every metric in docs/alerts.yaml and docs/grafana.json is exported', async () => {
   const directory = temporaryDirectory()
   const cluster = await startEmbedded({
-    ...{ directory, host: '127.0.0.1', port: 0, storePort: 0, capacityBytes: undefined, durability: 'os' },
+    ...{
+      directory,
+      host: '127.0.0.1',
+      port: 0,
+      storePort: 0,
+      capacityBytes: undefined,
+      store: { durability: 'os' },
+    },
     ...{ clusterSecret: undefined, log, onFatal: () => undefined },
   })
   onTestFinished(() => cluster.close())

@@ -1,5 +1,7 @@
 // The cluster of `npm start` as a process: killed, started again, stopped by Ctrl-C, and started twice.
-import { openTree, resizeShard } from '@backpack/cluster-model'
+import { openTree, readCluster, removeBucket, replaceServer, resizeShard } from '@backpack/cluster-model'
+import { silentLog } from '@backpack/protocol'
+import { startDaemon, Store } from '@backpack/store'
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { commonTemporaryDirectory, temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -53,6 +55,13 @@ describe('while it runs', () => {
       storeUrls.map(async (store) => (await fetch(`${store}hi.txt`)).headers.get('etag')),
     )
     expect(new Set([...etags, put.headers.get('etag')]).size).toBe(1)
+  })
+
+  test('its stores compact and scrub as those of backpack serve do', async () => {
+    const { storeUrls } = await urlsOf(server)
+    for (const store of storeUrls) expect(await (await fetch(`${store}-/metrics`)).text()).toMatch(/scrub/)
+    const help = start(directory, '--help')
+    await help.printed(/--compact-garbage[^[]*\[string\]\s*\[default: "25"\]/, limitMs)
   })
 
   test('the address of a size that the console names gives one', async () => {
@@ -130,6 +139,31 @@ test('what was acknowledged and queued before a SIGKILL is on both stores after 
       await until(same, `${name} is at ${store}`)
     }
   }
+})
+
+test.each([
+  ['this version', (servers: string) => servers],
+  ['version 1.1', (servers: string) => servers.replace(/,"local":\{[^}]*\}/g, '')],
+])('a restart keeps what an operator changed in a model of %s', async (_version, asWritten) => {
+  const directory = temporaryDirectory()
+  const first = start(directory)
+  await urlsOf(first)
+  const store = await Store.open({ path: temporaryDirectory() })
+  const other = await startDaemon({ store, host: '127.0.0.1', port: 0, log: silentLog })
+  onTestFinished(() => other.drain().then(() => store.close()))
+  const tree = await openTree({ file: join(directory, 'cluster.json') })
+  onTestFinished(() => tree.close())
+  await replaceServer(tree, { id: '2', url: other.url })
+  await removeBucket(tree, { name: 'photos' })
+  await first.stop()
+  const { data, version } = (await tree.get('/servers-map'))!
+  await tree.set('/servers-map', Buffer.from(asWritten(data.toString())), version)
+
+  const { url, storeUrls } = await urlsOf(start(directory))
+  expect(storeUrls[1]).toBe(other.url)
+  expect((await fetch(`${url}hi.txt`, { method: 'PUT', body: 'hello' })).status).toBe(200)
+  for (const each of storeUrls) expect(await (await fetch(`${each}hi.txt`)).text()).toBe('hello')
+  expect((await readCluster(tree)).buckets.size).toBe(0)
 })
 
 test('a directory that holds one single store is refused with what to do', async () => {

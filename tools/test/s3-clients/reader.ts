@@ -34,7 +34,7 @@ export class Reader {
       s3Port: 0,
       storePort: 0,
       capacityBytes: 2 ** 30,
-      durability: 'sync',
+      store: {},
       clusterSecret: undefined,
       log: pino({ level: 'silent' }),
       onFatal: (error) => expect.unreachable(error.message),

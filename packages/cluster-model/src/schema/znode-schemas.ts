@@ -40,7 +40,20 @@ const serverSchema = addressSchema.extend({
   tls: z.boolean().optional(),
   /** The UUID of the store that answers there. Coordinators write it when they see the store. */
   store_uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
+  /** Set if a one-process server runs the store: its directory, and the port that this server last gave it. */
+  local: z
+    .object({ directory: z.string().min(1), port: z.int() })
+    .optional()
+    .catch(undefined),
 })
+
+/** Where a one-process server's own stores listen. */
+export const localHost = '127.0.0.1'
+
+/** Undefined if the store is not local, or an operator has given the server another address. */
+export function localDirectoryOf({ host, port, tls, local }: ServerEntry): string | undefined {
+  return host === localHost && tls !== true && port === local?.port ? local.directory : undefined
+}
 
 export const maxAgeSecondsMax = 365 * 86_400
 

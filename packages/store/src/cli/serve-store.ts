@@ -21,20 +21,8 @@ export interface DaemonSettings {
   readonly directory: string
   readonly host: string
   readonly port: number
-  readonly durability: 'sync' | 'os'
-  readonly keyMap: NonNullable<StoreOptions['keyMap']>
+  readonly store: Omit<StoreOptions, 'path' | 'log' | 'onFatal'>
   readonly logLevel: string
-  readonly reserveBytes?: number | undefined
-  readonly sizesBytesMax?: number | undefined
-  readonly compactGarbageRatio?: number | undefined
-  readonly compactGraceMs: number
-  readonly keepDeletedMs?: number | undefined
-  readonly eraseAfterMs?: number | undefined
-  readonly standalone: boolean
-  readonly scrubDays?: number | undefined
-  readonly nameIndex?: boolean | undefined
-  readonly batchBlobsMax?: number | undefined
-  readonly blobBytesMax?: number | undefined
   readonly clusterSecret: Secret | undefined
   /** Undefined if the secret comes from the environment. */
   readonly clusterSecretFile: string | undefined
@@ -49,19 +37,7 @@ export interface DaemonSettings {
  * it cannot listen, and the errors of Store.open(). If the store cannot continue, the process exits with 70.
  */
 export async function serveStore(settings: DaemonSettings, signal: AbortSignal): Promise<number> {
-  const {
-    directory,
-    host,
-    port,
-    logLevel,
-    clusterSecret,
-    clusterSecretFile: _,
-    redirectToken,
-    refuseUnsignedReads,
-    uploadSilence,
-    uploadRate,
-    ...storeOptions
-  } = settings
+  const { directory, host, port, logLevel, clusterSecret, redirectToken, refuseUnsignedReads } = settings
   refuseDirectoryOf2013(directory)
   const log = pino({ level: logLevel })
   const onFatal = (error: Error) => {
@@ -73,15 +49,15 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
   const life: DaemonLife<Store> = {
     log,
     finishing: 'answering the requests under way',
-    open: () => Store.open({ path: directory, log, onFatal, ...definedOnly(storeOptions) }),
+    open: () => Store.open({ path: directory, log, onFatal, ...settings.store }),
     async serve(store) {
       daemon = await listen({
         ...{ store, host, port, log, refuseUnsignedReads },
-        limits: uploadLimitsOf({ uploadSilence, uploadRate }),
+        limits: uploadLimitsOf(settings),
         ...(clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.revealAll() }),
         ...(redirectToken === undefined ? {} : { redirectToken: redirectToken.revealAll() }),
       })
-      log.info({ url: daemon.url, directory, durability: settings.durability }, 'listening')
+      log.info({ url: daemon.url, directory, durability: settings.store.durability }, 'listening')
       await announce(store, daemon, settings)
       sayWhoMayDoWhat(settings, log)
     },
@@ -91,13 +67,6 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     },
   }
   return runDaemon(life, signal)
-}
-
-/**
- * Removes settings that are undefined, so that the store uses its defaults. For some settings it refuses undefined as a value.
- */
-function definedOnly<Settings extends object>(settings: Settings): Settings {
-  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Settings
 }
 
 async function listen(options: DaemonOptions): Promise<Daemon> {

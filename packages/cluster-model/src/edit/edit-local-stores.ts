@@ -1,0 +1,63 @@
+// The stores that a one-process server runs itself. Their entries record the port that the server last gave them. An entry with any
+// other address was changed by an operator, and is left alone. The edits throw the errors of edit-cluster.ts.
+import { localDirectoryOf, localHost, type ServerEntry } from '../schema/znode-schemas.js'
+import type { ClusterTree } from '../tree/cluster-tree.js'
+import { applyEdit, type EditReport } from './apply-edit.js'
+import { type InitialisedModel, readModel, requireInitialised } from './cluster-model.js'
+import { refuseTaken, writeServers } from './plan-server-edits.js'
+
+export interface LocalStore {
+  readonly id: string
+  /** Absolute, or relative to the directory of the model's file. */
+  readonly directory: string
+  readonly port: number
+  readonly storeUuid: string | undefined
+}
+
+/** Adds the stores, or records their new ports. One write changes all, so that two stores can swap their ports. */
+export function setLocalStores(tree: ClusterTree, stores: readonly LocalStore[]): Promise<EditReport> {
+  return editServers(tree, ({ servers }) =>
+    stores.flatMap(({ id, directory, port, storeUuid }) => {
+      const present = servers.get(id)
+      if (present !== undefined && localDirectoryOf(present) !== directory) return []
+      const entry = { ...present, host: localHost, port, store_uuid: storeUuid, local: { directory, port } }
+      return [[id, entry] as const]
+    }),
+  )
+}
+
+/**
+ * Marks the local stores in a model of version 1.1 or earlier, which did not record them. A server counts as local if its UUID is
+ * that of the candidate. `server replace` removes the UUID, so one without counts only at the candidate's port, or in a model of
+ * version 1.0, which has no UUIDs.
+ */
+export function adoptLocalStores(tree: ClusterTree, candidates: readonly LocalStore[]): Promise<EditReport> {
+  return editServers(tree, ({ servers }) => {
+    const entries = [...servers.values()]
+    if (entries.some(({ local }) => local !== undefined)) return []
+    const hasUuids = entries.some(({ store_uuid }) => store_uuid !== undefined)
+    return candidates.flatMap(({ id, directory, port, storeUuid }) => {
+      const present = servers.get(id)
+      if (present?.host !== localHost || present.tls === true) return []
+      const isSameStore = storeUuid !== undefined && present.store_uuid === storeUuid
+      if (hasUuids && !isSameStore && present.port !== port) return []
+      return [[id, { ...present, local: { directory, port: present.port } }] as const]
+    })
+  })
+}
+
+function editServers(
+  tree: ClusterTree,
+  changesOf: (model: InitialisedModel) => readonly (readonly [string, ServerEntry])[],
+): Promise<EditReport> {
+  const plan = (model: InitialisedModel) => {
+    const changes = changesOf(model)
+    const servers = new Map([...model.servers, ...changes])
+    for (const [id, entry] of changes) refuseTaken(servers, id, entry)
+    const write = writeServers(servers)
+    const isSame = write.data.equals(writeServers(model.servers).data)
+    return { writes: isSame ? [] : [write], done: [], warnings: [] }
+  }
+  const read = () => readModel(tree, undefined)
+  return applyEdit(tree, { read, plan: (model) => plan(requireInitialised(model)) }, {})
+}
