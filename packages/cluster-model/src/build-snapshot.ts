@@ -103,7 +103,11 @@ function freezeQueue({ key, servers }: QueueConfig) {
   return Object.freeze({ key, servers: Object.freeze(addresses) })
 }
 
-function findContradictions({ servers, shards, buckets }: ModelParts): string[] {
+export function findContradictions({
+  servers,
+  shards,
+  buckets,
+}: Pick<ModelParts, 'servers' | 'shards' | 'buckets'>): string[] {
   const problems: string[] = []
   const shardOf = new Map<string, string>()
   for (const [id, { nodes }] of shards) {

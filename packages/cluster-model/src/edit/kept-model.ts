@@ -1,17 +1,19 @@
 // The model in a file, for the day on which ZooKeeper is lost. The file has the format of an embedded cluster's, so every command can read
 // it. It has only what people have decided: no daemons, no locks, and nothing that replicators know of the stores.
-import { ClusterError } from '@backpack/protocol'
+import { readFileSync, statSync } from 'node:fs'
+import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { takeFileLock } from '../tree/file-lock.js'
 import { createNode, emptyContent, type TreeContent } from '../tree/file-tree-content.js'
+import { fileBytesMax } from '../tree/file-tree-format.js'
 import { TreeFile } from '../tree/tree-file.js'
 import { TreeProcesses } from '../tree/tree-processes.js'
 import { operationMs } from '../tree/tree-rules.js'
-import { serversMapCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { applyEdit, type EditOptions, type EditReport } from './apply-edit.js'
 import { type ClusterModel, readModel, type ReadModel } from './cluster-model.js'
 import { type EditPlan, listIds, refuse } from './edit-plan.js'
+import { type JsonCheck, type ValidatedModel, validateModel } from './validate-model.js'
 
 const sizes = treePaths.shardSize('')
 const acls = treePaths.shardAcl('')
@@ -30,7 +32,15 @@ export interface KeptModel {
   readonly shards: number
 }
 
-/** Replaces the file as a whole. Throws MODEL_MISSING, MODEL_INVALID, TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE. */
+export interface RestoreOptions extends EditOptions {
+  /** Applied to the file and to each znode in it. */
+  readonly checkJson?: JsonCheck | undefined
+}
+
+/**
+ * Replaces the file as a whole, but never with a model that cannot be restored, and not with an empty one if the file has servers or
+ * shards. Throws MODEL_MISSING, MODEL_INVALID, EDIT_REFUSED, TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE.
+ */
 export async function saveModel(tree: ClusterTree, filePath: string): Promise<KeptModel> {
   const names = (await tree.children('/')) ?? []
   const ofShards = names.map((name) => `/${name}`).filter((path) => isOfShard(path))
@@ -39,7 +49,19 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Ke
     const node = await tree.get(path)
     if (node !== undefined) content = createNode(content, path, { data: node.data, owner: undefined }).content
   }
-  const kept = readKept(content)
+  for (const path of [treePaths.serversMap, treePaths.shardsMap]) {
+    if (!content.nodes.has(path))
+      throw new ClusterError('MODEL_MISSING', `The cluster is not initialised: there is no ${path}`, { path })
+  }
+  const kept = validateModel(content)
+  if (kept.problems.length > 0) {
+    const heading = `The model of the cluster is invalid, so ${filePath} was not written. Correct it first`
+    throw invalid('MODEL_INVALID', heading, kept.problems)
+  }
+  if (isEmpty(kept) && !isEmpty(validateModel(readSaved(filePath) ?? emptyContent)))
+    refuse(
+      `The cluster has no servers and no shards, but ${filePath} has. Restore it, or save to another file`,
+    )
   const processes = new TreeProcesses(filePath)
   try {
     const lock = await takeFileLock(processes, performance.now() + operationMs)
@@ -57,16 +79,17 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Ke
 
 /**
  * Refuses while the cluster has servers or shards that are not as in the file. What an interrupted call has written is completed. Also
- * throws what the other edits throw, and TREE_DAMAGED if the file cannot be understood.
+ * throws what the other edits throw, and TREE_DAMAGED or MODEL_INVALID with all problems of the file, before anything is written.
  */
 export async function restoreModel(
   tree: ClusterTree,
   filePath: string,
-  options: EditOptions = {},
+  { checkJson, ...options }: RestoreOptions = {},
 ): Promise<EditReport> {
-  const content = new TreeFile(filePath).read()
+  const content = readSaved(filePath, checkJson)
   if (content === undefined) refuse(`There is no file ${filePath}`)
-  const { servers, shards } = readKept(content)
+  const { servers, shards, problems, warnings } = validateModel(content, checkJson)
+  if (problems.length > 0) throw invalid('MODEL_INVALID', headingFor(filePath), problems)
   const paths = [...[...content.nodes.keys()].filter(isOfShard), ...onlyOnce]
   const wanted = new Map(
     paths.flatMap((path) => {
@@ -77,7 +100,7 @@ export async function restoreModel(
   const plan = (model: PresentModel): EditPlan => ({
     writes: planWrites(wanted, model),
     done: [`Restored servers ${listIds(servers.keys())} and shards ${listIds(shards.keys())}`],
-    warnings: [],
+    warnings,
   })
   return applyEdit(tree, { read: () => readPresent(tree, wanted.keys()), plan }, options)
 }
@@ -117,14 +140,32 @@ function isOfShard(path: string): boolean {
   return path.startsWith(sizes) || path.startsWith(acls)
 }
 
-/** Throws MODEL_MISSING and MODEL_INVALID. */
-function readKept({ nodes }: TreeContent) {
-  const dataOf = (path: string) => {
-    const data = nodes.get(path)?.data
-    if (data !== undefined) return data
-    throw new ClusterError('MODEL_MISSING', `The cluster is not initialised: there is no ${path}`, { path })
+function isEmpty({ servers, shards }: ValidatedModel): boolean {
+  return servers.size === 0 && shards.size === 0
+}
+
+/** Undefined if there is no file. The advice for the file of a running cluster does not fit here: this file is the backup. */
+function readSaved(filePath: string, checkJson?: JsonCheck): TreeContent | undefined {
+  const checkText = () =>
+    statSync(filePath).size > fileBytesMax ? [] : (checkJson?.(readFileSync(filePath, 'utf8')) ?? [])
+  let content: TreeContent | undefined
+  try {
+    content = new TreeFile(filePath).read()
+  } catch (error) {
+    if (codeOf(error) !== 'TREE_DAMAGED') throw error
+    const located = checkText()
+    const problems = located.length > 0 ? located : (detailOf(error, 'reasons') as string[])
+    throw invalid('TREE_DAMAGED', headingFor(filePath), problems)
   }
-  const servers = serversMapCodec.decode(treePaths.serversMap, dataOf(treePaths.serversMap))
-  const shards = shardsMapCodec.decode(treePaths.shardsMap, dataOf(treePaths.shardsMap))
-  return { servers, shards }
+  const problems = content === undefined ? [] : checkText()
+  if (problems.length > 0) throw invalid('TREE_DAMAGED', headingFor(filePath), problems)
+  return content
+}
+
+function headingFor(filePath: string): string {
+  return `${filePath} cannot be read as a saved model, and nothing was changed. Correct it, or use another file`
+}
+
+function invalid(code: 'MODEL_INVALID' | 'TREE_DAMAGED', heading: string, reasons: readonly string[]) {
+  return new ClusterError(code, [`${heading}:`, ...reasons].join('\n  '), { reasons })
 }

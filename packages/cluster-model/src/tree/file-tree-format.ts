@@ -50,10 +50,10 @@ export function decodeTree(filePath: string, bytes: Buffer): TreeContent {
   }
   const parsed = fileSchema.safeParse(json)
   if (!parsed.success) {
-    const problems = parsed.error.issues
-      .slice(0, problemsShownMax)
-      .map(({ path, message }) => `${path.join(' ') || 'the file'}: ${message}`)
-    throw damaged(filePath, problems.join('; '))
+    const problems = parsed.error.issues.map(
+      ({ path, message }) => `${path.join(' ') || 'the file'}: ${message}`,
+    )
+    throw damaged(filePath, problems)
   }
   const { revision } = parsed.data
   const nodes = new Map<string, FileNode>(
@@ -73,10 +73,12 @@ export function encodeTree({ revision, nodes }: TreeContent): Buffer {
   return Buffer.from(`${JSON.stringify(file, null, 2)}\n`, 'utf8')
 }
 
-export function damaged(filePath: string, reason: string, cause?: unknown): ClusterError {
+/** The message has the first reasons, and `details.reasons` has all. */
+export function damaged(filePath: string, reason: string | readonly string[], cause?: unknown): ClusterError {
+  const reasons = [reason].flat()
   const advice = 'restore it from a backup, or move it away to begin with an empty cluster'
-  const message = `${filePath} cannot be read as a cluster's tree: ${reason}; ${advice}`
-  return new ClusterError('TREE_DAMAGED', message, { path: filePath, cause })
+  const message = `${filePath} cannot be read as a cluster's tree: ${reasons.slice(0, problemsShownMax).join('; ')}; ${advice}`
+  return new ClusterError('TREE_DAMAGED', message, { path: filePath, reasons, cause })
 }
 
 function showData(data: Buffer): { text: string } | { base64: string } {

@@ -2,7 +2,7 @@
 import { openTree, treePaths } from '@backpack/cluster-model'
 import type { CommandResult } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { readdirSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import { backpackCluster } from './backpack-cluster.js'
@@ -91,11 +91,94 @@ test('only its owner can read the file, which has tokens', async () => {
 
 test.each([
   ['a file that is missing', undefined, /There is no file/],
-  ['a file that is no model', 'no JSON', /TREE_DAMAGED|cannot be read/],
+  ['a file that is no model', 'no JSON', /not valid JSON: see line 1, column 1/],
 ])('%s is refused', async (_, text, says) => {
   const path = join(directory, 'wrong.json')
   if (text !== undefined) writeFileSync(path, text)
   const { code, stderr } = await run('old.json', 'model', 'restore', path)
   expect(stderr).toMatch(says)
+  expect(stderr).not.toContain('from a backup')
   expect(code).toBe(1)
+})
+
+/** Saves the old model, and then adds or replaces znodes in the file. */
+async function saveWith(texts: Readonly<Record<string, string>>): Promise<void> {
+  await run('old.json', 'model', 'save', saved)
+  const file = JSON.parse(readFileSync(saved, 'utf8')) as { nodes: Record<string, object> }
+  for (const [path, text] of Object.entries(texts)) file.nodes[path] = { version: 0, created: 1, text }
+  writeFileSync(saved, JSON.stringify(file, null, 2))
+}
+
+const bucket = (shardId: string) =>
+  `{"acl":[],"shards":[{"id":"${shardId}"}],"grows":true,"cors":[],"createdAtMs":1}`
+
+test.each<[string, Record<string, string>, string[]]>([
+  [
+    'a comma too many',
+    { '/buckets-map': `{"photos":${bucket('1').replace(',', ',,')}}` },
+    ['/buckets-map: not valid JSON: see line 1, column 21'],
+  ],
+  [
+    'errors in several znodes',
+    {
+      '/buckets-map': '{"photos":{}}',
+      '/queue': '{"key":"q"}',
+      '/shard-size-1': '{"capacity":"much","current":0}',
+      '/shard-acl-1': '{"acl":[{"user":"me","token":"a token","flags":9}]}',
+      '/admin-acl': '{"acl":[{"user":"me","token":a token}]}',
+    },
+    [
+      'photos.shards',
+      'photos.createdAtMs',
+      '/queue: servers',
+      'size-1: capacity',
+      'acl.0.flags',
+      '/admin-acl',
+    ],
+  ],
+  [
+    'references to nothing',
+    { '/buckets-map': `{"photos":${bucket('7')}}`, '/shards-map': '{"1":{"nodes":["1","9"]}}' },
+    ['Bucket photos names shard 7', 'Shard 1 names server 9'],
+  ],
+  ['a misspelt znode', { '/bucket-map': `{"photos":${bucket('1')}}` }, ['/bucket-map: unknown znode']],
+  [
+    'a repeated key',
+    { '/buckets-map': `{"photos":${bucket('1')},"photos":${bucket('1')}}` },
+    ['/buckets-map: line 1: photos'],
+  ],
+])('a file with %s is refused with every problem, and nothing is written', async (_, texts, problems) => {
+  await saveWith(texts)
+  await setUp('new.json')
+  const before = await contents('new.json')
+  const { code, stdout, stderr } = await run('new.json', 'model', 'restore', saved)
+  expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
+  for (const problem of problems) expect(stderr).toContain(problem)
+  expect(stderr).not.toMatch(/a token|from a backup/)
+  expect(await contents('new.json')).toEqual(before)
+})
+
+test('an access list of an unknown shard is restored with a warning', async () => {
+  await saveWith({ '/shard-acl-l': '{"acl":[]}' })
+  await setUp('new.json')
+  const { code, stderr } = await run('new.json', 'model', 'restore', saved)
+  expect([code, stderr]).toEqual([0, expect.stringContaining('Warning: /shard-acl-l')])
+})
+
+test('the file of an embedded cluster can be restored', async () => {
+  await setUp('new.json')
+  expect(await run('new.json', 'model', 'restore', join(directory, 'old.json'))).toMatchObject({ code: 0 })
+})
+
+test.each([
+  ['a damaged', 'old.json', '/buckets-map: not valid JSON'],
+  ['an empty', 'new.json', 'no servers and no shards'],
+])('%s model does not replace the saved one', async (_, cluster, problem) => {
+  await run('old.json', 'model', 'save', saved)
+  const before = readFileSync(saved, 'utf8')
+  await write('old.json', treePaths.bucketsMap, '{,}')
+  await setUp('new.json')
+  const { code, stderr } = await run(cluster, 'model', 'save', saved)
+  expect([code, stderr]).toEqual([1, expect.stringContaining(problem)])
+  expect(readFileSync(saved, 'utf8')).toBe(before)
 })
