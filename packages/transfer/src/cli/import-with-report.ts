@@ -33,6 +33,8 @@ export interface ReportStyle {
   readonly option: string
   /** Called for every result. Returns its line of the report. */
   note(result: ImportResult): object
+  /** Called for every blob that was read back and is equal to its source. */
+  noteVerified?(result: ImportResult): void
   json(summary: ImportSummary): object
   /** Printed below the counts. */
   lines(summary: ImportSummary): readonly string[]
@@ -78,6 +80,7 @@ export async function importWithReport(options: ReportOptions): Promise<number |
       },
       onProgress: (by) => bars.advance(by),
       onVerify: () => bars.next('comparing'),
+      onVerified: (result) => style.noteVerified?.(result),
     })
     bars.stop()
     troubles.end(style.option)

@@ -145,25 +145,30 @@ async function putWithItsTime<T>(
   }
 }
 
-/** Whether the blob that is stored under the item's name has exactly its bytes. Both are read again. */
-export async function verifyBlob(item: ImportItem, target: Pick<ImportTarget, 'read'>): Promise<boolean> {
+/** Returns the CRC-32 if the blob under the item's name has exactly its bytes, and otherwise undefined. Both are read again. */
+export async function verifyBlob(
+  item: ImportItem,
+  target: Pick<ImportTarget, 'read'>,
+): Promise<number | undefined> {
+  let checksum = 0
   const stored = target.read(item.name)[Symbol.asyncIterator]()
   let rest: Buffer = Buffer.alloc(0)
   try {
     for await (let wanted of item.open()) {
+      checksum = crc32(wanted, checksum)
       while (wanted.length > 0) {
         if (rest.length === 0) {
           const next = await stored.next()
-          if (next.done === true) return false
+          if (next.done === true) return undefined
           rest = next.value
         }
         const length = Math.min(rest.length, wanted.length)
-        if (!rest.subarray(0, length).equals(wanted.subarray(0, length))) return false
+        if (!rest.subarray(0, length).equals(wanted.subarray(0, length))) return undefined
         rest = rest.subarray(length)
         wanted = wanted.subarray(length)
       }
     }
-    return rest.length === 0 && (await stored.next()).done === true
+    return rest.length === 0 && (await stored.next()).done === true ? checksum : undefined
   } finally {
     await stored.return?.()
   }

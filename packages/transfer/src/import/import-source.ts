@@ -23,6 +23,8 @@ export interface ImportItem {
   /** What is probably the MD5 of the bytes, in hex. */
   readonly md5?: string | undefined
   readonly version?: bigint | undefined
+  /** Whether the bytes were downloaded without a checksum of the source to compare them with. */
+  isUnverified?(): boolean
   /** For an item from a listing, which has no type, headers and end: asks for the whole of it. Undefined if it is gone. */
   load?(signal: AbortSignal): Promise<ImportItem | undefined>
   /** Yields all bytes in pieces. It may be called again. */

@@ -37,6 +37,8 @@ export interface ImportResult {
   readonly shardId?: string | undefined
   readonly outcome: ImportOutcome
   readonly reason: string | undefined
+  /** See ImportItem. */
+  readonly isUnverified?: boolean
 }
 
 export interface ImportSummary {
@@ -66,6 +68,8 @@ export interface ImportOptions {
   readonly onProgress: (by: number) => void
   /** Called before blobs are read back. */
   readonly onVerify: () => void
+  /** Called for each blob that was read back and is equal to its source. */
+  readonly onVerified?: (result: ImportResult) => void
 }
 
 /**
@@ -96,7 +100,8 @@ export async function runImport(options: ImportOptions): Promise<ImportSummary> 
         const imported = await ('take' in target
           ? target.take(item, signal)
           : importBlob(item, { target, keep, details, signal }))
-        note({ origin, name, sizeBytes, ...imported, reason: imported.reason })
+        const unverified = item.isUnverified?.() === true && { isUnverified: true }
+        note({ origin, name, sizeBytes, ...imported, ...unverified, reason: imported.reason })
       } catch (error) {
         if (signal.aborted) return
         if (isFatal(error)) throw error
@@ -126,10 +131,13 @@ async function verify(
     refused() {},
     async item(item, signal) {
       if (failed.has(item.origin) || hasEnded(item, options)) return
+      const { origin, name, sizeBytes } = item
       let reason = 'read back, it differs from its source'
       try {
-        if (await verifyBlob(item, options.target)) {
+        const checksum = await verifyBlob(item, options.target)
+        if (checksum !== undefined) {
           verified++
+          options.onVerified?.({ origin, name, sizeBytes, checksum, outcome: 'present', reason: undefined })
           return
         }
       } catch (error) {
@@ -138,7 +146,6 @@ async function verify(
         reason = `it could not be read back: ${(error as Error).message}`
       }
       mismatched++
-      const { origin, name, sizeBytes } = item
       options.onResult({ origin, name, sizeBytes, checksum: undefined, outcome: 'failed', reason })
     },
   })

@@ -46,6 +46,7 @@ export const importCommand: Command = {
   options: {
     ...treeOptions,
     ...detailsOptions,
+    'ignore-etags': { type: 'boolean', default: false, describe: 'The ETags of s3://… are not MD5s' },
     spool: { type: 'string', describe: 'The directory for large photos on their way; default: /var/tmp' },
     ...transferOptions,
   },

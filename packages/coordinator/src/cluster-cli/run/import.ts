@@ -24,6 +24,7 @@ import { connectionsFor, transferShape, withBucket } from '../transfer/with-buck
 const schema = z.object({
   source: pathArgument,
   followLinks: z.boolean(),
+  ignoreEtags: z.boolean(),
   nameEncoding: nameEncodingArgument.optional(),
   ...detailsArguments,
   ...transferShape,
@@ -52,7 +53,8 @@ async function openSource(
   args: ImportArguments,
   signal: AbortSignal,
 ): Promise<ImportSource> {
-  const { prefix, followLinks, nameEncoding: decodeName } = args
+  const { prefix, followLinks, ignoreEtags, nameEncoding: decodeName } = args
+  if (ignoreEtags && side.kind !== 's3') throw usageError('ignore-etags: only with s3://')
   if (side.kind === 'directory') {
     await checkDirectory(side.path, args)
     return new DirectorySource(side.path, { prefix, followLinks, decodeName })
@@ -65,7 +67,7 @@ async function openSource(
       ? new S3Photos(side.address, { connectionsMax })
       : new StorePhotos(side.url, { connectionsMax, secret: side.secret })
   const rename = (name: string) => prefix + name.slice(side.folder.length)
-  return new ListedSource(service, { prefix: side.folder, rename, signal })
+  return new ListedSource(service, { prefix: side.folder, rename, ignoreEtags, signal })
 }
 
 async function checkDirectory(path: string, args: ImportArguments): Promise<void> {

@@ -20,3 +20,8 @@ export function checksumIn(etag: string | undefined): number | undefined {
   const tag = parseEtag(etag)
   return tag && Number.parseInt(tag.checksum, 16)
 }
+
+/** Undefined unless the ETag has the form of an MD5. Those of Backpack and of multipart uploads have a hyphen. */
+export function md5In(etag: string | undefined): string | undefined {
+  return /^(?:W\/)?"?([0-9a-f]{32})"?$/i.exec(etag ?? '')?.[1]?.toLowerCase()
+}

@@ -1,5 +1,5 @@
 // What an import into a bucket and an export from it report: the lines of --map, and one checksum for all photos.
-import { countOf, formatBytes } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount } from '@backpack/command-line'
 import { formatChecksum } from '@backpack/protocol'
 import type { ImportResult, ImportSummary, ReportStyle } from '@backpack/transfer'
 import { hash } from 'node:crypto'
@@ -9,24 +9,19 @@ export class BucketReport implements ReportStyle {
   readonly noun = 'photo'
   readonly option = '--map'
   readonly #bucket: string
-  /** Of the photos that are on both sides now. It is a sum, because they end in any order. */
-  #sum = 0n
-  #photos = 0
-  #bytes = 0
+  readonly #transferred = new EqualPhotos()
+  readonly #readBack = new EqualPhotos()
 
   constructor(verb: ReportStyle['verb'], bucket: string) {
     this.verb = verb
     this.#bucket = bucket
   }
 
-  note({ origin, name: target, shardId, sizeBytes, checksum, outcome, reason }: ImportResult): object {
-    const [file = null, name = null] = this.verb === 'import' ? [origin, target] : [target, origin]
+  note(result: ImportResult): object {
+    const { shardId, sizeBytes, checksum, outcome, reason } = result
+    const [file = null, name = null] = this.#namesOf(result)
     const crc32 = checksum === undefined ? null : formatChecksum(checksum)
-    if (outcome === 'imported' || outcome === 'present') {
-      this.#sum += hash('sha256', `${crc32} ${sizeBytes} ${name}`, 'buffer').readBigUInt64BE()
-      this.#photos++
-      this.#bytes += sizeBytes ?? 0
-    }
+    if (outcome === 'imported' || outcome === 'present') this.#transferred.add(name, result)
     return {
       file,
       bucket: this.#bucket,
@@ -39,23 +34,67 @@ export class BucketReport implements ReportStyle {
     }
   }
 
-  json({ counts: { imported, ...others }, importedBytes, ...rest }: ImportSummary): object {
+  noteVerified(result: ImportResult): void {
+    this.#readBack.add(this.#namesOf(result)[1] ?? null, result)
+  }
+
+  json(summary: ImportSummary): object {
+    const {
+      counts: { imported, ...others },
+      importedBytes,
+      ...rest
+    } = summary
+    const { photos, bytes, checksum, unverified } = this.#equalIn(summary)
     return {
       bucket: this.#bucket,
       counts: { [`${this.verb}ed`]: imported, ...others },
       [`${this.verb}edBytes`]: importedBytes,
-      equal: { photos: this.#photos, bytes: this.#bytes, checksum: this.#checksum },
+      equal: { photos, bytes, checksum },
+      ...(unverified > 0 && { unverified }),
       ...rest,
     }
   }
 
-  lines(): readonly string[] {
+  lines(summary: ImportSummary): readonly string[] {
+    const { photos, bytes, checksum, unverified } = this.#equalIn(summary)
+    const equal = `Equal on both sides: ${countOf(photos, this.noun)} (${formatBytes(bytes)}), checksum ${checksum}`
+    if (unverified === 0) return [equal]
     return [
-      `Equal on both sides: ${countOf(this.#photos, this.noun)} (${formatBytes(this.#bytes)}), checksum ${this.#checksum}`,
+      equal,
+      `The source has no usable checksum for ${formatCount(unverified)} of them: only the downloaded bytes were compared. --verify downloads them again.`,
     ]
   }
 
-  get #checksum(): string {
+  /** After --verify, only what has passed it counts. */
+  #equalIn({ verified }: ImportSummary): EqualPhotos {
+    return verified === undefined ? this.#transferred : this.#readBack
+  }
+
+  /** The name on the other side, and the name in the bucket. */
+  #namesOf({ origin, name }: ImportResult) {
+    return this.verb === 'import' ? [origin, name] : [name, origin]
+  }
+}
+
+class EqualPhotos {
+  photos = 0
+  bytes = 0
+  unverified = 0
+  /** It is a sum, because the photos finish in any order. */
+  #sum = 0n
+
+  add(name: string | null, { checksum = 0, sizeBytes = 0, isUnverified }: ImportResult): void {
+    this.#sum += hash(
+      'sha256',
+      `${formatChecksum(checksum)} ${sizeBytes} ${name}`,
+      'buffer',
+    ).readBigUInt64BE()
+    this.photos++
+    this.bytes += sizeBytes
+    if (isUnverified === true) this.unverified++
+  }
+
+  get checksum(): string {
     return BigInt.asUintN(64, this.#sum).toString(16).padStart(16, '0')
   }
 }

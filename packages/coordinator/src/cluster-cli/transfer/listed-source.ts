@@ -7,12 +7,18 @@ import {
   smallBytesMax,
   TransferError,
 } from '@backpack/transfer'
+import { createHash } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { crc32 } from '@backpack/protocol'
+
+/** So many objects are downloaded to learn whether ETags are MD5s, and so many of them must differ to conclude that they are not. */
+const etagSample = { listedMax: 1_000, objectsMax: 8, mismatchesMin: 3 }
 
 export interface ListedFacts
   extends Pick<ImportItem, 'name' | 'sizeBytes' | 'modifiedAtMs' | 'checksum' | 'md5' | 'version'> {
   readonly etag: string | undefined
+  /** The ETag is known not to be an MD5, whatever its form. */
+  readonly hasOpaqueEtag?: boolean
 }
 
 export type WholeFacts = ListedFacts & Pick<ImportItem, 'contentType' | 'headers' | 'expiresAtMs'>
@@ -35,13 +41,22 @@ export interface ListedSourceOptions {
   readonly prefix: string
   /** The name at the target. A photo for which it is empty is left out: it stands for the folder that is read. */
   readonly rename: (name: string) => string
+  /** Never takes an ETag for an MD5 that a download must have. */
+  readonly ignoreEtags?: boolean
   readonly signal: AbortSignal
+}
+
+/** One photo of the listing, and what its downloads have shown. */
+interface Download {
+  readonly listed: ListedFacts
+  isUnverified: boolean
 }
 
 export class ListedSource implements ImportSource {
   readonly unit = 'bytes'
   readonly #service: PhotoService
   readonly #options: ListedSourceOptions
+  #areEtagsOpaque: Promise<boolean> | undefined
 
   /** Takes over the service: close() closes it. */
   constructor(service: PhotoService, options: ListedSourceOptions) {
@@ -64,8 +79,13 @@ export class ListedSource implements ImportSource {
       for await (const listed of this.#service.list(prefix, signal)) {
         if ('kind' in listed) yield listed
         else if (rename(listed.name) !== '' || listed.sizeBytes > 0) {
-          const item = this.#itemOf({ ...listed, contentType: undefined }, signal)
-          yield { ...item, load: (stop) => this.#load(listed, stop) }
+          const download = { listed, isUnverified: false }
+          const item = this.#itemOf({ ...listed, contentType: undefined }, download, signal)
+          yield {
+            ...item,
+            load: (stop) => this.#load(download, stop),
+            isUnverified: () => download.isUnverified,
+          }
         }
       }
     } catch (error) {
@@ -78,20 +98,21 @@ export class ListedSource implements ImportSource {
   }
 
   /** A small photo costs one request. */
-  async #load({ name, sizeBytes }: ListedFacts, signal: AbortSignal): Promise<ImportItem | undefined> {
+  async #load(download: Download, signal: AbortSignal): Promise<ImportItem | undefined> {
+    const { name, sizeBytes } = download.listed
     if (sizeBytes > smallBytesMax) {
       const facts = await this.#service.head(name, signal)
-      return facts === undefined ? this.#requireGone(name, signal) : this.#itemOf(facts, signal)
+      return facts === undefined ? this.#requireGone(name, signal) : this.#itemOf(facts, download, signal)
     }
     const found = await this.#service.get(name, signal)
     if (found === undefined) return this.#requireGone(name, signal)
-    const item = this.#itemOf(found.facts, signal)
+    const item = this.#itemOf(found.facts, download, signal)
     if (item.sizeBytes > smallBytesMax) {
       found.body.destroy()
       return item
     }
     const pieces: Buffer[] = []
-    for await (const piece of checked(found, signal)) pieces.push(piece)
+    for await (const piece of this.#checked(found, download, signal)) pieces.push(piece)
     return {
       ...item,
       async *open() {
@@ -111,12 +132,22 @@ export class ListedSource implements ImportSource {
     }
   }
 
-  #itemOf(facts: WholeFacts, signal: AbortSignal): ImportItem {
+  #itemOf(facts: WholeFacts, download: Download, signal: AbortSignal): ImportItem {
     const name = this.#options.rename(facts.name)
-    return { ...facts, kind: 'item', origin: facts.name, name, open: () => this.#read(facts, signal) }
+    return {
+      ...facts,
+      kind: 'item',
+      origin: facts.name,
+      name,
+      open: () => this.#read(facts, download, signal),
+    }
   }
 
-  async *#read({ name, etag }: ListedFacts, signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
+  async *#read(
+    { name, etag }: ListedFacts,
+    download: Download,
+    signal: AbortSignal,
+  ): AsyncGenerator<Buffer, void, undefined> {
     const found = await this.#service.get(name, signal)
     if (found === undefined || found.facts.etag !== etag) {
       found?.body.destroy()
@@ -125,8 +156,64 @@ export class ListedSource implements ImportSource {
         'It was replaced or deleted while it was read; run the command again',
       )
     }
-    yield* checked(found, signal)
+    yield* this.#checked(found, download, signal)
   }
+
+  /** Compares the MD5 if the source has no CRC-32. */
+  #checked(found: FoundPhoto, download: Download, signal: AbortSignal): AsyncIterable<Buffer> {
+    if (found.facts.checksum !== undefined) return checked(found, signal)
+    const expected = expectedMd5(found.facts, download.listed)
+    if (expected === undefined) {
+      download.isUnverified = true
+      return checked(found, signal)
+    }
+    return checked(found, signal, async (md5) => {
+      if (md5 === expected) return
+      download.isUnverified = true
+      if (this.#options.ignoreEtags === true || (await (this.#areEtagsOpaque ??= this.#sampleEtags()))) return
+      throw new TransferError(
+        'CHECKSUM_MISMATCH',
+        'Its bytes do not have the MD5 of its ETag, so it is damaged at the source or on the way; if the ETags of this service are not MD5s, use --ignore-etags',
+      )
+    })
+  }
+
+  /** Whether the ETags of the service only look like MD5s. Damage hits single objects, but such ETags match for none. */
+  async #sampleEtags(): Promise<boolean> {
+    const { prefix, signal } = this.#options
+    const candidates: ListedFacts[] = []
+    let count = 0
+    for await (const listed of this.#service.list(prefix, signal)) {
+      if ('name' in listed && listed.md5 !== undefined && listed.sizeBytes > 0) candidates.push(listed)
+      if (++count === etagSample.listedMax) break
+    }
+    candidates.sort((one, other) => one.sizeBytes - other.sizeBytes)
+    let mismatches = 0
+    for (const listed of candidates.slice(0, etagSample.objectsMax)) {
+      // An object that cannot be read proves nothing. It is reported in its own turn.
+      const matches = await this.#matchesMd5(listed).catch(() => undefined)
+      if (matches === true) return false
+      if (matches === false) mismatches++
+    }
+    return mismatches >= etagSample.mismatchesMin
+  }
+
+  /** Undefined if the object is gone, or is not expected to match. */
+  async #matchesMd5(listed: ListedFacts): Promise<boolean | undefined> {
+    const { signal } = this.#options
+    const found = await this.#service.get(listed.name, signal)
+    if (found === undefined) return undefined
+    const md5 = createHash('md5')
+    for await (const piece of checked(found, signal)) md5.update(piece)
+    const expected = expectedMd5(found.facts, listed)
+    return expected === undefined ? undefined : md5.digest('hex') === expected
+  }
+}
+
+/** The response comes first, because the object may have been replaced since the listing. */
+function expectedMd5(response: ListedFacts, listed: ListedFacts): string | undefined {
+  if (response.hasOpaqueEtag === true) return undefined
+  return response.etag === undefined ? listed.md5 : response.md5
 }
 
 /** For a service that is the target, to read a photo back. */
@@ -143,7 +230,9 @@ export async function* readFrom(
 async function* checked(
   { facts, body }: FoundPhoto,
   signal?: AbortSignal,
+  checkMd5?: (hex: string) => Promise<void>,
 ): AsyncGenerator<Buffer, void, undefined> {
+  const md5 = checkMd5 && createHash('md5')
   let [checksum, sizeBytes] = [0, 0]
   let last: Buffer | undefined
   for await (const piece of body as AsyncIterable<Buffer>) {
@@ -151,6 +240,7 @@ async function* checked(
     if (last !== undefined) yield last
     last = piece
     checksum = crc32(piece, checksum)
+    md5?.update(piece)
     sizeBytes += piece.length
   }
   if (sizeBytes !== facts.sizeBytes || checksum !== (facts.checksum ?? checksum)) {
@@ -159,5 +249,6 @@ async function* checked(
       'Its bytes do not have the size and checksum that were said of them',
     )
   }
+  if (md5 !== undefined) await checkMd5?.(md5.digest('hex'))
   if (last !== undefined) yield last
 }

@@ -1,7 +1,7 @@
 // Reads the two documents that a service sends to an import or export: a page of ListObjectsV2, and an error. Pure.
 import { TransferError } from '@backpack/transfer'
 import { childrenOf, parseXml, textOf, type XmlElement } from '../../s3/wire/read-xml.js'
-import { checksumIn } from './answer-facts.js'
+import { checksumIn, md5In } from './answer-facts.js'
 import type { ListedFacts } from './listed-source.js'
 
 export interface S3Page {
@@ -25,7 +25,7 @@ export async function readS3Page(text: string): Promise<S3Page> {
       modifiedAtMs: endOf(Date.parse(required(entry, 'LastModified'))),
       etag,
       checksum: checksumIn(etag),
-      md5: /^"([0-9a-f]{32})"$/.exec(etag ?? '')?.[1],
+      md5: md5In(etag),
     }
   })
   return {

@@ -3,7 +3,7 @@ import { isKeptHeader, type Secret } from '@backpack/protocol'
 import { type NodeAnswer, readText } from '@backpack/store-client'
 import { askPatiently, Daemon, type DaemonRequest, errorBodyBytesMax } from '@backpack/transfer'
 import aws4 from 'aws4'
-import { factsOfAnswer } from './answer-facts.js'
+import { factsOfAnswer, md5In } from './answer-facts.js'
 import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
 import { readS3Page, s3Error, type S3Page } from './s3-answers.js'
 
@@ -63,10 +63,16 @@ export class S3Photos implements PhotoService {
     return this.#ask('GET', name, signal)
   }
 
-  async put(name: string, request: Omit<DaemonRequest, 'method' | 'target'>): Promise<void> {
-    const { status, body } = await this.#send({ ...request, method: 'PUT', target: pathOf(name) })
+  /** Returns the checksums in the response. */
+  async put(
+    name: string,
+    request: Omit<DaemonRequest, 'method' | 'target'>,
+  ): Promise<Pick<ListedFacts, 'checksum' | 'md5'>> {
+    const response = await this.#send({ ...request, method: 'PUT', target: pathOf(name) })
+    const { status, body } = response
     const text = await readText(body, errorBodyBytesMax)
     if (status !== 200) throw await s3Error(status, text)
+    return factsOf(name, response)
   }
 
   close(): Promise<void> {
@@ -130,8 +136,18 @@ function factsOf(name: string, answer: NodeAnswer): WholeFacts {
     ...facts,
     headers,
     checksum,
+    md5: md5In(facts.etag),
+    hasOpaqueEtag: hasOpaqueEtag(answer),
     contentType: facts.contentType === noType ? undefined : facts.contentType,
   }
+}
+
+/** Of the kinds of encryption, only SSE-S3 leaves the MD5 as the ETag. A listing does not show the kind. */
+function hasOpaqueEtag({ headers }: NodeAnswer): boolean {
+  return (
+    (headers['x-amz-server-side-encryption'] ?? 'AES256') !== 'AES256' ||
+    headers['x-amz-server-side-encryption-customer-algorithm'] !== undefined
+  )
 }
 
 function pathOf(name: string): string {

@@ -30,11 +30,11 @@ export class S3Target implements ImportTarget {
   async head(name: string): Promise<TargetBlob | undefined> {
     const facts = await this.#photos.head(name)
     if (facts === undefined) return undefined
-    const checksum = facts.checksum ?? Number.parseInt(await checksumOfBytes(this.read(name)), 16)
+    const checksum = facts.checksum ?? (await this.#readChecksum(name))
     return { ...facts, checksum, modifiedAtMs: facts.modifiedAtMs ?? 0 }
   }
 
-  /** Every service checks one of the two checksums. They come before the first byte, so a large photo is read twice. */
+  /** The checksums come before the first byte, so a large photo is read twice. If the response confirms neither, it is read back. */
   async put({
     name,
     sizeBytes,
@@ -54,20 +54,22 @@ export class S3Target implements ImportTarget {
       md5.update(piece)
       checksum = crc32(piece, checksum)
     }
+    const digest = md5.digest()
     const headers = {
       ...kept,
       ...(contentType !== undefined && { 'content-type': contentType }),
       ...(onlyNew && { 'if-none-match': '*' }),
-      'content-md5': md5.digest('base64'),
+      'content-md5': digest.toString('base64'),
       [checksumHeader]: Buffer.from(formatChecksum(checksum), 'hex').toString('base64'),
     }
     try {
-      await this.#photos.put(name, { headers, body: { sizeBytes, open }, signal })
+      const stored = await this.#photos.put(name, { headers, body: { sizeBytes, open }, signal })
+      if (stored.md5 === digest.toString('hex')) return { checksum }
+      return { checksum: stored.checksum ?? (await this.#readChecksum(name)) }
     } catch (error) {
       if (!(error instanceof TransferError && lasting.has(error.code))) throw error
       throw new CliError(`${error.message} (${error.code})`, { cause: error })
     }
-    return { checksum }
   }
 
   read(name: string): AsyncIterable<Buffer> {
@@ -76,5 +78,9 @@ export class S3Target implements ImportTarget {
 
   close(): Promise<void> {
     return this.#photos.close()
+  }
+
+  async #readChecksum(name: string): Promise<number> {
+    return Number.parseInt(await checksumOfBytes(this.read(name)), 16)
   }
 }

@@ -3,7 +3,8 @@ import { Secret } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
-import { createServer } from 'node:http'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { contentsOf, movingCluster, putOddPhotos } from './moving-cluster.js'
 
@@ -81,4 +82,117 @@ test('an object that is listed and cannot be found is a failure', async () => {
   const { run } = await movingCluster()
   const { code, stderr } = await run('import', 's3://old', 'photos', ...(await otherService(['hidden'])).args)
   expect([code, stderr]).toEqual([1, expect.stringContaining('failed: hidden')])
+})
+
+interface S3Object {
+  body: Buffer
+  readonly etag: string
+  readonly headers?: Readonly<Record<string, string>>
+  /** The ETag is only in the listing. */
+  readonly hidesEtag?: boolean
+  /** What the object is after its first download. */
+  readonly laterBody?: Buffer
+}
+
+const intact = (body: Buffer): S3Object => ({ body, etag: hash('md5', body) })
+const flip = (body: Buffer) => Buffer.concat([Buffer.of(body.readUInt8() ^ 1), body.subarray(1)])
+const flipped = (body: Buffer): S3Object => ({ ...intact(body), body: flip(body) })
+const opaque = (body: Buffer): S3Object => ({ body, etag: hash('sha1', body).slice(0, 32) })
+const cat = Buffer.from('a cat')
+
+/** A service that stores no CRC-32 and verifies no upload. `store` makes the object of an upload. */
+async function serviceWith(objects: Record<string, S3Object>, store = intact) {
+  const downloads: string[] = []
+  const respond = async (request: IncomingMessage, response: ServerResponse) => {
+    const key = new URL(request.url ?? '', 'http://127.0.0.1').pathname.slice('/old/'.length)
+    if (key === '') {
+      const entries = Object.entries(objects).map(
+        ([name, { body, etag }]) =>
+          `<Contents><Key>${name}</Key><Size>${body.length}</Size><ETag>"${etag}"</ETag>
+          <LastModified>2020-01-01T00:00:00.000Z</LastModified></Contents>`,
+      )
+      return void response.end(`<ListBucketResult>${entries.join('')}</ListBucketResult>`)
+    }
+    if (request.method === 'PUT') objects[key] = store(await buffer(request))
+    const object = objects[key]
+    if (object === undefined) return void response.writeHead(404).end()
+    const body = request.method === 'PUT' ? '' : object.body
+    if (!object.hidesEtag) response.setHeader('etag', `"${object.etag}"`)
+    response.writeHead(200, { ...object.headers, 'content-length': body.length }).end(body)
+    if (request.method !== 'GET') return
+    downloads.push(key)
+    object.body = object.laterBody ?? object.body
+  }
+  const server = createServer((request, response) => void respond(request, response))
+  return { downloads, args: ['--s3-endpoint', `http://127.0.0.1:${await listenOnFreePort(server)}`] }
+}
+
+test('an object that differs from its MD5 fails, and is imported once the source is repaired', async () => {
+  const { run, photos } = await movingCluster()
+  const objects = {
+    good: intact(cat),
+    small: flipped(cat),
+    large: flipped(Buffer.alloc(1_500_000)),
+    listed: { ...flipped(cat), hidesEtag: true },
+    upper: { ...flipped(cat), etag: hash('md5', cat).toUpperCase() },
+    aes: { ...flipped(cat), headers: { 'x-amz-server-side-encryption': 'AES256' } },
+    earlier: flipped(cat),
+  }
+  await photos.put('earlier', flip(cat))
+  const { args } = await serviceWith(objects)
+  const first = await run('import', 's3://old', 'photos', ...args)
+  expect(first.stdout).toMatch(/, 6 failed\nEqual on both sides: 1 photo .*\n$/)
+  expect(first.stderr).toMatch(/failed: large: .*MD5/)
+  expect([first.code, Object.keys(await contentsOf(photos))]).toEqual([1, ['earlier', 'good']])
+  for (const object of Object.values(objects)) if (object !== objects.good) object.body = flip(object.body)
+  expect((await run('import', 's3://old', 'photos', ...args)).stdout).toContain('Imported 6 photos')
+})
+
+test('objects without a checksum are imported, and the report counts them', async () => {
+  const { run, move } = await movingCluster()
+  const { args } = await serviceWith({
+    good: intact(cat),
+    parts: { body: cat, etag: `${opaque(cat).etag}-2` },
+    kms: { ...opaque(cat), headers: { 'x-amz-server-side-encryption': 'aws:kms' } },
+    dsse: { ...opaque(cat), headers: { 'x-amz-server-side-encryption': 'aws:kms:dsse' } },
+    own: { ...opaque(cat), headers: { 'x-amz-server-side-encryption-customer-algorithm': 'AES256' } },
+  })
+  const { code, stdout } = await run('import', 's3://old', 'photos', ...args)
+  expect([code, stdout]).toEqual([0, expect.stringContaining('no usable checksum for 4 of them')])
+  expect(await move('import', 's3://old', 'photos', ...args)).toMatchObject({ unverified: 4 })
+})
+
+test('ETags that only look like MD5s are recognised from three objects, or by an option', async () => {
+  const { run, move } = await movingCluster()
+  const objects: Record<string, S3Object> = { a: opaque(cat), b: opaque(Buffer.from('b')) }
+  const command = ['import', 's3://old', 'photos', ...(await serviceWith(objects)).args]
+  expect(await run(...command)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--ignore-etags') as string,
+  })
+  expect(await move(...command, '--ignore-etags')).toMatchObject({ counts: { imported: 2 }, unverified: 2 })
+  objects['c'] = opaque(Buffer.from('c'))
+  expect(await move(...command)).toMatchObject({ counts: { imported: 1, present: 2 }, unverified: 3 })
+})
+
+test('a photo that fails --verify is not reported as equal', async () => {
+  const { run } = await movingCluster()
+  const { args } = await serviceWith({
+    good: intact(cat),
+    parts: { body: flip(cat), laterBody: cat, etag: `${opaque(cat).etag}-2` },
+  })
+  const { code, stdout } = await run('import', 's3://old', 'photos', '--verify', ...args)
+  expect([code, stdout]).toEqual([1, expect.stringMatching(/1 differ.\nEqual on both sides: 1 photo .*\n$/)])
+})
+
+test.each([
+  ['confirms it', intact, { code: 0, downloads: [] }],
+  ['has other ETags', opaque, { code: 0, downloads: ['cat'] }],
+  ['damages it', (body: Buffer) => intact(flip(body)), { code: 1, downloads: ['cat'] }],
+])('an export compares the upload with what a service has that %s', async (_, store, expected) => {
+  const { run, photos } = await movingCluster()
+  await photos.put('cat', cat)
+  const { args, downloads } = await serviceWith({}, store)
+  const { code } = await run('export', 'photos', 's3://old', ...args)
+  expect({ code, downloads }).toEqual(expected)
 })
