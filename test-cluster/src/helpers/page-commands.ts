@@ -13,17 +13,25 @@ const commandMsMax = 180_000
 /** The commands of each section, by its heading. */
 export type PageSections = ReadonlyMap<string, readonly string[]>
 
-/** `name` is that of a file in docs/. */
+/** Each line is a command, without the `&&` at its end: callers stop at the first failure. `name` is that of a file in docs/. */
 export function readPage(name: string): PageSections {
-  const page = readFileSync(join(workspaceFolder(), 'docs', name), 'utf8')
-  const sections = page.split(/^## /m).slice(1)
-  return new Map(sections.map((section) => [section.slice(0, section.indexOf('\n')), commandsIn(section)]))
+  const linesOf = (block: string) => block.split('\n').map((line) => line.replace(/ &&$/, ''))
+  return new Map([...readBlocks(name)].map(([heading, blocks]) => [heading, blocks.flatMap(linesOf)]))
 }
 
-function commandsIn(section: string): string[] {
-  const blocks = [...section.matchAll(/^```sh\n([^]*?)^```/gm)]
-  return blocks.flatMap(([, block = '']) => block.trimEnd().split('\n'))
+/** Each block is one command, as when a reader pastes it. */
+export function readBlocks(name: string): PageSections {
+  const page = readFileSync(join(workspaceFolder(), 'docs', name), 'utf8')
+  const sections = page.split(/^## /m).slice(1)
+  return new Map(sections.map((section) => [section.slice(0, section.indexOf('\n')), blocksIn(section)]))
 }
+
+function blocksIn(section: string): string[] {
+  return [...section.matchAll(/^```sh\n([^]*?)^```/gm)].map(([, block = '']) => block.trimEnd())
+}
+
+/** Tests cannot mount disks. Every directory counts as a mount point, unless it is in $UNMOUNTED. */
+const mountpoint = 'mountpoint() { test -d "$1" && test "${1%/}" != "$UNMOUNTED"; }'
 
 export interface PageSurroundings {
   /** Below this, the paths of the page are: /var/lib, /backup, /mnt and /opt. */
@@ -36,12 +44,15 @@ export interface PageSurroundings {
 /** Resolves with what it printed. Rejects when it fails; then the error has `code`, `stdout` and `stderr`. */
 export async function runAsTyped(command: string, { root, here, env }: PageSurroundings): Promise<string> {
   let text = command
-    .replace(/^npx (backpack\S*) /m, (_, name: string) => `'${process.execPath}' '${builtCommand(name)}' `)
+    .replaceAll(
+      /^npx (backpack\S*) /gm,
+      (_, name: string) => `'${process.execPath}' '${builtCommand(name)}' `,
+    )
     .replaceAll(/(?<= )\/(?=(?:var\/lib|backup|mnt|opt)\/)/g, `${root}/`)
   for (const [typed, meant] of here ?? []) text = text.replaceAll(typed, meant)
   const options = { cwd: root, env: environmentOf({ env }), timeout: commandMsMax }
   try {
-    return (await promisify(execFile)('sh', ['-c', text], options)).stdout
+    return (await promisify(execFile)('sh', ['-c', `${mountpoint}\n${text}`], options)).stdout
   } catch (error) {
     const { stdout, stderr } = error as { stdout: string; stderr: string }
     throw Object.assign(error as Error, { message: `${command} failed:\n${stderr}${stdout}` })

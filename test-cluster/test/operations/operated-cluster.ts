@@ -38,7 +38,7 @@ export class OperatedCluster {
 
   private constructor(cluster: TestCluster) {
     this.cluster = cluster
-    for (const folder of ['/var/lib/backpack-store', '/backup', '/mnt/new', '/opt'])
+    for (const folder of ['/var/lib/backpack-store', '/backup', '/mnt/new', '/opt/backpack-1/node_modules'])
       mkdirSync(this.path(folder), { recursive: true })
     for (const [id, store] of cluster.stores) this.#name(firstPort + id, store)
     this.#here.set('one:13001', cluster.redis(1).address).set('two:13002', cluster.redis(2).address)

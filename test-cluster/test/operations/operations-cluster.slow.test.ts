@@ -16,6 +16,12 @@ const copyAgeMs = 1_100
 /** Leaves the processor to the stores that start. */
 const readPauseMs = 100
 
+/** As a new disk at this mount point. */
+function empty(directory: string): void {
+  rmSync(directory, { recursive: true })
+  mkdirSync(directory)
+}
+
 test('each section with commands is tested here', () => {
   const tested = readFileSync(import.meta.filename, 'utf8')
   const withCommands = [...sections].filter(([, commands]) => commands.length > 0)
@@ -37,7 +43,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   /** Backs up the stores at these ports, and the model. */
   async function backUp(ports: readonly number[]): Promise<void> {
     if (ports.length > 0) await delay(copyAgeMs)
-    const save = (sections.get('Back up') ?? []).length - 1
+    const save = (sections.get('Back up') ?? []).lastIndexOf('mountpoint /backup/')
     for (const port of ports) {
       for (const command of (sections.get('Back up') ?? []).slice(0, save))
         await operated.runCommand(command.replaceAll('10001', String(port)))
@@ -57,24 +63,24 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.uploadEverywhere('before-a-lost-disk')
     const store = operated.store(10_004)
     await store.kill()
-    rmSync(store.directory, { recursive: true })
+    empty(store.directory)
     const isSaid = async () => /4 DOWN[^]*TOO FEW COPIES/.test(await operated.status())
     await pollUntil(isSaid, 'the status names the store, and says what it means')
     await operated.upload('without-a-disk')
     const commands = sections.get('A lost disk') ?? []
-    const next = commands.indexOf('# On two', 1)
+    const next = commands.indexOf('mountpoint /mnt/new')
     expect(await operated.run('A lost disk', 0, next)).toContain('server 4 has everything')
     await operated.expectAllWell()
   })
 
   test('a disk is changed without a photo that lacks a copy', async () => {
     const commands = sections.get('A lost disk') ?? []
-    const copy = commands.indexOf('# On two', 1)
+    const copy = commands.indexOf('mountpoint /mnt/new')
+    const stop = commands.indexOf('systemctl stop backpack-store@10004', copy)
     const start = commands.indexOf('# On two', copy + 1)
-    await operated.runCommand(commands[copy] ?? '')
-    await operated.runCommand(commands[copy + 1] ?? '')
+    await operated.run('A lost disk', copy, stop)
     await operated.upload('while-a-disk-is-copied')
-    await operated.run('A lost disk', copy + 2, start)
+    await operated.run('A lost disk', stop, start)
     const { directory } = operated.store(10_004)
     rmSync(directory, { recursive: true })
     renameSync(operated.path('/mnt/new'), directory)
@@ -89,7 +95,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     const { cluster } = operated
     await operated.uploadEverywhere('before-a-lost-machine')
     await cluster.server(2).kill()
-    for (const id of [4, 5, 6]) rmSync(cluster.store(id).directory, { recursive: true })
+    for (const id of [4, 5, 6]) empty(cluster.store(id).directory)
     await cluster.redis(2).loseData()
     await cluster.zookeeper(2).loseData()
     await operated.upload('without-a-machine')

@@ -52,6 +52,7 @@ test('a bucket comes back from the backup of rclone and restic', async () => {
   await reader.follow('rclone')
   for (const before of ['=', 'restored'])
     reader.here.set(`${before}/backup/`, `${before}${reader.home}/backup/`)
+  await reader.type('mkdir /backup/')
   await reader.follow('Back up a bucket', 'operations.md')
   await reader.type('rclone purge backpack:photos/2026 && rm -r /backup/bucket')
   await reader.follow('Restore a bucket', 'operations.md')

@@ -15,7 +15,7 @@ const ofNeedles =
   /^the file ends at |^\d+ bytes at \d+ are damaged|^\d+ records of the index log have no needle/
 const photosPerRound = 40
 const photo = (name: string) => Buffer.alloc(3_000, name)
-const [hold = '', rsync = '', release = '', check = ''] = sections.get('Back up') ?? []
+const [hold = '', rsync = '', release = '', check = ''] = (sections.get('Back up') ?? []).slice(2)
 
 /** Without those of needles behind `storedBytes`, where the volume ended when the copy began. */
 function problemsBefore(

@@ -93,15 +93,16 @@ test('a damaged photo is named, and stored again from a backup', async () => {
 
 test('a store moves to a larger disk', async () => {
   const machine = await startMachine()
-  const [first = '', ...others] = sections.get('A larger disk') ?? []
-  await machine.runCommand(first)
+  const commands = sections.get('A larger disk') ?? []
+  const stop = commands.indexOf('systemctl stop backpack-store')
+  const mounted = commands.indexOf('mountpoint /var/lib/backpack')
+  for (const command of commands.slice(0, stop)) await machine.runCommand(command)
   await put(machine, 'later.jpg')
-  const start = others.pop() ?? ''
-  for (const command of others) await machine.runCommand(command)
+  for (const command of commands.slice(stop, mounted)) await machine.runCommand(command)
   // What mounting does.
   rmSync(machine.path('/var/lib/backpack'), { recursive: true })
   symlinkSync(machine.path('/mnt/larger'), machine.path('/var/lib/backpack'))
-  await machine.runCommand(start)
+  for (const command of commands.slice(mounted)) await machine.runCommand(command)
   expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 'the photo later.jpg'])
 })
 

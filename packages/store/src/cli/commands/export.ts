@@ -29,7 +29,7 @@ export const exportCommand: Command = {
   examples: [
     ['$0 export ./data ./photos', 'Write every blob as a file below ./photos'],
     ['$0 export ./data all.ndjson --format ndjson', 'Write names, facts and data into one file'],
-    ['$0 export ./data - --format ndjson | gzip > all.gz', 'The same through a pipe'],
+    ['$0 export ./data - --format ndjson | gzip > new.gz', 'A pipe: set -o pipefail'],
     ['$0 export ./data ./photos --after 1:4096', 'Go on with an interrupted export'],
   ],
   epilogue: [
