@@ -149,6 +149,24 @@ describe('a store whose UUID is not in the model', () => {
     expect(store.validAt).toEqual(['every store', 'this store'])
   })
 
+  test('gets a bound signature on the fast path for reads', async () => {
+    const node = await httpNode((request, response) => {
+      response.end(isIdentityQuery(request) ? current.body : request.headers[daemonSignatureHeader])
+    })
+    const requests = new StoreRequests({
+      connectionsPerNodeMax: 1,
+      connectMs: 10_000,
+      silenceMsMax: 10_000,
+      clusterSecret,
+    })
+    onTestFinished(() => requests.close())
+    const header = await text((await requests.get(node, '/a')).body)
+    const signed = { method: 'GET', target: '/a', sizeBytes: 0, version: undefined, contentType: undefined }
+    const isValid = (storeUuid: string) =>
+      checkDaemonSignature(clusterSecret, { ...signed, storeUuid }, { header }).valid
+    expect([uuid, 'another'].map(isValid)).toEqual([true, false])
+  })
+
   test('does not hold up a request that is aborted', async () => {
     const { store, remove } = await storeWith({ status: undefined, body: '' })
     const controller = new AbortController()
