@@ -1,5 +1,4 @@
 // The way of every request: target → signature → operation → right → answer. Errors become documents here.
-import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { codeOf, detailOf, logFailure, meaningOf, missingKept, uncached } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import type { CoordinatorParts } from '../parts.js'
@@ -15,7 +14,7 @@ import { checkWriteHeaders, withHeadersOfLink } from './request-headers.js'
 import { checkBody, requirePathStyle, routeOf } from './routes.js'
 import type { AnswerHeaders, S3Answer, S3Request } from './wire/messages.js'
 import { asS3Error, s3Statuses } from './wire/s3-error.js'
-import { invalidUri, parseTarget, type Target } from './wire/target.js'
+import { bucketOfHost, invalidUri, parseTarget, type Target } from './wire/target.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
 
 const idPrefix = randomBytes(4).toString('hex')
@@ -28,7 +27,7 @@ export async function answerRequest(parts: CoordinatorParts, request: S3Request)
   let target: Target | undefined
   let answer: S3Answer
   try {
-    target = parseTarget(request.target, bucketOfHost(snapshot, request))
+    target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
     answer = await operate(parts, request, target)
   } catch (thrown) {
     // The query is left out: it may have a signature.
@@ -63,12 +62,6 @@ export function logBrokenAnswer(
   error: unknown,
 ): void {
   logFailure(log, error, { method, target: target.split('?')[0] }, 'answer broke off')
-}
-
-/** SDKs make `photos.localhost` of the endpoint `localhost`. In other host names nothing says which part would be a bucket. */
-function bucketOfHost({ buckets }: ClusterSnapshot, { headers }: S3Request): string | undefined {
-  const name = /^(.+)\.localhost(?::\d+)?$/.exec(headers.get('host') ?? '')?.[1]
-  return name !== undefined && buckets.has(name) ? name : undefined
 }
 
 async function operate(parts: CoordinatorParts, sent: S3Request, target: Target): Promise<S3Answer> {

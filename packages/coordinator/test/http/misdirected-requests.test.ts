@@ -63,6 +63,16 @@ test.each(rows)('%s: %s refuses a body with content, and accepts an empty one', 
   }
 })
 
+test.each(['images', 'replicator', 'plain', 'store'] as const)(
+  '%s: a health check takes no upload',
+  async (listener) => {
+    const { ports } = await sharedListeners()
+    expect((await send(ports[listener], 'PUT', '/-/ready', { body: 'photo' })).status).toBeGreaterThanOrEqual(
+      400,
+    )
+  },
+)
+
 test('a body that is announced and never sent gets 408', async () => {
   const { port } = await smallGateway({ nodesPerShard: [1], limits: { headersMs: 200 } })
   const response = await requestOnce(port, 'DELETE /1:cat HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n')

@@ -1,5 +1,4 @@
 // Finds out who sent a request, from its Authorization header or from the parameters of a signed link.
-import type { Secret } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
 import { anybody, type Credentials, isTargetSigned } from './check-access.js'
 
@@ -27,16 +26,16 @@ export function readCredentials(
   const end = headers[expiresHeader]
   const covered = { method, path, query, headers: signedHeaders(rawHeaders) }
   const clear = isClear(target, end !== undefined)
-  // An upload checks the signature several times, mostly with the same token.
-  let last: { readonly token: Secret; readonly isSigned: boolean } | undefined
+  // An upload checks the signature for every shard, mostly with the same token.
+  const verified = new Map<string, boolean>()
   return {
     user,
     signature,
     expiresAtSeconds: earliest(firstOf(query, 'expires'), end),
     isSignedWith: (token) => {
-      if (last?.token !== token)
-        last = { token, isSigned: clear && isTargetSigned(covered, signature, token) }
-      return last.isSigned
+      const isSigned = verified.get(token.reveal()) ?? (clear && isTargetSigned(covered, signature, token))
+      verified.set(token.reveal(), isSigned)
+      return isSigned
     },
   }
 }

@@ -238,3 +238,9 @@ test('a store rebuilds an index of format 1, which cannot show that it has lost 
   expect(await namesIn(await openStore({ path: storePath }))).toEqual(names)
   expect(JSON.parse(readFileSync(identity, 'utf8'))).toMatchObject({ format: 2 })
 })
+
+test('a store with the golden name index of format 1 lists all its names', async () => {
+  const path = temporaryDirectory()
+  cpSync(new URL('../fixtures/store-of-name-index-1', import.meta.url), path, { recursive: true })
+  expect(await namesIn(await openStore({ path }))).toEqual(['a.jpg', 'c/d.jpg'])
+})

@@ -1,7 +1,7 @@
 // Decides whether an S3 signature was made for reading the object that the image server would serve. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import type { RequestHeaders } from '../../s3/wire/messages.js'
-import type { Target } from '../../s3/wire/target.js'
+import { bucketOfHost, type Target } from '../../s3/wire/target.js'
 import { sizeParameters } from '../size.js'
 
 /** `x-amz-` covers the signature itself and the headers that SDKs move into a link. */
@@ -22,10 +22,9 @@ export function isVariantParameter(name: string): boolean {
  * ListParts, GetObjectAcl and others are GET requests for the same path, and differ only in a parameter. S3 gets new ones, so every
  * parameter must be on an allow-list.
  */
-export function isGetObject({ buckets }: ClusterSnapshot, headers: RequestHeaders, target: Target): boolean {
+export function isGetObject(snapshot: ClusterSnapshot, headers: RequestHeaders, target: Target): boolean {
   // If the host names a bucket, the S3 port takes the whole path for a key in that bucket.
-  const bucketOfHost = /^(.+)\.localhost(?::\d+)?$/.exec(headers.get('host') ?? '')?.[1]
-  if (bucketOfHost !== undefined && buckets.has(bucketOfHost)) return false
+  if (bucketOfHost(snapshot, headers.get('host')) !== undefined) return false
   return target.parameters.every(
     ([name, value]) =>
       isVariantParameter(name) ||

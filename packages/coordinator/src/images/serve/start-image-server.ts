@@ -26,7 +26,8 @@ export function startImageServer(
   let isDraining = false
 
   async function answer(request: S3Request, response: ServerResponse): Promise<S3Answer> {
-    const { target, client } = request
+    const { method, client } = request
+    const target = method === 'GET' || method === 'HEAD' ? request.target : undefined
     const ready = !isDraining && watch.snapshot.shards.size > 0
     if (target === '/-/live') return own(200, '{"live":true}')
     if (target === '/-/ready') return own(ready ? 200 : 503, JSON.stringify({ ready }))

@@ -1,4 +1,5 @@
 // Reads the bucket, the key and the query from a request target. A key is no path: dots and slashes stay as they are. Pure.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { S3Error } from './s3-error.js'
 
 export interface Target {
@@ -17,14 +18,20 @@ export interface Target {
   readonly isQueryMalformed: boolean
 }
 
-/** `bucketOfHost` is given if the path has only the key. Throws InvalidURI. */
-export function parseTarget(target: string, bucketOfHost?: string): Target {
+/** SDKs make `photos.localhost` of the endpoint `localhost`. In other host names nothing says which part would be a bucket. */
+export function bucketOfHost({ buckets }: ClusterSnapshot, host = ''): string | undefined {
+  const name = /^(.+)\.localhost(?::\d+)?$/.exec(host)?.[1]
+  return name !== undefined && buckets.has(name) ? name : undefined
+}
+
+/** `hostBucket` is given if the path has only the key. Throws InvalidURI. */
+export function parseTarget(target: string, hostBucket?: string): Target {
   const mark = target.indexOf('?')
   const rawPath = mark < 0 ? target : target.slice(0, mark)
   const path = decode(rawPath)
   if (path === undefined || !rawPath.startsWith('/')) throw invalidUri()
-  const slash = bucketOfHost === undefined ? path.indexOf('/', 1) : 0
-  const bucket = bucketOfHost ?? path.slice(1, slash < 0 ? undefined : slash)
+  const slash = hostBucket === undefined ? path.indexOf('/', 1) : 0
+  const bucket = hostBucket ?? path.slice(1, slash < 0 ? undefined : slash)
   const key = slash < 0 ? '' : path.slice(slash + 1)
   if (bucket === '' && key !== '') throw invalidUri()
   const parameters: [string, string][] = []
