@@ -34,6 +34,7 @@ function coordinatorOf(parts: CoordinatorParts): GatewayCoordinator {
     readFromNodes: (blob, attempt) => readFromNodes(parts, blob, attempt),
     reads,
     headAt: (node, path) => askNode(health, node, () => nodes.head(node, path)),
+    noteMissing: (found) => parts.readRepair.note(found),
     statsAt: (node) => {
       const signal = AbortSignal.timeout(limits.statsAnswerMs)
       return askNode(health, node, () => nodes.getJson(node, '/-/stats', signal))

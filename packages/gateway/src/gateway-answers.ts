@@ -13,13 +13,6 @@ const gatewayStatus: Readonly<Partial<Record<ClusterErrorCode, number>>> = {
   NO_NODE_TOOK_IT: 503,
 }
 
-/** These messages name machines or folders. Clients get other ones; the log has the whole error. */
-const messageForClients: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
-  NODE_AWAY: 'A store does not answer',
-  NODE_REFUSED: 'A store refused the request',
-  SPOOL_FAILED: 'There is no room for uploads now',
-}
-
 const badRequest = { status: 400, code: 'REQUEST_INVALID', error: 'This is no request that is taken here' }
 
 /** Errors of fastify itself have a status, but no code of ours. */
@@ -36,9 +29,7 @@ export function gatewayRefusalOf(thrown: unknown): Refusal {
   const status = gatewayStatus[code] ?? refusal.status
   const own = detailOf(thrown, 'headers') as Readonly<Record<string, string>> | undefined
   const retry = status === 503 && code !== 'NOT_CONFIGURED' ? { 'Retry-After': '1' } : {}
-  const said = code === 'NODE_REFUSED' ? detailOf(thrown, 'said') : undefined
-  const error = typeof said === 'string' && said !== '' ? said : (messageForClients[code] ?? refusal.error)
-  return { ...refusal, error, status, headers: { ...retry, ...refusal.headers, ...own } }
+  return { ...refusal, status, headers: { ...retry, ...refusal.headers, ...own } }
 }
 
 export const plainText = 'text/plain; charset=utf-8'

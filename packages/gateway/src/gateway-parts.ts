@@ -25,6 +25,13 @@ export interface GatewayCoordinator {
   readonly reads: StoreRequests
   /** Asks one node whether it has a blob. */
   readonly headAt: (node: ServerNode, path: string) => Promise<HeadResult>
+  /** Queues a read repair for the nodes that lack a blob. */
+  readonly noteMissing: (found: {
+    readonly shardId: string
+    readonly name: string
+    readonly lacking: readonly ServerNode[]
+    readonly from: ServerNode
+  }) => void
   /** Asks one node for its statistics. */
   readonly statsAt: (node: ServerNode) => Promise<unknown>
   /** When the coordinator last asked all nodes for their statistics. */

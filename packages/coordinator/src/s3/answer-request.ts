@@ -10,7 +10,7 @@ import { hasBody, refuseBody } from './body/unexpected-body.js'
 import { allowedBucket, type Call } from './operations/call.js'
 import { checkVersionId } from './operations/conditions.js'
 import { getObject } from './operations/get-object.js'
-import { checkWriteHeaders, withHeadersOfLink } from './request-headers.js'
+import { checkWriteHeaders, refuseObjectLock, withHeadersOfLink } from './request-headers.js'
 import { checkBody, requirePathStyle, routeOf } from './routes.js'
 import type { AnswerHeaders, S3Answer, S3Request } from './wire/messages.js'
 import { asS3Error, s3Statuses } from './wire/s3-error.js'
@@ -87,6 +87,7 @@ async function operate(parts: CoordinatorParts, sent: S3Request, target: Target)
     refuseForeignPage(right === 'write' ? (cors ?? []) : [], request)
     checkWriteHeaders(request)
   }
+  refuseObjectLock(sent, target)
   checkVersionId(target.query.get('versionId') || undefined)
   return await operation(call)
 }

@@ -19,8 +19,6 @@ export function withHeadersOfLink(request: S3Request, { query }: Target): S3Requ
     if (!movedHeader.test(parameter)) continue
     const name = parameter.toLowerCase()
     if (name === crc32Header && value === checksumOfNothing) continue
-    // checkWriteHeaders() looks at the query itself, and an `OFF` there must not hide a header.
-    if (lockHeader.test(name)) continue
     headers ??= new Map(request.headers)
     headers.set(name, asHeaderValue(value))
   }
@@ -41,11 +39,8 @@ const unimplemented: ReadonlySet<string> = new Set([
 const judgedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
 
 /** Throws S3Error if a change asks for something that nobody here understands. */
-export function checkWriteHeaders({ method, target, headers }: S3Request): void {
-  const mark = target.indexOf('?')
-  if (mark >= 0) for (const [name, value] of new URLSearchParams(target.slice(mark))) refuseLock(name, value)
+export function checkWriteHeaders({ method, headers }: S3Request): void {
   for (const [name, value] of headers) {
-    refuseLock(name, value)
     if (unimplemented.has(name))
       throw new S3Error('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
     // The type in a POST becomes that of an object, too, and stores take no form as one.
@@ -54,6 +49,12 @@ export function checkWriteHeaders({ method, target, headers }: S3Request): void 
       : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
     if (fault !== undefined) throw new S3Error('InvalidRequest', fault.error)
   }
+}
+
+/** Throws NotImplemented if a header or a parameter asks for an object lock. */
+export function refuseObjectLock({ headers }: S3Request, { parameters }: Target): void {
+  for (const [name, value] of headers) refuseLock(name, value)
+  for (const [name, value] of parameters) refuseLock(name, value)
 }
 
 function refuseLock(name: string, value: string): void {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
 import type { LookupResult } from '../../../gateway/src/read/lookup-result.js'
 import { falseNode } from '../helpers/false-node.js'
-import { aclLine, authorizationOf, type SmallGateway, smallGateway } from './small-gateway.js'
+import { aclLine, authorizationOf, linkOf, type SmallGateway, smallGateway } from './small-gateway.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const acls = { 1: [aclLine('rita'), aclLine('wendy', 'write')] }
@@ -70,6 +70,21 @@ describe('the address of a store', () => {
       const found = await ask(gateway, 'GET', `/lookup/${bucket}/a`, user)
       expect(serversIn(jsonOf<LookupResult>(found))).toEqual([shown])
     }
+  })
+
+  it('is not told to the holder of a link', async () => {
+    const { gatewayPort } = await guardedGateway()
+    const follow = (method: string, path: string) =>
+      send(
+        gatewayPort,
+        method,
+        linkOf({ user: 'wendy', method, path }),
+        method === 'PUT' ? { body: Buffer.from('x') } : {},
+      )
+    expect(serversIn(jsonOf<{ reply: LookupResult }>(await follow('PUT', '/upload/1/linked')).reply)).toEqual(
+      [''],
+    )
+    expect(serversIn(jsonOf<LookupResult>(await follow('GET', '/lookup/1/linked')))).toEqual([''])
   })
 
   it('is in no refusal', async () => {

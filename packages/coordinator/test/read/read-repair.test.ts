@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { textOf } from '../bucket/bucket-cluster.js'
+import { smallGateway } from '../gateway/small-gateway.js'
 import { smallImages } from '../images/small-images.js'
 
 const limits = { readRepairAfterMs: 20 }
@@ -81,3 +82,18 @@ test.each(['HTTP', 'the library'])(
     }
   },
 )
+
+test.each([
+  ['lookup', 200],
+  ['redirect', 302],
+])('/%s of the gateway queues the copy that a node lacks', async (route, status) => {
+  const proxy = { 'redirect-port': 8081, 'redirect-token': 'the token of the redirect links' }
+  const cluster = await smallGateway({ limits, proxy })
+  await cluster.node('11').store.put('a', Buffer.from('photo'))
+  // A redirect asks the nodes in random order.
+  await until(async () => {
+    expect((await send(cluster.gatewayPort, 'GET', `/${route}/1/a`)).status).toBe(status)
+    return (await cluster.queue.figures()).total > 0
+  }, 'a copy is queued')
+  expect((await dueTasks(cluster.queue))[0]?.task).toMatchObject({ op: 'copy', from: ['11'], to: '12' })
+})

@@ -17,6 +17,7 @@ test.each([
   for (const line of [
     'PUT /photos/locked',
     'PUT /vault',
+    'GET /photos/locked',
     'POST /photos/locked?uploads',
     `PUT ${upload}&partNumber=1`,
     `POST ${upload}`,

@@ -17,6 +17,8 @@ export interface Credentials {
   readonly signature: string | undefined
   /** Unix seconds. Undefined if the request never expires, NaN if its expiry time is malformed. */
   readonly expiresAtSeconds: number | undefined
+  /** Whether the signature is in the query. Then the sender need not be the user. */
+  readonly isLink?: boolean
   /** Whether the signature was made with this token. */
   readonly isSignedWith: (token: Secret) => boolean
 }
@@ -57,9 +59,9 @@ export function mayAccess(access: ShardAccess, request: AccessRequest): boolean 
   return denialOf(access, request) === undefined
 }
 
-/** Whether a listed user signed the request. Only they learn where the stores are. */
-export function isSignedByUser(access: ShardAccess, { user, isSignedWith }: Credentials): boolean {
-  if (typeof access === 'string' || user === anybody) return false
+/** Whether a listed user signed the request. Only they learn where the stores are, not the holders of their links. */
+export function isSignedByUser(access: ShardAccess, { user, isLink, isSignedWith }: Credentials): boolean {
+  if (typeof access === 'string' || user === anybody || isLink === true) return false
   const entry = access.users.get(user)
   return entry !== undefined && isSignedWith(entry.token)
 }

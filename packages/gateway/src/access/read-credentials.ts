@@ -31,6 +31,7 @@ export function readCredentials(
   return {
     user,
     signature,
+    isLink: signature !== undefined && headers.authorization === undefined,
     expiresAtSeconds: earliest(firstOf(query, 'expires'), end),
     isSignedWith: (token) => {
       const isSigned = verified.get(token.reveal()) ?? (clear && isTargetSigned(covered, signature, token))

@@ -21,6 +21,9 @@ export const lookup: FastifyPluginCallback<GatewayParts> = (app, parts, done) =>
       const answers = await askAll(parts, shard, key)
       checkFound(answers)
       const findings = answers.map(({ finding }) => finding)
+      const from = findings.find((finding) => 'blob' in finding)?.node
+      const lacking = findings.filter((finding) => 'absent' in finding).map(({ node }) => node)
+      if (from !== undefined) parts.noteMissing({ shardId: shard.id, name: key, lacking, from })
       const showsAddresses = isSignedByUser(shard.access, request.credentials)
       return reply.send(lookupResultOf(key, findings, { showsAddresses }))
     },

@@ -80,6 +80,7 @@ interface Holder {
  */
 async function findHolder(parts: GatewayParts, shard: Shard, key: string): Promise<Holder> {
   const path = pathOfName(key)
+  const lacking: ServerNode[] = []
   let cause: unknown
   /** The newest deleted version that a node reports. Every version is above ''. */
   let deletedVersion: string | undefined
@@ -87,9 +88,11 @@ async function findHolder(parts: GatewayParts, shard: Shard, key: string): Promi
     try {
       const result = await parts.headAt(node, path)
       if (result.outcome === 'found' && result.blob.version > (deletedVersion ?? '')) {
+        parts.noteMissing({ shardId: shard.id, name: key, lacking, from: node })
         const { storeUuid } = await parts.reads.identityOf(node)
         return { node: { ...node, storeUuid }, blob: result.blob }
       }
+      if (result.outcome === 'missing') lacking.push(node)
       if (result.outcome === 'deleted') deletedVersion = newerOf(deletedVersion, result.version)
     } catch (error) {
       const code = codeOf(error)
