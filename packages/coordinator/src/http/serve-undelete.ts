@@ -42,8 +42,12 @@ export async function serveUndelete(
     sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
     return
   }
-  const photo = photoAt(parts, url.slice(undeleteTarget.length - 1))
-  checkPlainAccess(photo.access, request, 'write')
+  const allowedPhoto = () => {
+    const photo = photoAt(parts, url.slice(undeleteTarget.length - 1))
+    checkPlainAccess(photo.access, request, 'write')
+    return photo
+  }
+  const photo = allowedPhoto()
   if (method === 'GET') return sendWhenDone(parts, response, listOf(photo))
   refuseConditions(request.headers)
   if (expectsContinue(request)) response.writeContinue()
@@ -52,7 +56,8 @@ export async function serveUndelete(
     sendCode(response, 'BAD_REQUEST', options.problem)
     return
   }
-  return sendWhenDone(parts, response, undelete(photo, options.version))
+  // The shard or its access list may have been added while the body arrived.
+  return sendWhenDone(parts, response, undelete(allowedPhoto(), options.version))
 }
 
 interface AskedPhoto {
