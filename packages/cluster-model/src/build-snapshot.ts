@@ -1,12 +1,13 @@
 // Builds the frozen snapshot that callers see from the content of the tree. Pure.
-import type {
-  AclEntry,
-  ClusterSnapshot,
-  DaemonEntry,
-  NamedBucket,
-  ServerNode,
-  Shard,
-  ShardAccess,
+import {
+  type AclEntry,
+  type ClusterSnapshot,
+  type DaemonEntry,
+  type NamedBucket,
+  reservedUser,
+  type ServerNode,
+  type Shard,
+  type ShardAccess,
 } from './cluster-snapshot.js'
 import type { ShardAclEntry } from './schema/acl-schemas.js'
 import type { BucketEntry, BucketsMap } from './schema/buckets-map.js'
@@ -43,6 +44,7 @@ export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
       return [id, Object.freeze({ id, host, port, tls, url, storeUuid, localDirectory })]
     }),
   )
+  const unlisted = unlistedAccessOf(parts)
   const shards = new Map(
     [...parts.shards].map(([id, { nodes, leaving, read_only, max_age }]): [string, Shard] => {
       const size = parts.sizes.get(id)
@@ -55,7 +57,7 @@ export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
         readOnly: read_only === true,
         capacityBytes: size?.capacity,
         currentBytes: size?.current ?? 0,
-        access: accessOf(acl),
+        access: accessOf(acl, unlisted),
         maxAgeSeconds: max_age,
         bucketFlags: acl === undefined || acl === 'unreadable' ? 0 : (acl.flags ?? 0),
         usedBytesMax: acl === 'unreadable' ? undefined : acl?.['max-size'] || undefined,
@@ -72,9 +74,31 @@ export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
     ),
     queue: parts.queue === undefined ? undefined : freezeQueue(parts.queue),
     daemons: Object.freeze([...parts.daemons]),
-    adminAccess: accessOf(parts.adminAcl),
+    adminAccess: accessOf(parts.adminAcl, unlisted),
+    requiresKeys: requiresKeys(parts),
     problems: Object.freeze([...parts.problems, ...findContradictions(parts)]),
   })
+}
+
+interface KeyParts {
+  readonly servers: ServersMap | undefined
+  readonly adminAcl?: ModelParts['adminAcl']
+}
+
+/** An admin list that cannot be parsed may have had the flag, so it counts for a one-process server. */
+export function requiresKeys(parts: KeyParts): boolean {
+  return parts.adminAcl === 'unreadable' ? hasLocalStores(parts) : parts.adminAcl?.requires_keys === true
+}
+
+/** Whether this is the model of a one-process server. */
+export function hasLocalStores({ servers }: KeyParts): boolean {
+  return [...(servers?.values() ?? [])].some((server) => localDirectoryOf(server) !== undefined)
+}
+
+/** Who may use a shard without a list. Earlier releases add such shards even to a model that requires keys. */
+function unlistedAccessOf({ adminAcl }: ModelParts): ShardAccess {
+  if (typeof adminAcl !== 'object' || adminAcl.requires_keys !== true) return 'open'
+  return accessOf({ acl: adminAcl.acl.filter(({ user }) => user === reservedUser) }, 'closed')
 }
 
 function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, Shard>): NamedBucket {
@@ -88,9 +112,9 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
   })
 }
 
-function accessOf(acl: ShardAclEntry | 'unreadable' | undefined): ShardAccess {
+function accessOf(acl: ShardAclEntry | 'unreadable' | undefined, ifEmpty: ShardAccess = 'open'): ShardAccess {
   if (acl === 'unreadable') return 'closed'
-  if (acl === undefined || acl.acl.length === 0) return 'open'
+  if (acl === undefined || acl.acl.length === 0) return ifEmpty
   const users = acl.acl.map(({ user, token, flags }): [string, AclEntry] => [
     user,
     Object.freeze({ user, token, flags }),

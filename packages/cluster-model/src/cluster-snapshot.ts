@@ -5,6 +5,9 @@ import type { Secret } from '@backpack/protocol'
 /** What a user of a shard may do: Backrunner's flags, added up. 0: the user may read, with a signature. */
 export const aclFlags = { unsigned: 1, write: 2, admin: 4 } as const
 
+/** The user that the admin command signs as. It is no key, and keeps the lists of a model that requires keys from being empty. */
+export const reservedUser = 'backpack-cluster'
+
 export interface AclEntry {
   /** `*` stands for requests that name no user. */
   readonly user: string
@@ -106,6 +109,8 @@ export interface ClusterSnapshot {
   readonly daemons: readonly DaemonEntry[]
   /** Who may administer: 'open' when there is no admin ACL. */
   readonly adminAccess: ShardAccess
+  /** True for good once a one-process server has had a key. Shard addresses and new buckets are then closed. */
+  readonly requiresKeys: boolean
   /** The parts of the tree that could not be used, in sentences. Their last usable values stay in use. */
   readonly problems: readonly string[]
 }

@@ -9,6 +9,7 @@ export {
   type DaemonEntry,
   type NamedBucket,
   type QueueAddresses,
+  reservedUser,
   type ServerNode,
   type Shard,
   type ShardAccess,
@@ -38,6 +39,8 @@ export {
   removeBucket,
   setBucketCors,
 } from './edit/edit-buckets.js'
+export { generateToken } from './edit/access-lists.js'
+export { createKey, provisionAccess, revokeKey } from './edit/edit-keys.js'
 export { whyReserved } from './edit/plan-named-buckets.js'
 export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'
 export { restoreModel, saveModel } from './edit/kept-model.js'

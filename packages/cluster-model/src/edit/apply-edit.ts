@@ -70,8 +70,9 @@ async function applyUnderLock<Model extends ClusterModel>(
 ): Promise<EditReport> {
   for (let tries = 1; ; tries++) {
     signal?.throwIfAborted()
-    const { model, versions } = await edit.read(tree)
-    const plan = edit.plan(model)
+    const read = await edit.read(tree)
+    const plan = edit.plan(read.model)
+    const versions = new Map(read.versions)
     try {
       for (const each of plan.writes) {
         progress.attempted = true
@@ -86,10 +87,16 @@ async function applyUnderLock<Model extends ClusterModel>(
   }
 }
 
-async function write(tree: ClusterTree, { path, data }: PlannedWrite, versions: ReadModel['versions']) {
+/** Updates `versions`, because a plan may write a znode twice. */
+async function write(
+  tree: ClusterTree,
+  { path, data }: PlannedWrite,
+  versions: Map<string, number | undefined>,
+) {
   const version = versions.get(path)
   if (version === undefined) await tree.create(path, data)
   else await tree.set(path, data, version)
+  versions.set(path, version === undefined ? 0 : version + 1)
 }
 
 function isLostRace(error: unknown): boolean {

@@ -28,6 +28,9 @@ export interface ClusterModel {
   readonly buckets?: BucketsMap | undefined
   /** The size of the shard that the edit is about. */
   readonly size: ShardSize | undefined
+  /** The access list of that shard. */
+  readonly acl?: PresentAcl
+  readonly adminAcl?: PresentAcl
 }
 
 /** The content of an ACL's znode. Undefined: there is no znode. 'unreadable': it cannot be understood. */
@@ -47,29 +50,29 @@ export interface ReadModel<Model extends ClusterModel = ClusterModel> {
   readonly versions: ReadonlyMap<string, number | undefined>
 }
 
-/** Reads the maps, the queue and the size of `shardId` if that is a valid id. Throws MODEL_INVALID, TREE_AWAY, TREE_CLOSED. */
+/** Reads the maps, the queue, the admin ACL, and the size and ACL of a valid `shardId`. Throws MODEL_INVALID, TREE_AWAY, TREE_CLOSED. */
 export async function readModel(tree: ClusterTree, shardId: string | undefined): Promise<ReadModel> {
   const reader = new ModelReader(tree)
   const isId = shardId !== undefined && idSchema.safeParse(shardId).success
   const size = isId ? await reader.read(treePaths.shardSize(shardId), shardSizeCodec) : undefined
-  return { model: { ...(await reader.readMaps()), size }, versions: reader.versions }
+  const acl = isId ? await reader.readAcl(treePaths.shardAcl(shardId)) : undefined
+  return { model: { ...(await reader.readMaps()), size, acl }, versions: reader.versions }
 }
 
-/** As readModel(), with the sizes and ACLs of these shards and the admin ACL. An invalid ACL does not throw. */
+/** As readModel(), with the sizes and ACLs of these shards, by default of all. An invalid ACL does not throw. */
 export async function readBucketModel(
   tree: ClusterTree,
-  shardIds: Iterable<string>,
+  shardIds?: Iterable<string>,
 ): Promise<ReadModel<BucketModel>> {
   const reader = new ModelReader(tree)
   const maps = await reader.readMaps()
   const sizes = new Map<string, ShardSize | undefined>()
   const acls = new Map<string, PresentAcl>()
-  for (const id of shardIds) {
+  for (const id of shardIds ?? maps.shards?.keys() ?? []) {
     sizes.set(id, await reader.read(treePaths.shardSize(id), shardSizeCodec))
     acls.set(id, await reader.readAcl(treePaths.shardAcl(id)))
   }
-  const adminAcl = await reader.readAcl(treePaths.adminAcl)
-  return { model: { ...maps, size: undefined, sizes, acls, adminAcl }, versions: reader.versions }
+  return { model: { ...maps, size: undefined, sizes, acls }, versions: reader.versions }
 }
 
 /** Remembers the version of each znode that it reads. */
@@ -102,6 +105,7 @@ class ModelReader {
       shards: await this.read(treePaths.shardsMap, shardsMapCodec),
       queue: await this.read(treePaths.queue, queueCodec),
       buckets: await this.read(treePaths.bucketsMap, bucketsMapCodec),
+      adminAcl: await this.readAcl(treePaths.adminAcl),
     }
   }
 }

@@ -7,6 +7,7 @@ import { aclEntryShape } from '../schema/acl-schemas.js'
 import { type BucketEntry, type BucketsMap, corsRulesSchema } from '../schema/buckets-map.js'
 import { bucketsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
+import { initialUsersOf, refuseReservedUser, reservedEntryOf } from './access-lists.js'
 import { type ClusterModel, requireInitialised } from './cluster-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
 
@@ -36,7 +37,7 @@ export interface SetCorsRequest extends GrowingRequest {
 export interface AddBucketRequest extends GrowingRequest {
   /** Default: all that are enabled, now or later. */
   readonly shardIds?: readonly string[] | undefined
-  /** Default: none, so that everybody may do everything. */
+  /** Default: none, so that everybody may do everything. If the model requires keys, its admins are added as writers. */
   readonly acl?: readonly AclEntry[] | undefined
 }
 
@@ -46,10 +47,18 @@ export function whyReserved(name: string): string | undefined {
   return 'The name get is reserved for the addresses /get/SHARD/NAME of the image server: choose another name'
 }
 
-export function planAddBucket(
+export function planAddBucket(model: ClusterModel, request: AddBucketRequest): EditPlan {
+  const { name, leavesReserve } = request
+  const { entry, warnings } = newBucket(model, request)
+  const done = [`Added bucket ${name} with shards ${listIds(entry.shards.map(({ id }) => id))}`]
+  return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
+}
+
+export function newBucket(
   model: ClusterModel,
-  { name, shardIds, acl = [], leavesReserve }: AddBucketRequest,
-): EditPlan {
+  { name, shardIds, acl: given = [] }: AddBucketRequest,
+): { entry: BucketEntry; warnings: string[] } {
+  const acl = [...initialUsersOf(model), ...given]
   const { shards, buckets } = requireInitialised(model)
   if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is no name of a bucket: ${bucketNameRule}`)
   if (buckets?.has(name) === true) refuse(`There is a bucket ${name} already`)
@@ -69,8 +78,7 @@ export function planAddBucket(
     cors: [],
     createdAtMs: Date.now(),
   }
-  const done = [`Added bucket ${name} with shards ${listIds(ids)}`]
-  return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
+  return { entry, warnings }
 }
 
 export function planGrowBucket(
@@ -104,6 +112,7 @@ export function planRemoveBucket(model: ClusterModel, { name }: BucketRequest): 
 export function planAllowUser(model: ClusterModel, { name, ...given }: BucketRequest & AclEntry): EditPlan {
   const entry = requireBucket(model, name)
   const { user, flags } = given
+  refuseReservedUser(user)
   const users = new Map(entry.acl.map((each) => [each.user, each])).set(user, checkedUser(given))
   const warnings = []
   if (entry.acl.length === 0) warnings.push(`Bucket ${name} was open to everybody: now only its users get in`)
@@ -121,11 +130,16 @@ export function planDenyUser(
   { name, user }: BucketRequest & { readonly user: string },
 ): EditPlan {
   const entry = requireBucket(model, name)
+  refuseReservedUser(user)
   const acl = entry.acl.filter((each) => each.user !== user)
   const shown = JSON.stringify(user)
   if (acl.length === entry.acl.length) refuse(`Bucket ${name} has no user ${shown}`)
-  if (acl.length === 0)
-    refuse(`Without ${shown}, bucket ${name} would be open to everybody: allow another user first`)
+  if (acl.length === 0) {
+    acl.push(
+      reservedEntryOf(model) ??
+        refuse(`Without ${shown}, bucket ${name} would be open to everybody: allow another user first`),
+    )
+  }
   const done = [`Removed user ${shown} from bucket ${name}`]
   return { writes: writeBuckets(model, [[name, { ...entry, acl }]]), done, warnings: [] }
 }
@@ -143,7 +157,7 @@ export function planSetCors(model: ClusterModel, { name, cors, leavesReserve }: 
   }
 }
 
-function requireBucket(model: ClusterModel, name: string): BucketEntry {
+export function requireBucket(model: ClusterModel, name: string): BucketEntry {
   const { buckets } = requireInitialised(model)
   const known = listIds(buckets?.keys() ?? [])
   return buckets?.get(name) ?? refuse(`There is no bucket ${JSON.stringify(name)}; there are ${known}`)

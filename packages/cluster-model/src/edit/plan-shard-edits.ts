@@ -9,6 +9,7 @@ import {
 } from '../schema/znode-schemas.js'
 import { shardSizeCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
+import { reservedEntryOf, withEntry, writeAcl } from './access-lists.js'
 import { type ClusterModel, type InitialisedModel, requireInitialised } from './cluster-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse, requireId } from './edit-plan.js'
 import { planJoining } from './plan-named-buckets.js'
@@ -42,7 +43,8 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
   if (present === undefined) {
     const size = { ...model.size, capacity: capacityBytes, current: 0 }
     const entry = { nodes: [...nodes], ...(writable ? {} : { read_only: true }) }
-    return { writes: [writeSize(id, size), writeShard(shards, id, entry)], done: [made], warnings: risks }
+    const writes = [writeSize(id, size), ...closeShard(model, id), writeShard(shards, id, entry)]
+    return { writes, done: [made], warnings: risks }
   }
   const same = present.nodes.join() === nodes.join() && present.leaving === undefined
   const kept = `Shard ${id} existed already: only its nodes count, its size stays ${describeSize(model.size)}`
@@ -58,6 +60,14 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     done: [made],
     warnings: [kept, ...(same ? [] : [moved]), ...dropped, ...risks],
   }
+}
+
+/** Empty unless the model requires keys. */
+function closeShard(model: ClusterModel, id: string): PlannedWrite[] {
+  const reserved = reservedEntryOf(model)
+  const { acl: present = { acl: [] } } = model
+  if (reserved === undefined || present === 'unreadable') return []
+  return writeAcl(treePaths.shardAcl(id), present, { ...present, acl: withEntry(present.acl, reserved) })
 }
 
 export interface SetWritableRequest {
@@ -102,9 +112,9 @@ export function planResizeShard(model: ClusterModel, { id, capacityBytes }: Resi
   const full = `Shard ${id} holds ${formatSize(usedBytes)} already: nothing more is written to it`
   return {
     writes:
-      size?.capacity === capacityBytes
+      size?.capacity === capacityBytes && size['follows_disks'] === undefined
         ? []
-        : [writeSize(id, { ...size, capacity: capacityBytes, current: usedBytes })],
+        : [writeSize(id, { ...size, capacity: capacityBytes, current: usedBytes, follows_disks: undefined })],
     done: [`Shard ${id} has size ${formatSize(capacityBytes)} now, it was ${describeSize(size)}`],
     warnings: usedBytes >= capacityBytes ? [full] : [],
   }

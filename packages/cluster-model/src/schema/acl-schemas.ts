@@ -3,6 +3,9 @@ import { Secret } from '@backpack/protocol'
 import * as z from 'zod'
 
 const usersMax = 10_000
+/** Their digests take a third of the 1,000,000 bytes that a znode holds. */
+export const revokedKeysMax = 10_000
+export const provisionedKeysMax = 100
 
 /** Lone surrogates are refused, because no request can contain them. */
 const userSchema = z
@@ -48,6 +51,12 @@ export const bucketLimitShape = {
 export const shardAclSchema = z.looseObject({
   acl: aclListOf(z.looseObject(aclEntryShape)),
   ...bucketLimitShape,
+  /** Only in `/admin-acl`, like the next two. Set for good once a one-process server has had a key. */
+  requires_keys: z.boolean().optional(),
+  /** The keys that starts of a one-process server have created, each with the digest of its present secret. */
+  provisioned_keys: z.array(z.looseObject({ user: userSchema, digest: z.string() })).optional(),
+  /** The digests of the keys that no start may create again. */
+  revoked_keys: z.array(z.string()).optional(),
 })
 
 export type ShardAclEntry = z.output<typeof shardAclSchema>

@@ -29,6 +29,10 @@ const bucketSchema = z.looseObject({
   acl: aclListOf(z.looseObject(aclEntryShape)),
   cors: corsRulesSchema,
   createdAtMs: z.number(),
+  /** The keys that starts of a one-process server have made writers. They do so only once. */
+  provisionedKeys: z.array(z.string()).optional(),
+  /** Whether the last start of a one-process server asked for public reading. */
+  publicRead: z.boolean().optional(),
 })
 
 export const bucketsMapSchema = z

@@ -32,6 +32,7 @@ export function snapshotOf(shards: readonly Shard[]): ClusterSnapshot {
     daemons: [],
     buckets: new Map(),
     adminAccess: 'open',
+    requiresKeys: false,
     problems: [],
   }
 }

@@ -21,6 +21,7 @@ const snapshot: ClusterSnapshot = {
   daemons: [],
   buckets: new Map(),
   adminAccess: 'open',
+  requiresKeys: false,
   problems: [],
 }
 

@@ -35,6 +35,7 @@ export function snapshotOf(shards: Readonly<Record<string, readonly ServerNode[]
     daemons: [],
     buckets: new Map(),
     adminAccess: 'open',
+    requiresKeys: false,
     problems: [],
   }
 }
