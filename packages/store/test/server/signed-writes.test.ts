@@ -204,7 +204,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     const daemon = await run()
     for (const method of ['POST', 'PATCH', 'PUT', 'DELETE', 'OPTIONS']) {
       for (const target of ['/-/stats', '/-/nothing', '/stats', '/-/digest?before=1']) {
-        const asked = { method, target, body: Buffer.from('x'), version }
+        const asked = { method, target, body: Buffer.from('{}'), version }
         expect((await send(daemon, asked, undefined)).status, `${method} ${target}`).toBe(403)
         const signed = await send(daemon, asked, signatureOf(asked))
         expect(['NAME_RESERVED', 'METHOD_NOT_ALLOWED'], `${method} ${target}`).toContain(codeOf(signed))
@@ -276,7 +276,8 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
   test('a signed body in chunks is refused: nobody signed for its end', async () => {
     const daemon = await run()
     const asked = { method: 'DELETE', target: '/a' }
-    const answer = await send(daemon, asked, signatureOf(asked), 'Transfer-Encoding: chunked')
+    // The last two lines are the end of the head and the last chunk.
+    const answer = await send(daemon, asked, signatureOf(asked), 'Transfer-Encoding: chunked', '', '0')
     expect(codeOf(answer)).toBe('SIGNATURE_INVALID')
   })
 
