@@ -5,7 +5,6 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   openCluster,
-  registerDaemon,
   type ReplicationQueue,
 } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
@@ -13,6 +12,7 @@ import { ClusterError, detailsOfOptions, isReachable } from '@backpack/protocol'
 import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import type { AlarmNews } from './alarms/alarm-news.js'
+import { Readiness } from './api/readiness.js'
 import type { Bucket } from './bucket/bucket.js'
 import { openBucket } from './bucket/open-bucket.js'
 import { type DeleteReceipt, handleDelete } from './delete/handle-delete.js'
@@ -25,11 +25,10 @@ import type { ShardVersions } from './undelete/merge-versions.js'
 import { type GatewaySettings, withSettings } from './gateway-settings.js'
 import type { GatewayListening } from '@backpack/gateway'
 import type { CoordinatorParts } from './parts.js'
-import type { Listening, ListenOptions } from './http/open-port.js'
-import { startListening } from './http/start-listening.js'
+import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './http/open-port.js'
+import type { ImageParts } from './images/image-parts.js'
 import { makeParts } from './make-parts.js'
 import { type CoordinatorOptions, resolveOptions } from './options.js'
-import { packageVersion } from './package-version.js'
 import { prepareSpool } from './receive/spool-file.js'
 import { ShardSizes } from './nodes/shard-sizes.js'
 
@@ -44,8 +43,10 @@ export class Coordinator implements AsyncDisposable {
   readonly #listening = new Set<Pick<Listening, 'drain'>>()
   /** Calls of the methods below that are under way. */
   readonly #underWay = new Set<Promise<unknown>>()
+  readonly #readiness: Readiness
+  readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
-  #images: Promise<(address: ListenOptions) => Promise<Listening>> | undefined
+  #images: Promise<ImageParts> | undefined
 
   private constructor(
     tree: ClusterTree,
@@ -58,6 +59,7 @@ export class Coordinator implements AsyncDisposable {
     this.#gateway = gateway
     this.#closers = closers
     this.#signs = signs
+    this.#readiness = new Readiness(parts)
   }
 
   /**
@@ -165,49 +167,45 @@ export class Coordinator implements AsyncDisposable {
    * Rejects with the error of listen(2), such as EADDRINUSE.
    */
   async listen(options: ListenOptions): Promise<Listening> {
-    this.#assertOpen()
-    const listening = await startListening(this.#parts, options)
-    try {
-      const registration = await registerDaemon(this.tree, {
-        kind: 'coordinator',
-        url: listening.url,
-        packageVersion: packageVersion(),
-      })
-      if (!this.#signs && isReachable(options.host)) {
-        this.#parts.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
-      }
-      return this.#keep(listening, () => Promise.all([registration.close(), listening.drain()]))
-    } catch (error) {
-      await listening.drain()
-      throw error
-    }
+    const listening = await this.#listenPlain(options, { servesPhotos: true })
+    if (!this.#signs && isReachable(options.host))
+      this.#parts.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
+    return listening
+  }
+
+  /** Like listen(), but serves only the routes below /-/ that `backpack-cluster` uses, and no photos. */
+  listenAdmin(options: ListenOptions): Promise<Listening> {
+    return this.#listenPlain(options, { servesPhotos: false })
   }
 
   /** Serves the buckets to clients of S3. Rejects with the error of listen(2), such as EADDRINUSE. */
-  async listenS3(options: ListenOptions): Promise<Listening> {
-    this.#assertOpen()
-    const { startS3 } = await import('./s3/start-s3.js')
-    return this.#keepUnlessClosed(await startS3(this.#parts, options))
+  listenS3(options: ListenOptions): Promise<Listening> {
+    return this.#start(async () => (await import('./s3/start-s3.js')).startS3(this.#parts, options))
   }
 
   /** Serves photos in any size, as the option `images` says. Rejects like listenS3(). */
-  async listenImages(options: ListenOptions): Promise<Listening> {
-    this.#assertOpen()
-    const start = await this.#openImages({})
-    return this.#keepUnlessClosed(await start(options))
+  listenImages(options: ListenOptions): Promise<Listening> {
+    return this.#start(async () => {
+      const { startImages } = await import('./api/start-images.js')
+      return startImages(this.#parts, await this.#openImages({}), options)
+    })
   }
 
-  #openImages(options: ImageOptions) {
-    this.#images ??= import('./images/open-images.js').then(({ openImages }) =>
-      openImages(this.#parts, options, this.#closers),
-    )
-    return this.#images
+  /**
+   * Serves S3, resized images, health checks, metrics and the status page on one port. Rejects like listenS3(), or with
+   * INVALID_OPTIONS if the certificate is unusable.
+   */
+  listenCombined(options: CombinedOptions): Promise<CombinedListening> {
+    return this.#start(async () => {
+      const { startCombined } = await import('./api/combined/start-combined.js')
+      const shared = { readiness: this.#readiness, openImages: () => this.#openImages({}) }
+      return startCombined(this.#parts, shared, options)
+    })
   }
 
-  async #keepUnlessClosed(listening: Listening): Promise<Listening> {
-    if (this.#closing !== undefined) await listening.drain()
-    this.#assertOpen()
-    return this.#keep(listening, () => listening.drain())
+  /** Resolves when every shard serves reads and listings. Rejects with the reason of the signal, or with COORDINATOR_CLOSED. */
+  whenReady({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
+    return this.#readiness.wait(AbortSignal.any([this.#closed.signal, ...(signal ? [signal] : [])]))
   }
 
   /**
@@ -215,8 +213,11 @@ export class Coordinator implements AsyncDisposable {
    * the file, or if there is a gateway already. Rejects with the error of listen(2), such as EADDRINUSE.
    */
   async listenGateway({ configFile }: { readonly configFile: string }): Promise<GatewayListening> {
-    this.#assertOpen()
-    return this.#track(this.#openGateway(configFile))
+    return this.#start(async () => {
+      // Imported only here: most coordinators have no gateway, and its modules take a while to load.
+      const { openGateway } = await import('./open-gateway.js')
+      return openGateway(this.#parts, this.#gateway, configFile)
+    })
   }
 
   /**
@@ -232,44 +233,35 @@ export class Coordinator implements AsyncDisposable {
     return this.close()
   }
 
-  async #openGateway(configFile: string): Promise<GatewayListening> {
-    const settings = this.#gateway
-    const { log } = this.#parts
-    // Imported only here: most coordinators have no gateway, and its modules take a while to load.
-    const { LiveConfig, openGateway } = await import('./open-gateway.js')
-    const liveConfig = await LiveConfig.open(configFile, { log })
-    const forget = async () => {
-      if (settings.liveConfig === liveConfig) settings.liveConfig = undefined
-      await liveConfig.close()
-    }
-    try {
-      this.#assertOpen()
-      if (settings.liveConfig !== undefined)
-        throw new ClusterError('INVALID_OPTIONS', 'This coordinator has a gateway already')
-      settings.liveConfig = liveConfig
-      const listening = await openGateway(this.#parts, liveConfig)
-      // A close() that began meanwhile does not know this gateway.
-      if (this.#closing !== undefined) await listening.drain()
-      this.#assertOpen()
-      return this.#keep(listening, () => listening.drain().then(forget))
-    } catch (error) {
-      await forget()
-      throw error
-    }
+  #listenPlain(options: ListenOptions, kind: { readonly servesPhotos: boolean }): Promise<Listening> {
+    return this.#start(async () =>
+      (await import('./api/start-plain.js')).startPlain(this.#parts, options, kind),
+    )
   }
 
-  /** Returns the listener with `end` as its drain(). close() calls it if nobody has before. */
-  #keep<Kept extends Pick<Listening, 'drain'>>(listening: Kept, end: () => Promise<unknown>): Kept {
-    const drain = async () => {
-      this.#listening.delete(kept)
-      await end()
-    }
-    const kept: Kept = { ...listening, drain }
-    this.#listening.add(kept)
-    return kept
+  #openImages(options: ImageOptions): Promise<ImageParts> {
+    this.#images ??= import('./images/open-images.js').then(({ openImages }) =>
+      openImages(this.#parts, options, this.#closers),
+    )
+    return this.#images
+  }
+
+  /** close() drains the listener if nobody has before. */
+  async #start<Started extends Pick<Listening, 'drain'>>(start: () => Promise<Started>): Promise<Started> {
+    this.#assertOpen()
+    const starting = start().then(async (listening) => {
+      // A close() that began meanwhile does not know this listener.
+      if (this.#closing !== undefined) await listening.drain()
+      this.#assertOpen()
+      const drain = () => listening.drain().finally(() => this.#listening.delete(listening))
+      this.#listening.add(listening)
+      return { ...listening, drain }
+    })
+    return this.#track(starting)
   }
 
   async #close(): Promise<void> {
+    this.#closed.abort(new ClusterError('COORDINATOR_CLOSED', 'The coordinator is closed'))
     const late = new AbortController()
     const calls = Promise.allSettled(this.#underWay)
     await Promise.all([
@@ -290,6 +282,6 @@ export class Coordinator implements AsyncDisposable {
   }
 
   #assertOpen(): void {
-    if (this.#closing !== undefined) throw new ClusterError('COORDINATOR_CLOSED', 'The coordinator is closed')
+    this.#closed.signal.throwIfAborted()
   }
 }

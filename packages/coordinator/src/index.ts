@@ -58,7 +58,7 @@ export type { UndeleteReceipt } from './undelete/handle-undelete.js'
 export type { ShardVersion, ShardVersions } from './undelete/merge-versions.js'
 export type { PutReceipt } from './upload/handle-put.js'
 export type { OpenBlob } from './read/handle-read.js'
-export type { Listening, ListenOptions } from './http/open-port.js'
+export type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './http/open-port.js'
 export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from './limits.js'
 export type { CoordinatorOptions } from './options.js'
 export type {

@@ -5,22 +5,40 @@ import {
   type GatewayCoordinator,
   type GatewayListening,
   type GatewayUpload,
-  type LiveConfig,
+  LiveConfig,
   startGateway,
 } from '@backpack/gateway'
+import { ClusterError } from '@backpack/protocol'
 import { buffer } from 'node:stream/consumers'
 import { handleDelete } from './delete/handle-delete.js'
+import type { GatewaySettings } from './gateway-settings.js'
 import { askNode } from './nodes/ask-node.js'
 import { packageVersion } from './package-version.js'
 import type { CoordinatorParts } from './parts.js'
 import { readFromNodes } from './read/read-from-nodes.js'
 import { handlePut, type PutReceipt } from './upload/handle-put.js'
 
-export { LiveConfig } from '@backpack/gateway'
-
-/** Like startGateway(). */
-export function openGateway(parts: CoordinatorParts, liveConfig: LiveConfig): Promise<GatewayListening> {
-  return startGateway(coordinatorOf(parts), liveConfig)
+/** Like startGateway(), and follows the configuration file until the gateway is drained. Throws INVALID_OPTIONS. */
+export async function openGateway(
+  parts: CoordinatorParts,
+  settings: GatewaySettings,
+  configFile: string,
+): Promise<GatewayListening> {
+  const liveConfig = await LiveConfig.open(configFile, { log: parts.log })
+  const forget = async () => {
+    if (settings.liveConfig === liveConfig) settings.liveConfig = undefined
+    await liveConfig.close()
+  }
+  try {
+    if (settings.liveConfig !== undefined)
+      throw new ClusterError('INVALID_OPTIONS', 'This coordinator has a gateway already')
+    settings.liveConfig = liveConfig
+    const listening = await startGateway(coordinatorOf(parts), liveConfig)
+    return { ...listening, drain: () => listening.drain().then(forget) }
+  } catch (error) {
+    await forget()
+    throw error
+  }
 }
 
 function coordinatorOf(parts: CoordinatorParts): GatewayCoordinator {

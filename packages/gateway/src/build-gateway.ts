@@ -1,15 +1,11 @@
-// Assembles the gateway's routes from fastify plugins, one file each. It never listens: servers pass their requests to
-// `handle`. fastify's router sees only the name of the handler, never a key.
-import { endUnread, makeApp, RequestRules } from '@backpack/http-server'
+// Assembles the gateway's routes from fastify plugins, one file each. It never listens.
+// fastify's router sees only the name of the handler, never a key.
+import { endUnread, makeApp } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { FastifyInstance, FastifyPluginCallback, FastifyReply, FastifyRequest } from 'fastify'
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { Socket } from 'node:net'
 import { registerAccess } from './authorize.js'
 import { bulkDelete } from './handlers/bulk-delete.js'
-import { ConnectionTraffic } from './connection-traffic.js'
 import { deleteBlob } from './handlers/delete.js'
-import { plainText } from './gateway-answers.js'
 import type { GatewayParts } from './gateway-parts.js'
 import { handlerOf } from './gateway-request.js'
 import type { HandlerName } from './handler-names.js'
@@ -46,34 +42,8 @@ const staticRoute = '/static/'
 
 const routes: ReadonlyMap<string, string> = new Map(Object.keys(handlers).map((name) => [name, `/${name}`]))
 
-export interface Gateway {
-  readonly app: FastifyInstance
-  /** Serves the requests of any number of HTTP and HTTPS servers. */
-  readonly handle: (request: IncomingMessage, response: ServerResponse) => void
-  /** Must be called with each server. Handles what never becomes a request, such as a timeout. */
-  readonly watch: (server: Server) => void
-  /** Whether no request is under way on a connection. */
-  readonly isIdle: (socket: Socket) => boolean
-}
-
-export async function buildGateway(parts: GatewayParts): Promise<Gateway> {
-  const rules = new RequestRules(parts.limits, {
-    contentType: plainText,
-    // Must be the same as in answerWrongMethod().
-    wrongMethod: 'BAD_REQUEST',
-    render: (_code, error) => `${error}\n`,
-    headers: () => parts.config().headers,
-    ignoresBody: (_method, target) => handlerOf(target) === 'delete',
-    // The gateway is public, and the address of the S3 listener may be internal.
-    s3Endpoint: () => undefined,
-  })
-  let handleWithFastify: Gateway['handle'] = () => undefined
+export async function buildGateway(parts: GatewayParts): Promise<FastifyInstance> {
   const app = makeApp({
-    // This server never listens. Its requests come through handle().
-    serverFactory: (handler) => {
-      handleWithFastify = handler
-      return createServer()
-    },
     rewriteUrl: ({ url = '/' }) => routeOf(url),
     frameworkErrors: (error, request, reply) => {
       void refuse(parts, { request, reply }, error)
@@ -86,31 +56,11 @@ export async function buildGateway(parts: GatewayParts): Promise<Gateway> {
   for (const handler of Object.values(handlers)) app.register(handler, parts)
   app.register(staticFiles, parts)
   await app.ready()
-  return {
-    app,
-    handle: frontOf(parts, rules, handleWithFastify),
-    watch: (server) => {
-      rules.watch(server)
-      parts.clients.watch(server)
-    },
-    isIdle: (socket) => rules.isIdle(socket),
-  }
+  return app
 }
 
 function routeOf(target: string): string {
   return (target.startsWith('/') ? routes.get(handlerOf(target)) : undefined) ?? staticRoute
-}
-
-function frontOf(parts: GatewayParts, rules: RequestRules, handle: Gateway['handle']): Gateway['handle'] {
-  const traffic = new ConnectionTraffic()
-  return (request, response) => {
-    for (const [name, value] of parts.config().headers) response.setHeader(name, value)
-    if (parts.draining()) response.setHeader('Connection', 'close')
-    response.once('close', () => {
-      parts.rates.count(handlerOf(request.url ?? ''), response.statusCode, traffic.bytesOf(request))
-    })
-    rules.admit(request, response, () => handle(request, response))
-  }
 }
 
 /** Answers 400, as Backrunner did, and not 405. A browser's preflight request gets its answer here, too. */

@@ -1,7 +1,7 @@
 // Knows who is at the other end of a connection, also after it has ended: a socket loses its address when the client is gone, and
 // errors are often recorded after that. Behind a trusted proxy, each request has its own client.
 import { clientOfAddress } from '@backpack/http-server'
-import type { IncomingMessage, Server } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import { BlockList, isIP, type Socket } from 'node:net'
 
 const proxiesMax = 32
@@ -17,12 +17,10 @@ export class ClientAddresses {
     this.#proxies = proxies
   }
 
-  /** To be called once per server. */
-  watch(server: Server): void {
-    server.on('connection', (socket: Socket) => {
-      const { remoteAddress, remotePort } = socket
-      if (remoteAddress !== undefined) this.#addresses.set(socket, `${remoteAddress}:${remotePort ?? 0}`)
-    })
+  /** To be called for each new connection. */
+  note(socket: Socket): void {
+    const { remoteAddress, remotePort } = socket
+    if (remoteAddress !== undefined) this.#addresses.set(socket, `${remoteAddress}:${remotePort ?? 0}`)
   }
 
   /** `address:port`, or `unknown` if the client was gone before its address could be read. */

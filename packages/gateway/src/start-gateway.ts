@@ -1,16 +1,16 @@
 // Listens for the gateway, on HTTP and HTTPS as configured. Both have the same handlers and share one count of connections.
-import { CountedListener, makeServer } from '@backpack/http-server'
+import { type Endpoint, listen } from '@backpack/http-server'
 import { showHost } from '@backpack/protocol'
-import type { Socket } from 'node:net'
 import { buildGateway } from './build-gateway.js'
 import { ClientAddresses } from './client-addresses.js'
 import type { ListenAddress } from './config/listen-address.js'
 import type { LiveConfig } from './config/live-config.js'
+import { ConnectionTraffic } from './connection-traffic.js'
+import { plainText } from './gateway-answers.js'
 import type { GatewayCoordinator } from './gateway-parts.js'
 import { handlerOf } from './gateway-request.js'
 import { RecentErrors } from './recent-errors.js'
 import { RequestRates } from './request-rates.js'
-import { TlsListener } from './tls-listener.js'
 
 export interface GatewayListening {
   /** `url` and `port` are those of the first of `doors`. */
@@ -43,82 +43,79 @@ export async function startGateway(
   liveConfig: LiveConfig,
 ): Promise<GatewayListening> {
   const { limits, log } = coordinator
-  const { address, httpsAddress } = liveConfig.config
-  let draining: Promise<void> | undefined
-  const gateway = await buildGateway({
+  const config = () => liveConfig.config
+  const rates = new RequestRates()
+  const traffic = new ConnectionTraffic()
+  const clients = new ClientAddresses(() => config().trustedProxies)
+  const recentErrors = new RecentErrors()
+  let isDraining = false
+  const draining = () => isDraining
+  const app = await buildGateway({
     ...coordinator,
-    config: () => liveConfig.config,
+    config,
     liveConfig,
-    rates: new RequestRates(),
-    recentErrors: new RecentErrors(),
-    clients: new ClientAddresses(() => liveConfig.config.trustedProxies),
-    draining: () => draining !== undefined,
+    rates,
+    recentErrors,
+    clients,
+    draining,
   })
-  const server = makeServer(gateway.handle, limits)
-  gateway.watch(server)
+  const endpoints = endpointsOf(liveConfig)
+  let forget: (() => void) | undefined
+  const { server, ports, reload, drain } = await listen(app.routing, {
+    endpoints,
+    limits,
+    log,
+    rules: {
+      contentType: plainText,
+      // Must be the same as in answerWrongMethod().
+      wrongMethod: 'BAD_REQUEST',
+      render: (_code, error) => `${error}\n`,
+      headers: () => config().headers,
+      ignoresBody: (_method, target) => handlerOf(target) === 'delete',
+      // The gateway is public, and the address of the S3 listener may be internal.
+      s3Endpoint: () => undefined,
+    },
+    isHealthCheck: (path) => handlerOf(path) === 'ping',
+    onConnection: (socket) => clients.note(socket),
+    onRequest: (request, response) => {
+      for (const [name, value] of config().headers) response.setHeader(name, value)
+      response.once('close', () => {
+        rates.count(handlerOf(request.url ?? ''), response.statusCode, traffic.bytesOf(request))
+      })
+    },
+    onDrain: () => {
+      isDraining = true
+      forget?.()
+    },
+    onClosed: () => app.close(),
+  })
   const setTimes = () => {
-    const { idleTimeoutMs } = liveConfig.config
-    server.keepAliveTimeout = idleTimeoutMs
-    server.timeout = idleTimeoutMs
+    server.keepAliveTimeout = config().idleTimeoutMs
+    server.timeout = config().idleTimeoutMs
   }
   setTimes()
-  const listener = new CountedListener(server, {
-    limits,
-    log,
-    headers: () => liveConfig.config.headers,
-    rules: gateway,
-    isHealthCheck: isPing,
-  })
-  const secure = httpsAddress === undefined ? undefined : await openTls(coordinator, liveConfig)
-  const forget = liveConfig.onRead(async () => {
+  forget = liveConfig.onRead(async () => {
     setTimes()
-    await secure?.reread()
+    await reload()
   })
-
-  async function end(): Promise<void> {
-    forget()
-    await Promise.all([listener.drain(), secure?.close()])
-    await gateway.app.close()
-  }
-
-  const drain = () => (draining ??= end())
-  try {
-    const doors: GatewayDoor[] = []
-    if (address !== undefined) doors.push(doorOf(address, await listener.listen(address), false))
-    if (httpsAddress !== undefined) {
-      const wrap = (accepted: Socket, proceed: (socket: Socket) => void) => secure?.wrap(accepted, proceed)
-      const port = await listener.listen({ ...httpsAddress, wrap })
-      doors.push(doorOf(httpsAddress, port, true))
-    }
-    const [{ url, port } = { url: '', port: 0 }] = doors
-    return {
-      url,
-      port,
-      doors,
-      inert: liveConfig.inert,
-      reread: () => liveConfig.reread(),
-      drain,
-    }
-  } catch (error) {
-    await drain()
-    throw error
-  }
+  const doors = endpoints.map(({ address, tls }, at) => doorOf(address, ports[at] ?? 0, tls !== undefined))
+  const [{ url, port } = { url: '', port: 0 }] = doors
+  return { url, port, doors, inert: liveConfig.inert, reread: () => liveConfig.reread(), drain }
 }
 
-function openTls({ limits, log }: GatewayCoordinator, liveConfig: LiveConfig): Promise<TlsListener> {
-  return TlsListener.open({
-    limits,
-    log,
-    // The configuration always has both if it has an address for HTTPS.
-    files: () => {
-      const { certFile = '', keyFile = '' } = liveConfig.config
-      return { certFile, keyFile }
-    },
+function endpointsOf(liveConfig: LiveConfig): (Endpoint & { readonly address: ListenAddress })[] {
+  const { address, httpsAddress } = liveConfig.config
+  // The configuration always has both if it has an address for HTTPS.
+  const files = () => ({
+    certFile: liveConfig.config.certFile ?? '',
+    keyFile: liveConfig.config.keyFile ?? '',
   })
-}
-
-function isPing(path: string): boolean {
-  return handlerOf(path) === 'ping'
+  return [
+    ...(address ? [{ ...address, address }] : []),
+    ...(httpsAddress
+      ? [{ ...httpsAddress, address: httpsAddress, tls: { files, watchesFiles: false } }]
+      : []),
+  ]
 }
 
 /** A URL cannot name all addresses of a machine, so it names localhost instead. */

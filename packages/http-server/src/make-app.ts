@@ -1,4 +1,4 @@
-// Makes the fastify app of all daemons. It never listens: makeServer() and CountedListener do.
+// Makes the fastify app of all daemons. It never listens: its `routing` is the handler for listen().
 import fastify, { type FastifyInstance, type FastifyServerOptions } from 'fastify'
 import type { Server } from 'node:http'
 

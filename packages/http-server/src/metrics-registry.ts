@@ -12,10 +12,10 @@ export class MetricsRegistry {
   readonly #counters = new Map<string, Counter>()
   #requests: Counter | undefined
 
-  /** The prefix comes before every name. */
-  constructor(prefix: string) {
+  /** The prefix comes before every name. Of the registries of one response, only one may have the metrics of the process. */
+  constructor(prefix: string, { withProcess = true } = {}) {
     this.#prefix = prefix
-    for (const metric of processMetrics()) this.registry.registerMetric(metric)
+    if (withProcess) for (const metric of processMetrics()) this.registry.registerMetric(metric)
   }
 
   get contentType(): string {

@@ -31,12 +31,14 @@ export interface ListenerRules {
   render(code: RefusalCode, error: string): string
   /** Headers of every reply. */
   headers(): readonly (readonly [string, string])[]
-  /** Whether the server itself refuses changes by foreign pages, unexpected bodies and headers that it does not understand. Default: false. */
-  readonly judgesWrites?: boolean
+  /** Whether the handler itself refuses changes by foreign pages, unexpected bodies and headers that it does not understand. Default: false. */
+  readonly judgesWrites?: (request: IncomingMessage) => boolean
   /** Whether the route of a PUT or POST reads no body. Those of GET, HEAD, DELETE and OPTIONS never read one. Default: false. */
   readonly ignoresBody?: (method: string, target: string) => boolean
   /** If given, S3 clients are refused. Returns the endpoint that they should use, if they may learn it. */
   readonly s3Endpoint?: () => string | undefined
+  /** Whether a route accepts the signatures of S3 clients all the same. Default: false. */
+  readonly acceptsS3Signature?: (target: string) => boolean
 }
 
 const methodsWithoutBody: ReadonlySet<string> = new Set(['GET', 'HEAD', 'DELETE', 'OPTIONS'])
@@ -86,11 +88,11 @@ export class RequestRules {
    */
   admit(request: IncomingMessage, response: ServerResponse, proceed: () => void): void {
     this.#turns.get(request.socket)?.wait(response, () => {
+      request.url = originFormOf(request.url)
       const fault =
         faultOfRequest(request, this.#limits.headersCountMax) ??
         this.#faultOfS3Client(request) ??
         this.#faultOfWrite(request)
-      request.url = originFormOf(request.url)
       if (fault !== undefined) this.#refuse(response, fault)
       else if (!this.#hasUnexpectedBody(request)) proceed()
       else {
@@ -107,20 +109,21 @@ export class RequestRules {
   }
 
   #faultOfS3Client(request: IncomingMessage): Fault | undefined {
-    const { s3Endpoint } = this.#form
-    return s3Endpoint !== undefined && isS3Request(request) ? notS3Endpoint(s3Endpoint()) : undefined
+    const { s3Endpoint, acceptsS3Signature } = this.#form
+    if (s3Endpoint === undefined || !isS3Request(request)) return undefined
+    return acceptsS3Signature?.(request.url ?? '') === true ? undefined : notS3Endpoint(s3Endpoint())
   }
 
   #hasUnexpectedBody(request: IncomingMessage): boolean {
     const { method = '', url = '' } = request
-    if (this.#form.judgesWrites === true || !announcesBody(request)) return false
+    if (!announcesBody(request) || this.#form.judgesWrites?.(request) === true) return false
     return methodsWithoutBody.has(method) || this.#form.ignoresBody?.(method, url) === true
   }
 
   #faultOfWrite(request: IncomingMessage): Fault | undefined {
     const { method = '', headers } = request
     if (method === 'GET' || method === 'HEAD' || method === 'OPTIONS') return undefined
-    if (this.#form.judgesWrites === true) return undefined
+    if (this.#form.judgesWrites?.(request) === true) return undefined
     return isForeignWrite(request, this.#form.headers()) ? foreignWrite : faultOfWrite(method, headers)
   }
 

@@ -7,6 +7,7 @@ import { type DaemonLog, logFailure, missingKept, refusalOf } from '@backpack/pr
 /** The codes and statuses of the coordinator's own refusals. The errors of the cluster are not in this list. */
 export const answerCatalogue = {
   ...faultStatuses,
+  KEY_REQUIRED: 401,
   NOT_FOUND: 404,
   METHOD_NOT_ALLOWED: 405,
   INTERNAL: 500,

@@ -1,8 +1,8 @@
 import type { LaneConnections, RequestRules } from '@backpack/http-server'
 import type { LaneAnswers } from './lane-answers.js'
-import type { AppParts } from './own-routes.js'
+import type { CoordinatorParts } from '../parts.js'
 
-export interface FastLaneParts extends AppParts {
+export interface FastLaneParts extends CoordinatorParts {
   readonly rules: RequestRules
   readonly connections: LaneConnections
   readonly answers: LaneAnswers

@@ -4,12 +4,12 @@ import { type LaneConnection, LaneConnections, LaneRequest, type RequestRules } 
 import { ClusterError } from '@backpack/protocol'
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
+import type { CoordinatorParts } from '../parts.js'
 import { UploadMoved } from '../receive/upload-counters.js'
 import { LaneAnswers } from './lane-answers.js'
 import { uploadHeaders } from './lane-headers.js'
 import { LaneReads } from './lane-reads.js'
 import { LaneUploads } from './lane-uploads.js'
-import type { AppParts } from './own-routes.js'
 
 export class FastLane {
   readonly #connections: LaneConnections
@@ -17,7 +17,7 @@ export class FastLane {
   readonly #uploads: LaneUploads
   readonly #reads: LaneReads
 
-  constructor(parts: AppParts & { readonly server: Server; readonly rules: RequestRules }) {
+  constructor(parts: CoordinatorParts & { readonly server: Server; readonly rules: RequestRules }) {
     const connections = new LaneConnections({
       ...parts,
       onBytes: (connection, bytes) => this.#onBytes(connection, bytes),

@@ -1,8 +1,5 @@
-// Opens the port of a listener, with the limits for connections. A connection begins in the fast lane if there is one.
-import { CountedListener, type LaneConnections, type RequestRules } from '@backpack/http-server'
-import { urlOf } from '@backpack/protocol'
-import type { Server } from 'node:http'
-import type { Socket } from 'node:net'
+// Opens the port of a listener, with the limits of the coordinator, and counts its connections for the metrics.
+import { type Endpoint, listen, type ListenerOptions, type ListenHandler } from '@backpack/http-server'
 import type { CoordinatorParts } from '../parts.js'
 
 export interface ListenOptions {
@@ -21,48 +18,32 @@ export interface Listening {
   drain(): Promise<void>
 }
 
-export interface PortOptions extends Pick<ListenOptions, 'host' | 'port'> {
-  readonly server: Server
-  readonly rules: RequestRules
-  readonly lane: Pick<LaneConnections, 'accept' | 'isIdle' | 'drain' | 'close'> | undefined
-  /** Called when the drain begins. */
-  readonly onDrain: () => void
-  /** Called when the last connection has ended. */
-  readonly close: () => Promise<void> | void
+export interface CombinedOptions extends ListenOptions {
+  /** Serves HTTPS with these PEM files, and reloads them when they change. */
+  readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
 }
 
-/** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
+export interface CombinedListening extends Listening {
+  /** Reads the certificate again. An invalid one is logged, and the previous one stays in use. Never rejects. */
+  reload(): Promise<void>
+}
+
+type PortOptions = Endpoint & Pick<ListenerOptions, 'rules' | 'fastPath' | 'onDrain' | 'onClosed'>
+
+/** Like listen(). */
 export async function openPort(
   { limits, log, served }: CoordinatorParts,
-  { host, port, server, rules, lane, onDrain, close }: PortOptions,
-): Promise<Listening> {
-  const listener = new CountedListener(server, {
+  handler: ListenHandler,
+  { host, port, tls, ...options }: PortOptions,
+): Promise<CombinedListening> {
+  const listener = await listen(handler, {
+    ...options,
+    endpoints: [{ host, port, tls }],
     limits,
     log,
     onRefused: () => served.connectionsRefused++,
-    rules: {
-      watch: (watched) => rules.watch(watched),
-      isIdle: (socket) => (lane?.isIdle(socket) ?? true) && rules.isIdle(socket),
-    },
   })
   served.listeners.add(listener)
-  let draining: Promise<void> | undefined
-
-  async function end(): Promise<void> {
-    onDrain()
-    lane?.drain()
-    await listener.drain()
-    served.listeners.delete(listener)
-    lane?.close()
-    await close()
-  }
-
-  try {
-    const enter = lane && ((accepted: Socket) => lane.accept(accepted))
-    const taken = await listener.listen({ host, port, ...(enter && { enter, paused: true }) })
-    return { url: `${urlOf({ host, port: taken })}/`, port: taken, drain: () => (draining ??= end()) }
-  } catch (error) {
-    await end()
-    throw error
-  }
+  const drain = () => listener.drain().finally(() => served.listeners.delete(listener))
+  return { url: listener.url, port: listener.port, reload: listener.reload, drain }
 }

@@ -31,10 +31,12 @@ const optionsSchema = z.strictObject({
   version: z.string('must be 16 hex digits').regex(versionPattern, 'must be 16 hex digits').optional(),
 })
 
+/** Whoever `isAdmin` needs no right of the shard or bucket. */
 export async function serveUndelete(
   parts: CoordinatorParts,
   request: IncomingMessage,
   response: ServerResponse,
+  isAdmin: () => boolean,
 ): Promise<void> {
   const { method, url = '' } = request
   if (method !== 'GET' && method !== 'POST') {
@@ -44,7 +46,7 @@ export async function serveUndelete(
   }
   const allowedPhoto = () => {
     const photo = photoAt(parts, url.slice(undeleteTarget.length - 1))
-    checkPlainAccess(photo.access, request, 'write')
+    if (!isAdmin()) checkPlainAccess(photo.access, request, 'write')
     return photo
   }
   const photo = allowedPhoto()

@@ -1,24 +1,23 @@
 // Puts together what works on pictures. Only coordinators that do so import this folder, and only their child processes load sharp.
 import type { Closer } from '@backpack/cluster-model'
-import type { Listening, ListenOptions } from '../http/open-port.js'
 import type { ImageOptions } from '../image-options.js'
 import type { CoordinatorParts } from '../parts.js'
 import { watchUploads } from './at-upload.js'
 import { readImageConfig } from './config.js'
-import { startImageServer } from './serve/start-image-server.js'
+import type { ImageParts } from './image-parts.js'
 import { SizeMaker } from './size-maker.js'
 import { WorkerPool } from './work/worker-pool.js'
 
-/** Returns the function that opens a port. Throws INVALID_OPTIONS. */
+/** Throws INVALID_OPTIONS. */
 export async function openImages(
   parts: CoordinatorParts,
   options: ImageOptions,
   closers: Closer[],
-): Promise<(address: ListenOptions) => Promise<Listening>> {
+): Promise<ImageParts> {
   const config = await readImageConfig(options)
   const pool = new WorkerPool(config.limits)
   closers.push(() => pool.close())
   const images = { config, pool, maker: new SizeMaker(parts, pool, config.limits) }
   if (config.describe || config.presets.length > 0) parts.images.watcher = watchUploads(parts, images)
-  return (address) => startImageServer(parts, images, address)
+  return images
 }

@@ -13,21 +13,26 @@ import { getObject } from './operations/get-object.js'
 import { checkWriteHeaders, refuseObjectLock, withHeadersOfLink } from './request-headers.js'
 import { checkBody, requirePathStyle, routeOf } from './routes.js'
 import type { AnswerHeaders, S3Answer, S3Request } from './wire/messages.js'
-import { asS3Error, s3Statuses } from './wire/s3-error.js'
+import { asS3Error, type S3Error, s3Statuses } from './wire/s3-error.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from './wire/target.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
 
 const idPrefix = randomBytes(4).toString('hex')
 let requests = 0
 
-/** Never rejects. The caller reads a stream in the answer to its end, or destroys it. */
-export async function answerRequest(parts: CoordinatorParts, request: S3Request): Promise<S3Answer> {
+/** Never rejects. The caller reads a stream in the answer to its end, or destroys it. A `refusal` is sent without looking further. */
+export async function answerRequest(
+  parts: CoordinatorParts,
+  request: S3Request,
+  refusal?: S3Error,
+): Promise<S3Answer> {
   const requestId = idPrefix + (++requests).toString(16)
   const { snapshot } = parts.watch
   let target: Target | undefined
   let answer: S3Answer
   try {
     target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
+    if (refusal !== undefined) throw refusal
     answer = await operate(parts, request, target)
   } catch (thrown) {
     // The query is left out: it may have a signature.

@@ -22,16 +22,25 @@ import type { HeldBytes, RequestBody, S3Answer } from './wire/messages.js'
 const bodyMsMax = 250
 const nothing: HeldBytes = { bytes: Buffer.alloc(0), release: () => undefined }
 
+export interface S3LaneParts {
+  readonly server: Server
+  readonly rules: RequestRules
+  /** False leaves a request to node:http. Default: every request is one for S3. */
+  readonly isForS3?: (head: LaneHead) => boolean
+}
+
 export class S3Lane {
   readonly connections: LaneConnections
   readonly #parts: CoordinatorParts
   readonly #rules: RequestRules
+  readonly #isForS3: S3LaneParts['isForS3']
   readonly #answers: LaneAnswers
   readonly #memory = new ReusedBuffers({ freeBytesMax: 1024 * 1024 })
 
-  constructor(parts: CoordinatorParts, { server, rules }: { server: Server; rules: RequestRules }) {
+  constructor(parts: CoordinatorParts, { server, rules, isForS3 }: S3LaneParts) {
     this.#parts = parts
     this.#rules = rules
+    this.#isForS3 = isForS3
     this.#answers = new LaneAnswers(parts.limits.keepAliveMs)
     this.connections = new LaneConnections({
       server,
@@ -51,6 +60,7 @@ export class S3Lane {
     if (this.connections.isDraining || socket.writableLength > 0 || readInto === undefined) return false
     const head = readLaneHead(bytes, limits)
     if (head === undefined || head.bodyBytes > limits.memoryBodyBytesMax) return false
+    if (this.#isForS3?.(head) === false) return false
     if (head.bodyBytes === 0) {
       this.#begin(connection, head, nothing)
       return true

@@ -48,7 +48,7 @@ export async function serveHttp(
 }
 
 /** node:http drops some repeated headers and joins others with a space, but a signature covers them as they came. */
-function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
+export function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
   const headers = new Map<string, string>()
   for (let at = 0; at < rawHeaders.length; at += 2) {
     const name = (rawHeaders[at] as string).toLowerCase()

@@ -1,5 +1,5 @@
 // Serves the S3 API on a port of its own. Only coordinators that do so import this folder.
-import { type ListenerRules, makeServer, RequestRules } from '@backpack/http-server'
+import type { ListenerRules, ListenHandler } from '@backpack/http-server'
 import { type Listening, type ListenOptions, openPort } from '../http/open-port.js'
 import type { CoordinatorParts } from '../parts.js'
 import { answerRequest } from './answer-request.js'
@@ -14,12 +14,12 @@ const faultCodes: Readonly<Record<string, string>> = {
   REQUEST_TOO_SLOW: 'RequestTimeout',
 }
 
-const xmlForm: ListenerRules = {
+export const xmlForm: ListenerRules = {
   contentType: xmlType,
   wrongMethod: 'METHOD_NOT_ALLOWED',
   render: (code, error) => errorDocument({ Code: faultCodes[code] ?? 'BadRequest', Message: error }),
   headers: () => [],
-  judgesWrites: true,
+  judgesWrites: () => true,
 }
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
@@ -27,33 +27,23 @@ export async function startS3(
   parts: CoordinatorParts,
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
-  const rules = new RequestRules(parts.limits, xmlForm)
-  let isDraining = false
+  const handler: ListenHandler = (_request, response) =>
+    serveHttp(parts, response, (sent) => answerRequest(parts, sent))
   let endpoint = ''
-  const server = makeServer((request, response) => {
-    if (isDraining) response.setHeader('Connection', 'close')
-    rules.admit(
-      request,
-      response,
-      () => void serveHttp(parts, response, (sent) => answerRequest(parts, sent)),
-    )
-  }, parts.limits)
-  rules.watch(server)
-  const lane = fastLane ? new S3Lane(parts, { server, rules }).connections : undefined
-  const listening = await openPort(parts, {
+  const listening = await openPort(parts, handler, {
     host,
     port,
-    server,
-    rules,
-    lane,
-    onDrain: () => {
-      isDraining = true
-      parts.s3Endpoints.delete(endpoint)
-    },
-    close: () => void server.close(),
+    rules: xmlForm,
+    fastPath: fastLane ? (own) => new S3Lane(parts, own).connections : undefined,
+    onDrain: () => parts.s3Endpoints.delete(endpoint),
   })
-  const isWildcard = host === '0.0.0.0' || host === '::'
-  endpoint = isWildcard ? `port ${listening.port} of this host` : listening.url.slice(0, -1)
+  endpoint = endpointOf(host, listening)
   parts.s3Endpoints.add(endpoint)
   return listening
+}
+
+/** Where a listener serves S3, as an error message names it. */
+export function endpointOf(host: string, { url, port }: Listening): string {
+  if (host !== '0.0.0.0' && host !== '::') return url.slice(0, -1)
+  return `port ${port} of this host${url.startsWith('https:') ? ', with HTTPS' : ''}`
 }

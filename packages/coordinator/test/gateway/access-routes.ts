@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs'
 import { send } from '@backpack/test-cluster/http-request'
 import { buildGateway } from '../../../gateway/src/build-gateway.js'
 import type { GatewayParts } from '../../../gateway/src/gateway-parts.js'
-import { buildApp } from '../../src/http/build-app.js'
-import type { AppParts } from '../../src/http/own-routes.js'
+import { type AppParts, buildApp } from '../../src/http/own-routes.js'
 import { coordinatorLimits } from '../../src/limits.js'
 import type { SmallGateway } from './small-gateway.js'
 
@@ -76,7 +75,7 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
 
 /** What the listeners serve, as the table writes it: `gateway GET /get`. */
 export async function servedRoutes(gateway: SmallGateway): Promise<string[]> {
-  const { app } = await buildGateway({ limits: coordinatorLimits } as unknown as GatewayParts)
+  const app = await buildGateway({ limits: coordinatorLimits } as unknown as GatewayParts)
   const plain = buildApp({ limits: coordinatorLimits } as unknown as AppParts)
   await plain.ready()
   const methodsAt = async (target: string) =>

@@ -21,6 +21,7 @@ const sharedListeners = sharedFixture(async () => {
     plain: cluster.port,
     gateway: cluster.gatewayPort,
     images: (await cluster.coordinator.listenImages(address)).port,
+    admin: (await cluster.coordinator.listenAdmin(address)).port,
     replicator: Number(new URL(status.url).port),
   }
   return { ports, store, coordinator: cluster.coordinator }
@@ -37,6 +38,7 @@ const routesWithoutBody = {
   plain: ['GET /1:cat', 'HEAD /1:cat', 'DELETE /1:cat', 'GET /stats', 'GET /-/cluster', ...health],
   gateway: ['GET /get/1/cat', 'GET /lookup/1/cat', 'GET /ping/', 'POST /delete/1/cat', 'PUT /delete/1/cat'],
   images: ['GET /1:cat', ...health],
+  admin: ['GET /-/cluster', 'GET /-/queue/parked', ...health],
   replicator: health,
 }
 const rows = Object.entries(routesWithoutBody).flatMap(([listener, lines]) =>
@@ -63,7 +65,7 @@ test.each(rows)('%s: %s refuses a body with content, and accepts an empty one', 
   }
 })
 
-test.each(['images', 'replicator', 'plain', 'store'] as const)(
+test.each(['images', 'replicator', 'plain', 'admin', 'store'] as const)(
   '%s: a health check takes no upload',
   async (listener) => {
     const { ports } = await sharedListeners()
@@ -125,7 +127,10 @@ describe('a request of an S3 client', () => {
     const s3 = await coordinator.listenS3(address)
     expect(await messageAt(ports.plain)).toContain(`http://127.0.0.1:${s3.port}`)
     expect(await messageAt(ports.gateway)).not.toContain('127.0.0.1')
-    await s3.drain()
+    const combined = await coordinator.listenCombined(address)
+    expect(await messageAt(ports.plain)).toContain(`http://127.0.0.1:${combined.port}`)
+    expect(await messageAt(ports.admin)).toContain(`http://127.0.0.1:${combined.port}`)
+    await Promise.all([s3.drain(), combined.drain()])
     expect(await messageAt(ports.plain)).not.toContain('127.0.0.1')
   })
 

@@ -10,11 +10,15 @@ export interface S3Plan extends ClusterPlan {
   /** The flags of the users of each bucket. Default: `photos`, which wendy may write. */
   readonly buckets?: Readonly<Record<string, Readonly<Record<string, number>>>>
   readonly fastLane?: boolean
+  /** Opens the combined port instead of the S3 listener. Requests then have the Host `localhost`. */
+  readonly combined?: boolean
   /** Waits for the indexes of names. On a busy machine a store takes longer to start one than a coordinator waits. */
   readonly lists?: boolean
 }
 
 export interface Sent extends Asked {
+  /** Of another listener. */
+  readonly port?: number
   /** Changes the request after it was signed. */
   readonly tamper?: (request: Prepared) => unknown
 }
@@ -33,14 +37,20 @@ export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = t
     await addBucket(tree, { name, acl })
     await until(() => coordinator.snapshot.buckets.has(name), `bucket ${name} is known`)
   }
-  const s3 = await coordinator.listenS3({ host: '127.0.0.1', port: 0, fastLane })
+  const address = { host: '127.0.0.1', port: 0, fastLane }
+  const s3 = await (plan.combined ? coordinator.listenCombined(address) : coordinator.listenS3(address))
+  const host = plan.combined ? { host: 'localhost' } : {}
 
   /** `line` is the method and the target. wendy signs unless `user` is given. */
   async function ask(line: string, sent: Sent = {}) {
     const [method = '', target = ''] = line.split(' ')
-    const request = await prepare(method, target, { user: 'wendy', ...sent })
+    const request = await prepare(method, target, {
+      user: 'wendy',
+      ...sent,
+      headers: { ...host, ...sent.headers },
+    })
     sent.tamper?.(request)
-    const { status, headers, body } = await requestOnce(s3.port, bytesOf(request), {
+    const { status, headers, body } = await requestOnce(sent.port ?? s3.port, bytesOf(request), {
       head: method === 'HEAD',
     })
     const text = body.toString()

@@ -6,8 +6,8 @@ import { type Sent, smallS3 } from './small-s3.js'
 const chunked = { 'transfer-encoding': 'chunked' }
 const copy = { 'x-amz-copy-source': 'photos/a' }
 
-describe.each([true, false])('with fastLane %s', (fastLane) => {
-  const sharedS3 = sharedFixture(() => smallS3({ fastLane, lists: true }))
+describe.each([{ fastLane: true }, { fastLane: false }, { combined: true }])('with %o', (plan) => {
+  const sharedS3 = sharedFixture(() => smallS3({ ...plan, lists: true }))
 
   test.each<[string, Record<string, string>?]>([
     ['GET /'],
@@ -63,5 +63,24 @@ describe.each([true, false])('with fastLane %s', (fastLane) => {
       '<CreateBucketConfiguration><LocationConstraint>eu-west-1</LocationConstraint></CreateBucketConfiguration>'
     expect(await outcome('PUT /one', { body })).toBe('200')
     expect(await outcome('PUT /two', { body, framing: 'signed' })).toBe('200')
+  })
+})
+
+describe('on the combined port', () => {
+  const sharedCombined = sharedFixture(() => smallS3({ combined: true, lists: true }))
+
+  test.each(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster', '/photos/a?fit=crop'])(
+    'GET %s refuses a body with content, and accepts an empty one',
+    async (target) => {
+      const { outcome } = await sharedCombined()
+      await outcome('PUT /photos/a', { body: 'meow' })
+      for (const headers of [{}, chunked])
+        expect(await outcome(`GET ${target}`, { headers, body: 'photo' })).toBe('400 BadRequest')
+      expect(await outcome(`GET ${target}`, { body: '{}' })).toBe('200')
+    },
+  )
+
+  test.each(['PUT /-/ready', 'POST /-/metrics', 'DELETE /-/ui'])('%s is refused', async (line) => {
+    expect(await (await sharedCombined()).outcome(line, { body: '{}' })).toBe('405')
   })
 })

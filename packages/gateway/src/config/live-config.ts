@@ -3,8 +3,8 @@
 // configuration changes nothing.
 import { stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
+import { FileWatch } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/protocol'
-import { FileWatch } from './file-watch.js'
 import { changedAddresses, configProblems, type GatewayConfig } from './gateway-config.js'
 import { pathsIn } from './named-files.js'
 import { readConfig, readConfigFile } from './read-config-file.js'

@@ -1,8 +1,8 @@
 // Reads the files that a configuration names. They are checked even if the rest of it is wrong, so that all problems are
 // reported at once.
+import { type CertificateFiles, readCertificate, readPem } from '@backpack/http-server'
 import { readSecret, type Secret } from '@backpack/protocol'
 import { resolve } from 'node:path'
-import { certificateProblems } from './certificate-files.js'
 import { isBlank, proxyOf } from './section.js'
 
 const pathNames = ['cert_file', 'key_file', 'redirect-token-file', 'root'] as const
@@ -42,4 +42,26 @@ export async function readNamedFiles(value: unknown, paths: NamedPaths): Promise
     problems.push(...(await certificateProblems({ certFile: paths.cert_file, keyFile: paths.key_file })))
   }
   return { redirectToken, problems }
+}
+
+/** Returns a line for each unusable file, with its name in the configuration. Files that are not named are not checked. */
+async function certificateProblems({
+  certFile,
+  keyFile,
+}: Readonly<Record<keyof CertificateFiles, string | undefined>>): Promise<string[]> {
+  const unread: string[] = []
+  for (const [name, file] of [['cert_file', certFile] as const, ['key_file', keyFile] as const]) {
+    try {
+      if (file !== undefined) await readPem(file)
+    } catch (error) {
+      unread.push(`proxy.${name}: ${(error as Error).message}`)
+    }
+  }
+  if (unread.length > 0 || certFile === undefined || keyFile === undefined) return unread
+  try {
+    await readCertificate({ certFile, keyFile })
+    return []
+  } catch (error) {
+    return [`proxy.cert_file: ${(error as Error).message}`]
+  }
 }

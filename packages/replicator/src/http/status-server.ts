@@ -1,12 +1,6 @@
 // Serves the metrics and the health of a replicator over HTTP.
-import {
-  CountedListener,
-  makeServer,
-  RequestRules,
-  type ServerLimits,
-  type ServerLog,
-} from '@backpack/http-server'
-import { messageOf, urlOf } from '@backpack/protocol'
+import { listen, type ServerLimits } from '@backpack/http-server'
+import { type DaemonLog, messageOf } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 
 const limits: ServerLimits = {
@@ -51,16 +45,14 @@ interface Answer {
 /** Resolves when it listens. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startStatusServer(
   source: StatusSource,
-  { host, port, log }: { host: string; port: number; log: ServerLog },
+  { host, port, log }: { host: string; port: number; log: DaemonLog },
 ): Promise<StatusServer> {
-  const rules = new RequestRules(limits)
-  const server = makeServer((request, response) => {
-    rules.admit(request, response, () => void respond(source, request, response))
-  }, limits)
-  rules.watch(server)
-  const listener = new CountedListener(server, { limits, log, rules })
-  const listening = await listener.listen({ host, port })
-  return { url: urlOf({ host, port: listening }), close: () => listener.drain() }
+  const { url, drain } = await listen((request, response) => respond(source, request, response), {
+    endpoints: [{ host, port }],
+    limits,
+    log,
+  })
+  return { url: url.slice(0, -1), close: drain }
 }
 
 /** Never rejects. */

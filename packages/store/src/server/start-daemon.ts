@@ -1,7 +1,6 @@
 // Starts the daemon. A net server accepts the connections, the fast lane comes second, and node:http with fastify last.
-import { type BodyErrors, BodyReader, CountedListener, RequestRules } from '@backpack/http-server'
-import { type DaemonLog, isReachable, urlOf } from '@backpack/protocol'
-import type { Socket } from 'node:net'
+import { type BodyErrors, BodyReader, listen } from '@backpack/http-server'
+import { type DaemonLog, isReachable } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { buildApp, storeRules } from './build-app.js'
@@ -64,42 +63,31 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const logRequest = requestLogOf(log)
   const bodies = new BodyReader(limits, bodyErrors)
   const draining = new AbortController()
-  const rules = new RequestRules(limits, storeRules)
-  const app = buildApp(
-    {
-      ...{ store, log, logRequest, limits, metrics, bodies, access },
-      draining: () => draining.signal.aborted,
-      drainSignal: draining.signal,
-    },
-    rules,
-  )
+  const parts = { store, log, logRequest, limits, metrics, bodies, access }
+  const app = buildApp({ ...parts, draining: () => draining.signal.aborted, drainSignal: draining.signal })
   await app.ready()
   const reader = options.fastLane === false ? undefined : store.hotReader
-  const lane =
-    reader &&
-    new FastLane({ store, reader, server: app.server, limits, metrics, log, logRequest, access, bodies })
-
-  const listener = new CountedListener(app.server, {
+  store.lineage.expectVerdict(limits.firstVerdictMs)
+  const listener = await listen(app.routing, {
+    endpoints: [{ host, port }],
     limits,
     log,
-    rules: {
-      watch: (server) => rules.watch(server),
-      isIdle: (socket) => (lane?.isIdle(socket) ?? true) && rules.isIdle(socket),
+    rules: storeRules,
+    fastPath: reader && (({ server }) => new FastLane({ ...parts, reader, server })),
+    onRequest: ({ method = '', url: target }, response) => {
+      const startedAtMs = performance.now()
+      response.once('close', () => {
+        const { statusCode: status } = response
+        metrics.answers.add(method, status)
+        logRequest?.({ method, target, status, ms: performance.now() - startedAtMs }, 'request')
+      })
+    },
+    onDrain: () => draining.abort(),
+    onClosed: () => {
+      bodies.close()
+      return app.close()
     },
   })
   metrics.connections = () => listener.connections
-  const enter = lane && ((accepted: Socket) => lane.accept(accepted))
-  store.lineage.expectVerdict(limits.firstVerdictMs)
-  const listening = await listener.listen({ host, port, ...(enter && { enter, paused: true }) })
-
-  async function drain(): Promise<void> {
-    draining.abort()
-    lane?.drain()
-    await listener.drain()
-    lane?.close()
-    bodies.close()
-    await app.close()
-  }
-
-  return { url: `${urlOf({ host, port: listening })}/`, port: listening, drain }
+  return { url: listener.url, port: listener.port, drain: listener.drain }
 }

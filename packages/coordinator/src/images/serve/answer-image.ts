@@ -40,7 +40,7 @@ export async function answerImage(
   const rulesOf = () => parts.watch.snapshot.buckets.get(target?.bucket ?? '')?.cors ?? []
   let answer: S3Answer
   try {
-    target = parseTarget(request.target)
+    target = request.s3Target ?? parseTarget(request.target)
     if (method === 'OPTIONS') answer = answerPreflight(rulesOf(), request.headers)
     else if (method === 'GET' || method === 'HEAD') answer = await read(parts, images, { request, target })
     else throw new S3Error('MethodNotAllowed', 'The image server only reads: upload to a coordinator')

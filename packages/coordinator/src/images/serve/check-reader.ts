@@ -11,12 +11,14 @@ import { readClaim } from '../../s3/access/read-claim.js'
 import { may } from '../../s3/access/rights.js'
 import { Signature } from '../../s3/access/signature.js'
 import type { S3Request } from '../../s3/wire/messages.js'
-import type { Target } from '../../s3/wire/target.js'
+import { bucketOfHost, type Target } from '../../s3/wire/target.js'
 import type { OriginalAddress } from '../original.js'
 import { isGetObject, isVariantParameter } from './signed-operation.js'
 
 export interface ImageRequest extends S3Request {
   readonly raw: IncomingMessage
+  /** On the combined port: the target as S3 reads it. It always names an object of a bucket. */
+  readonly s3Target?: Target | undefined
 }
 
 export interface Reading extends OriginalAddress {
@@ -26,14 +28,18 @@ export interface Reading extends OriginalAddress {
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, the errors of names, and those of a malformed signature of S3. */
 export function checkReader(parts: CoordinatorParts, request: ImageRequest, target: Target): Reading {
-  const { access, name, shardId } = addressOf(parts, target)
+  const { access, name, shardId } = addressOf(parts, request, target)
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
   const signable = [asSent, bare]
   const isOfS3 =
     target.query.has('X-Amz-Signature') || request.headers.get('authorization')?.startsWith('AWS4') === true
   const claim = isOfS3 && shardId === undefined ? readClaim(request.headers, target, Date.now()) : undefined
-  if (claim && isGetObject(parts.watch.snapshot, request.headers, target)) {
+  // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
+  const isSameObject =
+    request.s3Target !== undefined ||
+    bucketOfHost(parts.watch.snapshot, request.headers.get('host')) === undefined
+  if (claim && isSameObject && isGetObject(target)) {
     // A variant shows the whole photo, so none can be added to a signature for a range.
     const candidates = claim.signedHeaders.includes('range') ? [asSent] : signable
     const signatures = candidates.map(
@@ -43,7 +49,7 @@ export function checkReader(parts: CoordinatorParts, request: ImageRequest, targ
   }
   const askerOf = (query: Target['parameters']) => {
     const credentials = readCredentials(request.raw, {
-      path: target.path,
+      path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
       query: query.length === 0 ? undefined : query,
     })
     return { credentials, right: 'read' } as const
@@ -59,9 +65,10 @@ export function checkReader(parts: CoordinatorParts, request: ImageRequest, targ
 /** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
 function addressOf(
   parts: CoordinatorParts,
+  { s3Target }: ImageRequest,
   { path, bucket, key }: Target,
 ): OriginalAddress & { access: ShardAccess } {
-  const isBucket = parts.watch.snapshot.buckets.has(bucket)
+  const isBucket = s3Target !== undefined || parts.watch.snapshot.buckets.has(bucket)
   const [, shardId, name = ''] = isBucket
     ? []
     : (/^\/([^/:]+):(.*)$/s.exec(path) ?? /^\/get\/([^/]+)\/(.*)$/s.exec(path) ?? [])

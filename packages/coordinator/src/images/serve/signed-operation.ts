@@ -1,7 +1,5 @@
 // Decides whether an S3 signature was made for reading the object that the image server would serve. Pure.
-import type { ClusterSnapshot } from '@backpack/cluster-model'
-import type { RequestHeaders } from '../../s3/wire/messages.js'
-import { bucketOfHost, type Target } from '../../s3/wire/target.js'
+import type { Target } from '../../s3/wire/target.js'
 import { sizeParameters } from '../size.js'
 
 /** `x-amz-` covers the signature itself and the headers that SDKs move into a link. */
@@ -22,9 +20,7 @@ export function isVariantParameter(name: string): boolean {
  * ListParts, GetObjectAcl and others are GET requests for the same path, and differ only in a parameter. S3 gets new ones, so every
  * parameter must be on an allow-list.
  */
-export function isGetObject(snapshot: ClusterSnapshot, headers: RequestHeaders, target: Target): boolean {
-  // If the host names a bucket, the S3 port takes the whole path for a key in that bucket.
-  if (bucketOfHost(snapshot, headers.get('host')) !== undefined) return false
+export function isGetObject(target: Target): boolean {
   return target.parameters.every(
     ([name, value]) =>
       isVariantParameter(name) ||

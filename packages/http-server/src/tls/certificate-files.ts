@@ -1,6 +1,6 @@
 // Reads a certificate and its key together, and checks them before they are used.
 import { readRegularFile, reasonOfUnread } from '@backpack/protocol'
-import { X509Certificate } from 'node:crypto'
+import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 
 const pemBytesMax = 1024 * 1024
@@ -23,37 +23,20 @@ export async function readCertificate({ certFile, keyFile }: CertificateFiles): 
   const [cert, key] = await Promise.all([readPem(certFile), readPem(keyFile)])
   let endsAtMs: number
   try {
-    endsAtMs = Date.parse(new X509Certificate(cert).validTo)
+    const parsed = new X509Certificate(cert)
+    endsAtMs = Date.parse(parsed.validTo)
     createSecureContext({ cert, key })
+    // OpenSSL accepts a key of another algorithm than the certificate's, and then fails every handshake.
+    if (!parsed.checkPrivateKey(createPrivateKey(key)))
+      throw new Error('The key belongs to another certificate')
   } catch (cause) {
     throw new Error(`${certFile} and ${keyFile} are no certificate with its key`, { cause })
   }
   return { cert, key, endsAtMs }
 }
 
-/** Returns a line for each unusable file, with its name in the configuration. Files that are not named are not checked. */
-export async function certificateProblems({
-  certFile,
-  keyFile,
-}: Readonly<Record<keyof CertificateFiles, string | undefined>>): Promise<string[]> {
-  const unread: string[] = []
-  for (const [name, file] of [['cert_file', certFile] as const, ['key_file', keyFile] as const]) {
-    try {
-      if (file !== undefined) await readPem(file)
-    } catch (error) {
-      unread.push(`proxy.${name}: ${(error as Error).message}`)
-    }
-  }
-  if (unread.length > 0 || certFile === undefined || keyFile === undefined) return unread
-  try {
-    await readCertificate({ certFile, keyFile })
-    return []
-  } catch (error) {
-    return [`proxy.cert_file: ${(error as Error).message}`]
-  }
-}
-
-async function readPem(file: string): Promise<Buffer> {
+/** Rejects with a message that names the file and the reason. */
+export async function readPem(file: string): Promise<Buffer> {
   try {
     return await readRegularFile(file, { bytesMax: pemBytesMax })
   } catch (cause) {

@@ -1,5 +1,5 @@
 // Reports that files may have changed, by watching their directories. A watch on the file itself would be lost when an
-// editor renames the file or a mount replaces a link. Changes can be missed, so callers also need a timer.
+// editor renames the file or a mount replaces a link. Changes can be missed, so callers also need a timer or a signal.
 import { type FSWatcher, watch } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import type { DaemonLog } from '@backpack/protocol'
@@ -51,7 +51,7 @@ export class FileWatch {
       })
       this.#watchers.set(directory, watcher)
     } catch (error) {
-      // The directory is missing, or this machine has too many watches. The caller's timer still works.
+      // The directory is missing, or this machine has too many watches. The caller's timer or signal still works.
       this.#log.warn({ err: error, directory }, 'a directory cannot be watched for changes')
     }
   }

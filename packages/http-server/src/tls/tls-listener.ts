@@ -1,19 +1,26 @@
 // Puts TLS in front of an HTTP server. A new certificate is used without a restart. An invalid one is logged, and the previous
 // one stays.
+import { realpath } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
-import type { ServerLimits } from '@backpack/http-server'
-import type { DaemonLog } from '@backpack/protocol'
-import { type Certificate, type CertificateFiles, readCertificate } from './config/certificate-files.js'
+import { ClusterError, type DaemonLog, messageOf } from '@backpack/protocol'
+import type { ServerLimits } from '../server-limits.js'
+import { type Certificate, type CertificateFiles, readCertificate } from './certificate-files.js'
+import { FileWatch } from './file-watch.js'
 
 /** RFC 9325, 3.1.1 forbids older versions. */
 const minVersion = 'TLSv1.2'
 
-export interface TlsListenerParts {
-  readonly limits: ServerLimits
-  readonly log: DaemonLog
+export interface TlsOptions {
   /** The current paths of certificate and key. */
   readonly files: () => CertificateFiles
+  /** Whether a change of the files reloads them. False if the caller watches them itself. */
+  readonly watchesFiles: boolean
+}
+
+export interface TlsListenerParts extends TlsOptions {
+  readonly limits: ServerLimits
+  readonly log: DaemonLog
 }
 
 interface Handshake {
@@ -27,6 +34,7 @@ export class TlsListener {
   readonly #server: Server
   /** Those under way, by their connection. */
   readonly #handshakes = new Map<string, Handshake>()
+  readonly #watch: FileWatch | undefined
   #certificate: Certificate
   #refused: string | undefined
   #last: Promise<void> = Promise.resolve()
@@ -35,6 +43,7 @@ export class TlsListener {
   private constructor(parts: TlsListenerParts, certificate: Certificate) {
     this.#parts = parts
     this.#certificate = certificate
+    this.#watch = parts.watchesFiles ? new FileWatch(() => void this.reread(), parts.log) : undefined
     const { cert, key } = certificate
     this.#server = createServer({ cert, key, minVersion, ALPNProtocols: ['http/1.1'] })
     this.#server.on('secureConnection', (socket) => {
@@ -48,9 +57,14 @@ export class TlsListener {
     this.#warnOfEnd()
   }
 
-  /** Rejects if there is no valid certificate with its key. */
+  /** Throws INVALID_OPTIONS if there is no valid certificate with its key. */
   static async open(parts: TlsListenerParts): Promise<TlsListener> {
-    return new TlsListener(parts, await readCertificate(parts.files()))
+    const certificate = await readCertificate(parts.files()).catch((cause: unknown) => {
+      throw new ClusterError('INVALID_OPTIONS', messageOf(cause), { cause })
+    })
+    const listener = new TlsListener(parts, certificate)
+    await listener.#watchFiles()
+    return listener
   }
 
   /** Begins the handshake of a connection. `proceed` gets the connection when it is done. */
@@ -78,12 +92,14 @@ export class TlsListener {
   /** Leaves open connections alone. Idempotent. */
   async close(): Promise<void> {
     this.#closed = true
+    this.#watch?.close()
     await this.#last
   }
 
   async #reread(): Promise<void> {
     if (this.#closed) return
     const { log, files } = this.#parts
+    await this.#watchFiles()
     try {
       const certificate = await readCertificate(files())
       this.#refused = undefined
@@ -101,6 +117,14 @@ export class TlsListener {
       }
       this.#refused = message
     }
+  }
+
+  /** The files are often symbolic links into another directory, and either the link or its target can change. */
+  async #watchFiles(): Promise<void> {
+    if (this.#watch === undefined) return
+    const { certFile, keyFile } = this.#parts.files()
+    const targets = await Promise.all([certFile, keyFile].map((file) => realpath(file).catch(() => file)))
+    this.#watch.watch([certFile, keyFile, ...targets])
   }
 
   #warnOfEnd(): void {

@@ -1,0 +1,16 @@
+// The status routes of the combined port, whose metrics include those of the images.
+import { MetricsRegistry } from '@backpack/http-server'
+import { imageMetricsPrefix, renderImageMetrics } from '../../images/serve/image-metrics.js'
+import type { ImageService } from '../../images/serve/image-service.js'
+import type { CoordinatorParts } from '../../parts.js'
+import { openStatusRoutes, type StatusRoutes } from '../status-routes.js'
+
+export function openCombinedStatus(
+  parts: CoordinatorParts,
+  imageService: () => Promise<ImageService>,
+  draining: () => boolean,
+): Promise<StatusRoutes> {
+  const registry = new MetricsRegistry(imageMetricsPrefix, { withProcess: false })
+  const moreMetrics = async () => `\n${await renderImageMetrics(registry, await imageService())}`
+  return openStatusRoutes(parts, { draining, moreMetrics })
+}

@@ -1,0 +1,57 @@
+// Decides which API of the combined port a request is for. Pure.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { sizeParameters } from '../../images/size.js'
+import { getObject } from '../../s3/operations/get-object.js'
+import { routeOf } from '../../s3/routes.js'
+import { S3Error } from '../../s3/wire/s3-error.js'
+import { bucketOfHost, parseTarget, type Target } from '../../s3/wire/target.js'
+import { isHealthCheck } from '../admin-key.js'
+import { isForeignHost } from '../foreign-host.js'
+
+export interface RequestLine {
+  readonly method: string
+  readonly target: string
+  readonly host: string | undefined
+}
+
+/** A `Target` stands for a resized image. */
+export type Api = 's3' | 'status' | Target
+
+export function apiOf(snapshot: ClusterSnapshot, { method, target, host }: RequestLine): Api {
+  // No bucket can have the name `-`, but a key can begin with it.
+  if (target.startsWith('/-/') && bucketOfHost(snapshot, host) === undefined) return 'status'
+  if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'
+  try {
+    const parsed = parseTarget(target, bucketOfHost(snapshot, host))
+    const isResized = parsed.parameters.some(([name]) => sizeParameters.has(name) || name === 'size')
+    // Only S3 can say that there is no such version.
+    const isCurrent = ['', 'null'].includes(parsed.query.get('versionId') ?? '')
+    return isResized &&
+      isCurrent &&
+      snapshot.buckets.has(parsed.bucket) &&
+      routeOf(method, parsed)[0] === getObject
+      ? parsed
+      : 's3'
+  } catch (error) {
+    if (error instanceof S3Error) return 's3'
+    throw error
+  }
+}
+
+/** Whether the server has administrators, who alone may see its status. */
+export function isProtected({ requiresKeys, adminAccess }: ClusterSnapshot): boolean {
+  return requiresKeys || adminAccess !== 'open'
+}
+
+/** Whether the request has a foreign Host, and is for something that needs no key. */
+export function isRebindable(snapshot: ClusterSnapshot, { target, host }: RequestLine): boolean {
+  if (!isForeignHost(host) || isHealthCheck(target)) return false
+  if (!isProtected(snapshot)) return true
+  try {
+    const [path = ''] = target.split('?', 1)
+    return snapshot.buckets.get(parseTarget(path, bucketOfHost(snapshot, host)).bucket)?.access === 'open'
+  } catch (error) {
+    if (error instanceof S3Error) return false
+    throw error
+  }
+}

@@ -1,0 +1,109 @@
+// Serves S3, resized images, health checks, metrics and the status page on one port. Everything but S3 and the health checks is
+// loaded by its first request.
+import type { ListenHandler } from '@backpack/http-server'
+import { ClusterError, uncached } from '@backpack/protocol'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { sendCode, sendJson, sendThrown } from '../../http/answers.js'
+import { type CombinedListening, type CombinedOptions, openPort } from '../../http/open-port.js'
+import type { ImageParts } from '../../images/image-parts.js'
+import type { ImageService } from '../../images/serve/image-service.js'
+import type { CoordinatorParts } from '../../parts.js'
+import { answerRequest } from '../../s3/answer-request.js'
+import { S3Lane } from '../../s3/s3-lane.js'
+import { serveHttp } from '../../s3/serve-http.js'
+import { endpointOf, xmlForm } from '../../s3/start-s3.js'
+import type { LaneHead } from '../../s3/wire/lane-head.js'
+import { S3Error } from '../../s3/wire/s3-error.js'
+import { isHealthCheck, requireAdminKey } from '../admin-key.js'
+import { foreignHostAdvice } from '../foreign-host.js'
+import type { Readiness } from '../readiness.js'
+import type { StatusRoutes } from '../status-routes.js'
+import { apiOf, isProtected, isRebindable, type RequestLine } from './route-request.js'
+
+/** None of them changes anything, because the port shares its origin with uploaded files. */
+const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster'])
+
+export interface CombinedParts {
+  readonly readiness: Readiness
+  readonly openImages: () => Promise<ImageParts>
+}
+
+/** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
+export async function startCombined(
+  parts: CoordinatorParts,
+  { readiness, openImages }: CombinedParts,
+  { host, port, tls, fastLane = true }: CombinedOptions,
+): Promise<CombinedListening> {
+  const { watch, log, s3Endpoints } = parts
+  let images: Promise<ImageService> | undefined
+  let status: Promise<StatusRoutes> | undefined
+  let endpoint = ''
+
+  const imageService = () =>
+    (images ??= import('../../images/serve/image-service.js').then(
+      async ({ ImageService }) => new ImageService(parts, await openImages()),
+    ))
+
+  async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
+    const { method, url = '' } = response.req
+    const [path = ''] = url.split('?', 1)
+    if (!isHealthCheck(url) && isProtected(watch.snapshot) && !requireAdminKey(watch.snapshot, response))
+      return
+    response.setHeader('Cache-Control', uncached)
+    if (!statusPaths.has(path))
+      return sendCode(response, 'NOT_FOUND', `This port has ${[...statusPaths].join(', ')}`)
+    if (method !== 'GET' && method !== 'HEAD') {
+      response.setHeader('Allow', 'GET, HEAD')
+      return sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
+    }
+    if (path === '/-/live') return sendJson(response, 200, { live: true })
+    if (path === '/-/ready') {
+      const ready = !isDraining() && (await readiness.isReady()) && !isDraining()
+      return sendJson(response, ready ? 200 : 503, { ready }, ready ? {} : { 'Retry-After': '1' })
+    }
+    status ??= import('./combined-status.js').then(({ openCombinedStatus }) =>
+      openCombinedStatus(parts, imageService, isDraining),
+    )
+    const routes = await status
+    routes.serve(response.req, response)
+  }
+
+  const handler: ListenHandler = async (request, response, listener) => {
+    const line = lineOf(request)
+    const api = apiOf(watch.snapshot, line)
+    if (isRebindable(watch.snapshot, line)) {
+      if (api === 'status')
+        return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
+      const refusal = new S3Error('AccessDenied', foreignHostAdvice)
+      return serveHttp(parts, response, (sent) => answerRequest(parts, sent, refusal))
+    }
+    if (api === 's3') return serveHttp(parts, response, (sent) => answerRequest(parts, sent))
+    if (api === 'status') return serveStatus(response, () => listener.isDraining)
+    return (await imageService()).serve(response, api)
+  }
+
+  function isForS3({ method, target, headers }: LaneHead): boolean {
+    const line = { method, target, host: headers.get('host') }
+    return apiOf(watch.snapshot, line) === 's3' && !isRebindable(watch.snapshot, line)
+  }
+
+  const listening = await openPort(parts, handler, {
+    host,
+    port,
+    tls: tls && { files: () => tls, watchesFiles: true },
+    rules: { ...xmlForm, judgesWrites: (request) => apiOf(watch.snapshot, lineOf(request)) === 's3' },
+    fastPath: fastLane && !tls ? (own) => new S3Lane(parts, { ...own, isForS3 }).connections : undefined,
+    onDrain: () => s3Endpoints.delete(endpoint),
+    onClosed: async () => (await status)?.close(),
+  })
+  endpoint = endpointOf(host, listening)
+  // Error messages name the first endpoint.
+  const endpoints = [endpoint, ...s3Endpoints]
+  s3Endpoints.clear()
+  for (const each of endpoints) s3Endpoints.add(each)
+  return listening
+}
+
+function lineOf({ method = '', url = '', headers }: IncomingMessage): RequestLine {
+  return { method, target: url, host: headers.host }
+}
