@@ -221,6 +221,9 @@ importers:
       '@backpack/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@backpack/replicator':
+        specifier: workspace:*
+        version: link:../replicator
       '@backpack/store':
         specifier: workspace:*
         version: link:../store

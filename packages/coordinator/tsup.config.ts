@@ -3,6 +3,7 @@ import { tsupPreset } from '../../tools/build/tsup-preset.mjs'
 export default tsupPreset({
   index: 'src/index.ts',
   client: 'src/client.ts',
+  server: 'src/server.ts',
   'image-child': 'src/images/work/child.ts',
   'cli/main': 'src/cli/main.ts',
 })

@@ -72,11 +72,19 @@ function checkSiblingImports(file) {
   const allowed = siblingsAllowed.get(own) ?? []
   const depth = file.path.split('/').length - 4
   const leavesSource = `^(\\.\\./){${depth + 1},}`
-  return grep(file, /(?:\bfrom|\bimport\(?|\brequire\()\s*['"]([^'"]+)['"]/, ([, specifier = '']) => {
-    const sibling = /^@backpack\/([^/]+)/.exec(specifier)?.[1]
-    if (sibling !== undefined && !allowed.includes(sibling)) return `${own} may not import ${specifier}`
-    return new RegExp(leavesSource).test(specifier) ? `${specifier} leaves the package's src` : undefined
-  })
+  return grep(
+    file,
+    /(?:\bfrom|\bimport\(?|\brequire\()\s*['"]([^'"]+)['"]/,
+    ({ 1: specifier = '', input }) => {
+      const sibling = /^@backpack\/([^/]+)/.exec(specifier)?.[1]
+      // The server loads the other published packages at run time, and imports only their types.
+      const isServerType =
+        file.path.startsWith('packages/coordinator/src/server/') && input.startsWith('import type ')
+      if (sibling !== undefined && !allowed.includes(sibling) && !isServerType)
+        return `${own} may not import ${specifier}`
+      return new RegExp(leavesSource).test(specifier) ? `${specifier} leaves the package's src` : undefined
+    },
+  )
 }
 
 /** The bundler keeps all of an exported object: for `z`, every language that zod speaks. @type {Rule} */

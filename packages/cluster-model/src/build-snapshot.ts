@@ -56,6 +56,7 @@ export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
         leaving: leaving && Object.freeze(leaving.flatMap((node) => servers.get(node) ?? [])),
         readOnly: read_only === true,
         capacityBytes: size?.capacity,
+        followsDisks: size?.follows_disks,
         currentBytes: size?.current ?? 0,
         access: accessOf(acl, unlisted),
         maxAgeSeconds: max_age,

@@ -51,6 +51,8 @@ export interface Shard {
   readonly readOnly: boolean
   /** The capacity of one node, not of all copies together. Undefined while `/shard-size-<id>` is missing or unreadable. */
   readonly capacityBytes: number | undefined
+  /** Whether the capacity is kept at what the smallest disk of the shard can hold. */
+  readonly followsDisks?: boolean | undefined
   readonly currentBytes: number
   readonly access: ShardAccess
   /** How long browsers and caches may keep a photo without asking again. Undefined: the default. */

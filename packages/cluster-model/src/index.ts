@@ -66,7 +66,7 @@ export {
 export { readCluster } from './read-cluster.js'
 export { type RegisterOptions, registerDaemon, type Registration } from './register-daemon.js'
 export { warnOfSharedHosts } from './edit/shard-warnings.js'
-export { addressListSchema } from './schema/addresses.js'
+export { addressListSchema, parseServerUrl } from './schema/addresses.js'
 export { clusterSecretSchema } from './schema/cluster-secret.js'
 export type { RedisAccessOptions } from './schema/redis-access.js'
 export type { ShapeOf } from './schema/shape-of.js'

@@ -43,13 +43,14 @@ export { reportError, runCommand } from './run-command.js'
 export { type DaemonLife, runDaemon } from './run-daemon.js'
 export { untilCluster } from './until-cluster.js'
 export { runProgram } from './run-program.js'
-export { readClusterSecret, readSecretFile } from './read-cluster-secret.js'
+export { readClusterSecret, readSecretFile, readSecretOf } from './read-cluster-secret.js'
 export { readRedisAccess, redisAccessArguments, type RedisAccessArguments } from './read-redis-access.js'
 export {
   clusterSecretOption,
   imageOptions,
   jsonOption,
   logLevelOption,
+  maintenanceDefaults,
   quietOption,
   redisAccessOptions,
   storeOptions,

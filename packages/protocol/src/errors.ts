@@ -48,6 +48,9 @@ export const clusterErrorCatalogue = {
   COPIES_INVALID: { status: 400 },
   COPIES_MISSING: { status: 503, retryAfterSeconds: 1 },
   NODES_AWAY: { status: 503, retryAfterSeconds: 1 },
+  // the one-process server
+  PACKAGE_MISSING: { status: 500 },
+  START_REFUSED: { status: 500 },
   // buckets
   BUCKET_UNKNOWN: { status: 404 },
   UPLOAD_UNKNOWN: { status: 404 },

@@ -1,33 +1,8 @@
-// A whole cluster in one process: two stores that make one shard, a coordinator and a replicator. The model is in a file, the
-// queue in a log. The HTTP API is the same as on many machines, and there is nothing to install.
-import {
-  addBucket,
-  addShard,
-  adoptLocalStores,
-  FileTree,
-  initCluster,
-  localHost,
-  LocalQueue,
-  type LocalStore,
-  readCluster,
-  setLocalStores,
-  treePaths,
-} from '@backpack/cluster-model'
-import {
-  type AlarmNews,
-  Coordinator,
-  type ImageOptions,
-  type Listening,
-  type ListenOptions,
-} from '@backpack/coordinator'
-import type { StoreSettings } from '@backpack/command-line'
-import { Replicator } from '@backpack/replicator'
-import { closeToOthers, privateDirectoryMode, type Secret } from '@backpack/protocol'
-import { startDaemon, Store } from '@backpack/store'
-import { mkdir, readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+// The server of `backpack start` as `npm start` has it: with two stores, and a port each for the plain API, S3 and images.
+import type { AlarmNews, ImageOptions, Listening, ListenOptions } from '@backpack/coordinator'
+import { openServer, type StoreSettings } from '@backpack/coordinator/server'
+import type { Secret } from '@backpack/protocol'
 import type { Logger } from 'pino'
-import { closeAll } from './close-all.js'
 
 export interface EmbeddedOptions {
   /** All files are below it. It is created when missing. */
@@ -44,7 +19,7 @@ export interface EmbeddedOptions {
   readonly storePort: number
   /** The size of the shard in bytes. Undefined: half of the disk's free space when the shard is made. */
   readonly capacityBytes: number | undefined
-  readonly store: Partial<StoreSettings>
+  readonly store: StoreSettings
   /** With a secret, the stores take writes only from the coordinator and the replicator. */
   readonly clusterSecret: Secret | undefined
   readonly log: Logger
@@ -68,76 +43,31 @@ export interface EmbeddedCluster {
   close(): Promise<void>
 }
 
-const shardId = '1'
-const storeIds = ['1', '2'] as const
-
-/** Throws the errors of its parts, such as DIRECTORY_LOCKED and EADDRINUSE. Then nothing is left running. */
+/** Throws the errors of openServer() and listen(2). Then nothing is left running. */
 export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedCluster> {
-  const { directory, host, port, log, clusterSecret } = options
-  const secret = clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.reveal() }
-  const closers: (() => Promise<unknown>)[] = []
+  const { host, port } = options
+  const { coordinator, queuedAtStart, close } = await openServer({ ...options, isDevelopment: true })
   try {
-    await mkdir(directory, { recursive: true, mode: privateDirectoryMode })
-    const spoolDirectory = join(directory, 'spool')
-    for (const own of [directory, spoolDirectory]) await closeToOthers(own)
-    const tree = await FileTree.open({ path: join(directory, 'cluster.json') })
-    closers.push(() => tree.close())
-    await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
-    const isNew = (await readCluster(tree)).shards.size === 0
-    const stores: LocalStore[] = []
-    let capacityBytes = options.capacityBytes
-    for (const local of await localStores(tree, options, isNew)) {
-      const store = await openStore(options, local)
-      closers.push(() => store.close())
-      const daemon = await startDaemon({ store, host: localHost, port: local.port, log, ...secret })
-      closers.push(() => daemon.drain())
-      stores.push({ ...local, port: daemon.port, storeUuid: store.uuid })
-      const { availableBytes, usedBytes } = await store.stats()
-      capacityBytes ??= Math.floor(availableBytes / storeIds.length) + usedBytes
-    }
-    await setLocalStores(tree, stores)
-    if (isNew) {
-      const shard = { id: shardId, nodes: storeIds, capacityBytes: capacityBytes ?? 0, writable: true }
-      await addShard(tree, { ...shard, ifExists: 'refuse' })
-    }
-    await addFirstBucket(tree)
-    const queue = await LocalQueue.open({ directory: join(directory, 'queue') })
-    closers.push(() => queue.close())
-    const { total: queuedAtStart } = await queue.figures()
-    const coordinator = await Coordinator.open({
-      cluster: tree,
-      queue,
-      spoolDirectory,
-      images: options.images,
-      log,
-      ...secret,
-    })
-    closers.push(() => coordinator.close())
-    const replicator = await Replicator.open({ cluster: tree, queue, log, ...secret })
-    closers.push(() => replicator.close())
-    const listening = await coordinator.listen({ host, port })
-    closers.push(() => listening.drain())
+    const plain = await coordinator.listen({ host, port })
     const s3 = await listenBeside(options, { wanted: options.s3Port, after: 1 }, (at) =>
       coordinator.listenS3(at),
     )
-    closers.push(() => s3.drain())
     const images = await listenBeside(options, { wanted: options.imagesPort, after: 2 }, (at) =>
       coordinator.listenImages(at),
     )
-    closers.push(() => images.drain())
-    const buckets = [...coordinator.snapshot.buckets.values()]
+    const { buckets, shards } = coordinator.snapshot
     return {
-      url: listening.url,
+      url: plain.url,
       s3Url: s3.url,
       imagesUrl: images.url,
-      openBuckets: buckets.filter(({ access }) => access === 'open').map(({ name }) => name),
-      storeUrls: coordinator.snapshot.shards.get(shardId)?.nodes.map(({ url }) => `${url}/`) ?? [],
+      openBuckets: [...buckets.values()].filter(({ access }) => access === 'open').map(({ name }) => name),
+      storeUrls: shards.get('1')?.nodes.map(({ url }) => `${url}/`) ?? [],
       queuedAtStart,
       onAlarms: (listener) => void coordinator.onAlarms(listener),
-      close: () => closeAll(closers),
+      close,
     }
   } catch (error) {
-    await closeAll(closers).catch((err: unknown) => log.error({ err }, 'could not be closed'))
+    await close()
     throw error
   }
 }
@@ -154,45 +84,5 @@ async function listenBeside(
     // A port that nobody has asked for must not keep the cluster from starting.
     if (wanted !== undefined) throw error
     return listen({ host, port: 0 })
-  }
-}
-
-/** Only a cluster that has never had a bucket gets it, and none with access lists: everybody could write to its disks. */
-async function addFirstBucket(tree: FileTree): Promise<void> {
-  const { shards, adminAccess } = await readCluster(tree)
-  const isOpen = adminAccess === 'open' && [...shards.values()].every(({ access }) => access === 'open')
-  if (isOpen && (await tree.get(treePaths.bucketsMap)) === undefined)
-    await addBucket(tree, { name: 'photos' })
-}
-
-function openStore({ directory, store, log, onFatal }: EmbeddedOptions, local: LocalStore): Promise<Store> {
-  const path = join(directory, local.directory)
-  return Store.open({ path, ...store, log: log.child({ store: local.id }), onFatal })
-}
-
-/** Without those that an operator has replaced or removed. */
-async function localStores(
-  tree: FileTree,
-  { directory, storePort }: EmbeddedOptions,
-  isNew: boolean,
-): Promise<LocalStore[]> {
-  const candidates = await Promise.all(
-    storeIds.map(async (id, index) => ({
-      id,
-      directory: `store-${id}`,
-      port: storePort === 0 ? 0 : storePort + index,
-      storeUuid: await readStoreUuid(join(directory, `store-${id}`)),
-    })),
-  )
-  await adoptLocalStores(tree, candidates)
-  const { servers } = await readCluster(tree)
-  return candidates.filter(({ id }) => isNew || servers.get(id)?.localDirectory !== undefined)
-}
-
-async function readStoreUuid(path: string): Promise<string | undefined> {
-  try {
-    return (JSON.parse(await readFile(join(path, 'store.json'), 'utf8')) as { uuid?: string }).uuid
-  } catch {
-    return undefined
   }
 }

@@ -20,8 +20,6 @@ import {
   storeSettingsOf,
 } from '@backpack/command-line'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { pino } from 'pino'
 import yargs from 'yargs'
 import * as z from 'zod'
@@ -108,7 +106,6 @@ async function serve(
   { directory, logLevel, capacity, clusterSecretFile, ...settings }: z.output<typeof schema>,
   signal: AbortSignal,
 ): Promise<number> {
-  refuseSingleStore(directory)
   const clusterSecret = await readClusterSecret(clusterSecretFile)
   const log = pino({ level: logLevel })
   const onFatal = (error: Error) => {
@@ -151,17 +148,6 @@ async function start(options: EmbeddedOptions): Promise<EmbeddedCluster> {
       cause,
     })
   }
-}
-
-/** Refuses the directory of a single store: as a cluster it would be empty, and its photos would seem to be gone. */
-function refuseSingleStore(directory: string): void {
-  if (!existsSync(join(directory, 'store.json'))) return
-  throw new CliError(`${directory} is a single store, and not a cluster.`, {
-    advice: [
-      `Serve it as it is:   npx backpack serve ${directory}`,
-      `or make it the first node of a cluster:   mv ${directory} ${directory}-old && mkdir ${directory} && mv ${directory}-old ${join(directory, 'store-1')}`,
-    ].join('\n'),
-  })
 }
 
 function announce(

@@ -77,7 +77,12 @@ export const shardsMapSchema = z
   .transform((byId) => new Map(Object.entries(byId)))
 
 /** `/shard-size-<id>`: the bytes of one node, not of all copies together. */
-export const shardSizeSchema = z.looseObject({ capacity: sizeSchema, current: sizeSchema })
+export const shardSizeSchema = z.looseObject({
+  capacity: sizeSchema,
+  current: sizeSchema,
+  /** If true, a coordinator keeps the capacity at what the smallest disk of the shard can hold. */
+  follows_disks: z.boolean().optional().catch(undefined),
+})
 
 /** `/queue`: the Redis servers and the key of 2013. The names of our keys begin with it. */
 export const queueSchema = z.looseObject({

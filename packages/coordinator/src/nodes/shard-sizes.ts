@@ -14,6 +14,8 @@ import type { DaemonLog } from '@backpack/protocol'
 
 /** While a size changes all the time, it is published when it differs by this part. Each edit stays in ZooKeeper's log for good. */
 const noticeableRatio = 0.01
+/** A capacity that follows the disks is published when the room that it leaves differs by this part. */
+const noticeableRoomRatio = 0.05
 
 export interface SizesParts {
   readonly tree: ClusterTree
@@ -54,9 +56,10 @@ export class ShardSizes {
       const currentBytes = Math.max(...known)
       present.set(shard.id, currentBytes)
       const isNoticeable = Math.abs(currentBytes - shard.currentBytes) >= noticeableRatio * shard.currentBytes
-      if (!isNoticeable && last.get(shard.id) !== currentBytes) continue
+      const capacityBytes = changedCapacityOf(shard, answered)
+      if (!isNoticeable && last.get(shard.id) !== currentBytes && capacityBytes === undefined) continue
       try {
-        await this.#publishOne(shard, currentBytes)
+        await this.#publishOne(shard, { currentBytes, capacityBytes })
       } catch (error) {
         // Another edit came first, or the tree is away. The next round tries again.
         log.warn({ err: error, shard: shard.id }, 'the size of a shard was not published')
@@ -69,15 +72,35 @@ export class ShardSizes {
     return this.#leadership.release()
   }
 
-  async #publishOne(shard: Shard, currentBytes: number): Promise<void> {
-    if (shard.currentBytes === currentBytes) return
+  async #publishOne(
+    shard: Shard,
+    { currentBytes, capacityBytes }: { currentBytes: number; capacityBytes: number | undefined },
+  ): Promise<void> {
+    if (shard.currentBytes === currentBytes && capacityBytes === undefined) return
     const { tree } = this.#parts
     const path = treePaths.shardSize(shard.id)
     const node = await tree.get(path)
     // Whoever adds a shard writes its capacity. Without that there is nothing to update.
     if (node === undefined) return
     const size = shardSizeCodec.decode(path, node.data)
-    if (size.current === currentBytes) return
-    await tree.set(path, shardSizeCodec.encode({ ...size, current: currentBytes }), node.version)
+    const capacity = size.follows_disks === true ? (capacityBytes ?? size.capacity) : size.capacity
+    if (size.current === currentBytes && size.capacity === capacity) return
+    await tree.set(path, shardSizeCodec.encode({ ...size, capacity, current: currentBytes }), node.version)
   }
+}
+
+/** Undefined if the capacity is fixed, or close enough to what the smallest disk can hold. */
+function changedCapacityOf(shard: Shard, answered: ReadonlyMap<string, NodeFigures>): number | undefined {
+  if (shard.followsDisks !== true) return undefined
+  const figures = shard.nodes.flatMap(({ id }) => answered.get(id) ?? [])
+  const rooms = figures.flatMap(({ availableBytes }) => availableBytes ?? [])
+  if (rooms.length === 0) return undefined
+  const roomBytes = Math.min(...rooms)
+  const capacityBytes = Math.max(
+    1,
+    Math.floor(roomBytes + Math.max(...figures.map(({ usedBytes }) => usedBytes))),
+  )
+  return Math.abs(capacityBytes - (shard.capacityBytes ?? 0)) > noticeableRoomRatio * roomBytes
+    ? capacityBytes
+    : undefined
 }

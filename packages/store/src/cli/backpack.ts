@@ -1,5 +1,6 @@
 // Describes `backpack` as its users see it. The work of its commands is in run/.
 import type { ProgramOfCommands } from '@backpack/command-line'
+import { backupCommand } from './commands/backup.js'
 import { checkCommand } from './commands/check.js'
 import { compactCommand } from './commands/compact.js'
 import { doctorCommand } from './commands/doctor.js'
@@ -11,11 +12,18 @@ import { holdCommand } from './commands/hold.js'
 import { importCommand } from './commands/import.js'
 import { infoCommand } from './commands/info.js'
 import { listCommand } from './commands/list.js'
+import { migrateCommand } from './commands/migrate.js'
 import { rebuildCommand } from './commands/rebuild.js'
+import { restoreCommand } from './commands/restore.js'
 import { serveCommand } from './commands/serve.js'
+import { startCommand } from './commands/start.js'
+import { takeoverCommand } from './commands/takeover.js'
 import { undeleteCommand } from './commands/undelete.js'
 import { uploadCommand } from './commands/upload.js'
 import { volumesCommand } from './commands/volumes.js'
+
+/** These run the whole server, with code from @backpack/coordinator. */
+export const serverCommands = [startCommand, backupCommand, restoreCommand, takeoverCommand, migrateCommand]
 
 export const backpack: ProgramOfCommands = {
   name: 'backpack',
@@ -28,6 +36,7 @@ export const backpack: ProgramOfCommands = {
     },
   ],
   commands: [
+    ...serverCommands,
     serveCommand,
     uploadCommand,
     getCommand,
@@ -46,6 +55,7 @@ export const backpack: ProgramOfCommands = {
     exportCommand,
   ],
   examples: [
+    ['$0 start ./data', 'Serve S3 and resized images on http://127.0.0.1:12002'],
     ['$0 serve ./data', 'Serve ./data on http://127.0.0.1:10001/'],
     ['$0 upload *.jpg', 'Upload photos to it'],
     ['$0 get cat.jpg --output cat.jpg', 'Get one back'],

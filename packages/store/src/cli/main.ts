@@ -1,12 +1,15 @@
 // The files in bin/ call these functions.
 import { runCommandOf2013, runProgram } from '@backpack/command-line'
-import { backpack } from './backpack.js'
+import { backpack, serverCommands } from './backpack.js'
 import { commandsOf2013 } from './commands-2013.js'
 import { fromArgumentsOf2013 } from './serve-2013.js'
 
 /** Runs `backpack` with `argv` (as process.argv) and sets the exit code. */
 export function runBackpack(argv: readonly string[], version: string): Promise<void> {
-  const names = backpack.commands.map(({ usage }) => usage.split(' ')[0] ?? '')
+  // A directory in a command line of 2013 may be called `backup`. The server's commands never have its three arguments.
+  const names = backpack.commands
+    .filter((command) => !serverCommands.some((each) => each === command))
+    .map(({ usage }) => usage.split(' ')[0] ?? '')
   return runProgram(backpack, { args: fromArgumentsOf2013(argv.slice(2), names), version })
 }
 

@@ -1,0 +1,244 @@
+// Runs the stores on this machine's disks, as the model lists them. A disk that is not mounted is never written to: the server goes on
+// with the other copies, and takes the disk back when it returns.
+import {
+  type ClusterTree,
+  type ClusterWatch,
+  localHost,
+  type LocalStore,
+  setLocalStores,
+} from '@backpack/cluster-model'
+import { maintenanceDefaults } from '@backpack/command-line'
+import {
+  type DaemonLog,
+  importPackage,
+  makeDirectory,
+  messageOf,
+  privateDirectoryMode,
+  type Secret,
+  spaceOf,
+} from '@backpack/protocol'
+import type * as StorePackage from '@backpack/store'
+import { existsSync } from 'node:fs'
+import { isAbsolute, resolve } from 'node:path'
+import type { StoreSettings } from './backpack-options.js'
+import { readStoreIdentity } from './data-directory.js'
+
+const mebibyte = 1024 ** 2
+const volumeBytes = { min: 8 * mebibyte, max: 3500 * mebibyte, diskRatioMax: 0.1 }
+/** How often a missing disk is looked for, and how long a store that has failed stays closed. */
+const retryMs = { missing: 2_000, failed: 60_000 }
+
+export interface LocalStoresOptions {
+  readonly directory: string
+  readonly tree: ClusterTree
+  readonly watch: ClusterWatch
+  readonly settings: StoreSettings
+  /** That of store 1. 0 picks free ports. */
+  readonly firstPort: number
+  readonly clusterSecret: Secret | undefined
+  readonly isDevelopment: boolean
+  readonly log: DaemonLog
+  /** Called when the last copy of a shard cannot go on. */
+  readonly onFatal: (error: Error) => void
+}
+
+interface RunningStore extends LocalStore {
+  readonly store: StorePackage.Store
+  readonly daemon: StorePackage.Daemon
+}
+
+export class LocalStores {
+  readonly #options: LocalStoresOptions
+  readonly #running = new Map<string, RunningStore>()
+  /** Why a store does not run, by server id. */
+  readonly #problems = new Map<string, { readonly text: string; readonly retryAtMs: number }>()
+  #work: Promise<void> = Promise.resolve()
+  #timer: NodeJS.Timeout | undefined
+  #stopFollowing: (() => void) | undefined
+  #isClosed = false
+
+  constructor(options: LocalStoresOptions) {
+    this.#options = options
+  }
+
+  get running(): readonly LocalStore[] {
+    return [...this.#running.values()]
+  }
+
+  problemOf(id: string): string | undefined {
+    return this.#problems.get(id)?.text
+  }
+
+  /** What the smallest of the disks can hold. */
+  async capacityBytes(): Promise<number> {
+    const stats = await Promise.all([...this.#running.values()].map(({ store }) => store.stats()))
+    return Math.min(...stats.map(({ availableBytes, usedBytes }) => availableBytes + usedBytes))
+  }
+
+  /**
+   * Creates the store if it has no UUID yet. `port` is the one that it had before, or 0. Does not change the model. Throws the errors of
+   * Store.open() and listen(2), but none for a disk that is missing.
+   */
+  async start(wanted: LocalStore): Promise<void> {
+    const { directory, settings, isDevelopment, log } = this.#options
+    const path = resolve(directory, wanted.directory)
+    const absence = isDevelopment && !isAbsolute(wanted.directory) ? undefined : await whyAbsent(path, wanted)
+    if (absence !== undefined) {
+      this.#noteProblem(wanted.id, `${path} ${absence}`, retryMs.missing)
+      return
+    }
+    const { Store, startDaemon } = await importPackage<typeof StorePackage>({
+      from: ['coordinator', import.meta.url],
+      name: 'store',
+    })
+    await makeDirectory(path, privateDirectoryMode)
+    const store = await Store.open({
+      path,
+      ...maintenanceDefaults,
+      volumeBytesMax: await volumeBytesFor(path),
+      ...settings,
+      log: withStoreId(log, wanted.id),
+      onFatal: (error) => this.#fail(wanted.id, error),
+    })
+    try {
+      const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
+      this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })
+      this.#problems.delete(wanted.id)
+    } catch (error) {
+      await store.close()
+      throw error
+    }
+  }
+
+  /** Goes on without a store that start() could not open, and tries it again later. */
+  noteFailure(id: string, error: unknown): void {
+    this.#noteProblem(id, messageOf(error), retryMs.failed)
+  }
+
+  /** From now on, starts and stops stores as the model changes and disks return. */
+  follow(): void {
+    this.#stopFollowing = this.#options.watch.onChange(() => this.#enqueue(() => this.#followModel()))
+    this.#enqueue(() => this.#followModel())
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#stopFollowing?.()
+    await this.#work
+    clearTimeout(this.#timer)
+    await Promise.all([...this.#running.keys()].map((id) => this.#stop(id)))
+  }
+
+  async #listen(
+    { id, port: lastPort }: LocalStore,
+    listen: (options: Omit<StorePackage.DaemonOptions, 'store'>) => Promise<StorePackage.Daemon>,
+  ): Promise<StorePackage.Daemon> {
+    const { firstPort, clusterSecret, isDevelopment, log } = this.#options
+    const access = clusterSecret && {
+      clusterSecret: clusterSecret.revealAll(),
+      refuseUnsignedReads: !isDevelopment,
+    }
+    const options = { host: localHost, log, ...access }
+    if (firstPort !== 0) return listen({ ...options, port: firstPort + Number(id) - 1 })
+    if (isDevelopment) return listen({ ...options, port: 0 })
+    // With the port of the last start, the model needs no change, which a full disk would refuse.
+    return listen({ ...options, port: lastPort }).catch(() => listen({ ...options, port: 0 }))
+  }
+
+  async #followModel(): Promise<void> {
+    const { watch, tree } = this.#options
+    const wanted = localStoresIn(watch)
+    for (const { id, directory } of this.running)
+      if (!wanted.some((each) => each.id === id && each.directory === directory)) await this.#stop(id)
+    for (const id of this.#problems.keys())
+      if (!wanted.some((each) => each.id === id)) this.#problems.delete(id)
+    for (const each of wanted) {
+      const isDue = (this.#problems.get(each.id)?.retryAtMs ?? 0) <= performance.now()
+      if (!this.#running.has(each.id) && isDue)
+        await this.start(each).catch((error: unknown) => this.noteFailure(each.id, error))
+    }
+    const unrecorded = this.running.filter(
+      ({ id, port, storeUuid }) =>
+        !wanted.some((each) => each.id === id && each.port === port && each.storeUuid === storeUuid),
+    )
+    if (this.#problems.size > 0 || unrecorded.length > 0) this.#followLater()
+    if (unrecorded.length > 0) await setLocalStores(tree, unrecorded)
+  }
+
+  #followLater(): void {
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#enqueue(() => this.#followModel()), retryMs.missing).unref()
+  }
+
+  #enqueue(work: () => Promise<void>): void {
+    this.#work = this.#work
+      .then(() => (this.#isClosed ? undefined : work()))
+      .catch((err: unknown) =>
+        this.#options.log.error({ err }, 'the local stores could not follow the model'),
+      )
+  }
+
+  #fail(id: string, error: Error): void {
+    const { watch, isDevelopment, onFatal } = this.#options
+    const shard = [...watch.snapshot.shards.values()].find(({ nodes }) =>
+      nodes.some((node) => node.id === id),
+    )
+    const hasOtherCopy = shard?.nodes.some(
+      (node) => node.id !== id && (node.localDirectory === undefined || this.#running.has(node.id)),
+    )
+    if (isDevelopment || hasOtherCopy === false) onFatal(error)
+    this.#enqueue(async () => {
+      this.#noteProblem(id, error.message, retryMs.missing)
+      this.#followLater()
+      await this.#stop(id)
+    })
+  }
+
+  async #stop(id: string): Promise<void> {
+    const running = this.#running.get(id)
+    this.#running.delete(id)
+    try {
+      await running?.daemon.drain()
+    } finally {
+      await running?.store.close()
+    }
+  }
+
+  #noteProblem(id: string, text: string, waitMs: number): void {
+    if (this.problemOf(id) !== text)
+      this.#options.log.error({ store: id, problem: text }, 'a store is unavailable')
+    this.#problems.set(id, { text, retryAtMs: performance.now() + waitMs - 100 })
+  }
+}
+
+export function localStoresIn({ snapshot }: Pick<ClusterWatch, 'snapshot'>): LocalStore[] {
+  return [...snapshot.servers.values()].flatMap(({ id, localDirectory: directory, port, storeUuid }) =>
+    directory === undefined ? [] : [{ id, directory, port, storeUuid }],
+  )
+}
+
+/** An empty mount point looks like a new disk. So only a store that the model has never seen is created. */
+async function whyAbsent(path: string, { directory, storeUuid }: LocalStore): Promise<string | undefined> {
+  if (storeUuid === undefined)
+    return isAbsolute(directory) && !existsSync(path) ? 'does not exist' : undefined
+  const found = await readStoreIdentity(path)
+  if (found === undefined) return 'does not contain its store: the disk is probably not mounted'
+  return (found.uuid ?? storeUuid) === storeUuid
+    ? undefined
+    : 'contains another store: the wrong disk is mounted'
+}
+
+/** A store keeps the space of one volume free for compaction, so a small disk needs small volumes. */
+async function volumeBytesFor(path: string): Promise<number> {
+  const { min, max, diskRatioMax } = volumeBytes
+  const { totalBytes } = await spaceOf(path)
+  return Math.floor(Math.min(max, Math.max(min, diskRatioMax * totalBytes)))
+}
+
+function withStoreId(log: DaemonLog, store: string): DaemonLog {
+  return {
+    info: (details, message) => log.info({ store, ...details }, message),
+    warn: (details, message) => log.warn({ store, ...details }, message),
+    error: (details, message) => log.error({ store, ...details }, message),
+  }
+}

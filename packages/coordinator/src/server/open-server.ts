@@ -1,0 +1,184 @@
+// A whole cluster in one process: local stores, a coordinator and a replicator, with the model in a file and the queue in a log.
+import {
+  closeAll,
+  type Closer,
+  type ClusterTree,
+  FileTree,
+  initCluster,
+  LocalQueue,
+  provisionAccess,
+  readCluster,
+  treePaths,
+  watchCluster,
+} from '@backpack/cluster-model'
+import { codeOf, type DaemonLog, detailOf, importPackage, type Secret } from '@backpack/protocol'
+import type * as ReplicatorPackage from '@backpack/replicator'
+import { join, resolve } from 'node:path'
+import { Coordinator } from '../coordinator.js'
+import type { ImageOptions } from '../image-options.js'
+import type { CoordinatorLimits } from '../limits.js'
+import type { StoreSettings } from './backpack-options.js'
+import {
+  dataFiles,
+  keepClusterSecret,
+  prepareDirectory,
+  readDirectorySecret,
+  refuseStart,
+} from './data-directory.js'
+import { LocalStores } from './local-stores.js'
+import { type CopyOptions, setUpCopies } from './set-up-copies.js'
+
+export const defaultBucket = 'photos'
+
+export interface ServerOptions {
+  readonly directory: string
+  /**
+   * For `npm start`: two stores in the directory, which are created again if they are missing, a fixed capacity, and no cluster secret
+   * unless one is given. Default: false.
+   */
+  readonly isDevelopment?: boolean | undefined
+  readonly disks?: readonly string[] | undefined
+  readonly replicas?: readonly string[] | undefined
+  readonly storePort?: number | undefined
+  readonly capacityBytes?: number | undefined
+  readonly clusterSecret?: Secret | undefined
+  /** Undefined: the keys and buckets of the model stay as they are. */
+  readonly access?: ServerAccess | undefined
+  readonly store?: StoreSettings | undefined
+  readonly images?: ImageOptions | undefined
+  readonly limits?: Partial<CoordinatorLimits> | undefined
+  readonly log: DaemonLog
+  /** Called when the server cannot go on. */
+  readonly onFatal: (error: Error) => void
+}
+
+export interface ServerAccess {
+  readonly key?: { readonly accessKey: string; readonly secretKey: Secret } | undefined
+  readonly bucket?: string | undefined
+  readonly publicRead: boolean
+}
+
+export interface ServerCopy {
+  /** A directory, or the URL of a replica. */
+  readonly place: string
+  readonly isLocal: boolean
+  /** Why a local store does not run. */
+  readonly problem: string | undefined
+}
+
+export interface OpenServer {
+  /** It has no listeners yet. */
+  readonly coordinator: Coordinator
+  readonly copies: readonly ServerCopy[]
+  /** How many copies were still to be made when the previous process ended. */
+  readonly queuedAtStart: number
+  readonly warnings: readonly string[]
+  /** Drains the coordinator's listeners, then stops everything. Queued tasks stay queued. */
+  readonly close: () => Promise<void>
+}
+
+/** @internal Throws START_REFUSED, PACKAGE_MISSING and the errors of its parts, such as EADDRINUSE. Then nothing is left running. */
+export async function openServer(options: ServerOptions): Promise<OpenServer> {
+  const { directory, isDevelopment = false, storePort = 0, log, onFatal } = options
+  const { Replicator } = await importPackage<typeof ReplicatorPackage>({
+    from: ['coordinator', import.meta.url],
+    name: 'replicator',
+  })
+  const closers: Closer[] = []
+  try {
+    await prepareDirectory(directory)
+    const queue = await openLockedQueue(directory)
+    closers.push(() => queue.close())
+    const { total: queuedAtStart } = await queue.figures()
+    const clusterSecret = isDevelopment
+      ? (options.clusterSecret ?? (await readDirectorySecret(directory)))
+      : await keepClusterSecret(directory, options.clusterSecret)
+    const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
+    closers.push(() => tree.close())
+    await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
+    const watch = await watchCluster(tree)
+    closers.push(() => watch.close())
+
+    const shared = { directory, clusterSecret, isDevelopment }
+    const settings = options.store ?? {}
+    const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
+    closers.push(() => stores.close())
+    const { disks = [], replicas = [], capacityBytes } = options
+    const copyOptions: CopyOptions = { ...shared, disks, replicas, storePort, capacityBytes }
+    const warnings = await setUpCopies(tree, stores, copyOptions)
+    warnings.push(...(await setUpAccess(tree, options.access)))
+
+    const daemon = { cluster: tree, queue, log, clusterSecret: clusterSecret?.reveal() }
+    const replicator = await Replicator.open(daemon)
+    closers.push(() => replicator.close())
+    const { images, limits } = options
+    const spoolDirectory = join(directory, dataFiles.spool)
+    const coordinator = await Coordinator.open({ ...daemon, spoolDirectory, images, limits })
+    closers.push(() => coordinator.close())
+    stores.follow()
+
+    const copies = [...coordinator.snapshot.shards.values()]
+      .flatMap(({ nodes }) => nodes)
+      .map(({ id, url, localDirectory }) => ({
+        place: localDirectory === undefined ? url : resolve(directory, localDirectory),
+        isLocal: localDirectory !== undefined,
+        problem: stores.problemOf(id),
+      }))
+    return { coordinator, copies, queuedAtStart, warnings, close: () => closeEach(closers) }
+  } catch (error) {
+    await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
+    throw error
+  }
+}
+
+/** The lock of the queue keeps a second server out of the whole directory. */
+async function openLockedQueue(directory: string): Promise<LocalQueue> {
+  try {
+    return await LocalQueue.open({ directory: join(directory, dataFiles.queue) })
+  } catch (error) {
+    if (codeOf(error) !== 'QUEUE_LOCKED') throw error
+    refuseStart(
+      `${directory} is in use by process ${String(detailOf(error, 'pid'))}`,
+      'Stop that process, or choose another directory.',
+    )
+  }
+}
+
+/** Returns warnings. */
+async function setUpAccess(tree: ClusterTree, access: ServerAccess | undefined): Promise<readonly string[]> {
+  const { key, publicRead = false } = access ?? {}
+  const bucket =
+    access?.bucket ??
+    (publicRead || (await needsFirstBucket(tree, key !== undefined)) ? defaultBucket : undefined)
+  if (access === undefined && bucket === undefined) return []
+  const { warnings } = await provisionAccess(tree, {
+    ...(key && { key }),
+    ...(bucket !== undefined && { bucket }),
+    publicRead,
+  })
+  return warnings
+}
+
+/** Without a key, a model with access lists gets none: an open bucket would let everybody write to its disks. */
+async function needsFirstBucket(tree: ClusterTree, hasKey: boolean): Promise<boolean> {
+  if ((await tree.get(treePaths.bucketsMap)) !== undefined) return false
+  const { shards, adminAccess } = await readCluster(tree)
+  return (
+    hasKey ||
+    [adminAccess, ...[...shards.values()].map(({ access }) => access)].every((each) => each === 'open')
+  )
+}
+
+/** Goes on after a failure, so that every lock is released, and then throws the first one. */
+async function closeEach(closers: Closer[]): Promise<void> {
+  const failures: unknown[] = []
+  const guarded = closers.splice(0).map((close) => async () => {
+    try {
+      await close()
+    } catch (error) {
+      failures.push(error)
+    }
+  })
+  await closeAll(guarded)
+  if (failures.length > 0) throw failures[0]
+}

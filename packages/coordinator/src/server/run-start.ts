@@ -1,0 +1,175 @@
+// `backpack start`: its arguments, its environment and what it prints.
+import {
+  exitCodes,
+  imageArguments,
+  imageOptionsOf,
+  listenError,
+  listenPortArgument,
+  logLevelArgument,
+  parseArguments,
+  pathArgument,
+  printNote,
+  readClusterSecret,
+  readSecretOf,
+  runDaemon,
+  showName,
+  storeArguments,
+  storeSettingsOf,
+  uploadArguments,
+  uploadLimitsOf,
+  usageError,
+} from '@backpack/command-line'
+import { bucketNameRule, isBucketName, isReachable, type Secret } from '@backpack/protocol'
+import { statSync } from 'node:fs'
+import { pino } from 'pino'
+import * as z from 'zod'
+import type { ServerAccess, ServerCopy } from './open-server.js'
+import { nearUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
+
+/** The start message waits this long for the server to become ready. */
+const readyWaitMs = 5_000
+/** For a server that other machines can reach. MinIO has the same limit. */
+const secretKeyBytesMin = 8
+
+const repeatable = z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value')))
+
+const schema = z
+  .object({
+    directory: pathArgument,
+    host: z.string().min(1, 'must be an address or host name'),
+    port: listenPortArgument,
+    tlsCert: pathArgument.optional(),
+    tlsKey: pathArgument.optional(),
+    publicRead: z.boolean(),
+    disk: repeatable,
+    replica: repeatable,
+    clusterSecretFile: pathArgument.optional(),
+    plainPort: listenPortArgument.optional(),
+    storePort: listenPortArgument,
+    ...imageArguments,
+    ...storeArguments,
+    ...uploadArguments,
+    logLevel: logLevelArgument,
+  })
+  .refine(
+    ({ tlsCert, tlsKey }) => (tlsCert === undefined) === (tlsKey === undefined),
+    '--tls-cert and --tls-key go together',
+  )
+
+export async function runStart(given: unknown, signal: AbortSignal): Promise<number> {
+  const options = parseArguments(schema, given)
+  const { directory, host, port, plainPort, storePort, tlsCert: certFile, tlsKey: keyFile = '' } = options
+  const log = pino({ level: options.logLevel })
+  const settings = {
+    ...{ directory, host, port, plainPort, storePort, log },
+    tls: certFile === undefined ? undefined : { certFile, keyFile },
+    disks: options.disk,
+    replicas: options.replica,
+    store: storeSettingsOf(options),
+    images: imageOptionsOf(options),
+    limits: uploadLimitsOf(options),
+    access: await readAccess(options),
+    clusterSecret: await readClusterSecret(options.clusterSecretFile),
+    onFatal: (error: Error) => {
+      log.fatal({ err: error }, 'the server cannot go on')
+      printNote(`The server cannot go on and stops: ${error.message}`)
+      process.exit(exitCodes.internal)
+    },
+  }
+  const open = () =>
+    serveOnePort(settings).catch((cause: unknown) => {
+      throw listenError(cause, { host, port, areOptions: true })
+    })
+
+  async function serve(server: OnePortServer): Promise<void> {
+    process.on('SIGHUP', () => void server.reload())
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(readyWaitMs)])
+    const isReady = await server.coordinator.whenReady({ signal: deadline }).then(
+      () => true,
+      () => false,
+    )
+    if (signal.aborted) return
+    announce(server, directory)
+    if (!isReady)
+      printNote(
+        'Not ready yet: a store is unreachable, or is building its name index. /-/ready tells when it is.',
+      )
+    server.coordinator.onAlarms(({ begun, ended }) => {
+      for (const { message, remedy } of begun) printNote(`Problem: ${showName(message)}. ${remedy}`)
+      for (const { message } of ended) printNote(`Resolved: ${showName(message)}.`)
+    })
+  }
+
+  return runDaemon(
+    { log, open, serve, close: (server) => server.close(), finishing: 'finishing the requests in progress' },
+    signal,
+  )
+}
+
+async function readAccess({ host, publicRead }: z.output<typeof schema>): Promise<ServerAccess> {
+  const accessKey = (await readVariable('BACKPACK_ACCESS_KEY', 'access key', 1))?.reveal()
+  const secretKey = await readVariable(
+    'BACKPACK_SECRET_KEY',
+    'secret key',
+    isReachable(host) ? secretKeyBytesMin : 1,
+  )
+  if ((accessKey === undefined) !== (secretKey === undefined))
+    throw usageError('BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY go together, but only one is set.')
+  const bucket = process.env['BACKPACK_BUCKET'] || undefined
+  if (bucket !== undefined && !isBucketName(bucket))
+    throw usageError(`BACKPACK_BUCKET: must have ${bucketNameRule}`)
+  return {
+    key: accessKey === undefined || secretKey === undefined ? undefined : { accessKey, secretKey },
+    bucket,
+    publicRead,
+  }
+}
+
+function readVariable(name: string, noun: string, bytesMin: number): Promise<Secret | undefined> {
+  const [environment, file] = [process.env[name] || undefined, process.env[`${name}_FILE`] || undefined]
+  if (environment !== undefined && file !== undefined)
+    throw usageError(`Set ${name} or ${name}_FILE, not both.`)
+  return readSecretOf({ file, environment, noun, bytesMin })
+}
+
+function announce(
+  { url, plainUrl, coordinator, copies, warnings, queuedAtStart }: OnePortServer,
+  directory: string,
+): void {
+  const { snapshot } = coordinator
+  const near = nearUrlOf(url)
+  const [bucket] = snapshot.buckets.keys()
+  const open = openBucketsOf(snapshot)
+  printNote(`Serving ${directory} at ${url} (S3 and resized images)`)
+  printNote(
+    `Buckets: ${[...snapshot.buckets.keys()].slice(0, 10).join(', ') || 'none'}${snapshot.buckets.size > 10 ? ', and more' : ''}`,
+  )
+  printNote(
+    `${copies.length === 1 ? '1 copy' : `${copies.length} copies`} of each photo: ${copies.map(({ place }) => place).join(', ')}`,
+  )
+  for (const { problem } of copies)
+    if (problem !== undefined) printNote(`Warning: ${problem}. The other copies are served until it returns.`)
+  if (shareDisk(copies))
+    printNote('Warning: some copies are on the same file system, so one failure can destroy them together.')
+  if (queuedAtStart > 0) printNote(`Copies still to be made from before: ${queuedAtStart}`)
+  for (const warning of warnings) printNote(`Warning: ${warning}.`)
+  if (!snapshot.requiresKeys)
+    printNote(
+      'No key is set, so the server is open to every program on this machine. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.',
+    )
+  if (open.length > 0)
+    printNote(
+      `Try it: curl -T cat.jpg ${near}/${open[0]}/cat.jpg && curl -o small.jpg '${near}/${open[0]}/cat.jpg?w=400'`,
+    )
+  else if (bucket !== undefined) printNote(`Try it: aws s3 cp cat.jpg s3://${bucket}/ --endpoint-url ${near}`)
+  if (plainUrl !== undefined) printNote(`Plain API: ${plainUrl}`)
+  printNote(`Status: ${near}/-/ui${snapshot.requiresKeys ? ' (log in with an admin key)' : ''}`)
+  printNote('Ctrl-C stops it.')
+}
+
+function shareDisk(copies: readonly ServerCopy[]): boolean {
+  const devices = copies
+    .filter(({ isLocal, problem }) => isLocal && problem === undefined)
+    .map(({ place }) => statSync(place).dev)
+  return new Set(devices).size < devices.length
+}

@@ -1,0 +1,82 @@
+// Opens a server and its ports, for `backpack start` and startBackpack().
+import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpack/cluster-model'
+import { codeOf, isReachable } from '@backpack/protocol'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { dataFiles, refuseStart } from './data-directory.js'
+import { type OpenServer, openServer, type ServerOptions } from './open-server.js'
+
+export interface OnePortOptions extends ServerOptions {
+  readonly host: string
+  readonly port: number
+  readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
+  /** Undefined: the plain API is off. */
+  readonly plainPort?: number | undefined
+}
+
+export interface OnePortServer extends OpenServer {
+  /** Without a trailing slash. */
+  readonly url: string
+  readonly plainUrl: string | undefined
+  /** Reads the certificate again. */
+  readonly reload: () => Promise<void>
+}
+
+/** Resolves when the ports are open, which can be before the server is ready. Throws the errors of openServer() and listen(2). */
+export async function serveOnePort(options: OnePortOptions): Promise<OnePortServer> {
+  const { directory, host, port, tls, plainPort, access } = options
+  if (isReachable(host) && access?.key === undefined) refuseOpenServer(host, await readModel(directory))
+  const server = await openServer(options)
+  try {
+    const { coordinator } = server
+    // The key of the options may have been revoked.
+    if (isReachable(host)) refuseOpenServer(host, coordinator.snapshot)
+    const combined = await coordinator.listenCombined({ host, port, ...(tls && { tls }) })
+    const plain = plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort })
+    if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0 })
+    const url = combined.url.replace(/\/$/, '')
+    return { ...server, url, plainUrl: plain?.url, reload: () => combined.reload() }
+  } catch (error) {
+    await server.close()
+    throw error
+  }
+}
+
+export function openBucketsOf({ buckets }: Pick<ClusterSnapshot, 'buckets'>): string[] {
+  return [...buckets.values()].filter(({ access }) => access === 'open').map(({ name }) => name)
+}
+
+function refuseOpenServer(host: string, model: ClusterSnapshot | undefined): void {
+  if (model?.requiresKeys !== true) {
+    refuseStart(
+      `This server has no key, so it listens only on loopback, and not on ${host}`,
+      'Set BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY, such as `openssl rand -hex 32` prints, or leave out --host.',
+    )
+  }
+  const open = openBucketsOf(model)
+  if (open.length === 0) return
+  refuseStart(
+    `Everybody who reaches ${host} could write to ${open.join(', ')}`,
+    `Give each bucket a key: backpack-cluster key create <name> --bucket ${open[0]}`,
+  )
+}
+
+/** Undefined before the first start. */
+async function readModel(directory: string): Promise<ClusterSnapshot | undefined> {
+  const path = join(directory, dataFiles.model)
+  if (!existsSync(path)) return undefined
+  const tree = await FileTree.open({ path })
+  try {
+    return await readCluster(tree)
+  } catch (error) {
+    if (codeOf(error) === 'MODEL_MISSING') return undefined
+    throw error
+  } finally {
+    await tree.close()
+  }
+}
+
+/** The URL at which this machine reaches a listener, also one on all addresses. */
+export function nearUrlOf(url: string): string {
+  return url.replace(/\/\/(?:0\.0\.0\.0|\[::\]):/, `//${localHost}:`)
+}

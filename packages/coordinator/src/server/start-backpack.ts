@@ -1,0 +1,93 @@
+import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
+import { ClusterError, type DaemonLog, problemsOf, Secret, silentLog } from '@backpack/protocol'
+import { rmSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import * as z from 'zod'
+import type { ImageOptions } from '../image-options.js'
+import type { Backpack, BackpackOptions, StoreSettings } from './backpack-options.js'
+import { defaultBucket } from './open-server.js'
+import { nearUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
+
+/** Long enough to rebuild the name index of some million photos. */
+const readyMsMax = 300_000
+
+const text = z.string().min(1)
+const isObject = (value: unknown) => typeof value === 'object' && value !== null
+
+const optionsSchema = z
+  .strictObject({
+    directory: text.optional(),
+    host: text.default('127.0.0.1'),
+    port: z.int().min(0).max(65_535).default(0),
+    tls: z.strictObject({ certFile: text, keyFile: text }).optional(),
+    accessKey: text.optional(),
+    secretKey: text.optional(),
+    bucket: text.default(defaultBucket),
+    publicRead: z.boolean().default(false),
+    disks: z.array(text).readonly().optional(),
+    replicas: z.array(text).readonly().optional(),
+    clusterSecret: clusterSecretSchema.optional(),
+    store: z.custom<StoreSettings>(isObject).optional(),
+    images: z.custom<ImageOptions>(isObject).optional(),
+    log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
+  } satisfies ShapeOf<BackpackOptions>)
+  .refine(
+    ({ accessKey, secretKey }) => (accessKey === undefined) === (secretKey === undefined),
+    'accessKey and secretKey go together',
+  )
+  .refine(
+    ({ directory, disks = [], replicas = [] }) =>
+      directory !== undefined || disks.length + replicas.length === 0,
+    'disks and replicas need a directory that lasts',
+  )
+
+/**
+ * Starts what `backpack start` does, in this process, and resolves when it serves requests and listings. It reads no environment
+ * variables. Throws INVALID_OPTIONS, START_REFUSED, PACKAGE_MISSING and the error of listen(2), and leaves nothing behind then.
+ */
+export async function startBackpack(options: BackpackOptions = {}): Promise<Backpack> {
+  const parsed = optionsSchema.safeParse(options)
+  if (!parsed.success) {
+    const problems = problemsOf(parsed.error, 'options')
+    throw new ClusterError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
+  }
+  const { directory: given, accessKey, secretKey, bucket, publicRead, ...rest } = parsed.data
+  const directory = given ?? (await mkdtemp(join(tmpdir(), 'backpack-')))
+  const removeAtExit = () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
+  if (given === undefined) process.once('exit', removeAtExit)
+  let server: OnePortServer | undefined
+  let closing: Promise<void> | undefined
+
+  async function stop(): Promise<void> {
+    try {
+      await server?.close()
+    } finally {
+      if (given === undefined) await rm(directory, { recursive: true, force: true })
+      process.off('exit', removeAtExit)
+    }
+  }
+
+  const close = () => (closing ??= stop())
+  try {
+    const key = accessKey === undefined ? undefined : { accessKey, secretKey: new Secret(secretKey ?? '') }
+    server = await serveOnePort({
+      ...rest,
+      directory,
+      access: { key, bucket, publicRead },
+      // Nothing in a temporary directory has to survive a power cut.
+      store: { ...(given === undefined && { durability: 'os' }), ...rest.store },
+      onFatal: (err) => rest.log.error({ err }, 'the server cannot go on'),
+    })
+    for (const warning of server.warnings) rest.log.warn({}, warning)
+    await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })
+  } catch (error) {
+    await close()
+    throw error
+  }
+  const url = nearUrlOf(server.url)
+  const credentials = { accessKeyId: accessKey ?? 'backpack', secretAccessKey: secretKey ?? 'backpack' }
+  const s3Config = { endpoint: url, region: 'us-east-1', forcePathStyle: true, credentials } as const
+  return { url, bucket, s3Config, close, [Symbol.asyncDispose]: close }
+}

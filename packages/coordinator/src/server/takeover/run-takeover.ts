@@ -1,0 +1,3 @@
+export function runTakeover(): Promise<void> {
+  return Promise.reject(new Error('This command is not available yet'))
+}
