@@ -43,7 +43,15 @@ export { generateToken } from './edit/access-lists.js'
 export { createKey, provisionAccess, revokeKey } from './edit/edit-keys.js'
 export { whyReserved } from './edit/plan-named-buckets.js'
 export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'
-export { restoreModel, saveModel } from './edit/kept-model.js'
+export {
+  loadModel,
+  type ModelNodes,
+  readModelNodes,
+  restoreModel,
+  saveModel,
+  serverIdentityPath,
+} from './edit/kept-model.js'
+export { type ShardStore, writeModelForStores } from './edit/model-for-stores.js'
 export { LocalQueue } from './queue/local-queue.js'
 export { inspectRedis, type RedisInspection } from './queue/inspect-redis.js'
 export { openQueue } from './queue/open-queue.js'

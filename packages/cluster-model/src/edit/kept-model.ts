@@ -27,6 +27,9 @@ const onlyOnce = [
   treePaths.shardsMap,
 ]
 
+/** The identity of a one-process server. It is never saved, so a restored model belongs to another server. */
+export const serverIdentityPath = '/server-identity'
+
 export interface KeptModel {
   readonly servers: number
   readonly shards: number
@@ -42,13 +45,7 @@ export interface RestoreOptions extends EditOptions {
  * shards. Throws MODEL_MISSING, MODEL_INVALID, EDIT_REFUSED, TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE.
  */
 export async function saveModel(tree: ClusterTree, filePath: string): Promise<KeptModel> {
-  const names = (await tree.children('/')) ?? []
-  const ofShards = names.map((name) => `/${name}`).filter((path) => isOfShard(path))
-  let content = emptyContent
-  for (const path of [...ofShards, ...onlyOnce]) {
-    const node = await tree.get(path)
-    if (node !== undefined) content = createNode(content, path, { data: node.data, owner: undefined }).content
-  }
+  const content = contentOf(await readModelNodes(tree))
   for (const path of [treePaths.serversMap, treePaths.shardsMap]) {
     if (!content.nodes.has(path))
       throw new ClusterError('MODEL_MISSING', `The cluster is not initialised: there is no ${path}`, { path })
@@ -62,6 +59,51 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Ke
     refuse(
       `The cluster has no servers and no shards, but ${filePath} has. Restore it, or save to another file`,
     )
+  await writeTreeFile(filePath, content)
+  return { servers: kept.servers.size, shards: kept.shards.size }
+}
+
+/** The text of each znode that a saved model has, by path. It contains the secret keys. */
+export type ModelNodes = Readonly<Record<string, string>>
+
+export async function readModelNodes(tree: ClusterTree): Promise<ModelNodes> {
+  const ofShards = ((await tree.children('/')) ?? []).map((name) => `/${name}`).filter(isOfShard)
+  const nodes: Record<string, string> = {}
+  for (const path of [...ofShards, ...onlyOnce]) {
+    const node = await tree.get(path)
+    if (node !== undefined) nodes[path] = node.data.toString()
+  }
+  return nodes
+}
+
+/** Reads a saved model, or the znodes of one. Throws EDIT_REFUSED, TREE_DAMAGED and MODEL_INVALID. */
+export function loadModel(source: string | ModelNodes, checkJson?: JsonCheck) {
+  const content = typeof source === 'string' ? readSaved(source, checkJson) : contentOf(source)
+  if (content === undefined) refuse(`There is no file ${source}`)
+  const { problems, ...model } = validateModel(content, checkJson)
+  if (problems.length > 0) {
+    const heading = typeof source === 'string' ? headingFor(source) : 'The model is invalid'
+    throw invalid('MODEL_INVALID', heading, problems)
+  }
+  const paths = [...[...content.nodes.keys()].filter(isOfShard), ...onlyOnce]
+  const nodes = new Map(
+    paths.flatMap((path) => {
+      const data = content.nodes.get(path)?.data
+      return data === undefined ? [] : [[path, data] as const]
+    }),
+  )
+  return { ...model, nodes }
+}
+
+export function contentOf(nodes: Readonly<Record<string, string | Buffer>>): TreeContent {
+  let content = emptyContent
+  for (const [path, data] of Object.entries(nodes))
+    content = createNode(content, path, { data: Buffer.from(data), owner: undefined }).content
+  return content
+}
+
+/** One atomic write, which is durable on return. */
+export async function writeTreeFile(filePath: string, content: TreeContent): Promise<void> {
   const processes = new TreeProcesses(filePath)
   try {
     const lock = await takeFileLock(processes, performance.now() + operationMs)
@@ -74,7 +116,6 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Ke
   } finally {
     processes.close()
   }
-  return { servers: kept.servers.size, shards: kept.shards.size }
 }
 
 /**
@@ -83,20 +124,10 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Ke
  */
 export async function restoreModel(
   tree: ClusterTree,
-  filePath: string,
+  source: string | ModelNodes,
   { checkJson, ...options }: RestoreOptions = {},
 ): Promise<EditReport> {
-  const content = readSaved(filePath, checkJson)
-  if (content === undefined) refuse(`There is no file ${filePath}`)
-  const { servers, shards, problems, warnings } = validateModel(content, checkJson)
-  if (problems.length > 0) throw invalid('MODEL_INVALID', headingFor(filePath), problems)
-  const paths = [...[...content.nodes.keys()].filter(isOfShard), ...onlyOnce]
-  const wanted = new Map(
-    paths.flatMap((path) => {
-      const data = content.nodes.get(path)?.data
-      return data === undefined ? [] : [[path, data] as const]
-    }),
-  )
+  const { servers, shards, warnings, nodes: wanted } = loadModel(source, checkJson)
   const plan = (model: PresentModel): EditPlan => ({
     writes: planWrites(wanted, model),
     done: [`Restored servers ${listIds(servers.keys())} and shards ${listIds(shards.keys())}`],
@@ -159,7 +190,12 @@ function readSaved(filePath: string, checkJson?: JsonCheck): TreeContent | undef
   }
   const problems = content === undefined ? [] : checkText()
   if (problems.length > 0) throw invalid('TREE_DAMAGED', headingFor(filePath), problems)
-  return content
+  return (
+    content && {
+      ...content,
+      nodes: new Map([...content.nodes].filter(([path]) => path !== serverIdentityPath)),
+    }
+  )
 }
 
 function headingFor(filePath: string): string {

@@ -1,0 +1,61 @@
+// Builds the model of a new one-process server from a saved model, for `backpack restore` and `backpack takeover`.
+import { existsSync } from 'node:fs'
+import { localHost, type ServerEntry, type ShardEntry } from '../schema/znode-schemas.js'
+import { serversMapCodec, shardsMapCodec } from '../znode-codec.js'
+import { treePaths } from '../znode-paths.js'
+import { refuse } from './edit-plan.js'
+import { contentOf, loadModel, type ModelNodes, serverIdentityPath, writeTreeFile } from './kept-model.js'
+
+/** A server entry needs a port. The first start picks another one if this one is in use. */
+const firstPort = 61_001
+
+export interface ShardStore {
+  readonly shardId: string
+  /** Absolute, or relative to the directory of the new file. */
+  readonly directory: string
+  readonly storeUuid: string
+}
+
+export interface ModelForStores {
+  /** A file of saveModel(), a `cluster.json`, or the result of readModelNodes(). */
+  readonly source: string | ModelNodes
+  /** The file to create. Its directory must exist. */
+  readonly target: string
+  /** Exactly one for each shard. They become the servers 1, 2 and so on. */
+  readonly stores: readonly ShardStore[]
+  /** The content of the znode that identifies the server. Without it, the server is unrelated to the source's. */
+  readonly identity?: object | undefined
+}
+
+/**
+ * Creates `target` with one atomic write. Buckets, keys, revocations and the settings of shards stay; other servers, lineage and repair
+ * state do not. Throws EDIT_REFUSED if `target` exists or the stores do not match the shards, and MODEL_INVALID, TREE_DAMAGED, TREE_AWAY.
+ */
+export async function writeModelForStores({
+  source,
+  target,
+  stores,
+  identity,
+}: ModelForStores): Promise<void> {
+  const saved = loadModel(source)
+  const servers = new Map<string, ServerEntry>()
+  const shards = new Map<string, ShardEntry>()
+  for (const [at, { shardId, directory, storeUuid }] of stores.entries()) {
+    const shard = saved.shards.get(shardId)
+    if (shard === undefined) refuse(`The model has no shard ${shardId}`)
+    if (shards.has(shardId)) refuse(`Shard ${shardId} was given two stores`)
+    const [id, port] = [String(at + 1), firstPort + at]
+    servers.set(id, { host: localHost, port, store_uuid: storeUuid, local: { directory, port } })
+    shards.set(shardId, { ...shard, nodes: [id], leaving: undefined })
+  }
+  const missing = [...saved.shards.keys()].filter((id) => !shards.has(id))
+  if (missing.length > 0) refuse(`There is no store for these shards of the model: ${missing.join(', ')}`)
+  if (existsSync(target)) refuse(`${target} exists already`)
+  const content = contentOf({
+    ...Object.fromEntries(saved.nodes),
+    [treePaths.serversMap]: serversMapCodec.encode(servers),
+    [treePaths.shardsMap]: shardsMapCodec.encode(shards),
+    ...(identity && { [serverIdentityPath]: JSON.stringify(identity) }),
+  })
+  await writeTreeFile(target, content)
+}
