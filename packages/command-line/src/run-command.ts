@@ -69,7 +69,7 @@ export async function runCommand(work: (signal: AbortSignal) => Promise<number |
 
 /** Prints on standard error what went wrong and what to do. Returns the exit code for the error. */
 export function reportError(error: unknown): number {
-  if (error instanceof CliError) {
+  if (isCliError(error)) {
     printNote(error.message)
     if (error.advice !== undefined) printNote(error.advice)
     return error.exitCode
@@ -90,6 +90,11 @@ export function reportError(error: unknown): number {
   printNote(error instanceof Error ? (error.stack ?? error.message) : String(error))
   printNote('This is a fault of Backpack: please report it with the lines above.')
   return exitCodes.internal
+}
+
+/** The server's commands come from another package, which has its own copy of the class. */
+function isCliError(error: unknown): error is CliError {
+  return error instanceof Error && error.name === 'CliError'
 }
 
 /** Whether the error has a code of Backpack. `instanceof` does not work, because bundled code has several copies of a class. */
