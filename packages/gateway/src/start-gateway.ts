@@ -60,7 +60,7 @@ export async function startGateway(
     draining,
   })
   const endpoints = endpointsOf(liveConfig)
-  let forget: (() => void) | undefined
+  let forget: () => void = () => undefined
   const { server, ports, reload, drain } = await listen(app.routing, {
     endpoints,
     limits,
@@ -85,7 +85,7 @@ export async function startGateway(
     },
     onDrain: () => {
       isDraining = true
-      forget?.()
+      forget()
     },
     onClosed: () => app.close(),
   })

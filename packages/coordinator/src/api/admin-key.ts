@@ -25,7 +25,7 @@ export function hasAdminKey(snapshot: ClusterSnapshot, request: IncomingMessage)
   const basic = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '')?.[1]
   if (basic !== undefined) return !isSentForOtherOrigin(request) && isAdminPassword(adminAccess, basic)
   try {
-    return hasAdminSigV4(snapshot, request) || plainRights(request)('admin', adminAccess)
+    return plainRights(request)('admin', adminAccess) || hasAdminSigV4(snapshot, request)
   } catch (error) {
     // The signature or the target is malformed.
     if (error instanceof S3Error || codeOf(error) !== undefined) return false

@@ -60,6 +60,15 @@ export const backpackCoordinator: ProgramOfArguments = {
     },
     config: { type: 'string', describe: 'Serve the gateway too, as this YAML or JSON file says' },
     s3: { type: 'string', describe: 'Serve the buckets to clients of S3 too, at this host:port' },
+    combined: {
+      type: 'string',
+      describe: 'Serve S3, resized images, health checks, metrics and the status page at this host:port',
+    },
+    'tls-cert': {
+      type: 'string',
+      describe: 'Serve --combined over HTTPS with this PEM certificate; a change or SIGHUP reloads it',
+    },
+    'tls-key': { type: 'string', describe: 'The PEM file with the private key of --tls-cert' },
     ...imageOptions,
     ...uploadOptions,
     ...clusterSecretOption,
@@ -72,6 +81,7 @@ export const backpackCoordinator: ProgramOfArguments = {
     ['$0 one:2181 /backpack one 12001 --copies 2', 'Refuse uploads of which there are no two copies'],
     ['$0 one:2181 /backpack one 12001 --config /etc/backpack.yaml', 'Serve the gateway too'],
     ['$0 one:2181 /backpack one 12001 --s3 one:12002', 'Serve S3 too'],
+    ['$0 one:2181 /backpack one 12001 --combined one:9000', 'Serve the port of `backpack start` too'],
   ],
   epilogue: 'Exit codes: 0 stopped by a signal; 1 failed, standard error says why; 2 a wrong option.',
   load: async () => (await import('./serve.js')).runServe,

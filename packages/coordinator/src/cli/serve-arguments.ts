@@ -30,7 +30,7 @@ const addressArgument = z.string().transform((text, context) => {
   return z.NEVER
 })
 
-export const serveSchema = z.object({
+const optionsSchema = z.object({
   zkServers: z.string().min(1, 'must be host:port, or several with commas between'),
   zkRoot: z.string().startsWith('/', 'must begin with a slash'),
   listenHost: z.string().min(1, 'must be an address or host name'),
@@ -41,11 +41,23 @@ export const serveSchema = z.object({
   spoolReserveBytes: sizeArgument.optional(),
   config: z.string().min(1, 'must be a file').optional(),
   s3: addressArgument.optional(),
+  combined: addressArgument.optional(),
+  tlsCert: pathArgument.optional(),
+  tlsKey: pathArgument.optional(),
   ...imageArguments,
   ...uploadArguments,
   clusterSecretFile: pathArgument.optional(),
   ...redisAccessArguments,
   logLevel: logLevelArgument,
+})
+
+export const serveSchema = optionsSchema.superRefine(({ combined, tlsCert, tlsKey }, context) => {
+  const refuse = (option: string, message: string) =>
+    context.addIssue({ code: 'custom', path: [option], message })
+  if (tlsCert === undefined && tlsKey !== undefined) refuse('tlsKey', 'needs --tls-cert')
+  if (tlsCert !== undefined && tlsKey === undefined) refuse('tlsCert', 'needs --tls-key')
+  if (tlsCert !== undefined && combined === undefined)
+    refuse('tlsCert', 'needs --combined: the other ports have no HTTPS')
 })
 
 export type ServeArguments = z.output<typeof serveSchema>

@@ -17,6 +17,7 @@ import { Coordinator } from '../coordinator.js'
 import type { Listening, ListenOptions } from '../http/open-port.js'
 import { mayDo } from './may-do.js'
 import type { ServeArguments } from './serve-arguments.js'
+import { CombinedCommand } from './serve-combined.js'
 import { GatewayCommand } from './serve-gateway.js'
 
 export interface DaemonSettings extends ServeArguments {
@@ -33,6 +34,9 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
   const { clusterSecret, redis, spoolReserveBytes } = settings
   const log = pino({ level: logLevel })
   const gateway = settings.config === undefined ? undefined : new GatewayCommand(settings.config)
+  const { tlsCert: certFile, tlsKey: keyFile } = settings
+  const tls = certFile === undefined || keyFile === undefined ? undefined : { certFile, keyFile }
+  const combined = settings.combined && new CombinedCommand({ ...settings.combined, tls })
   const life: DaemonLife<Coordinator> = {
     log,
     finishing: 'answering the requests under way',
@@ -52,21 +56,29 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
     async serve(coordinator) {
       await gateway?.listen(coordinator, { host, port })
       const s3 = settings.s3 && (await listen(settings.s3, (address) => coordinator.listenS3(address)))
+      const combinedUrl = await combined?.listen(coordinator)
       const { url } = await listen({ host, port }, (address) => coordinator.listen(address))
       await untilCluster(coordinator, settings, signal)
       if (signal.aborted) return
       for (const problem of coordinator.snapshot.problems) printNote(`The model: ${problem}`)
       // Whoever waits for these lines may send requests at once, so nothing can fail after them. They are printed in one
       // write, because log lines go to the same output and could come between them.
-      printLine(`coordinator is ready!\nListening to ${url}${s3 === undefined ? '' : `\nS3: ${s3.url}`}`)
+      const lines = [
+        `coordinator is ready!\nListening to ${url}`,
+        s3 && `S3: ${s3.url}`,
+        combinedUrl && `S3 and images: ${combinedUrl}`,
+      ]
+      printLine(lines.filter((line) => line !== undefined).join('\n'))
       warnWhenReachable(host, coordinator, clusterSecret)
       if (settings.s3 !== undefined) warnOfS3(settings.s3.host, coordinator)
+      combined?.warn(coordinator)
       gateway?.print(coordinator, { warnOfSecret: clusterSecret === undefined && !isReachable(host) })
       log.info({ url, zkServers, zkRoot }, 'listening')
     },
     async close(coordinator) {
       await coordinator.close()
       gateway?.close()
+      combined?.close()
     },
   }
   return runDaemon(life, signal)

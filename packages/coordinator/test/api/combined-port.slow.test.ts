@@ -147,7 +147,7 @@ describe('with TLS', () => {
     writeFileSync(tls.keyFile, 'no key')
     await expect(coordinator.listenCombined({ ...address, tls })).rejects.toMatchObject({
       code: 'INVALID_OPTIONS',
-      message: expect.stringContaining(tls.keyFile),
+      message: expect.stringContaining(tls.keyFile) as string,
     })
   })
 })

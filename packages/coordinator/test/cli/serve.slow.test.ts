@@ -1,4 +1,5 @@
 // `backpack-coordinator` as users start it, against a real ZooKeeper and a real Redis.
+// @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
@@ -8,7 +9,12 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { type RunningCommand, runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { makeCertificate } from '@backpack/test-cluster/make-certificate'
+import { once } from 'node:events'
+import { renameSync, symlinkSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { connect } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -99,6 +105,60 @@ describe('the daemon', () => {
     expect((await send(s3Port, 'GET', '/photos/cat')).body.toString()).toBe('meow')
   })
 
+  test('serves the combined port with --combined', async () => {
+    const { place } = await cluster()
+    const { daemon } = await started([...place, '127.0.0.1', '0', '--combined', '127.0.0.1:0'])
+    const port = Number((await daemon.printed(/S3 and images: http:\S+:(\d+)\/\n/))[1])
+    await expect.poll(async () => (await send(port, 'GET', '/-/ready')).status).toBe(200)
+    expect((await send(port, 'PUT', '/photos')).status).toBe(200)
+    const svg = '<svg xmlns="http://www.w3.org/2000/svg" width="80" height="60"/>'
+    expect((await send(port, 'PUT', '/photos/a.svg', { body: svg })).status).toBe(200)
+    expect((await send(port, 'GET', '/photos/a.svg?w=40&fm=png')).headers['content-type']).toBe('image/png')
+  })
+
+  test('refuses an unusable certificate, and reloads a good one on SIGHUP', async () => {
+    const { place } = await cluster()
+    const [first, second, links] = [temporaryDirectory(), temporaryDirectory(), temporaryDirectory()]
+    // A link to the directory changes no file, so only the signal can reload.
+    const [current, next] = [join(links, 'current'), join(links, 'next')]
+    for (const [directory, name, link] of [
+      [first, 'first', current],
+      [second, 'second', next],
+    ] as const) {
+      const { certFile, keyFile } = makeCertificate(directory, name)
+      renameSync(certFile, join(directory, 'cert'))
+      renameSync(keyFile, join(directory, 'key'))
+      symlinkSync(directory, link)
+    }
+    const args = [
+      ...place,
+      '127.0.0.1',
+      '0',
+      '--combined',
+      '127.0.0.1:0',
+      '--tls-cert',
+      join(current, 'cert'),
+      '--tls-key',
+    ]
+    expect(await runCommand(bin, [...args, join(next, 'key')])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('no certificate with its key') as string,
+    })
+    const { daemon } = await started([...args, join(current, 'key')])
+    const port = Number((await daemon.printed(/S3 and images: https:\S+:(\d+)\/\n/))[1])
+    const servedName = async () => {
+      const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false })
+      await once(socket, 'secureConnect')
+      const { subject } = socket.getPeerCertificate()
+      socket.destroy()
+      return subject.CN
+    }
+    expect(await servedName()).toBe('first')
+    renameSync(next, current)
+    daemon.kill('SIGHUP')
+    await expect.poll(servedName).toBe('second')
+  })
+
   test('warns when others than this machine can reach it', async () => {
     const { place } = await cluster()
     const { daemon } = await started([...place, '0.0.0.0', '0'])
@@ -134,6 +194,10 @@ describe('the command line', () => {
     expect((await runHosted(bin, ['a', '/b', 'c', '1', '--frob'])).code).toBe(2)
     const place = [zooKeeper.connectString, '/root', '127.0.0.1', '0']
     expect((await runHosted(bin, [...place, '--s3', '12002'])).stderr).toContain('must be host:port')
+    expect((await runHosted(bin, [...place, '--tls-key', 'key'])).stderr).toContain('needs --tls-cert')
+    expect((await runHosted(bin, [...place, '--tls-cert', 'cert'])).stderr).toMatch(
+      /needs --tls-key.*needs --combined/s,
+    )
   })
 
   test('--help explains everything and --version is that of the package', async () => {

@@ -1,9 +1,11 @@
 // @module-tag chromium
-import { registerDaemon } from '@backpack/cluster-model'
+import { createKey, registerDaemon } from '@backpack/cluster-model'
+import { Secret } from '@backpack/protocol'
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { send } from '@backpack/test-cluster/http-request'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
+import { smallS3 } from '../s3/small-s3.js'
 
 type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['newPage']>>
 
@@ -55,4 +57,20 @@ test('names and addresses from the cluster stay text', async () => {
   await page.getByRole('cell', { name: hostile }).first().waitFor()
   expect(await page.locator('img').count()).toBe(0)
   expect(await page.title()).toBe('Backpack cluster')
+})
+
+test('on the combined port, the page works with a password, and an uploaded page cannot use it', async () => {
+  const { tree, s3, ask, coordinator } = await smallS3({ combined: true, buckets: { open: {} } })
+  await createKey(tree, { accessKey: 'root', secretKey: new Secret('a-password'), buckets: [], admin: true })
+  await expect.poll(() => coordinator.snapshot.adminAccess).not.toBe('open')
+  const body = `<p>uploaded</p><script>fetch('/-/cluster'); document.title = 'ran'</script><iframe src="/-/cluster"></iframe>`
+  await ask('PUT /open/page', { user: undefined, body, headers: { 'content-type': 'text/html' } })
+  const page = await (await openBrowser()).newPage()
+  await page.goto(`http://root:a-password@127.0.0.1:${s3.port}/-/ui`)
+  await page.getByRole('list', { name: 'Nodes of shard 1' }).waitFor()
+  expect((await page.goto(`${s3.url}-/metrics`))?.status()).toBe(200)
+  const received: string[] = []
+  page.on('response', (response) => received.push(response.url()))
+  await page.goto(`${s3.url}open/page`)
+  expect([await page.title(), received]).toEqual(['', [`${s3.url}open/page`]])
 })
