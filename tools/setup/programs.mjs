@@ -30,15 +30,20 @@ export const catalogue = {
   },
   zookeeper: {
     commands: ['java'],
-    isThere: () => jars.every((jar) => existsSync(jar)) && canLoadZooKeeperClient(),
+    isThere: () => jars.every((jar) => existsSync(jar)),
     debian: () => [
       // Debian's package `zookeeper` would add a desktop's Java and a service to these jars.
       ...(jars.every((jar) => existsSync(jar)) ? [] : ['libzookeeper-java', 'libslf4j-java']),
       ...(isMissing('java') ? ['default-jre-headless'] : []),
-      ...(canLoadZooKeeperClient() ? [] : compilers.filter(isMissing)),
     ],
+    elsewhere: `Java 11 or newer, and ZooKeeper 3.8 as ${jars.join(' and ')}`,
+  },
+  // Clusters work without it, so only the tests of this client need it.
+  'zookeeper-native': {
+    isThere: canLoadZooKeeperClient,
+    debian: () => compilers.filter(isMissing),
     setup: ['node', 'tools/bootstrap.mjs', 'pnpm', 'rebuild', '--recursive', 'zookeeper'],
-    elsewhere: `Java 11 or newer, ZooKeeper 3.8 as ${jars.join(' and ')}, and ${compilers.join(', ')} for its client, which does not compile on Node 26`,
+    elsewhere: `${compilers.join(', ')} and a Node before 26, to compile the npm package zookeeper`,
   },
   nginx: {
     commands: ['nginx'],

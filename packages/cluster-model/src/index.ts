@@ -86,6 +86,7 @@ export type {
   RepairState,
 } from './schema/repair-schemas.js'
 export { type DaemonRegistration, idTextSchema, localHost, type NodePast } from './schema/znode-schemas.js'
+export { type ClientChoice, chooseZooKeeperClient } from './tree/choose-zookeeper-client.js'
 export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file-tree.js'
 export { openTree, type TreeAddress } from './tree/open-tree.js'

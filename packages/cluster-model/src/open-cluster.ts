@@ -49,7 +49,7 @@ export const clusterPlaceShape = {
 
 /**
  * Resolves when the model has been read. `closers` close what was opened here, also after an error. Throws TREE_AWAY,
- * CLIENT_MISSING (the npm package `zookeeper` is not installed), QUEUE_LOCKED (another process uses the directory).
+ * CLIENT_MISSING (the native ZooKeeper client is required and does not load), QUEUE_LOCKED (another process uses the directory).
  */
 export async function openCluster(
   { cluster, queue: given, redis, log }: ClusterPlace,

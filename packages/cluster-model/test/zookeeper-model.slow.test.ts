@@ -1,6 +1,5 @@
 // The suites that other files run on a file tree. They share one ZooKeeper server, whose start costs more than most of them.
 // @module-tag zookeeper
-import { describe } from 'vitest'
 import { describeEdits } from './edit/edit-cluster-contract.js'
 import { describeBucketImports } from './edit/import-buckets-contract.js'
 import { describeRegistrations } from './watch/register-daemon-contract.js'
@@ -9,8 +8,9 @@ import { describeClusterWatches } from './watch/watch-cluster-contract.js'
 import { describeWatchedFolders } from './watch/watched-folder-contract.js'
 import { useTreeHome } from './tree-homes.js'
 import { describeKilledProcess } from './tree/lifetime-contract.js'
+import { describeEachClient } from './tree/zookeeper-clients.js'
 
-describe('in a ZooKeeper tree', () => {
+describeEachClient('in a ZooKeeper tree', () => {
   const home = useTreeHome('zookeeper')
   describeEdits(home)
   describeBucketImports(home)

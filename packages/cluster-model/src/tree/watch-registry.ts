@@ -38,9 +38,9 @@ export class WatchRegistry {
     return remove
   }
 
-  /** The connection is there, for the first time or again. `client` is new, or still has its watches. */
+  /** The connection is there, for the first time or again. `client` is new, or has reconnected. */
   connected(client: ZooKeeperClient): void {
-    if (client !== this.#client) this.#armed.clear()
+    if (client !== this.#client || !client.restoresWatches) this.#armed.clear()
     this.#client = client
     for (const kind of ['node', 'children'] as const) {
       for (const path of this.#listeners.paths(kind)) {

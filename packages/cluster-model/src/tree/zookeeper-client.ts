@@ -1,16 +1,5 @@
-// The only file that uses npm `zookeeper`. It wraps one client object from init() to close(); the object is never used again. It
-// uses the callback methods, which give result codes, and the default watcher, which needs no memory per watch.
-import type { EventEmitter } from 'node:events'
-import { ClusterError } from '@backpack/protocol'
-import { HeldDescriptors } from './held-descriptors.js'
-import { type Answer, answerOf } from './zookeeper-errors.js'
-
-const ephemeralFlag = 1
-const anyVersion = -1
-const connectingState = 1
-const connectedState = 3
-/** The client ends the session after this many reads without a whole answer. Its default of 10 is too low for a large node. */
-const partialReadsMax = 10_000
+// What a tree needs of a ZooKeeper client. There are two: the npm package `zookeeper`, and one in JavaScript.
+import type { Answer } from './zookeeper-errors.js'
 
 export interface ZooKeeperStat {
   readonly version: number
@@ -45,164 +34,38 @@ export interface ClientEvents {
 /** Each event ends the watch that reported it. */
 export type ChangeEvent = 'created' | 'deleted' | 'changed' | 'child'
 
-type Callback<Values extends unknown[]> = (code: number, text: string, ...values: Values) => void
-
-/** The part of the client that we use. Its own types leave most of it open. */
-interface NativeClient extends EventEmitter {
-  readonly state: number
-  readonly timeout: number
-  readonly client_id: string
-  init(options: object): void
-  close(): void
-  a_sync(path: string, callback: Callback<[]>): number
-  a_get(path: string, watch: boolean, callback: Callback<[ZooKeeperStat, Buffer | null]>): number
-  a_exists(path: string, watch: boolean, callback: Callback<[ZooKeeperStat]>): number
-  a_get_children2(path: string, watch: boolean, callback: Callback<[string[], ZooKeeperStat]>): number
-  a_create(path: string, data: Buffer, flags: number, callback: Callback<[string]>): number
-  a_set(path: string, data: Buffer, version: number, callback: Callback<[ZooKeeperStat]>): number
-  a_delete_(path: string, version: number, callback: Callback<[]>): number
+export interface ClientOptions {
+  /** `address:port,…`, with IP addresses. Those of IPv6 have no brackets. */
+  readonly addresses: string
+  /** The session timeout to request. */
+  readonly timeoutMs: number
 }
 
-type ClientConstructor = new (config: object) => NativeClient
+/**
+ * Starts to connect. After that `connected` is called, or nothing at all. Undefined when the client gave up at once, as with a
+ * server that refuses: it would never recover.
+ */
+export type StartClient = (options: ClientOptions, events: ClientEvents) => ZooKeeperClient | undefined
 
-export class ZooKeeperClient {
-  readonly #native: NativeClient
-  readonly #events: ClientEvents
-  /** Held from the loss of a connection until the client is done with its socket: it has another one or is closed. */
-  readonly #descriptors = new HeldDescriptors()
-  #closed = false
-
-  private constructor(native: NativeClient, events: ClientEvents) {
-    this.#native = native
-    this.#events = events
-  }
-
-  /**
-   * Starts to connect. After that `connected` is called, or nothing at all. Undefined when the client gave up at once, as with a
-   * server that refuses: it would never recover. Throws CLIENT_MISSING.
-   */
-  static async start(
-    { addresses, timeoutMs }: { readonly addresses: string; readonly timeoutMs: number },
-    events: ClientEvents,
-  ): Promise<ZooKeeperClient | undefined> {
-    const Client = await loadClient()
-    const native = new Client({
-      connect: addresses,
-      timeout: timeoutMs,
-      response_counter_limit: partialReadsMax,
-    })
-    const client = new ZooKeeperClient(native, events)
-    native.on('connect', () => {
-      client.#descriptors.note()
-      events.connected()
-    })
-    native.on('connecting', () => client.#lost())
-    native.on('close', (_: unknown, code: number) => {
-      client.#descriptors.release()
-      if (client.#closed) return
-      client.#closed = true
-      events.ended(code)
-    })
-    for (const event of ['created', 'deleted', 'changed', 'child'] as const) {
-      native.on(event, (_: unknown, path: string) => events.changed(event, path))
-    }
-    native.init({})
-    if (native.state >= connectingState && native.state <= connectedState) return client
-    client.close()
-    return undefined
-  }
-
+/** One session, from its start to close(). Requests are executed in order, and their promises never reject. */
+export interface ZooKeeperClient {
   /** The session timeout that the server agreed to. */
-  get timeoutMs(): number {
-    return this.#native.timeout
-  }
-
-  get sessionId(): string {
-    return this.#native.client_id
-  }
-
+  readonly timeoutMs: number
+  readonly sessionId: string
+  /** Whether the client sets its watches again after a reconnection. Otherwise the caller must. */
+  readonly restoresWatches: boolean
   /** Later reads see everything that was done anywhere before this call. */
-  sync(): Promise<Answer<void>> {
-    return this.#ask((done) => {
-      return this.#native.a_sync('/', (code) => done(code))
-    })
-  }
-
-  get(path: string): Promise<Answer<ZooKeeperNode>> {
-    return this.#ask((done) => {
-      return this.#native.a_get(path, false, (code, _, stat, data) => {
-        done(code, { stat, data: data ?? Buffer.alloc(0) })
-      })
-    })
-  }
-
-  exists(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperStat>> {
-    return this.#ask((done) => {
-      return this.#native.a_exists(path, watch, (code, _, stat) => done(code, stat))
-    })
-  }
-
-  children(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperChildren>> {
-    return this.#ask((done) => {
-      return this.#native.a_get_children2(path, watch, (code, _, names, stat) => done(code, { names, stat }))
-    })
-  }
-
-  create(path: string, data: Buffer, { ephemeral }: { readonly ephemeral: boolean }): Promise<Answer<void>> {
-    return this.#ask((done) => {
-      return this.#native.a_create(path, data, ephemeral ? ephemeralFlag : 0, (code) => done(code))
-    })
-  }
-
-  set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>> {
-    return this.#ask((done) => {
-      return this.#native.a_set(path, data, version, (code, _, stat) => done(code, stat))
-    })
-  }
-
-  delete(path: string, version = anyVersion): Promise<Answer<void>> {
-    return this.#ask((done) => this.#native.a_delete_(path, version, (code) => done(code)))
-  }
-
+  sync(): Promise<Answer<void>>
+  get(path: string): Promise<Answer<ZooKeeperNode>>
+  exists(path: string, options?: { readonly watch?: boolean }): Promise<Answer<ZooKeeperStat>>
+  children(path: string, options?: { readonly watch?: boolean }): Promise<Answer<ZooKeeperChildren>>
+  create(path: string, data: Buffer, options: { readonly ephemeral: boolean }): Promise<Answer<void>>
+  set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>>
+  /** Without `version`, any version is deleted. */
+  delete(path: string, version?: number): Promise<Answer<void>>
   /**
-   * Ends the session if there is a connection. Blocks until the server has done so (4.5 s with one that hangs). Must not be
-   * called from within an event or answer of the client.
+   * Ends the session if there is a connection, and waits some seconds at most for the server to confirm that. Idempotent. Must not
+   * be called from within an event or response of the client.
    */
-  close(): void {
-    if (this.#closed) return
-    this.#closed = true
-    this.#native.close()
-  }
-
-  #ask<Value>(request: (done: (code: number, value?: Value) => void) => number): Promise<Answer<Value>> {
-    const invalidState = -9
-    return new Promise((resolve) => {
-      if (this.#closed) {
-        resolve(answerOf(invalidState))
-        return
-      }
-      const code = request((answerCode, value) => resolve(answerOf(answerCode, value)))
-      // In this case the client never calls back.
-      if (code < 0) resolve(answerOf(code))
-      // A request that meets a broken connection closes it, and the client does not report that.
-      if (this.#native.state !== connectedState) this.#lost()
-    })
-  }
-
-  #lost(): void {
-    this.#descriptors.hold()
-    this.#events.lost()
-  }
-}
-
-async function loadClient(): Promise<ClientConstructor> {
-  try {
-    const { default: Client } = await import('zookeeper')
-    return Client as unknown as ClientConstructor
-  } catch (cause) {
-    const message =
-      'The ZooKeeper client is not installed, because it could not be compiled when this package was: install g++, make and ' +
-      'python3 (Debian: apt-get install g++ make python3), then run npm install again, or npm install zookeeper'
-    throw new ClusterError('CLIENT_MISSING', message, { cause })
-  }
+  close(): Promise<void>
 }

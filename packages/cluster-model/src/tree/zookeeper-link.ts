@@ -2,10 +2,11 @@
 // has, a new client object replaces the old one.
 import { setImmediate as macrotask, setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
+import type { ClientChoice } from './choose-zookeeper-client.js'
 import type { TreeState } from './cluster-tree.js'
 import { aborted, ServerAddresses } from './server-addresses.js'
 import { treeErrors } from './tree-rules.js'
-import { type ChangeEvent, ZooKeeperClient } from './zookeeper-client.js'
+import type { ChangeEvent, ZooKeeperClient } from './zookeeper-client.js'
 
 /** How long an operation waits for a connection that was just lost. It does not wait when the loss was longer ago. */
 const patienceMs = 3_000
@@ -25,6 +26,7 @@ export interface LinkOptions {
   readonly servers: readonly HostAndPort[]
   readonly sessionTimeoutMs: number
   readonly log: TreeLog
+  readonly choice: ClientChoice
 }
 
 export interface LinkEvents {
@@ -56,7 +58,7 @@ export class ZooKeeperLink {
     this.#addresses = new ServerAddresses(options.servers)
   }
 
-  /** Call it only once. Throws TREE_AWAY when there is no session after `connectTimeoutMs`, CLIENT_MISSING. */
+  /** Call it only once. Throws TREE_AWAY when there is no session after `connectTimeoutMs`. */
   async open(connectTimeoutMs: number): Promise<void> {
     this.#connecting = this.#connect()
     const connected = this.#connecting.then(() => 'connected' as const)
@@ -97,11 +99,11 @@ export class ZooKeeperLink {
     this.#closing.abort()
     // The client may still be in the callback of an answer, where it must not be closed.
     await macrotask()
-    this.#client?.close()
+    await this.#client?.close()
     await this.#connecting?.catch(() => undefined)
   }
 
-  /** Tries until there is a session or the link is closed. Throws only CLIENT_MISSING. */
+  /** Tries until there is a session or the link is closed. */
   async #connect(): Promise<void> {
     while (!this.#closing.signal.aborted) {
       const client = await this.#attempt()
@@ -124,7 +126,7 @@ export class ZooKeeperLink {
     let begun = false
     const holder: { client?: ZooKeeperClient } = {}
     const isCurrent = () => begun && holder.client !== undefined && holder.client === this.#client
-    const client = await ZooKeeperClient.start(
+    const client = this.#options.choice.start(
       { addresses, timeoutMs: sessionTimeoutMs },
       {
         connected: () => (isCurrent() ? this.#returned() : attempt.abort()),
@@ -152,7 +154,7 @@ export class ZooKeeperLink {
     begun = answer?.outcome === 'done' && !this.#closing.signal.aborted
     if (begun) return client
     await macrotask()
-    client.close()
+    await client.close()
     return undefined
   }
 
@@ -163,7 +165,8 @@ export class ZooKeeperLink {
     this.#pulseAtMs = performance.now()
     clearInterval(this.#pulse)
     this.#pulse = setInterval(() => this.#beat(client), this.#sessionMs / beatsPerSession).unref()
-    this.#options.log.info({ session: client.sessionId }, 'connected to ZooKeeper')
+    const { name, reason } = this.#options.choice
+    this.#options.log.info({ session: client.sessionId, client: name, reason }, 'connected to ZooKeeper')
     this.#connected(client)
   }
 
@@ -219,11 +222,11 @@ export class ZooKeeperLink {
     this.#options.log.warn({ reason }, 'beginning another ZooKeeper session')
     const old = this.#client
     this.#client = undefined
-    this.#connecting = macrotask().then(() => {
-      old?.close()
-      return this.#connect()
+    this.#connecting = macrotask().then(async () => {
+      await old?.close()
+      await this.#connect()
     })
-    // The npm package was loaded before, so this never fails.
+    // Nobody waits for this before close().
     this.#connecting.catch(() => undefined)
   }
 

@@ -3,6 +3,7 @@ import { ClusterError, codeOf, problemsOf } from '@backpack/protocol'
 import * as z from 'zod'
 import { addressListSchema } from '../schema/addresses.js'
 import type { ShapeOf } from '../schema/shape-of.js'
+import { chooseZooKeeperClient } from './choose-zookeeper-client.js'
 import type { ClusterTree, TreeNode, TreeState } from './cluster-tree.js'
 import { TreeListeners } from './tree-listeners.js'
 import { checkData, checkPath, checkPathBelowRoot } from './tree-rules.js'
@@ -59,12 +60,12 @@ export class ZooKeeperTree implements ClusterTree {
   }
 
   /**
-   * Resolves when there is a session and the root exists. Throws INVALID_OPTIONS, CLIENT_MISSING (the npm package `zookeeper` is
-   * not installed), TREE_AWAY when no server answers within `connectTimeoutMs`.
+   * Resolves when there is a session and the root exists. Throws INVALID_OPTIONS, CLIENT_MISSING (the native client is
+   * required and does not load), TREE_AWAY when no server answers within `connectTimeoutMs`.
    */
   static async open(options: ZooKeeperTreeOptions): Promise<ZooKeeperTree> {
     const { root, connectTimeoutMs, ...linkOptions } = resolveOptions(options)
-    const tree = new ZooKeeperTree(root, linkOptions)
+    const tree = new ZooKeeperTree(root, { ...linkOptions, choice: await chooseZooKeeperClient() })
     try {
       await tree.#link.open(connectTimeoutMs)
       await tree.#makeRoot(root)

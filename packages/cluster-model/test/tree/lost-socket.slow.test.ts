@@ -1,6 +1,7 @@
 // A request that finds the link broken makes the client close its socket, whose number is free then for anything else.
 // @module-tag linux
 // @module-tag zookeeper
+// @module-tag zookeeper-native
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { until } from '@backpack/test-cluster/until'
 import { once } from 'node:events'
@@ -9,9 +10,11 @@ import { connect, createServer } from 'node:net'
 import { setImmediate as macrotask } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import type { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
+import { useClient } from './zookeeper-clients.js'
 import { useZooKeeper } from './zookeeper-home.js'
 
 const zooKeeper = useZooKeeper()
+useClient('native')
 /** Enough to take each number that is free. */
 const count = 10
 

@@ -1,57 +1,60 @@
 // @module-tag zookeeper
 import { until } from '@backpack/test-cluster/until'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import { keepNode } from '../../src/tree/keep-node.js'
 import { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
 import { bytes, textOf } from './tree-contract.js'
+import { describeEachClient } from './zookeeper-clients.js'
 
 let ensemble: ZooKeeperEnsemble
 
-beforeAll(async () => {
+beforeEach(async () => {
   ensemble = await ZooKeeperEnsemble.start({ servers: 3 })
 })
 
-afterAll(() => ensemble.close())
+afterEach(() => ensemble.close())
 
-test('three trees of three servers, the leader killed, go on: sets are kept, the turn stays one’s', async () => {
-  // The longest that the servers allow: on a busy machine no session is to end by itself.
-  const sessionTimeoutMs = 10_000
-  const open = () =>
-    ZooKeeperTree.open({ servers: ensemble.connectString, root: '/backpack', sessionTimeoutMs })
-  const trees = [await open(), await open(), await open()] as const
-  try {
-    const [tree, other] = trees
-    await tree.create('/count', bytes('0'))
-    const turns = trees.map((each, index) => keepNode(each, '/turn', bytes(`${index}`)))
-    await until(() => turns.some((turn) => turn.held()), 'one has the turn')
-    const leader = await ensemble.leader()
-    if (leader === undefined) throw new Error('There is no leader')
-    let version = 0
-    const increment = async () => {
-      version = await tree.set('/count', bytes(String(version + 1)), version)
-    }
-    for (let round = 0; round < 20; round++) await increment()
-    await ensemble.kill(leader)
+describeEachClient('an ensemble', () => {
+  test('three trees of three servers, the leader killed, go on: sets are kept, the turn stays one’s', async () => {
+    // The longest that the servers allow: on a busy machine no session is to end by itself.
+    const sessionTimeoutMs = 10_000
+    const open = () =>
+      ZooKeeperTree.open({ servers: ensemble.connectString, root: '/backpack', sessionTimeoutMs })
+    const trees = [await open(), await open(), await open()] as const
     try {
-      await increment()
-    } catch (error) {
-      // The election took longer than a call may. The set was made once or not at all.
-      expect(error).toMatchObject({ code: 'TREE_AWAY' })
-      const acknowledged = version
-      await until(async () => {
-        version = (await tree.get('/count'))?.version ?? -1
-        return true
-      }, 'the tree is back')
-      expect([acknowledged, acknowledged + 1]).toContain(version)
+      const [tree, other] = trees
+      await tree.create('/count', bytes('0'))
+      const turns = trees.map((each, index) => keepNode(each, '/turn', bytes(`${index}`)))
+      await until(() => turns.some((turn) => turn.held()), 'one has the turn')
+      const leader = await ensemble.leader()
+      if (leader === undefined) throw new Error('There is no leader')
+      let version = 0
+      const increment = async () => {
+        version = await tree.set('/count', bytes(String(version + 1)), version)
+      }
+      for (let round = 0; round < 20; round++) await increment()
+      await ensemble.kill(leader)
+      try {
+        await increment()
+      } catch (error) {
+        // The election took longer than a call may. The set was made once or not at all.
+        expect(error).toMatchObject({ code: 'TREE_AWAY' })
+        const acknowledged = version
+        await until(async () => {
+          version = (await tree.get('/count'))?.version ?? -1
+          return true
+        }, 'the tree is back')
+        expect([acknowledged, acknowledged + 1]).toContain(version)
+      }
+      for (let round = 0; round < 20; round++) await increment()
+      await until(() => trees.every(({ state }) => state === 'connected'), 'all are connected')
+      expect(await tree.get('/count')).toEqual({ data: bytes(String(version)), version })
+      await other.create('/other', bytes('x'))
+      await until(async () => (await textOf(tree, '/other')) === 'x', 'the others see it')
+      await until(() => turns.filter((turn) => turn.held()).length === 1, 'one has the turn')
+    } finally {
+      await Promise.all(trees.map((tree) => tree.close()))
     }
-    for (let round = 0; round < 20; round++) await increment()
-    await until(() => trees.every(({ state }) => state === 'connected'), 'all are connected')
-    expect(await tree.get('/count')).toEqual({ data: bytes(String(version)), version })
-    await other.create('/other', bytes('x'))
-    await until(async () => (await textOf(tree, '/other')) === 'x', 'the others see it')
-    await until(() => turns.filter((turn) => turn.held()).length === 1, 'one has the turn')
-  } finally {
-    await Promise.all(trees.map((tree) => tree.close()))
-  }
+  })
 })

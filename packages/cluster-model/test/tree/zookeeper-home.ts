@@ -1,12 +1,12 @@
 // Where the tests of ZooKeeperTree alone find a server, a proxy before it, and trees of either.
 import { until } from '@backpack/test-cluster/until'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
-import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest'
-import ZooKeeper from 'zookeeper'
+import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
+import { ZooKeeperConnection } from '../../src/tree/zookeeper-connection.js'
 import { ZooKeeperTree, type ZooKeeperTreeOptions } from '../../src/tree/zookeeper-tree.js'
+import { opcodes } from '../../src/tree/zookeeper-wire.js'
 import { ZooKeeperProxy } from './zookeeper-proxy.js'
 
 /** Short, since the client looks for a server again three times in that. */
@@ -37,13 +37,14 @@ export function useZooKeeper(): ZooKeeperHome {
   let proxy: ZooKeeperProxy | undefined
   let tests = 0
   const opened: ClusterTree[] = []
+  const serverPort = () => Number(home.ensemble.connectString.split(':')[1])
   beforeAll(async () => {
     ensemble = await ZooKeeperEnsemble.start()
   })
   afterAll(() => ensemble?.close())
   beforeEach(async () => {
     tests++
-    proxy = await ZooKeeperProxy.start(Number(home.ensemble.connectString.split(':')[1]))
+    proxy = await ZooKeeperProxy.start(serverPort())
   })
   afterEach(async () => {
     // A client blocks this process while it waits for the end of its session, so the proxy could not pass its request on.
@@ -79,24 +80,23 @@ export function useZooKeeper(): ZooKeeperHome {
       const session = home.proxy.session
       home.proxy.cut({ refuse: true })
       await until(() => tree.state === 'away', 'the loss is noticed')
-      await takeOverAndClose(home.ensemble.connectString, session)
+      await takeOverAndClose(serverPort(), session)
     },
   }
   return home
 }
 
 /** Of a session that has ended by itself meanwhile there is nothing to take over. */
-async function takeOverAndClose(
-  servers: string,
-  { id, password }: { readonly id: string; readonly password: string },
-): Promise<void> {
-  const second = new ZooKeeper({ connect: servers, timeout: 4_000, client_id: id, client_password: password })
-  const taken = Promise.race([once(second, 'connect'), once(second, 'close')])
-  second.init({})
-  await taken
-  // Not from within the client's own event.
-  await new Promise((resolve) => setImmediate(resolve))
-  second.close()
+async function takeOverAndClose(port: number, { id, password }: ZooKeeperProxy['session']): Promise<void> {
+  const connection: ZooKeeperConnection = new ZooKeeperConnection({
+    server: { host: '127.0.0.1', port },
+    session: { id, password, timeoutMs: longestSessionMs, lastZxid: 0n },
+    connectTimeoutMs: 60_000,
+    // The server closes the connection after its response.
+    connected: () => void connection.request(opcodes.closeSession, [], () => undefined),
+    changed() {},
+  })
+  expect(await connection.ended).not.toBe('failed')
 }
 
 export function statesOf(tree: ClusterTree): string[] {

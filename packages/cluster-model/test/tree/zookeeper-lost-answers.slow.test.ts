@@ -1,14 +1,15 @@
 // @module-tag zookeeper
 import { until } from '@backpack/test-cluster/until'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { freezeClock } from '../freeze-clock.js'
 import { bytes, textOf } from './tree-contract.js'
+import { describeEachClient } from './zookeeper-clients.js'
 import { isStopped, lastingSessionMs, useZooKeeper } from './zookeeper-home.js'
 
 const zooKeeper = useZooKeeper()
 const openThroughProxy = () => zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
 
-describe('a change whose answer is lost', () => {
+describeEachClient('a change whose answer is lost', () => {
   // Otherwise a change gives up when a busy machine needs more than three seconds to reconnect.
   beforeEach(() => void freezeClock())
 
@@ -95,7 +96,7 @@ describe('a change whose answer is lost', () => {
   })
 })
 
-describe('a server that hangs', () => {
+describeEachClient('a server that hangs', () => {
   test('operations end with TREE_AWAY, and an ephemeral node made after that is removed again', async () => {
     // A long session, so that the link is not given up before the operation is.
     const [tree, other] = [

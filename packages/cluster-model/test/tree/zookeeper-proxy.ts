@@ -3,19 +3,25 @@
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import type { Socket } from 'node:net'
 
-const kinds = { create: 1, delete: 2, exists: 3, set: 5 } as const
+const kinds = { create: 1, delete: 2, exists: 3, set: 5, ping: 11 } as const
 
 const frameBytesMax = 2 * 1024 * 1024
 
 export type RequestKind = keyof typeof kinds
 
 export class ZooKeeperProxy {
+  /** The heartbeats that clients have sent. */
+  pings = 0
   #proxy: TcpProxy | undefined
   #pieceBytes: number | undefined
+  #connections = 0
+  /** The number of the last connection that is silent. */
+  #silenced = 0
+  #truncates = false
   #wanted:
     | { kind: number; lose: 'request' | 'answer' | 'nothing'; then: () => Promise<void> | void }
     | undefined
-  #session: { id: string; password: string } | undefined
+  #session: { id: bigint; password: Buffer } | undefined
 
   private constructor() {}
 
@@ -34,7 +40,7 @@ export class ZooKeeperProxy {
   }
 
   /** Of the session begun last, as a second client needs them to take it over. */
-  get session(): { readonly id: string; readonly password: string } {
+  get session(): { readonly id: bigint; readonly password: Buffer } {
     if (this.#session === undefined) throw new Error('No session went through yet')
     return this.#session
   }
@@ -63,18 +69,31 @@ export class ZooKeeperProxy {
     this.#pieceBytes = pieceBytes
   }
 
+  /** The connections that exist now pass nothing on any more, and are not closed. New ones work. */
+  silence(): void {
+    this.#silenced = this.#connections
+  }
+
+  /** The connection is closed after the first half of the next response of more than 1,000 bytes. */
+  truncateNextLargeResponse(): void {
+    this.#truncates = true
+  }
+
   /** Whether what loseNext() asked for has happened. */
   get hasLost(): boolean {
     return this.#wanted === undefined
   }
 
   #passOn(client: Socket, server: Socket): void {
+    const connection = ++this.#connections
     const end = () => void client.destroy()
     let lostAnswer: { number: number; then: () => Promise<void> | void } | undefined
     let shaken = { request: false, answer: false }
     let requests: Promise<void> = Promise.resolve()
     let writes: Promise<void> = Promise.resolve()
     readFrames(client, (frame) => {
+      if (connection <= this.#silenced) return
+      if (shaken.request && frame.readInt32BE(8) === kinds.ping) this.pings++
       const wanted = this.#wanted
       if (shaken.request && wanted !== undefined && frame.readInt32BE(8) === wanted.kind) {
         this.#wanted = undefined
@@ -89,6 +108,12 @@ export class ZooKeeperProxy {
       requests = requests.then(() => void server.write(frame))
     })
     readFrames(server, (frame) => {
+      if (connection <= this.#silenced) return
+      if (this.#truncates && frame.length > 1_000) {
+        this.#truncates = false
+        client.end(frame.subarray(0, frame.length / 2))
+        return
+      }
       if (!shaken.answer) this.#remember(frame)
       else if (frame.readInt32BE(4) === lostAnswer?.number) {
         void Promise.resolve(lostAnswer.then()).then(end)
@@ -112,7 +137,7 @@ export class ZooKeeperProxy {
   #remember(frame: Buffer): void {
     const id = frame.readBigUInt64BE(12)
     if (id === 0n) return
-    this.#session = { id: id.toString(16), password: frame.subarray(24, 40).toString('hex').toUpperCase() }
+    this.#session = { id, password: frame.subarray(24, 40) }
   }
 }
 

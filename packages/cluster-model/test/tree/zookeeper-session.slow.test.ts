@@ -1,6 +1,6 @@
 // @module-tag zookeeper
 import { until } from '@backpack/test-cluster/until'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { addServer, addShard, initCluster, resizeShard } from '../../src/edit/edit-cluster.js'
 import { registerDaemon } from '../../src/register-daemon.js'
 import { keepNode } from '../../src/tree/keep-node.js'
@@ -8,11 +8,12 @@ import { watchCluster } from '../../src/watch-cluster.js'
 import { freezeClock } from '../freeze-clock.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
+import { describeEachClient } from './zookeeper-clients.js'
 import { isStopped, lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-home.js'
 
 const zooKeeper = useZooKeeper()
 
-describe('a session that expires', () => {
+describeEachClient('a session that expires', () => {
   // Otherwise a tree takes a stall of a busy machine for a stop of its process, and reports more states.
   beforeEach(() => void freezeClock())
 
@@ -125,7 +126,7 @@ describe('a session that expires', () => {
   })
 })
 
-describe('a process that is stopped', () => {
+describeEachClient('a process that is stopped', () => {
   test('for longer than its session lives, does not believe for a moment that the turn is still its own', async () => {
     const tree = await zooKeeper.open()
     const child = await TreeProcess.start(

@@ -1,16 +1,19 @@
 // @module-tag zookeeper
+import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { until } from '@backpack/test-cluster/until'
-import { describe, expect, test } from 'vitest'
+import { createServer } from 'node:net'
+import { describe, expect, test, vi } from 'vitest'
 import { nodeBytesMax, operationMs } from '../../src/tree/tree-rules.js'
 import { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
 import { freezeClock } from '../freeze-clock.js'
 import { bytes, counter, textOf } from './tree-contract.js'
+import { describeEachClient, useClient } from './zookeeper-clients.js'
 import { lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-home.js'
 
 const zooKeeper = useZooKeeper()
 
-describe('ZooKeeperTree.open', () => {
+describeEachClient('ZooKeeperTree.open', () => {
   test('a root that is missing is made with all its parts, and is kept when it is there', async () => {
     const tree = await zooKeeper.open({ root: `${zooKeeper.root}/deep/er` })
     await tree.create('/queue', bytes('x'))
@@ -45,6 +48,26 @@ describe('ZooKeeperTree.open', () => {
     expect(tree.state).toBe('connected')
   })
 
+  test('a server that accepts connections and never responds is passed over', async () => {
+    const silent = createServer((socket) => socket.on('error', () => undefined).resume())
+    const servers = `127.0.0.1:${await listenOnFreePort(silent)},${zooKeeper.ensemble.connectString}`
+    // Each client begins with a random server.
+    const trees = await Promise.all(
+      Array.from({ length: 6 }, () =>
+        zooKeeper.open({ servers, sessionTimeoutMs: 3_000, connectTimeoutMs: 60_000 }),
+      ),
+    )
+    for (const tree of trees) await until(() => tree.state === 'connected', 'it is connected')
+  })
+
+  test('the log names the client and the reason for it', async () => {
+    const info = vi.fn()
+    await zooKeeper.open({ log: { info, warn() {} } })
+    const client = process.env['BACKPACK_ZOOKEEPER_CLIENT']
+    const reason = `BACKPACK_ZOOKEEPER_CLIENT is ${client}`
+    expect(info).toHaveBeenCalledWith(expect.objectContaining({ client, reason }), 'connected to ZooKeeper')
+  })
+
   test('options that are wrong throw INVALID_OPTIONS with all problems', async () => {
     const opening = ZooKeeperTree.open({ servers: 'nowhere', root: 'backpack/' })
     await expect(opening).rejects.toMatchObject({
@@ -54,7 +77,7 @@ describe('ZooKeeperTree.open', () => {
   })
 })
 
-describe('a large node', () => {
+describeEachClient('a large node', () => {
   test('that comes in many pieces, does not end the session', async () => {
     freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
@@ -68,7 +91,17 @@ describe('a large node', () => {
   })
 })
 
-describe('a watch', () => {
+describeEachClient('an idle session', () => {
+  test('outlives its timeout on one connection', async () => {
+    freezeClock()
+    const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
+    const states = statesOf(tree)
+    await until(() => zooKeeper.proxy.pings > 3, 'a whole timeout has passed')
+    expect(states).toEqual([])
+  })
+})
+
+describeEachClient('a watch', () => {
   test('for children of a node that is created while it is armed, is told of them', async () => {
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const other = await zooKeeper.open()
@@ -99,7 +132,7 @@ describe('a watch', () => {
   })
 })
 
-describe('a link that is lost', () => {
+describeEachClient('a link that is lost', () => {
   test('comes back with the same session: ephemeral nodes stay, watches are told, once per change', async () => {
     freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
@@ -125,6 +158,32 @@ describe('a link that is lost', () => {
     await until(() => node.told > nodeBefore + 1, 'the change is told')
     await tree.get('/queue')
     expect([node.told, children.told]).toEqual([nodeBefore + 2, childrenBefore + 1])
+  })
+
+  test('silently is noticed, and the session and its watches go on over another connection', async () => {
+    const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: 10_000 })
+    const states = statesOf(tree)
+    await tree.create('/fleeting', bytes(''), { ephemeral: true })
+    const count = counter()
+    tree.watchNode('/queue', count.tell)
+    await tree.get('/queue')
+    zooKeeper.proxy.silence()
+    await until(() => states.includes('away') && tree.state === 'connected', 'the link is lost and back')
+    expect(await tree.get('/fleeting')).toMatchObject({ ephemeral: 'own' })
+    const before = count.told
+    await (await zooKeeper.open()).create('/queue', bytes(''))
+    await until(() => count.told > before, 'the watch fires')
+  })
+
+  test('in the middle of a response leaves nothing of it for the next connection', async () => {
+    freezeClock()
+    const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
+    const states = statesOf(tree)
+    const data = Buffer.alloc(10_000, 'x')
+    await tree.create('/large', data)
+    zooKeeper.proxy.truncateNextLargeResponse()
+    expect((await tree.get('/large'))?.data).toEqual(data)
+    expect(states).toEqual(['away', 'connected'])
   })
 
   test('a change made meanwhile is told of afterwards', async () => {
@@ -195,7 +254,7 @@ describe('a link that is lost', () => {
   })
 })
 
-describe('a server that is killed and started again', () => {
+describeEachClient('a server that is killed and started again', () => {
   test('the tree is away, then connected, and watches are told', async () => {
     const tree = await zooKeeper.open()
     const states = statesOf(tree)
@@ -213,5 +272,33 @@ describe('a server that is killed and started again', () => {
     const again = count.told
     await tree.set('/queue', bytes('two'), 0)
     await until(() => count.told > again, 'the change is told')
+  })
+})
+
+// The native client blocks the process while it closes, and with it the servers of these tests.
+describe('the JavaScript client', () => {
+  useClient('javascript')
+
+  test('closes although the server does not confirm it', async () => {
+    const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: 10_000 })
+    zooKeeper.proxy.silence()
+    await tree.close()
+    expect(tree.state).toBe('closed')
+  })
+
+  test.each([
+    ['another protocol', Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n')],
+    ['a frame without fields', Buffer.alloc(4)],
+  ])('throws TREE_AWAY if a server responds with %s', async (_, response) => {
+    const server = createServer((socket) =>
+      socket
+        .on('error', () => undefined)
+        .resume()
+        .write(response),
+    )
+    const servers = `127.0.0.1:${await listenOnFreePort(server)}`
+    await expect(zooKeeper.open({ servers, connectTimeoutMs: 500 })).rejects.toMatchObject({
+      code: 'TREE_AWAY',
+    })
   })
 })
