@@ -2,15 +2,22 @@
 // that has tsup, but neither pnpm nor turbo. In the workspace it runs after `pnpm install`, and for `npx backpack`.
 
 import { execFileSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { workspaceRoot } from '../setup/commands.mjs'
 import { buildWorkspace, findTool, listPackages } from '../setup/workspace.mjs'
 
 // The bootstrap script is installing. The command that follows builds what it needs.
 if (process.env['BACKPACK_SETUP'] !== undefined) process.exit(0)
 
+// npm runs this script twice in its temporary clone: after it has installed the build tools there, and before it packs.
+const builtMarker = join(workspaceRoot, 'node_modules', '.backpack-built')
+
 if (existsSync(findTool('turbo'))) await buildWorkspace()
-else {
+else if (!existsSync(builtMarker)) {
   for (const { folder } of listPackages().filter((each) => each.published)) {
     execFileSync(findTool('tsup'), { cwd: folder, stdio: 'inherit' })
   }
+  // npm sets this variable only for such a clone. In any other, the sources may change before the next run.
+  if (process.env['_PACOTE_NO_PREPARE_'] !== undefined) writeFileSync(builtMarker, '')
 }
