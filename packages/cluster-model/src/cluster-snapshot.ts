@@ -102,6 +102,11 @@ export interface DaemonEntry {
   readonly packageVersion: string
 }
 
+/** Whether this is the model of a one-process server, which runs stores itself. */
+export function isOneProcess({ servers }: Pick<ClusterSnapshot, 'servers'>): boolean {
+  return [...servers.values()].some(({ localDirectory }) => localDirectory !== undefined)
+}
+
 export interface ClusterSnapshot {
   readonly servers: ReadonlyMap<string, ServerNode>
   readonly shards: ReadonlyMap<string, Shard>

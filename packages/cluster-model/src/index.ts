@@ -1,5 +1,6 @@
 export { setStoreUuid } from './store-uuid.js'
 export { askRepair, type AskedRepair } from './ask-repair.js'
+export { confirmEdits } from './confirm-edits.js'
 export { describeAdminFlags, describeFlags } from './access-words.js'
 export {
   type AclEntry,
@@ -7,6 +8,7 @@ export {
   type ClusterSnapshot,
   type CorsRule,
   type DaemonEntry,
+  isOneProcess,
   type NamedBucket,
   type QueueAddresses,
   reservedUser,
@@ -25,6 +27,7 @@ export {
   importBuckets,
   initCluster,
   removeServer,
+  replaceDisk,
   replaceServer,
   resizeShard,
   setMaxAge,

@@ -1,6 +1,7 @@
 // Opens what every daemon of a cluster needs first: the model and the queue.
 import type { DaemonLog, RedisAccess } from '@backpack/protocol'
 import * as z from 'zod'
+import { serveConfirmations } from './confirm-edits.js'
 import { LocalQueue } from './queue/local-queue.js'
 import { openQueue } from './queue/open-queue.js'
 import type { ReplicationQueue } from './queue/replication-queue.js'
@@ -59,6 +60,7 @@ export async function openCluster(
   if (tree !== cluster) closers.push(() => tree.close())
   const watch = await watchCluster(tree)
   closers.push(() => watch.close())
+  closers.push(await serveConfirmations(tree, watch))
   if (given !== undefined && 'push' in given) return { tree, watch, queue: given }
   const queue = given === undefined ? openQueue(watch, { access: redis, log }) : await LocalQueue.open(given)
   closers.push(() => queue.close())

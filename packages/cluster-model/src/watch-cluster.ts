@@ -49,6 +49,11 @@ export interface ClusterWatch {
   close(): void
 }
 
+export interface LiveClusterWatch extends ClusterWatch {
+  /** Resolves when the snapshot has every change that the tree has reported so far. Stays pending while the tree is unreachable. */
+  catchUp(): Promise<void>
+}
+
 /**
  * Resolves after the first complete read. Throws TREE_AWAY or TREE_CLOSED when that fails. A znode that was never there counts as
  * empty. One that is lost or cannot be understood keeps its last value. `snapshot.problems` reports both.
@@ -56,7 +61,7 @@ export interface ClusterWatch {
 export async function watchCluster(
   tree: ClusterTree,
   { readingMsMax = readingMsMaxDefault, mustExist = false }: WatchOptions = {},
-): Promise<ClusterWatch> {
+): Promise<LiveClusterWatch> {
   const watch = new TreeWatch(tree, readingMsMax)
   try {
     await watch.start()
@@ -74,7 +79,7 @@ interface Source {
   close(): void
 }
 
-class TreeWatch implements ClusterWatch {
+class TreeWatch implements LiveClusterWatch {
   readonly #tree: ClusterTree
   readonly #readingMsMax: number
   readonly #servers
@@ -88,6 +93,7 @@ class TreeWatch implements ClusterWatch {
   /** The sources that must be read again. */
   readonly #stale = new Set<Source>()
   readonly #listeners = new Set<(snapshot: ClusterSnapshot) => void>()
+  readonly #catchingUp: (() => void)[] = []
   #snapshot: ClusterSnapshot
   #timer: NodeJS.Timeout | undefined
   #reading = false
@@ -141,6 +147,11 @@ class TreeWatch implements ClusterWatch {
     return () => this.#listeners.delete(listener)
   }
 
+  async catchUp(): Promise<void> {
+    if (this.#stale.size > 0 || this.#reading)
+      await new Promise<void>((resolve) => this.#catchingUp.push(resolve))
+  }
+
   close(): void {
     this.#closed = true
     clearTimeout(this.#timer)
@@ -169,6 +180,8 @@ class TreeWatch implements ClusterWatch {
   async #readAndPublish(): Promise<void> {
     this.#reading = true
     let waitMs = settleMs
+    // Later callers may wait for a change that this read misses.
+    const waiting = this.#catchingUp.length
     try {
       await this.#readStale()
     } catch (error) {
@@ -180,8 +193,11 @@ class TreeWatch implements ClusterWatch {
       this.#reading = false
     }
     if (this.#closed) return
-    if (waitMs === settleMs) this.#publish()
-    if (this.#stale.size > 0) this.#readSoon(waitMs)
+    if (waitMs === settleMs) {
+      this.#publish()
+      for (const resolve of this.#catchingUp.splice(0, waiting)) resolve()
+    }
+    if (this.#stale.size > 0 || this.#catchingUp.length > 0) this.#readSoon(waitMs)
   }
 
   /**

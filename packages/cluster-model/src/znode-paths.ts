@@ -15,6 +15,8 @@ export const treePaths = {
   adminAcl: '/admin-acl',
   /** One ephemeral child per running daemon. */
   daemons: '/daemons',
+  /** One ephemeral child per daemon that follows the model, and one per request to confirm that it has seen an edit. */
+  modelReaders: '/model-readers',
   /** Ephemeral: held while the model is edited. */
   editLock: '/edit-lock',
   /** Ephemeral: held by the coordinator that publishes the shards' sizes. */

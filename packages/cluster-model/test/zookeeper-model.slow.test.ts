@@ -2,6 +2,7 @@
 // @module-tag zookeeper
 import { describeEdits } from './edit/edit-cluster-contract.js'
 import { describeBucketImports } from './edit/import-buckets-contract.js'
+import { describeConfirmations } from './watch/confirm-edits-contract.js'
 import { describeRegistrations } from './watch/register-daemon-contract.js'
 import { describeAclWatches } from './watch/watch-acls-contract.js'
 import { describeClusterWatches } from './watch/watch-cluster-contract.js'
@@ -15,6 +16,7 @@ describeEachClient('in a ZooKeeper tree', () => {
   describeEdits(home)
   describeBucketImports(home)
   describeRegistrations(home)
+  describeConfirmations(home)
   describeAclWatches(home)
   describeClusterWatches(home)
   describeWatchedFolders(home)

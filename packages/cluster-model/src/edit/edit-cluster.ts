@@ -19,7 +19,9 @@ import {
   type DrainRequest,
   planBeginDrain,
   planEndDrain,
+  planReplaceDisk,
   planReplaceServer,
+  type ReplaceDiskRequest,
   type ReplaceServerRequest,
 } from './plan-server-moves.js'
 import {
@@ -84,6 +86,19 @@ export function replaceServer(
   return applyEdit(
     tree,
     about(undefined, (model) => planReplaceServer(model, request)),
+    options,
+  )
+}
+
+/** A new, empty directory takes the place of a local store's. Refuses if no other server has its photos. */
+export function replaceDisk(
+  tree: ClusterTree,
+  request: ReplaceDiskRequest,
+  options: EditOptions = {},
+): Promise<EditReport> {
+  return applyEdit(
+    tree,
+    about(undefined, (model) => planReplaceDisk(model, request)),
     options,
   )
 }

@@ -1,8 +1,10 @@
 // The plan to import a bucket file: who may use which shard, the limits of the shards, and the shards that are missing. Pure.
+import { aclFlags } from '../cluster-snapshot.js'
 import type { ShardAclEntry } from '../schema/acl-schemas.js'
 import type { ShardEntry, ShardSize, ShardsMap } from '../schema/znode-schemas.js'
 import { shardAclCodec, shardSizeCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
+import { reservedEntryOf, withEntry } from './access-lists.js'
 import { describeAdmin, describeRules, sameRules, warnOfAdmin, warnOfRules } from './bucket-sentences.js'
 import { type BucketModel, type Initialised, type PresentAcl, requireInitialised } from './cluster-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
@@ -22,7 +24,7 @@ type Model = Initialised<BucketModel>
 
 export function planImportBuckets(given: BucketModel, request: ImportBucketsRequest): EditPlan {
   const model = requireInitialised(given)
-  const { buckets, admin, faults } = request.file
+  const { buckets, admin, faults } = keepClosed(request.file, model)
   const changes = buckets.map((bucket) => changeOf(bucket, model, request))
   const shards: ShardsMap = new Map([
     ...model.shards,
@@ -50,6 +52,21 @@ export function planImportBuckets(given: BucketModel, request: ImportBucketsRequ
     ],
     done: [...changes.flatMap(({ done }) => done), ...adminPlan.done],
     warnings: [...changes.flatMap(({ warnings }) => warnings), ...adminPlan.warnings],
+  }
+}
+
+/** In a model that requires keys, every list keeps the reserved user, and the admin list its flag. */
+function keepClosed(file: BucketFile, model: Model): BucketFile {
+  const reserved = reservedEntryOf(model)
+  if (reserved === undefined) return file
+  const admin = { ...reserved, flags: aclFlags.write | aclFlags.admin }
+  return {
+    ...file,
+    buckets: file.buckets.map(({ rules, ...bucket }) => ({
+      ...bucket,
+      rules: { ...rules, acl: withEntry(rules.acl, reserved) },
+    })),
+    admin: file.admin && { acl: withEntry(file.admin.acl, admin), requires_keys: true },
   }
 }
 

@@ -51,6 +51,8 @@ export function planAddBucket(model: ClusterModel, request: AddBucketRequest): E
   const { name, leavesReserve } = request
   const { entry, warnings } = newBucket(model, request)
   const done = [`Added bucket ${name} with shards ${listIds(entry.shards.map(({ id }) => id))}`]
+  if (reservedEntryOf(model) !== undefined)
+    done.push(`It is private: admin keys may write to it, and "key create NAME --bucket ${name}" adds a key`)
   return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
 }
 

@@ -1,7 +1,7 @@
 // Plans for adding and removing servers. Pure.
 import { parseServerUrl } from '../schema/addresses.js'
 import { type HostAndPort, showAddress, urlOf } from '@backpack/protocol'
-import type { ServersMap, ShardsMap } from '../schema/znode-schemas.js'
+import { localDirectoryOf, type ServersMap, type ShardsMap } from '../schema/znode-schemas.js'
 import { serversMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { type ClusterModel, requireInitialised } from './cluster-model.js'
@@ -68,7 +68,9 @@ export function planRemoveServer(model: ClusterModel, { id }: RemoveServerReques
   if (left !== undefined)
     refuse(`Server ${id} is still leaving shard ${left[0]}: end that with server drain ${id}`)
   const rest = new Map([...servers].filter(([other]) => other !== id))
-  return { writes: [writeServers(rest)], done: [`Removed server ${id}, ${urlOf(present)}`], warnings: [] }
+  const directory = localDirectoryOf(present)
+  const place = directory === undefined ? urlOf(present) : `whose files stay in ${directory}`
+  return { writes: [writeServers(rest)], done: [`Removed server ${id}, ${place}`], warnings: [] }
 }
 
 export function shardsOf(serverId: string, shards: ShardsMap) {

@@ -1,7 +1,8 @@
 // Plans for servers that come in the place of others, and for those that leave. Pure.
 import { type HostAndPort, urlOf } from '@backpack/protocol'
+import { hasLocalStores } from '../build-snapshot.js'
 import { parseServerUrl } from '../schema/addresses.js'
-import type { ServerEntry, ServersMap } from '../schema/znode-schemas.js'
+import { localDirectoryOf, type ServerEntry, type ServersMap } from '../schema/znode-schemas.js'
 import { type ClusterModel, requireInitialised } from './cluster-model.js'
 import { type EditPlan, listIds, refuse } from './edit-plan.js'
 import { refuseTaken, sameAddress, shardsOf, showMoved, writeServers } from './plan-server-edits.js'
@@ -40,6 +41,36 @@ export function planReplaceServer(model: ClusterModel, { id, url }: ReplaceServe
   }
 }
 
+export interface ReplaceDiskRequest {
+  readonly id: string
+  /** Absolute. */
+  readonly directory: string
+}
+
+export function planReplaceDisk(model: ClusterModel, { id, directory }: ReplaceDiskRequest): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  const present = requireServer(servers, id)
+  const before = localDirectoryOf(present)
+  if (before === undefined)
+    refuse(
+      `Server ${id} is not a disk of backpack start, but runs at ${urlOf(present)}: give the URL of its replacement`,
+    )
+  const [own] = shardsOf(id, shards)
+  if (own?.[1].nodes.length === 1) {
+    refuse(
+      `Server ${id} has the only copy of shard ${own[0]}: a new disk would get nothing. ` +
+        `Add it with backpack start --disk ${directory}, and then drain server ${id}`,
+    )
+  }
+  const isSame = before === directory && present.store_uuid === undefined
+  const entry = { ...present, store_uuid: undefined, local: { directory, port: present.port } }
+  return {
+    writes: isSame ? [] : [writeServers(new Map([...servers, [id, entry]]))],
+    done: [`Server ${id} gets a new store in ${directory}, within seconds or at the next backpack start`],
+    warnings: [],
+  }
+}
+
 /** The new machine has another store, so what was noted of the old one goes. */
 function withAddress(present: ServerEntry, address: HostAndPort): ServerEntry {
   return { ...present, tls: undefined, store_uuid: undefined, ...address }
@@ -60,7 +91,12 @@ export function planBeginDrain(model: ClusterModel, { id, copiesMin }: DrainRequ
   }
   const [shardId, shard] = own
   const others = shard.nodes.filter((node) => node !== id)
-  if (others.length < copiesMin) refuse(tooFew({ id, shardId, others, nodes: shard.nodes, copiesMin }))
+  if (others.length < copiesMin) {
+    const howToAdd = hasLocalStores(model)
+      ? 'backpack start --disk <directory> or --replica <url>'
+      : `shard add ${shardId} ${[...shard.nodes, '<new>'].join(',')} <size> --update`
+    refuse(tooFew({ id, shardId, others, howToAdd, copiesMin }))
+  }
   const leaving = [...new Set([...(shard.leaving ?? []), id])]
   return {
     writes: [writeShard(shards, shardId, { ...shard, nodes: others, leaving })],
@@ -73,20 +109,20 @@ function tooFew({
   id,
   shardId,
   others,
-  nodes,
+  howToAdd,
   copiesMin,
 }: {
   id: string
   shardId: string
   others: readonly string[]
-  nodes: readonly string[]
+  howToAdd: string
   copiesMin: number
 }): string {
   const left = others.length === 1 ? '1 copy' : `${others.length} copies`
   const accept = others.length === 0 ? '' : `, or accept it with --copies ${others.length}`
   return (
     `Without server ${id}, shard ${shardId} has ${left} of its photos, not ${copiesMin}. ` +
-    `First add another server (shard add ${shardId} ${[...nodes, '<new>'].join(',')} <size> --update)${accept}`
+    `First add another server (${howToAdd})${accept}`
   )
 }
 

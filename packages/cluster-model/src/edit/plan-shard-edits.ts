@@ -57,7 +57,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     )
   return {
     writes: same ? [] : [writeShard(shards, id, { ...present, nodes: [...nodes], leaving: undefined })],
-    done: [made],
+    done: [`Shard ${id} consists of nodes ${nodes.join(',')}`],
     warnings: [kept, ...(same ? [] : [moved]), ...dropped, ...risks],
   }
 }
