@@ -1,7 +1,8 @@
 // Works out what is wrong with a cluster. The command, the HTTP answer, the metrics and the page all show this. Pure.
-import type { RepairState } from '@backpack/cluster-model'
+import { isOneProcess, type RepairState } from '@backpack/cluster-model'
 import { type Alarm, raise, sortAlarms } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
+import { withLocalRemedy } from './local-remedies.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfModel } from './model-alarms.js'
 import { alarmsOfNode } from './node-alarms.js'
@@ -39,14 +40,15 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
   const away = [...shards.values()].filter(({ nodes }) => {
     return nodes.length > 0 && nodes.every(({ id }) => !facts.node(id).isUp)
   })
+  const alarms = sortAlarms([
+    ...away.map(({ id }) => raise('SHARD_AWAY', `No node of shard ${id} answers`, { shard: id })),
+    ...ofNodes,
+    ...alarmsOfRepairs(facts),
+    ...alarmsOfQueue(facts),
+    ...alarmsOfModel(facts),
+  ])
   return {
-    alarms: sortAlarms([
-      ...away.map(({ id }) => raise('SHARD_AWAY', `No node of shard ${id} answers`, { shard: id })),
-      ...ofNodes,
-      ...alarmsOfRepairs(facts),
-      ...alarmsOfQueue(facts),
-      ...alarmsOfModel(facts),
-    ]),
+    alarms: isOneProcess(facts.model) ? alarms.map((alarm) => withLocalRemedy(alarm, facts.model)) : alarms,
     underReplicated: sumOfMissing(copies.values()),
     copies,
     repairs: new Map([...facts.repairs].flatMap(([id, state]) => showRepair(id, state))),

@@ -48,7 +48,9 @@ function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): Alarm[]
   const hosts = new Set([...servers.values()].map(({ host }) => host.toLowerCase()))
   if (hosts.size < 2) return []
   return [...shards.values()].flatMap(({ id, nodes }) => {
-    const ids = nodes.map((node) => node.id)
+    // The disks of a one-process server share a machine on purpose.
+    const [, ...further] = nodes.filter(({ localDirectory }) => localDirectory !== undefined)
+    const ids = nodes.filter((node) => !further.includes(node)).map((node) => node.id)
     return warnOfSharedHosts(id, ids, servers).map((message) =>
       raise('COPIES_TOGETHER', message, { shard: id }),
     )

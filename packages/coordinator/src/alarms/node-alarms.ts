@@ -21,7 +21,10 @@ export function alarmsOfNode(node: ServerNode, shard: ShardOfNode | undefined, f
   const { isUp, downSinceMs, figures } = facts.node(node.id)
   if (!isUp) {
     return [
-      raise('NODE_DOWN', `Node ${node.id} (${node.url}) does not answer`, { ...about, sinceMs: downSinceMs }),
+      raise('NODE_DOWN', `Node ${node.id} (${node.localDirectory ?? node.url}) does not answer`, {
+        ...about,
+        sinceMs: downSinceMs,
+      }),
     ]
   }
   const parts = { ...about, name: `Node ${node.id}` }
@@ -56,9 +59,15 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
     alarms.push(raise('PHOTOS_DAMAGED', `${name} has ${photos}`, about))
   }
   if (availableBytes === 0) {
-    alarms.push(raise('DISK_FULL', `The disk of node ${about.node} is full: it takes no photos`, about))
+    alarms.push(
+      raise(
+        'DISK_FULL',
+        `The disk of node ${about.node} is full up to its reserve: it takes no photos`,
+        about,
+      ),
+    )
   } else if (availableBytes !== undefined && availableBytes < freeRatioMin * (usedBytes + availableBytes)) {
-    const message = `The disk of node ${about.node} is nearly full: it takes ${formatBytes(availableBytes)} more`
+    const message = `The disk of node ${about.node} is nearly full: it takes ${formatBytes(availableBytes)} more before it reaches its reserve`
     alarms.push(raise('DISK_NEARLY_FULL', message, about))
   }
   if (Math.abs(clockAheadMs) > facts.clockDifferenceMsMax) {

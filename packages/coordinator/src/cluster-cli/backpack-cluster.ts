@@ -4,6 +4,7 @@ import { nginxCommand } from './nginx/nginx-command.js'
 import { bucketCommands } from './commands/bucket.js'
 import { doctorCommand } from './commands/doctor.js'
 import { initCommand } from './commands/init.js'
+import { keyCommands } from './commands/key.js'
 import { modelCommands } from './commands/model.js'
 import { queueCommands } from './commands/queue.js'
 import { repairCommand } from './commands/repair.js'
@@ -19,8 +20,15 @@ import { whyCommand } from './commands/why.js'
 
 export const backpackCluster: ProgramOfCommands = {
   name: 'backpack-cluster',
-  about: 'Describes a Backpack cluster: its servers, shards and queue.',
+  about: 'Describes a Backpack cluster: its servers, shards, buckets, keys and queue.',
   firstSteps: [
+    {
+      say: 'For the server of `backpack start ./data`:',
+      lines: [
+        'backpack-cluster status --file ./data',
+        'backpack-cluster key create app --bucket photos --file ./data',
+      ],
+    },
     {
       say: 'To try it, with ZooKeeper and Redis on this machine:',
       lines: [
@@ -38,6 +46,7 @@ export const backpackCluster: ProgramOfCommands = {
     serverCommands,
     shardCommands,
     bucketCommands,
+    keyCommands,
     signCommand,
     queueCommands,
     modelCommands,

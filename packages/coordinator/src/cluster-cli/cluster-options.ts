@@ -1,12 +1,14 @@
 // Finds the cluster for a command: by its options, else by environment variables, else the embedded cluster in ./data.
 import { type ClusterTree, openTree, type TreeAddress } from '@backpack/cluster-model'
-import { CliError, usageError } from '@backpack/command-line'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { CliError, readClusterSecret, usageError } from '@backpack/command-line'
+import type { Secret } from '@backpack/protocol'
+import { existsSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import * as z from 'zod'
 
 const defaultRoot = '/backpack'
-const embeddedFile = join('.', 'data', 'cluster.json')
+const modelFileName = 'cluster.json'
+const embeddedFile = join('.', 'data', modelFileName)
 const optional = z.string().min(1, 'needs a value').optional()
 
 /** To be spread into the schema of every command. */
@@ -31,7 +33,7 @@ export function clusterAddress(
   if (fromEnvironment !== undefined) return fromEnvironment
   if (existsSync(embeddedFile)) return { file: embeddedFile }
   throw usageError(
-    `Which cluster? Give --zookeeper host:port [--root ${defaultRoot}], or --file for an embedded one (./${embeddedFile} does not exist).`,
+    `Which cluster? Give --zookeeper host:port [--root ${defaultRoot}], or --file with the data directory of backpack start (./${embeddedFile} does not exist).`,
   )
 }
 
@@ -40,7 +42,19 @@ function addressOf({ zookeeper, root, file }: ClusterArguments): TreeAddress | u
     throw usageError('A cluster is described in ZooKeeper or in a file: both are given.')
   }
   if (zookeeper !== undefined) return { zookeeper, root: root ?? defaultRoot }
-  return file === undefined ? undefined : { file }
+  if (file === undefined) return undefined
+  return { file: existsSync(file) && statSync(file).isDirectory() ? join(file, modelFileName) : file }
+}
+
+/** The secret from the option, else from the environment, else the one that `backpack start` keeps beside the model. */
+export async function clusterSecretOf(
+  given: ClusterArguments & { readonly clusterSecretFile?: string | undefined },
+): Promise<Secret | undefined> {
+  const secret = await readClusterSecret(given.clusterSecretFile)
+  if (secret !== undefined) return secret
+  const address = clusterAddress(given)
+  const file = 'file' in address ? join(dirname(address.file), 'cluster-secret') : undefined
+  return file !== undefined && existsSync(file) ? readClusterSecret(file) : undefined
 }
 
 export function describeAddress(address: TreeAddress): string {
@@ -55,7 +69,7 @@ export async function withCluster<Result>(
   const address = clusterAddress(given)
   if ('file' in address && !existsSync(address.file)) {
     throw new CliError(`${address.file} does not exist.`, {
-      advice: 'An embedded cluster makes it when it starts: npm start',
+      advice: '`backpack start <directory>` creates it. Give that directory with --file.',
     })
   }
   const tree = await openTree(address)

@@ -1,5 +1,12 @@
 // Describes for people and machines who may use what. It shows that there is a token, but never the token.
-import { type AclEntry, describeAdminFlags, describeFlags, type ShardAccess } from '@backpack/cluster-model'
+import {
+  type AclEntry,
+  aclFlags,
+  describeAdminFlags,
+  describeFlags,
+  reservedUser,
+  type ShardAccess,
+} from '@backpack/cluster-model'
 import { showName } from '@backpack/command-line'
 
 export interface UserDescription {
@@ -32,9 +39,23 @@ export function describeAdmins(access: ShardAccess): UserDescription[] {
   return describe(access, describeAdminFlags)
 }
 
+/** The users who are keys: all except `*` and the reserved user. */
+export function keysOf(access: ShardAccess): AclEntry[] {
+  return entriesOf(access).filter(({ user }) => user !== '*' && user !== reservedUser)
+}
+
+/** The names of the users who have the flag and need no signature. */
+export function unsignedUsersOf(access: ShardAccess, flag: keyof typeof aclFlags): string[] {
+  const needed = aclFlags.unsigned | aclFlags[flag]
+  return entriesOf(access).flatMap(({ user, flags }) => ((flags & needed) === needed ? user : []))
+}
+
+function entriesOf(access: ShardAccess): AclEntry[] {
+  return typeof access === 'string' ? [] : [...access.users.values()]
+}
+
 function describe(access: ShardAccess, wordsOf: (flags: number) => string): UserDescription[] {
-  const users: AclEntry[] = typeof access === 'string' ? [] : [...access.users.values()]
-  return users.map(({ user, token, flags }) => ({
+  return entriesOf(access).map(({ user, token, flags }) => ({
     user,
     token: token.toString(),
     flags,

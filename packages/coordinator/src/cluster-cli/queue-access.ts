@@ -1,14 +1,14 @@
 // Gives an admin access to the queue of a cluster: on Redis directly, or in an embedded cluster through its coordinator.
 import {
   aclFlags,
-  type ClusterSnapshot,
   type ClusterWatch,
+  isOneProcess,
   type ParkedTask,
   type QueueFigures,
 } from '@backpack/cluster-model'
 import { CliError, readRedisAccess, type RedisAccessArguments } from '@backpack/command-line'
 import * as z from 'zod'
-import { signedFromModel } from './sign-from-model.js'
+import { signedFromModel, signedRead } from './sign-from-model.js'
 
 const answerMs = 5_000
 const retryPath = '/-/queue/retry'
@@ -29,35 +29,44 @@ export async function openQueueAccess(
   given: RedisAccessArguments,
 ): Promise<QueueAccess> {
   const { queue } = watch.snapshot
-  if (queue === undefined || queue.servers.length === 0) return askCoordinator(watch.snapshot)
+  if (queue === undefined || queue.servers.length === 0) return askCoordinator(watch)
   // Loaded only here, because an embedded cluster needs no Redis client.
   const { openRedisAccess } = await import('./redis-access.js')
   return openRedisAccess(watch, queue, await readRedisAccess(given))
 }
 
-function askCoordinator({ daemons, adminAccess }: ClusterSnapshot): QueueAccess {
+function askCoordinator(watch: ClusterWatch): QueueAccess {
+  const { daemons, adminAccess } = watch.snapshot
   const url = daemons.find((daemon) => daemon.kind === 'coordinator' && daemon.url !== undefined)?.url
   if (url === undefined) {
     throw new CliError('The queue of this cluster is inside of its process, and that is not running.', {
-      advice: 'Start it: npm start. A cluster on several machines has its queue on Redis: queue set',
+      advice: isOneProcess(watch.snapshot)
+        ? 'Start it: backpack start <directory>'
+        : 'Start it: backpack start <directory>. A cluster on several machines has its queue on Redis: queue set',
     })
   }
   const base = url.replace(/\/$/, '')
+  const get = <Schema extends z.ZodType>(schema: Schema, path: string) =>
+    ask(schema, `${base}${path}`, { headers: signedRead(watch.snapshot, path) })
   return {
     where: `in the coordinator at ${url}`,
     figures: async () => {
-      const { queue } = await ask(clusterSchema, `${base}/-/cluster`)
+      const { queue } = await get(clusterSchema, '/-/cluster')
       if (queue.figures === null) throw new CliError(`The coordinator at ${url} has no figures of its queue.`)
       return queue.figures
     },
     parked: async (limit) => {
-      const { parked } = await ask(parkedSchema, `${base}/-/queue/parked`)
+      const { parked } = await get(parkedSchema, '/-/queue/parked')
       return parked.slice(0, limit)
     },
     retry: async (ids) => {
       const body = JSON.stringify(ids === undefined ? {} : { ids })
       const headers = signedFromModel(adminAccess, aclFlags.admin, { method: 'POST', path: retryPath })
-      const { retried } = await ask(retriedSchema, `${base}${retryPath}`, { body, headers })
+      const { retried } = await ask(retriedSchema, `${base}${retryPath}`, {
+        method: 'POST',
+        body,
+        headers: { 'content-type': 'application/json', ...headers },
+      })
       return retried
     },
     close: () => Promise.resolve(),
@@ -93,26 +102,15 @@ const parkedSchema = z.object({
   parked: z.array(z.object({ id: z.string(), task: taskSchema, reason: z.string(), parkedAtMs: z.number() })),
 })
 
-interface PostedJson {
-  readonly body: string
-  readonly headers: Readonly<Record<string, string>>
-}
-
-/** Sends a GET, or a POST if `posted` is given. Returns the checked answer. */
+/** Returns the checked answer. */
 async function ask<Schema extends z.ZodType>(
   schema: Schema,
   url: string,
-  posted?: PostedJson,
+  request: RequestInit,
 ): Promise<z.output<Schema>> {
   try {
     const response = await fetch(url, {
-      ...(posted === undefined
-        ? {}
-        : {
-            method: 'POST',
-            body: posted.body,
-            headers: { 'content-type': 'application/json', ...posted.headers },
-          }),
+      ...request,
       redirect: 'error',
       signal: AbortSignal.timeout(answerMs),
     })

@@ -1,5 +1,5 @@
 // What all commands that change the model have in common.
-import type { ClusterTree, EditOptions, EditReport } from '@backpack/cluster-model'
+import { type ClusterTree, confirmEdits, type EditOptions, type EditReport } from '@backpack/cluster-model'
 import { printJson, printLine, printNote } from '@backpack/command-line'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape, withCluster } from './cluster-options.js'
@@ -21,9 +21,20 @@ export async function runEdits(
   const { dryRun } = args
   await withCluster(args, async (tree) => {
     for (const edit of edits) {
-      printReport(await edit(tree, { dryRun, signal }), args)
+      const options = { dryRun, signal }
+      printReport(await withConfirmation(tree, await edit(tree, options), options), args)
     }
   })
+}
+
+/** Waits until the running daemons use the edit, so that the user's next request sees it. Adds a warning for each that does not. */
+export async function withConfirmation(
+  tree: ClusterTree,
+  report: EditReport,
+  { dryRun, signal }: EditOptions,
+): Promise<EditReport> {
+  if (dryRun === true) return report
+  return { ...report, warnings: [...report.warnings, ...(await confirmEdits(tree, { signal }))] }
 }
 
 export function printReport(

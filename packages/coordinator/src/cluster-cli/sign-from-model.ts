@@ -1,18 +1,30 @@
 // Signs a request to a coordinator for a command. This needs no secret from the user, because whoever can read the model has the tokens.
-import type { ShardAccess } from '@backpack/cluster-model'
+import { aclFlags, type ClusterSnapshot, reservedUser, type ShardAccess } from '@backpack/cluster-model'
 import { signedText, signText } from '@backpack/protocol'
 
 /** Short, because the signed requests are sent at once. */
 const validSeconds = 60
 
-/** Returns headers that sign as the first user of the list who has the flag. Empty if there is none. `path` is not encoded. */
+/** The headers for a GET below `/-/`. Only a server that requires keys needs any. `path` includes the query. */
+export function signedRead(
+  { requiresKeys, adminAccess }: ClusterSnapshot,
+  path: string,
+): Record<string, string> {
+  return requiresKeys ? signedFromModel(adminAccess, aclFlags.admin, { method: 'GET', path }) : {}
+}
+
+/**
+ * Returns headers that sign as the reserved user, or else as the first user of the list who has the flag. Empty if there is none. `path` is
+ * not encoded.
+ */
 export function signedFromModel(
   access: ShardAccess,
   flag: number,
   { method, path }: { readonly method: string; readonly path: string },
 ): Record<string, string> {
   if (typeof access === 'string') return {}
-  const found = [...access.users.values()].find(({ flags }) => (flags & flag) !== 0)
+  const able = [...access.users.values()].filter(({ flags }) => (flags & flag) !== 0)
+  const found = able.find(({ user }) => user === reservedUser) ?? able[0]
   if (found === undefined) return {}
   const headers = { 'x-ell-expires': String(Math.floor(Date.now() / 1000) + validSeconds) }
   const signature = signText(found.token, signedText({ method, path, headers: Object.entries(headers) }))

@@ -22,7 +22,12 @@ const cases: [string, string, string, ClusterFacts][] = [
   ['NODE_NOT_READY', 'shard 1 node 2', 'does not serve', someFacts({ nodes: { 2: { isReady: false } } })],
   ['VOLUME_SEALED', 'shard 1 node 2', 'closed 2 volumes', someFacts({ nodes: { 2: { sealedVolumes: 2 } } })],
   ['PHOTOS_DAMAGED', 'shard 1 node 2', '1 damaged photo', someFacts({ nodes: { 2: { damagedBlobs: 1 } } })],
-  ['DISK_FULL', 'shard 1 node 2', 'is full', someFacts({ nodes: { 2: { availableBytes: 0 } } })],
+  [
+    'DISK_FULL',
+    'shard 1 node 2',
+    'is full up to its reserve',
+    someFacts({ nodes: { 2: { availableBytes: 0 } } }),
+  ],
   ['DISK_NEARLY_FULL', 'shard 1 node 2', '1 GB', someFacts({ nodes: { 2: { availableBytes: 2 ** 30 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s behind', someFacts({ nodes: { 2: { clockAheadMs: 6_000 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s ahead', someFacts({ nodes: { 2: { clockAheadMs: -6_000 } } })],
@@ -137,4 +142,26 @@ test('tasks for a node that is down are not late: they wait for it', () => {
   expect(judgeCluster(someFacts({ queue, nodes: { 2: 'down' } })).alarms.map(({ code }) => code)).toEqual([
     'NODE_DOWN',
   ])
+})
+
+test('a one-process server gets remedies of its own, except for a replica, and its disks may share a machine', () => {
+  const disks = ['1', '2'].map((id) => ({ ...serverOf(id, '127.0.0.1'), localDirectory: `/mnt/${id}` }))
+  const nodes = [...disks, serverOf('3')]
+  const servers = new Map(nodes.map((node) => [node.id, node]))
+  const { alarms } = judgeCluster(
+    someFacts({
+      model: { ...model, servers, shards: new Map([['1', shardOf('1', nodes)]]) },
+      nodes: { 1: { availableBytes: 0 }, 2: 'down', 3: 'down' },
+      isTreeAway: true,
+      queue: undefined,
+    }),
+  )
+  expect(alarms.map(({ code, remedy }) => [code, remedy.includes('`backpack start`')])).toEqual([
+    ['DISK_FULL', true],
+    ['QUEUE_AWAY', true],
+    ['NODE_DOWN', true],
+    ['NODE_DOWN', false],
+    ['ZOOKEEPER_AWAY', true],
+  ])
+  expect(JSON.stringify(alarms)).not.toMatch(/Redis|ZooKeeper/)
 })

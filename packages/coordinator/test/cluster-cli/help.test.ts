@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { backpackCluster } from './backpack-cluster.js'
 
-const groups = ['server', 'shard', 'bucket', 'queue', 'model']
+const groups = ['server', 'shard', 'bucket', 'key', 'queue', 'model']
 const commands = [
   'init',
   'server add',
@@ -16,6 +16,10 @@ const commands = [
   'shard resize',
   'bucket import',
   'bucket show',
+  'bucket list',
+  'key create',
+  'key list',
+  'key revoke',
   'sign',
   'queue set',
   'queue show',

@@ -54,7 +54,7 @@ test('says at once that no replicator runs, and leaves no request behind', async
     stdout: '',
     stderr:
       'No replicator is running, so nobody can compare and repair the nodes.\n' +
-      'Start one: backpack-replicator <ZooKeeper servers> <root>. An embedded cluster has its own: npm start\n',
+      'Start one: backpack-replicator <ZooKeeper servers> <root>\n',
   })
   expect((await tree.children('/repair-requests')) ?? []).toEqual([])
 })

@@ -171,6 +171,6 @@ test('of several tasks some are not parked any more: that is said, and exits 1',
 
 test('the queue of an embedded cluster that does not run cannot be asked', async () => {
   const { code, stderr } = await run('queue', 'show')
-  expect(stderr).toContain('inside of its process, and that is not running.\nStart it: npm start')
+  expect(stderr).toContain('inside of its process, and that is not running.\nStart it: backpack start')
   expect(code).toBe(1)
 })

@@ -16,8 +16,24 @@ const addCommand: Command = {
     shards: { type: 'string', describe: 'Their ids, with commas; else all that are enabled, now or later' },
     ...editOptions,
   },
-  examples: [['$0 bucket add photos --shards 1,2,3', 'Open to everybody until it has a user']],
+  examples: [
+    [
+      '$0 bucket add photos --shards 1,2,3',
+      'Private if the server requires keys, else open until it has a user',
+    ],
+  ],
   load: async () => (await edits()).runBucketAdd,
+}
+
+const listCommand: Command = {
+  usage: 'list',
+  describe: 'Show all buckets, who can reach them, and their keys',
+  options: jsonOption,
+  examples: [
+    ['$0 bucket list', 'A table'],
+    ['$0 bucket list --json', 'One JSON array'],
+  ],
+  load: async () => (await import('../run/bucket-list.js')).runBucketList,
 }
 
 const growCommand: Command = {
@@ -109,7 +125,16 @@ const showCommand: Command = {
 export const bucketCommands: CommandGroup = {
   usage: 'bucket',
   describe: 'Buckets and who may use them',
-  commands: [addCommand, growCommand, allowCommand, denyCommand, corsCommand, importCommand, showCommand],
+  commands: [
+    addCommand,
+    listCommand,
+    growCommand,
+    allowCommand,
+    denyCommand,
+    corsCommand,
+    importCommand,
+    showCommand,
+  ],
   examples: [
     [
       '$0 bucket import - < buckets.json',

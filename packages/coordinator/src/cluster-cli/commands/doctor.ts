@@ -5,7 +5,10 @@ export const doctorCommand: Command = {
   describe: 'Say what could cost photos, with remedies',
   options: { ...clusterSecretOption, ...redisAccessOptions, ...jsonOption },
   examples: [
-    ['$0 doctor --zookeeper one:2181', 'Model, copies, daemons, stores, clocks, ZooKeeper and Redis'],
+    [
+      '$0 doctor --zookeeper one:2181',
+      'Model, copies, write access, daemons, stores, clocks, ZooKeeper and Redis',
+    ],
     ['$0 doctor --json', 'One JSON object, for scripts'],
   ],
   epilogue:

@@ -32,14 +32,19 @@ const listCommand: Command = {
 
 const replaceCommand: Command = {
   usage: 'replace <id> <url>',
-  describe: 'Give the place of a server to a new, empty machine',
+  describe: 'Give the place of a server to a new, empty machine or disk',
   positionals: {
     id: { type: 'string', describe: 'The server that is replaced' },
-    url: { type: 'string', describe: 'Where the new machine listens: http://three:10001' },
+    url: {
+      type: 'string',
+      describe:
+        'Where the new machine listens: http://three:10001. For a disk of `backpack start`, an empty directory',
+    },
   },
   options: { ...clusterSecretOption, ...editOptions },
   examples: [
     ['$0 server replace 4 http://three:10004', 'Its disk or its machine is lost'],
+    ['$0 server replace 2 /mnt/new', 'A disk of `backpack start` is lost'],
     ['$0 server replace 4 http://three:10004 --dry-run', 'Only say what would be done'],
   ],
   epilogue:

@@ -13,7 +13,7 @@ export const clusterOptions = {
   file: {
     type: 'string',
     group,
-    describe: 'The file of an embedded cluster [BACKPACK_FILE, else ./data/cluster.json if it exists]',
+    describe: 'The data directory of `backpack start`, or its cluster.json [BACKPACK_FILE, else ./data]',
   },
 } as const
 

@@ -35,7 +35,9 @@ export function judgeCondition({
 
 function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['servers']): Finding {
   const check = 'copies'
-  const remedy = 'Use shards of two stores, on two machines'
+  const remedy = servers.some(({ directory }) => directory !== undefined)
+    ? 'Give `backpack start` a --replica on another machine or a further --disk, and run `backpack backup` regularly'
+    : 'Use shards of two stores, on two machines'
   const single = shards.filter(({ nodes }) => nodes.length < 2).map(({ id }) => id)
   if (single.length > 0) {
     const says = `There is no second copy of the photos in shard ${single.join(', ')}`

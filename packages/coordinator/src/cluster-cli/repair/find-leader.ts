@@ -1,5 +1,5 @@
 // Finds out whether a replicator takes requests for a shard.
-import { type ClusterTree, treePaths } from '@backpack/cluster-model'
+import { type ClusterTree, isOneProcess, readCluster, treePaths } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
@@ -48,8 +48,9 @@ export async function requireLeader(
     )
     if (replicators.length === 0) {
       throw new CliError('No replicator is running, so nobody can compare and repair the nodes.', {
-        advice:
-          'Start one: backpack-replicator <ZooKeeper servers> <root>. An embedded cluster has its own: npm start',
+        advice: isOneProcess(await readCluster(tree))
+          ? 'Start the server, which has its own: backpack start <directory>'
+          : 'Start one: backpack-replicator <ZooKeeper servers> <root>',
       })
     }
     if (performance.now() > endsAtMs) {

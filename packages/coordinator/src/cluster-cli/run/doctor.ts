@@ -6,12 +6,12 @@ import {
   parseArguments,
   printFindings,
   printJson,
-  readClusterSecret,
   readRedisAccess,
   redisAccessArguments,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { clusterShape, describeAddress, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, describeAddress, withCluster } from '../cluster-options.js'
+import { examineAccess } from '../doctor/examine-access.js'
 import { judgeCondition } from '../doctor/judge-condition.js'
 import { LazyQueue } from '../lazy-queue.js'
 import { collectStatus } from '../status/collect-status.js'
@@ -24,8 +24,8 @@ const schema = z.object({
 })
 
 export async function runDoctor(given: unknown, signal: AbortSignal): Promise<number> {
-  const { json, clusterSecretFile, ...args } = parseArguments(schema, given)
-  const secret = await readClusterSecret(clusterSecretFile)
+  const { json, ...args } = parseArguments(schema, given)
+  const secret = await clusterSecretOf(args)
   const access = await readRedisAccess(args)
   return withCluster(args, async (tree, address) => {
     const cluster = describeAddress(address)
@@ -42,6 +42,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       const findings: Finding[] = (
         await Promise.all([
           collectStatus({ cluster, tree, watch, openQueue, signal }).then(judgeCondition),
+          examineAccess(watch.snapshot, signal),
           examineSecret([...servers.values()], secret),
           'zookeeper' in address ? examineZooKeeper(addressListSchema.parse(address.zookeeper)) : [],
           queue === undefined ? [] : examineQueue(queue, access),

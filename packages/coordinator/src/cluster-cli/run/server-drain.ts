@@ -30,7 +30,9 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
   const { dryRun, json } = args
   return withCluster(args, async (tree) => {
     const shard = await shardToLeave(tree, id)
-    if (shard?.nodes.length === 1 && shard.nodes[0]?.id === id)
+    const isLocal = (await readCluster(tree)).servers.get(id)?.localDirectory !== undefined
+    // For a one-process server, a read-only shard would end all uploads. beginDrain() refuses it with the right advice.
+    if (shard?.nodes.length === 1 && shard.nodes[0]?.id === id && !isLocal)
       await refuseOnly(tree, shard, { dryRun, signal })
     const planned = await beginDrain(tree, { id, copiesMin }, { dryRun: true })
     if (shard === undefined) {
@@ -50,7 +52,7 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
     await sleep(uploadsMs, undefined, { signal })
     requireEqual(await compare(parts, false), id, shard.id)
     const ended = await endDrain(tree, { id }, { signal })
-    printReport(reportOf(id, begun, ended), args)
+    printReport(reportOf({ id, isLocal }, begun, ended), args)
     return exitCodes.done
   })
 }
@@ -114,9 +116,16 @@ function requireEqual(result: RepairResult | undefined, serverId: string, shardI
   )
 }
 
-function reportOf(id: string, begun: EditReport, ended: EditReport): EditReport {
+function reportOf(
+  { id, isLocal }: { id: string; isLocal: boolean },
+  begun: EditReport,
+  ended: EditReport,
+): EditReport {
   return {
-    done: [...ended.done, `Forget it: backpack-cluster server remove ${id}. Then stop the store`],
+    done: [
+      ...ended.done,
+      `Forget it: backpack-cluster server remove ${id}. Then ${isLocal ? 'its disk can be unmounted' : 'stop the store'}`,
+    ],
     warnings: [...begun.warnings, ...ended.warnings],
     changed: begun.changed || ended.changed,
   }

@@ -2,12 +2,17 @@ import {
   type ClusterTree,
   type EditOptions,
   type EditReport,
+  isOneProcess,
   readCluster,
+  replaceDisk,
   replaceServer,
 } from '@backpack/cluster-model'
-import { CliError, parseArguments, readClusterSecret } from '@backpack/command-line'
+import { CliError, parseArguments } from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
+import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
 import { askStore } from '../repair/ask-store.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
@@ -20,11 +25,48 @@ const schema = z.object({
 })
 
 export async function runServerReplace(given: unknown, signal: AbortSignal): Promise<number | void> {
-  const { id, url, clusterSecretFile, ...args } = parseArguments(schema, given)
-  const clusterSecret = await readClusterSecret(clusterSecretFile)
+  const { id, url, ...args } = parseArguments(schema, given)
+  if (/^[./]/.test(url)) {
+    const request = { id, directory: resolve(url), args }
+    return runEdits(args, signal, [(tree, options) => replaceLocalDisk(tree, request, options)])
+  }
+  const clusterSecret = await clusterSecretOf(args)
   return runEdits(args, signal, [
     (tree, options) => replace(tree, { id, url }, { ...options, signal, clusterSecret }),
   ])
+}
+
+async function replaceLocalDisk(
+  tree: ClusterTree,
+  {
+    id,
+    directory,
+    args,
+  }: { readonly id: string; readonly directory: string; readonly args: ClusterArguments },
+  options: EditOptions,
+): Promise<EditReport> {
+  await replaceDisk(tree, { id, directory }, { dryRun: true })
+  if (!existsSync(directory) || !statSync(directory).isDirectory())
+    throw new CliError(`${directory} is not a directory.`, {
+      advice: 'Mount the new disk, and create the directory.',
+    })
+  if (readdirSync(directory).some((name) => name !== 'lost+found'))
+    throw new CliError(`${directory} is not empty.`, { advice: 'Give an empty directory on the new disk.' })
+  const address = clusterAddress(args)
+  const base = 'file' in address ? dirname(address.file) : '.'
+  // The mount point of another store is empty while its disk is not mounted.
+  for (const { id: other, localDirectory } of (await readCluster(tree)).servers.values()) {
+    const path = localDirectory === undefined || other === id ? undefined : resolve(base, localDirectory)
+    if (path !== undefined && existsSync(path) && realpathSync(path) === realpathSync(directory))
+      throw new CliError(`${directory} is the directory of server ${other}.`, {
+        advice: 'Each copy needs a directory of its own.',
+      })
+  }
+  const report = await replaceDisk(tree, { id, directory }, options)
+  return {
+    ...report,
+    done: [...report.done, `Follow the copying: backpack-cluster repair --node ${id} --watch`],
+  }
 }
 
 async function replace(
@@ -36,7 +78,8 @@ async function replace(
   // What is wrong with the request itself is said before any store is asked.
   const planned = await replaceServer(tree, { id, url }, { dryRun: true })
   const old = servers.get(id)
-  const isMoved = planned.changed && old !== undefined
+  // A one-process server stops its old store by itself.
+  const isMoved = planned.changed && old !== undefined && old.localDirectory === undefined
   const shard = [...shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
   const [news, oldAnswer] = await Promise.all([
     askStore({ id, url: new URL(url).origin }, options),
@@ -67,7 +110,9 @@ async function replace(
   if (shard !== undefined) {
     done.push(`Follow them: backpack-cluster repair --shard ${shard.id} --watch`)
     if ((await readLeader(tree, shard.id)) === undefined)
-      warnings.push('No replicator is running, so nothing is copied: start one')
+      warnings.push(
+        `No replicator is running, so nothing is copied: ${isOneProcess({ servers }) ? 'run backpack start' : 'start one'}`,
+      )
   }
   const report = options.dryRun === true ? planned : await replaceServer(tree, { id, url }, options)
   return { ...report, done: [...report.done, ...done], warnings: [...report.warnings, ...warnings] }

@@ -1,5 +1,5 @@
-import { addServer, readCluster, removeServer } from '@backpack/cluster-model'
-import { countOf, formatTable, parseArguments, printJson, printLine } from '@backpack/command-line'
+import { addServer, isOneProcess, readCluster, removeServer } from '@backpack/cluster-model'
+import { countOf, formatTable, parseArguments, printJson, printLine, showName } from '@backpack/command-line'
 import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
@@ -28,16 +28,19 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 export async function runServerList(given: unknown): Promise<number | void> {
   const { json, ...args } = parseArguments(listSchema, given)
   const { servers, shards } = await withCluster(args, readCluster)
-  const rows = [...servers.values()].map(({ id, host, port, url }) => {
+  const rows = [...servers.values()].map(({ id, host, port, url, localDirectory: directory }) => {
     const all = [...shards.values()]
     const shard = all.find(({ nodes }) => nodes.some((node) => node.id === id))
     const left = all.find(({ leaving }) => leaving?.some((node) => node.id === id))
-    return { id, host, port, url, shard: shard?.id ?? null, ...(left && { leaving: left.id }) }
+    return { id, host, port, url, directory, shard: shard?.id ?? null, ...(left && { leaving: left.id }) }
   })
   if (json) return printJson(rows)
-  const cells = rows.map(({ id, url, shard, leaving }) => {
-    return [id, url, shard ?? (leaving === undefined ? 'none' : `${leaving}, leaving`)]
+  const hasLocal = isOneProcess({ servers })
+  const cells = rows.map(({ id, url, directory = '', shard, leaving }) => {
+    const membership = shard ?? (leaving === undefined ? 'none' : `${leaving}, leaving`)
+    return [id, url, membership, ...(hasLocal ? [showName(directory)] : [])]
   })
-  for (const line of formatTable(['server', 'address', 'shard'], cells)) printLine(line)
+  const headings = ['server', 'address', 'shard', ...(hasLocal ? ['directory'] : [])]
+  for (const line of formatTable(headings, cells)) printLine(line)
   printLine(countOf(rows.length, 'server'))
 }

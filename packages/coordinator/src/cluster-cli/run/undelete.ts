@@ -17,6 +17,7 @@ import * as z from 'zod'
 import { parseBucketAddress } from '../../undelete/bucket-address.js'
 import { type ListedPhoto, listVersions, undeletePhoto } from '../ask-undelete.js'
 import { clusterShape, withCluster } from '../cluster-options.js'
+import { requireCoordinators } from '../coordinator-urls.js'
 
 const schema = z.object({
   photo: z
@@ -35,23 +36,16 @@ const schema = z.object({
 export async function runUndelete(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { photo, list, version, coordinator, json, ...args } = parseArguments(schema, given)
   if (list && version !== undefined) throw usageError('version: not with --list')
-  const { shards, buckets, daemons } = await withCluster(args, readCluster)
+  const snapshot = await withCluster(args, readCluster)
+  const { shards, buckets, requiresKeys, adminAccess } = snapshot
   const { bucketName } = parseBucketAddress(photo) ?? {}
   const id = bucketName ?? photo.slice(0, photo.indexOf(':'))
   const name = photo.slice(id.length + 1)
   const [what, known] = bucketName === undefined ? ['shard', shards] : ['bucket', buckets]
   const access = known.get(id)?.access
   if (access === undefined) throw new CliError(`There is no ${what} ${showName(id)}.`)
-  const registered = daemons.flatMap(({ kind, url }) =>
-    kind === 'coordinator' && url !== undefined ? [new URL(url).origin] : [],
-  )
-  const urls = coordinator === undefined ? registered : [coordinator.origin]
-  if (urls.length === 0) {
-    throw new CliError('No coordinator is registered.', {
-      advice: 'Give one: --coordinator http://host:port',
-    })
-  }
-  const question = { photo, access, urls, signal }
+  const urls = requireCoordinators(snapshot, coordinator)
+  const question = { photo, access: requiresKeys ? adminAccess : access, urls, signal }
   if (list) {
     const listed = await listVersions(question)
     if (json) printJson(listed)

@@ -7,12 +7,12 @@ import {
   pathArgument,
   printJson,
   printLine,
-  readClusterSecret,
   sizeArgument,
   urlArgument,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import { requireCoordinators } from '../coordinator-urls.js'
 import { askCoordinators, type CoordinatorAnswer } from '../why/ask-coordinators.js'
 import { renderName, renderShard } from '../why/render-why.js'
 
@@ -32,27 +32,14 @@ const schema = z.object({
 })
 
 export async function runWhy(given: unknown, signal: AbortSignal): Promise<number | void> {
-  const {
-    what,
-    as,
-    size: sizeBytes,
-    coordinator,
-    clusterSecretFile,
-    json,
-    ...args
-  } = parseArguments(schema, given)
-  const clusterSecret = await readClusterSecret(clusterSecretFile)
-  const { shards, daemons } = await withCluster(args, readCluster)
-  const registered = daemons.flatMap(({ kind, url }) => (kind === 'coordinator' ? (url ?? []) : []))
-  const urls = coordinator === undefined ? registered : [coordinator.origin]
-  if (urls.length === 0) {
-    throw new CliError('No coordinator is registered.', {
-      advice: 'Give one: --coordinator http://host:port',
-    })
-  }
+  const { what, as, size: sizeBytes, coordinator, json, ...args } = parseArguments(schema, given)
+  const clusterSecret = await clusterSecretOf(args)
+  const snapshot = await withCluster(args, readCluster)
+  const { shards } = snapshot
+  const urls = requireCoordinators(snapshot, coordinator)
   const shard = as === 'name' ? undefined : shards.get(what)
   if (as === 'shard' && shard === undefined) throw new CliError(`There is no shard ${JSON.stringify(what)}.`)
-  const answers = await askCoordinators(urls, { sizeBytes, signal })
+  const answers = await askCoordinators(urls, { snapshot, sizeBytes, signal })
   if (shard !== undefined) {
     if (json) printJson(shardJson(what, answers))
     else for (const line of renderShard(shard, answers)) printLine(line)

@@ -1,8 +1,12 @@
 // Asks the coordinators what is wrong with the cluster, so that `status` says the same as they do.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
 import { severities } from '../../alarms/alarm-kinds.js'
 import type { ShownRepair } from '../../alarms/judge-cluster.js'
+import { coordinatorUrls } from '../coordinator-urls.js'
+import { signedRead } from '../sign-from-model.js'
 
+const path = '/-/cluster'
 const answerMs = 3_000
 const countSchema = z.number().nullable()
 
@@ -47,13 +51,14 @@ export interface ShownCondition {
 
 /** The first answer. Undefined if no coordinator answers, or all are of an earlier release. */
 export async function askCondition(
-  coordinators: readonly string[],
+  snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {
+  const headers = signedRead(snapshot, path)
   const late = new AbortController()
   const ended = AbortSignal.any([signal, late.signal, AbortSignal.timeout(answerMs)])
   try {
-    return await Promise.any(coordinators.map((url) => askOne(url, ended)))
+    return await Promise.any(coordinatorUrls(snapshot).map((url) => askOne(url, { headers, signal: ended })))
   } catch {
     return undefined
   } finally {
@@ -61,8 +66,8 @@ export async function askCondition(
   }
 }
 
-async function askOne(coordinator: string, signal: AbortSignal): Promise<ShownCondition> {
-  const response = await fetch(`${coordinator.replace(/\/$/, '')}/-/cluster`, { redirect: 'error', signal })
+async function askOne(coordinator: string, request: RequestInit): Promise<ShownCondition> {
+  const response = await fetch(`${coordinator}${path}`, { redirect: 'error', ...request })
   const { alarms, underReplicated, shards } = conditionSchema.parse(await response.json())
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
   const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))

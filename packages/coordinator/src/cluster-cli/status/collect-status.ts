@@ -41,6 +41,8 @@ export interface ServerStatus {
   readonly id: string
   readonly url: string
   readonly state: NodeState
+  /** Only for a store that `backpack start` runs. Absolute, or relative to its data directory. */
+  readonly directory?: string | undefined
 }
 
 export type QueueStatus =
@@ -64,15 +66,12 @@ export async function collectStatus({
 }): Promise<ClusterStatus> {
   const { snapshot } = watch
   const { shards, servers, daemons, problems } = snapshot
-  const coordinators = daemons.flatMap(({ kind, url }) =>
-    kind === 'coordinator' && url !== undefined ? [url] : [],
-  )
   // Loaded only here, because the HTTP client takes a while to load.
   const { askNodes } = await import('./ask-nodes.js')
   const [states, { status: queue, parked }, told] = await Promise.all([
     askNodes(servers.values(), signal),
     readQueue(openQueue),
-    askCondition(coordinators, signal),
+    askCondition(snapshot, signal),
   ])
   signal.throwIfAborted()
   const figures = 'error' in queue ? undefined : queue.figures
@@ -92,7 +91,12 @@ export async function collectStatus({
       repair: condition.repairs.get(id) ?? null,
       nodes: nodes.map((node) => node.id),
     })),
-    servers: [...servers.values()].map(({ id, url }) => ({ id, url, state: states.get(id) ?? 'down' })),
+    servers: [...servers.values()].map(({ id, url, localDirectory }) => ({
+      id,
+      url,
+      state: states.get(id) ?? 'down',
+      directory: localDirectory,
+    })),
     queue,
     daemons,
     problems: [...away, ...problems],

@@ -18,6 +18,7 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
     ...(problemsFirst ? problems : []),
     ...section('Shards', renderShards(shards, new Map(servers.map((server) => [server.id, server])))),
     ...section('Servers in no shard', renderSpare(shards, servers)),
+    ...section('Local stores', renderLocal(servers)),
     ...section('Copies', [renderCopies(status), ...shards.flatMap(renderRepair)]),
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
@@ -104,6 +105,12 @@ function renderSpare(shards: readonly ShardStatus[], servers: readonly ServerSta
   const used = new Set(shards.flatMap(({ nodes }) => nodes))
   const spare = servers.filter(({ id }) => !used.has(id))
   return spare.map((server) => `${showNode(server, server.id)}  ${server.url}`)
+}
+
+function renderLocal(servers: readonly ServerStatus[]): string[] {
+  return servers.flatMap((server) =>
+    server.directory === undefined ? [] : `${showNode(server, server.id)}  ${server.directory}`,
+  )
 }
 
 function renderDaemons(daemons: readonly DaemonEntry[], atMs: number): string[] {

@@ -5,7 +5,6 @@ import {
   CliError,
   durationArgument,
   pathArgument,
-  readClusterSecret,
   readRedisAccess,
   redisAccessArguments,
   showName,
@@ -14,7 +13,7 @@ import {
 import { setMaxListeners } from 'node:events'
 import * as z from 'zod'
 import { Coordinator } from '../../coordinator.js'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
 
@@ -61,7 +60,7 @@ export async function withBucket<Result>(
 ): Promise<Result> {
   // Every photo under way may listen to it.
   setMaxListeners(0, signal)
-  const secret = await readClusterSecret(args.clusterSecretFile)
+  const secret = await clusterSecretOf(args)
   const redis = await readRedisAccess(args)
   return withCluster(args, async (tree) => {
     if (!(await readCluster(tree)).buckets.has(args.bucket)) {

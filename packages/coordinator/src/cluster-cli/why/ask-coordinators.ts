@@ -1,5 +1,7 @@
 // Asks coordinators how they would choose a shard now. Each has its own measurements, so their answers may differ.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
+import { signedRead } from '../sign-from-model.js'
 
 const answerMs = 3_000
 
@@ -50,20 +52,28 @@ export type CoordinatorAnswer =
   | { readonly coordinator: string; readonly explanation: Explanation }
   | { readonly coordinator: string; readonly error: string }
 
+interface ExplainRequest {
+  readonly snapshot: ClusterSnapshot
+  readonly sizeBytes: number
+  readonly signal: AbortSignal
+}
+
 /** Asks all at once, each with its own deadline. */
 export function askCoordinators(
   urls: readonly string[],
-  { sizeBytes, signal }: { sizeBytes: number; signal: AbortSignal },
+  request: ExplainRequest,
 ): Promise<CoordinatorAnswer[]> {
-  return Promise.all(urls.map((url) => askOne(url, { sizeBytes, signal })))
+  return Promise.all(urls.map((url) => askOne(url, request)))
 }
 
 async function askOne(
   coordinator: string,
-  { sizeBytes, signal }: { sizeBytes: number; signal: AbortSignal },
+  { snapshot, sizeBytes, signal }: ExplainRequest,
 ): Promise<CoordinatorAnswer> {
+  const path = `/-/explain?size=${sizeBytes}`
   try {
-    const response = await fetch(`${coordinator}/-/explain?size=${sizeBytes}`, {
+    const response = await fetch(`${coordinator}${path}`, {
+      headers: signedRead(snapshot, path),
       redirect: 'error',
       signal: AbortSignal.any([signal, AbortSignal.timeout(answerMs)]),
     })

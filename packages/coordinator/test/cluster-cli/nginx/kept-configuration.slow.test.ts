@@ -31,6 +31,7 @@ function modelOf(...args: Parameters<typeof snapshotOf>): ClusterSnapshot {
     daemons: [],
     buckets: new Map(),
     adminAccess: 'open',
+    requiresKeys: false,
     problems: [],
     ...snapshotOf(...args),
   }

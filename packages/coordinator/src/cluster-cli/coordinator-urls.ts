@@ -1,0 +1,20 @@
+import { type ClusterSnapshot, isOneProcess } from '@backpack/cluster-model'
+import { CliError } from '@backpack/command-line'
+
+/** The origins of the coordinators that have registered. */
+export function coordinatorUrls({ daemons }: ClusterSnapshot): string[] {
+  return daemons.flatMap(({ kind, url }) =>
+    kind === 'coordinator' && url !== undefined ? url.replace(/\/$/, '') : [],
+  )
+}
+
+/** The one that `--coordinator` names, or else the registered ones. Throws CliError if there is none. */
+export function requireCoordinators(snapshot: ClusterSnapshot, given: URL | undefined): string[] {
+  const urls = given === undefined ? coordinatorUrls(snapshot) : [given.origin]
+  if (urls.length > 0) return urls
+  throw new CliError('No coordinator is registered.', {
+    advice: isOneProcess(snapshot)
+      ? 'Start the server: backpack start <directory>'
+      : 'Give one: --coordinator http://host:port',
+  })
+}
