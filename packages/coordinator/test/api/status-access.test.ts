@@ -2,7 +2,9 @@
 import { aclFlags, adoptLocalStores, createKey } from '@backpack/cluster-model'
 import { documentPolicy, Secret } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
+import type { IncomingMessage } from 'node:http'
 import { describe, expect, test } from 'vitest'
+import { hasAdminKey } from '../../src/api/admin-key.js'
 import { signedFromModel } from '../../src/cluster-cli/sign-from-model.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 import { tokenOf } from '../s3/signing.js'
@@ -97,6 +99,16 @@ describe('a server that requires keys', () => {
       expect((await ask('GET /-/ready', { ...anonymous, port })).text).toMatch(/^\{"ready":\w+\}$/)
     },
   )
+
+  test('a password counts only for a named user with the admin flag', async () => {
+    const { snapshot } = (await shared()).coordinator
+    const accepts = (user: string, flags: number) => {
+      const users = new Map([[user, { user, flags, token: new Secret(tokenOf(user)) }]])
+      return hasAdminKey({ ...snapshot, adminAccess: { users } }, basic(user) as IncomingMessage)
+    }
+    expect(accepts('a:b', aclFlags.admin)).toBe(true)
+    expect([accepts('writer', aclFlags.write), accepts('*', aclFlags.admin)]).toEqual([false, false])
+  })
 
   test('other spellings and malformed targets get no further', async () => {
     const { outcome, ports } = await shared()
