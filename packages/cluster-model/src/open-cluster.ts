@@ -56,7 +56,7 @@ export async function openCluster(
   { cluster, queue: given, redis, log }: ClusterPlace,
   closers: Closer[],
 ): Promise<OpenCluster> {
-  const tree = 'watchNode' in cluster ? cluster : await openTree(cluster)
+  const tree = 'watchNode' in cluster ? cluster : await openTree(cluster, { log })
   if (tree !== cluster) closers.push(() => tree.close())
   const watch = await watchCluster(tree)
   closers.push(() => watch.close())
