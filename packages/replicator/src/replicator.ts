@@ -45,8 +45,8 @@ export class Replicator implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the model has been read. From then on tasks are claimed. Throws INVALID_OPTIONS, TREE_AWAY, CLIENT_MISSING (the
-   * npm package `zookeeper` is not installed), QUEUE_LOCKED (another process uses the directory), and the error of listen(2),
+   * Resolves when the model has been read. From then on tasks are claimed. Throws INVALID_OPTIONS, TREE_AWAY, CLIENT_MISSING (a
+   * forced native ZooKeeper client does not load), QUEUE_LOCKED (another process uses the directory), and the error of listen(2),
    * such as EADDRINUSE. After an error nothing stays open.
    */
   static async open(options: ReplicatorOptions): Promise<Replicator> {
