@@ -1,8 +1,7 @@
 // A full disk stops puts and nothing else: what is there is served, and puts work again once there is space.
 // @module-tag linux
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -179,30 +178,10 @@ test('the reserve is kept free: puts are refused before the disk is full, delete
   expect((await store.get('refused'))?.data.equals(data)).toBe(true)
 })
 
-/** Mounting takes root, and in some containers not even root may. */
-function mountRefusal(): string | undefined {
-  const path = mkdtempSync(join(tmpdir(), 'backpack-mount-'))
-  const mounted = mountSmall(path)
-  if (mounted.status === 0) spawnSync('umount', [path])
-  rmdirSync(path)
-  return mounted.status === 0 ? undefined : String(mounted.stderr ?? mounted.error).trim()
-}
-
-function mountSmall(path: string) {
-  return spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=32m', 'backpack-test', path])
-}
-
-const refusal = mountRefusal()
-if (refusal !== undefined) console.log(`no test on a real full disk: mounting is refused (${refusal})`)
-
-test.skipIf(refusal !== undefined)(
+test.skipIf(!canMount())(
   'on a real file system of 32 MiB puts are refused when it is full and work once a file is removed',
   async () => {
-    const path = temporaryDirectory()
-    expect(mountSmall(path).status).toBe(0)
-    onTestFinished(() => {
-      spawnSync('umount', ['--lazy', path])
-    })
+    const { path } = mountSmallDisk('32m')
     const random = printedRandom('a real full disk')
     const directory = join(path, 'store')
     const store = await openStore({ path: directory, volumeBytesMax: 1_500_000, flushIntervalMs: 10 })

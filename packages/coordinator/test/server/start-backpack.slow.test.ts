@@ -1,0 +1,70 @@
+import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { execFile } from 'node:child_process'
+import { readdirSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import sharp from 'sharp'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { startBackpack } from '../../src/server.js'
+import { jpegOf } from '../images/small-images.js'
+import { s3Client } from './s3-client.js'
+import { key, started } from './started.js'
+
+const builtServer = new URL('../../dist/server.js', import.meta.url).href
+
+test('without options it lists at once, and stores, resizes and deletes a photo', async () => {
+  const { bucket, keys, status, request } = await started()
+  expect(await keys(bucket)).toEqual([])
+  expect(await status('PUT', `/${bucket}/cat.jpg`, await jpegOf(800, 600))).toBe(200)
+  expect(await keys(bucket)).toEqual(['cat.jpg'])
+  const resized = await request('GET', `/${bucket}/cat.jpg?w=400`)
+  expect(await sharp(await resized.arrayBuffer()).metadata()).toMatchObject({ width: 400, height: 300 })
+  expect(await status('DELETE', `/${bucket}/cat.jpg`)).toBe(204)
+  expect(await keys(bucket)).toEqual([])
+})
+
+test.each([
+  ['closes it', 'await backpack[Symbol.asyncDispose](); await backpack.close()'],
+  ['exits without closing it', 'process.exit(0)'],
+])('a program that %s ends, prints nothing and leaves no file', async (_what, ending) => {
+  const temporary = temporaryDirectory()
+  const program = `
+    const backpack = await (await import('${builtServer}')).startBackpack()
+    const { status } = await fetch(backpack.url + '/photos/a', { method: 'PUT', body: 'a' })
+    if (status !== 200) process.exit(1)
+    ${ending}`
+  const options = { env: { ...process.env, TMPDIR: temporary }, timeout: 60_000 }
+  const output = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], options)
+  expect(output).toEqual({ stdout: '', stderr: '' })
+  expect(readdirSync(temporary)).toEqual([])
+})
+
+test('with a key the bucket is private, and a given directory keeps its photos', async () => {
+  const options = {
+    directory: temporaryDirectory(),
+    accessKey: key.accessKeyId,
+    secretKey: key.secretAccessKey,
+    bucket: 'uploads',
+  }
+  const first = await started(options)
+  expect(await first.status('PUT', '/uploads/a', 'meow')).toBe(200)
+  expect(await s3Client(first.url).get('/uploads/a')).toBe(403)
+  await expect(startBackpack(options)).rejects.toThrow(`is in use by process ${process.pid}`)
+  await first.close()
+  expect(await (await started(options)).get('/uploads/a')).toBe('meow')
+})
+
+test('a start that fails leaves nothing behind', async () => {
+  const temporary = temporaryDirectory()
+  vi.stubEnv('TMPDIR', temporary)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const port = await listenOnFreePort(createServer())
+  await expect(startBackpack({ port })).rejects.toMatchObject({ code: 'EADDRINUSE' })
+  await expect(startBackpack({ host: '0.0.0.0' })).rejects.toMatchObject({ code: 'START_REFUSED' })
+  await expect(startBackpack({ store: { scrubDays: -1 } })).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
+  for (const options of [{ accessKey: 'app' }, { disks: [join(temporary, 'a')] }, { dir: 'data' } as object])
+    await expect(startBackpack(options)).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
+  expect(readdirSync(temporary)).toEqual([])
+})

@@ -1,0 +1,29 @@
+// Real file systems that are small enough to fill.
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdtempSync, rmdirSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { temporaryDirectory } from './temporary-directory.js'
+
+/** Mounting takes root, and in some containers not even root may. Prints why not. */
+export function canMount(): boolean {
+  const path = mkdtempSync(join(tmpdir(), 'backpack-mount-'))
+  const { status, stderr, error } = spawnSync('mount', mountArguments(path, '1m'))
+  if (status === 0) spawnSync('umount', [path])
+  else console.log(`no test on a real full disk: mounting is refused (${String(stderr ?? error).trim()})`)
+  rmdirSync(path)
+  return status === 0
+}
+
+/** Mounted until the test ends. Sizes are those of tmpfs: `32m`. */
+export function mountSmallDisk(size: string): { readonly path: string; resize(size: string): void } {
+  const path = temporaryDirectory()
+  execFileSync('mount', mountArguments(path, size))
+  onTestFinished(() => void spawnSync('umount', ['--lazy', path]))
+  return { path, resize: (wanted) => void execFileSync('mount', ['-o', `remount,size=${wanted}`, path]) }
+}
+
+function mountArguments(path: string, size: string): string[] {
+  return ['-t', 'tmpfs', '-o', `size=${size}`, 'backpack-test', path]
+}
