@@ -3,7 +3,6 @@ import type { DaemonLog, RedisAccess } from '@backpack/protocol'
 import * as z from 'zod'
 import { serveConfirmations } from './confirm-edits.js'
 import { LocalQueue } from './queue/local-queue.js'
-import { openQueue } from './queue/open-queue.js'
 import type { ReplicationQueue } from './queue/replication-queue.js'
 import { redisAccessSchema } from './schema/redis-access.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
@@ -62,7 +61,11 @@ export async function openCluster(
   closers.push(() => watch.close())
   closers.push(await serveConfirmations(tree, watch))
   if (given !== undefined && 'push' in given) return { tree, watch, queue: given }
-  const queue = given === undefined ? openQueue(watch, { access: redis, log }) : await LocalQueue.open(given)
+  // The Redis client is loaded only if it is used.
+  const queue =
+    given === undefined
+      ? (await import('./queue/open-queue.js')).openQueue(watch, { access: redis, log })
+      : await LocalQueue.open(given)
   closers.push(() => queue.close())
   return { tree, watch, queue }
 }

@@ -15,8 +15,7 @@ import { copyTogether } from './copy/copy-together.js'
 import { BandwidthLimit } from './copy/bandwidth-limit.js'
 import { runTask } from './copy/run-task.js'
 import { ReplicatorCounters, type ReplicatorStats } from './counters.js'
-import { type StatusServer, startStatusServer } from './http/status-server.js'
-import { ReplicatorMetrics } from './metrics.js'
+import type { StatusServer } from './http/status-server.js'
 import { type ReplicatorOptions, resolveOptions, type ResolvedOptions } from './options.js'
 import { packageVersion } from './package-version.js'
 import type { CopyParts } from './copy/copy-parts.js'
@@ -191,6 +190,9 @@ async function listen(
   closers: Closer[],
 ): Promise<StatusServer | undefined> {
   if (port === undefined) return undefined
+  // The replicator of a one-process server has no port, and need not load these.
+  const { ReplicatorMetrics } = await import('./metrics.js')
+  const { startStatusServer } = await import('./http/status-server.js')
   const metrics = new ReplicatorMetrics()
   parts.counters.onDone = (seconds) => metrics.observe(seconds)
   const source = {

@@ -3,7 +3,15 @@ import { openTree, readCluster, replaceServer } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/protocol'
 import { startDaemon, Store } from '@backpack/store'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmdirSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBackpack } from '../../src/server.js'
@@ -43,7 +51,9 @@ async function modelOf(directory: string) {
   const tree = await openTree({ file: join(directory, 'cluster.json') })
   onTestFinished(() => tree.close())
   const places = async () =>
-    (await readCluster(tree)).shards.get('1')!.nodes.map(({ localDirectory, url }) => localDirectory ?? `${url}/`)
+    (await readCluster(tree)).shards
+      .get('1')!
+      .nodes.map(({ localDirectory, url }) => localDirectory ?? `${url}/`)
   return { tree, places }
 }
 
@@ -63,7 +73,8 @@ test('a disk and a replica that are added later fill by themselves, and stay whe
 
   expect(await (await started({ directory })).status('PUT', '/photos/new', 'new')).toBe(200)
   expect(await places()).toEqual(['store-1', a, two.url])
-  for (const path of [a, two.path]) await expect.poll(() => keysOnDisk(path), patiently).toEqual(['new', 'old'])
+  for (const path of [a, two.path])
+    await expect.poll(() => keysOnDisk(path), patiently).toEqual(['new', 'old'])
 })
 
 test('an unmounted disk is not written to, and catches up when it returns', async () => {
@@ -106,7 +117,11 @@ test('without any of its disks, or with swapped ones, it does not start', async 
 test('a disk or replica that cannot hold a copy is refused, and the model stays as it is', async () => {
   const { root, directory, a, b } = machine()
   await (await started({ directory, clusterSecret, disks: [a] })).close()
-  const [open, stranger, stopped] = [await replica({}), await replica({ clusterSecret: 'the secret of another cluster' }), await replica()]
+  const [open, stranger, stopped] = [
+    await replica({}),
+    await replica({ clusterSecret: 'the secret of another cluster' }),
+    await replica(),
+  ]
   await stopped.stop()
   symlinkSync(a, join(root, 'link'))
   writeFileSync(join(b, 'holiday.jpg'), 'a photo')
@@ -120,7 +135,8 @@ test('a disk or replica that cannot hold a copy is refused, and the model stays 
     [{ replicas: [stranger.url] }, 'does not have the cluster secret'],
     [{ replicas: [stopped.url] }, 'is unreachable'],
   ] as const
-  for (const [options, message] of refusals) await expect(startBackpack({ directory, ...options })).rejects.toThrow(message)
+  for (const [options, message] of refusals)
+    await expect(startBackpack({ directory, ...options })).rejects.toThrow(message)
   const { tree, places } = await modelOf(directory)
   expect([await places(), (await readCluster(tree)).servers.size]).toEqual([[a], 1])
   expect(existsSync(join(root, 'missing'))).toBe(false)

@@ -20,7 +20,8 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
   const root = temporaryDirectory()
   const disks = [join(root, 'a'), join(root, 'b')]
   for (const disk of disks) mkdirSync(disk)
-  const start = () => startedCommand([join(root, 'data'), ...disks.flatMap((disk) => ['--disk', disk])], keyVariables)
+  const start = () =>
+    startedCommand([join(root, 'data'), ...disks.flatMap((disk) => ['--disk', disk])], keyVariables)
   /** What each key may be: the result of its last acknowledged request, or of a later one that the kill cut off. */
   const allowed = new Map<string, (string | number)[]>()
   let acknowledged = 0
@@ -33,7 +34,9 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
       const body = random.chance(0.15) ? undefined : ''.padEnd(sizeBytes, `${random.next()}`)
       allowed.set(key, [...(allowed.get(key) ?? [missing]), body ?? missing])
       touched.add(key)
-      const status = await client.status(body ? 'PUT' : 'DELETE', `/photos/${key}`, body).catch(() => undefined)
+      const status = await client
+        .status(body ? 'PUT' : 'DELETE', `/photos/${key}`, body)
+        .catch(() => undefined)
       if (status === undefined) return
       expect(status).toBe(body ? 200 : 204)
       allowed.set(key, [body ?? missing])
@@ -57,7 +60,9 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
     await check(signed, touched)
     touched.clear()
     const goal = acknowledged + random.between(1, 60)
-    const writing = Promise.all(Array.from({ length: writers }, (_, writer) => write(signed, writer, touched)))
+    const writing = Promise.all(
+      Array.from({ length: writers }, (_, writer) => write(signed, writer, touched)),
+    )
     await Promise.race([writing, until(() => acknowledged >= goal, 'requests are acknowledged', 60_000)])
     command.child.kill('SIGKILL')
     await Promise.all([writing, command.ended()])

@@ -9,8 +9,19 @@ export interface Credentials {
 /** Anonymous without credentials. */
 export function s3Client(url: string, credentials?: Credentials) {
   function request(method: string, path: string, body?: string | Buffer): Promise<Response> {
-    const unsigned = { method, path, host: new URL(url).host, service: 's3', region: 'us-east-1', ...(body && { body }) }
-    const { Host: _host, 'Content-Length': _length, ...headers } = credentials ? aws4.sign(unsigned, credentials).headers! : {}
+    const unsigned = {
+      method,
+      path,
+      host: new URL(url).host,
+      service: 's3',
+      region: 'us-east-1',
+      ...(body && { body }),
+    }
+    const {
+      Host: _host,
+      'Content-Length': _length,
+      ...headers
+    } = credentials ? aws4.sign(unsigned, credentials).headers! : {}
     return fetch(url + path, { method, headers: headers as Record<string, string>, ...(body && { body }) })
   }
 

@@ -35,7 +35,11 @@ test('a key closes what was open, and stays when its variables are left out', as
 
   const file = join(temporaryDirectory(), 'secret')
   writeFileSync(file, `# for the app\n${key.secretAccessKey}\n`, { mode: 0o600 })
-  const variables = { BACKPACK_ACCESS_KEY: key.accessKeyId, BACKPACK_SECRET_KEY_FILE: file, BACKPACK_BUCKET: 'avatars' }
+  const variables = {
+    BACKPACK_ACCESS_KEY: key.accessKeyId,
+    BACKPACK_SECRET_KEY_FILE: file,
+    BACKPACK_BUCKET: 'avatars',
+  }
   const { signed, anonymous, message, stop } = await startedCommand([directory, '--public-read'], variables)
   expect(message).not.toMatch(/No key|secret of the app/)
   expect([await signed.get('/photos/a'), await anonymous.get('/photos/a')]).toEqual(['meow', 403])
@@ -45,7 +49,10 @@ test('a key closes what was open, and stays when its variables are left out', as
   await stop()
 
   const later = await startedCommand([directory, '--plain-port', '0'])
-  expect([await later.signed.get('/avatars/b'), await later.anonymous.get('/avatars/b')]).toEqual(['purr', 403])
+  expect([await later.signed.get('/avatars/b'), await later.anonymous.get('/avatars/b')]).toEqual([
+    'purr',
+    403,
+  ])
   const [, plainUrl] = /Plain API: (\S+)/.exec(later.message)!
   expect((await fetch(`${plainUrl}c`, { method: 'PUT', body: 'c' })).status).toBe(403)
 })
@@ -53,7 +60,13 @@ test('a key closes what was open, and stays when its variables are left out', as
 test('a restart does not revive a revoked key', async () => {
   const directory = temporaryDirectory()
   await (await startedCommand([directory], keyVariables)).stop()
-  const revoked = await runCommand('backpack-cluster', ['key', 'revoke', key.accessKeyId, '--file', directory])
+  const revoked = await runCommand('backpack-cluster', [
+    'key',
+    'revoke',
+    key.accessKeyId,
+    '--file',
+    directory,
+  ])
   expect(revoked.code, revoked.stderr).toBe(0)
   const { signed, anonymous, message } = await startedCommand([directory], keyVariables)
   expect(message).toMatch(/Warning: .*revoked/)

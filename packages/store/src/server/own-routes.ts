@@ -54,7 +54,7 @@ export function registerOwnRoutes(
   })
 
   app.get('/-/metrics', options, async (_request, reply) => {
-    reply.header('Content-Type', metrics.contentType)
-    return reply.send(await metrics.render())
+    const { contentType, text } = await metrics.render()
+    return reply.header('Content-Type', contentType).send(text)
   })
 }
