@@ -81,8 +81,12 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
       throw listenError(cause, { host, port, areOptions: true })
     })
 
+  // From the beginning, because `systemctl reload` must not end a server that is still opening its stores.
+  let serving: OnePortServer | undefined
+  process.on('SIGHUP', () => void serving?.reload())
+
   async function serve(server: OnePortServer): Promise<void> {
-    process.on('SIGHUP', () => void server.reload())
+    serving = server
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(readyWaitMs)])
     const isReady = await server.coordinator.whenReady({ signal: deadline }).then(
       () => true,
