@@ -208,6 +208,8 @@ export class RepairLoop {
         this.#work.leaveToOthersMs([...this.#shards.values()].filter((each) => each.held()).length)
       const onTakenOver = () => this.#lookSoon()
       const node = keepNode(tree, `${treePaths.repairs}/${id}`, who, { leaveToOthersMs, onTakenOver })
+      // Stores that have just started let reads wait for the leader's verdict.
+      void node.tried().then(() => node.held() && this.#lookSoon())
       const past = this.#watchPast(id)
       const coordinators = new EndedCoordinators(tree, id)
       this.#shards.set(id, new ShardLeadership(node, past, coordinators, { repairEveryMs, ...this.#limits }))
