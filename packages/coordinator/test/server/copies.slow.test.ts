@@ -92,15 +92,24 @@ test('an unmounted disk is not written to, and catches up when it returns', asyn
   expect(readdirSync(b)).toEqual([])
   mount(b)
   await expect.poll(() => keysOnDisk(b), patiently).toEqual(['1', '2'])
+})
+
+test('a disk that disappears while the server runs is closed, and taken back when it returns', async () => {
+  const { directory, a, b } = machine()
+  const { status, get, keys } = await started({ directory, disks: [a, b] })
+  expect(await status('PUT', '/photos/1', 'one')).toBe(200)
+  const { tree } = await modelOf(directory)
+  const isCompared = async () => (await tree.get('/lineage/2'))?.data.includes('"run"')
+  await expect.poll(isCompared, patiently).toBe(true)
 
   unmount(a)
-  for (const key of ['3', '4']) expect(await second.status('PUT', `/photos/${key}`, key)).toBe(200)
-  await expect.poll(() => second.get('/-/cluster'), patiently).toContain('NODE_DOWN')
-  expect(await second.status('PUT', '/photos/5', '5')).toBe(200)
-  await expect.poll(() => second.keys('photos'), patiently).toEqual(['1', '2', '3', '4', '5'])
+  expect(await status('PUT', '/photos/2', 'two')).toBe(200)
+  await expect.poll(() => get('/-/cluster'), patiently).toContain('NODE_DOWN')
+  expect(await status('PUT', '/photos/3', 'three')).toBe(200)
+  await expect.poll(() => keys('photos'), patiently).toEqual(['1', '2', '3'])
   expect(readdirSync(a)).toEqual([])
   mount(a)
-  await expect.poll(() => keysOnDisk(a), patiently).toEqual(['1', '2', '3', '4', '5'])
+  await expect.poll(() => keysOnDisk(a), patiently).toEqual(['1', '2', '3'])
 })
 
 test('without any of its disks, or with swapped ones, it does not start', async () => {

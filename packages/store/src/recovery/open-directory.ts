@@ -111,7 +111,7 @@ export async function prepareFolders(path: string, files: DiskFiles): Promise<vo
     await closeToOthers(folder)
   }
   await closeToOthers(path)
-  await closeToOthers(join(path, 'store.json'))
+  for (const name of await fs.readdir(path)) if (name.endsWith('.json')) await closeToOthers(join(path, name))
   for (const name of await fs.readdir(volumes)) {
     // Whoever was writing it has died.
     if (name.endsWith('.tmp')) await files.remove(join(volumes, name))
