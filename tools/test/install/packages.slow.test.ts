@@ -1,13 +1,15 @@
 // The packages of `npm run pack`, installed together and alone, by their own names and without the scope.
+// @module-tag s3-clients
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { join } from 'node:path'
+import { existsSync, mkdirSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
 import { packPublished, type Tarball } from '../../setup/pack-published.mjs'
 import { findTool, readManifest } from '../../setup/workspace.mjs'
 import { consumer, consumerOptions } from '../pack/consumer.js'
-import { npm10, pnpm10, yarn1, yarn4Modules, yarn4PlugAndPlay } from './package-managers.js'
+import { npm10, npm11, pnpm10, yarn1, yarn4Modules, yarn4PlugAndPlay } from './package-managers.js'
 import {
   type LibraryNames,
   scopedNames as scoped,
@@ -15,6 +17,8 @@ import {
   tryStoreCommands,
   tryStoreLibrary,
 } from './photo-round-trip.js'
+import { compilers, installNode, programsWithout } from './program-path.js'
+import { tryStartBackpack, tryStartCommand } from './server-round-trip.js'
 import { UserProject } from './user-project.js'
 
 const folder = commonTemporaryDirectory()
@@ -40,6 +44,8 @@ test.each([
   const project = await UserProject.create(example)
   await project.add(...specsOf(example.names))
   await tryEverything(project, example.names)
+  await tryStartCommand(project)
+  if (example.manager === pnpm10) await tryStartBackpack(project, `${example.names.coordinator}/server`)
 })
 
 // Yarn's own file functions cannot sync, and the queue in files needs that. docs/install.md says so.
@@ -57,16 +63,32 @@ test.each([scoped.store, scoped.coordinator, scoped.replicator])('%s works alone
   for (const command of Object.keys(bin)) expect(await project.run(command, '--help')).toContain(command)
   const module = `console.log(Object.keys(await import('${name}')).length > 0)`
   expect((await project.runModule('import.mjs', module)).trim()).toBe('true')
+  if (name !== scoped.store) return
+  expect(await project.run('backpack', 'start', '--help')).toContain('--tls-cert')
+  await expectMissing(project, scoped.coordinator)
+  await project.add(...specsOf(scoped).filter((spec) => spec.startsWith(`${scoped.coordinator}@`)))
+  // An unrelated package must not be taken for the replicator.
+  for (const folder of ['@backpack/replicator', 'backpack-replicator']) {
+    mkdirSync(join(project.directory, 'node_modules', folder, 'dist'), { recursive: true })
+    project.write(`node_modules/${folder}/package.json`, '{ "name": "unrelated" }')
+    project.write(`node_modules/${folder}/dist/index.js`, "throw new Error('loaded')")
+  }
+  await expectMissing(project, scoped.replicator)
 })
 
-test('the declarations compile with those of the dependencies', async () => {
-  const project = await UserProject.create({ manager: npm10 })
-  await project.add(...specsOf(scoped), '@types/node@20')
+test('on Node 26 and without a compiler the server runs, and the declarations compile with those of the dependencies', async () => {
+  const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
+  const project = await UserProject.create({ manager: npm11, path })
+  // With the scripts of the dependencies, as a user installs them.
+  await project.manage(...npm11.add, ...tarballs.map((each) => each.path), '@types/node@20')
+  expect(await project.type('node --version')).toMatch(/^v26\./)
   project.write('consumer.ts', consumer)
   const { exitCode, stdout } = await runProgram(findTool('tsc'), [...consumerOptions, 'consumer.ts'], {
     cwd: project.directory,
   })
   expect([exitCode, stdout]).toEqual([0, ''])
+  await tryStartCommand(project)
+  await tryStartBackpack(project, '@backpack/coordinator/server')
 })
 
 test('arethetypeswrong finds nothing', async () => {
@@ -81,6 +103,15 @@ test('arethetypeswrong finds nothing', async () => {
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('OK (ESM)')])
   }
 })
+
+async function expectMissing(project: UserProject, name: string): Promise<void> {
+  const server = project.start('backpack', 'start', './data', '--port', '0')
+  await server.ended()
+  expect([server.exitCode, server.stderr]).toEqual([1, expect.stringContaining(`${name} is not installed`)])
+  expect(server.stderr).toContain('install all three tarballs')
+  expect(server.stderr).not.toMatch(/^ +at /m)
+  expect(existsSync(join(project.directory, 'data'))).toBe(false)
+}
 
 function specsOf(names: LibraryNames): string[] {
   return tarballs.map(({ name, plainName, path }) => {

@@ -2,8 +2,8 @@
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { PackageManager } from './package-managers.js'
 import type { ServedRepository } from './served-repository.js'
@@ -32,12 +32,13 @@ export class UserProject {
     this.#program = join(scratch, 'manager', 'node_modules', manager.program)
     // Leaves out what npm tells the scripts that it runs, such as these tests. The caches are removed with the project.
     const inherited = Object.entries(process.env).filter(
-      ([name]) => !/^(npm_|BACKPACK_|INIT_CWD|NODE_ENV|NODE_PATH)/i.test(name),
+      ([name]) => !/^(npm_|AWS_|BACKPACK_|INIT_CWD|NODE_ENV|NODE_PATH)/i.test(name),
     )
     this.#env = {
       ...Object.fromEntries(inherited),
       PATH: path,
       CI: 'true',
+      AWS_EC2_METADATA_DISABLED: 'true',
       TMPDIR: scratch,
       npm_config_registry: registry,
       npm_config_store_dir: join(scratch, 'pnpm-store'),
@@ -96,6 +97,33 @@ export class UserProject {
     const server = new ServerProcess(...this.#command(command, args), { cwd: this.directory, env: this.#env })
     onTestFinished(() => server.stop())
     return server
+  }
+
+  /** Runs commands in a shell, which stops at the first failure. Returns their output. */
+  type(commands: string): Promise<string> {
+    return mustRun('sh', ['-ec', commands], this.directory, this.#env)
+  }
+
+  /** As type(), for commands that end with a server. Call the result's `stop` for Ctrl-C. It is stopped when the test ends. */
+  startTyped(commands: string): { server: ServerProcess; stop: () => Promise<void> } {
+    // npx must fail instead of fetching a package of that name.
+    const env = { ...this.#env, npm_config_yes: 'false' }
+    const server = new ServerProcess('sh', ['-ec', commands], { cwd: this.directory, env })
+    const stop = async () => {
+      // npx does not forward signals, so a terminal signals the whole process group.
+      if (server.running) process.kill(-server.pid, 'SIGINT')
+      await server.ended()
+    }
+    onTestFinished(() => server.stop())
+    return { server, stop }
+  }
+
+  /** Makes a package or a scope of another node_modules importable, which is much faster than installing it. */
+  link(name: string, from: string): void {
+    const path = join(this.directory, 'node_modules', name)
+    mkdirSync(dirname(path), { recursive: true })
+    rmSync(path, { recursive: true, force: true })
+    symlinkSync(join(from, 'node_modules', name), path)
   }
 
   write(name: string, text: string): void {

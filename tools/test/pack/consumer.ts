@@ -2,6 +2,7 @@
 export const consumer = `
 import { Coordinator } from '@backpack/coordinator'
 import { GatewayClient } from '@backpack/coordinator/client'
+import { startBackpack } from '@backpack/coordinator/server'
 import { Replicator } from '@backpack/replicator'
 import { Store } from '@backpack/store'
 
@@ -15,6 +16,8 @@ export async function main(): Promise<string> {
   await Store.open({ path: 'x', durabilty: 'os' })
   // @ts-expect-error it takes options
   new GatewayClient(1)
+  // @ts-expect-error a port is a number
+  await startBackpack({ port: '80' })
   await replicator.close()
   await coordinator.close()
   return shardId + String(wrong)
