@@ -5,9 +5,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import { readYaml, type YamlValue } from '../../src/helpers/read-yaml.js'
 import { runProgram } from '../../src/servers/run-program.js'
 import { ZooKeeperEnsemble } from '../../src/servers/zookeeper-ensemble.js'
-import { readYaml, type YamlValue } from './read-yaml.js'
 
 const packageFolder = fileURLToPath(new URL('../..', import.meta.url))
 const workspaceFolder = dirname(packageFolder.replace(/\/$/, ''))

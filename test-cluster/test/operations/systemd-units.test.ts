@@ -85,7 +85,8 @@ describe.each(units)('%s', (unit) => {
 
   test('refuses a comment after a value, and names the variable', async () => {
     const defaults = defaultsOf(unit)
-    const names = Object.keys(defaults).filter((name) => name.startsWith('BACKPACK_'))
+    // A path can contain #. With a comment it names no file, and the error says so.
+    const names = Object.keys(defaults).filter((name) => /^BACKPACK_(?!.*_FILE$)/.test(name))
     // systemd drops the white space after a closing quote.
     for (const [name, comment] of names.flatMap((name) => [
       [name, ' # live'] as const,

@@ -1,4 +1,4 @@
-// As much of YAML as compose.yaml uses, since no package of the workspace reads it: maps by indentation, [lists] and scalars on
+// As much of YAML as the Compose files use: maps by indentation, [lists] and scalars on
 // one line, anchors of maps (`key: &name`) and their merge (`<<: *name`). Anything else throws.
 
 export type YamlValue = string | undefined | YamlValue[] | { [key: string]: YamlValue }

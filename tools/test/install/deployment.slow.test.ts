@@ -1,0 +1,232 @@
+// The files of docs/deployment.md, without a Docker engine or systemd: the steps of the Dockerfile run in a scratch directory, and the
+// commands of the Compose files and of the unit run in its result, on loopback.
+// @module-tag curl
+// @module-tag linux
+// @module-tag openssl
+import { makeCertificate } from '@backpack/test-cluster/make-certificate'
+import { readYaml } from '@backpack/test-cluster/read-yaml'
+import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { runProgram } from '@backpack/test-cluster/servers/run-program'
+import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import fs from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { workspaceRoot } from '../../setup/commands.mjs'
+import { compilers, installNode, programsWithout } from './program-path.js'
+import { below, buildImage, type ScratchImage } from './scratch-image.js'
+import { photo } from './server-round-trip.js'
+
+interface Compose {
+  readonly services: {
+    readonly backpack: {
+      readonly build: { readonly context: string; readonly dockerfile: string }
+      readonly command: string
+      readonly environment: Readonly<Record<string, string>>
+      readonly secrets: readonly string[]
+      readonly ports: readonly string[]
+      readonly volumes: readonly string[]
+    }
+  }
+  readonly secrets: Readonly<Record<string, { readonly file: string }>>
+}
+
+const folder = join(workspaceRoot, 'docs', 'docker')
+const readCompose = (name: string) =>
+  readYaml(fs.readFileSync(join(folder, name), 'utf8')) as unknown as Compose
+const compose = readCompose('compose.yaml')
+const service = compose.services.backpack
+const withTls = readCompose('compose.tls.yaml').services.backpack
+const unit = fs.readFileSync(join(workspaceRoot, 'docs', 'systemd', 'backpack.service'), 'utf8')
+const key: Readonly<Record<string, string>> = { 'access-key': 'app', 'secret-key': 'the-secret-of-this-test' }
+const imageBytesMax = 100 * 1024 ** 2
+
+// One test, because the build takes longer than everything else.
+test('the image builds without a compiler, and serves as the Compose files and the unit start it', async () => {
+  const image = await build()
+  const { base, root, config } = image
+  expect(base).toBe('node:26-slim')
+  expect(config['USER']).toBe('1000:1000')
+  expect(service.volumes).toEqual([`data:${config['VOLUME']}`])
+  for (const published of [...service.ports, ...withTls.ports])
+    expect(published.split(':').at(-1)).toBe(config['EXPOSE'])
+  const files = filesBelow(join(root, 'opt'))
+  expect(files.filter(({ mode }) => (mode & 0o004) === 0)).toEqual([])
+  expect(
+    files.filter(({ name }) => /node_modules\/(?:typescript|tsup)\/|package\/packages\/\w+\/src/.test(name)),
+  ).toEqual([])
+  const imageBytes = files.reduce((sum, { size }) => sum + size, 0)
+  console.log(`The image adds ${Math.round(imageBytes / 1024 ** 2)} MiB to ${base}.`)
+  expect(imageBytes).toBeLessThan(imageBytesMax)
+
+  const container = new Container(image, await freePort())
+  await tryCompose(container)
+  await tryComposeWithTls(container)
+  // The Compose file makes all but the volume and /tmp read-only.
+  expect(filesBelow(join(root, 'opt'))).toEqual(files)
+  expect(fs.readdirSync(root).sort()).toEqual(['data', 'opt', 'run', 'tls'])
+  await tryUnit(container)
+})
+
+async function build(): Promise<ScratchImage> {
+  const scratch = temporaryDirectory()
+  const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
+  // npm still finds its registry and its cache.
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(?:npm_(?!config_registry$)|BACKPACK_|INIT_CWD|NODE_(?:ENV|PATH))/i.test(name),
+  )
+  const context = join(folder, service.build.context)
+  const env = { ...Object.fromEntries(inherited), PATH: path, TMPDIR: scratch }
+  // The mask of `docker build`.
+  const mask = process.umask(0o022)
+  onTestFinished(() => void process.umask(mask))
+  return buildImage({ dockerfile: join(context, service.build.dockerfile), context, scratch, env })
+}
+
+async function tryCompose(container: Container): Promise<void> {
+  const command = JSON.parse(container.image.config['CMD'] ?? '') as string[]
+  expect(await container.isHealthy()).toBe(false)
+
+  for (const name of service.secrets) {
+    // The unit uses the same files.
+    expect(unit).toContain(`_FILE=${compose.secrets[name]?.file}`)
+    container.write(`/run/secrets/${name}`, `${key[name]}\n`)
+  }
+  const server = await container.start([...container.entrypoint, ...command], service.environment)
+  await expect.poll(() => container.isHealthy()).toBe(true)
+  expect(await container.request('http', '/photos/fish.jpg', '-T', photo)).toMatch(/^200 /)
+  expect((await fetch(`http://127.0.0.1:${container.port}/photos/fish.jpg`)).status).toBe(403)
+  const buckets = await container.run(['backpack-cluster', 'bucket', 'show', 'photos'], service.environment)
+  expect([buckets.exitCode, buckets.stdout]).toEqual([0, expect.stringContaining('photos')])
+  await stopCleanly(server)
+}
+
+async function tryComposeWithTls(container: Container): Promise<void> {
+  expect(withTls.volumes).toEqual(['/etc/backpack/tls:/tls:ro'])
+  container.writeCertificate('/tls')
+  const server = await container.start(
+    [...container.entrypoint, ...withTls.command.split(' ')],
+    service.environment,
+  )
+  await expect.poll(() => container.isHealthy()).toBe(true)
+  expect(await container.request('https', '/photos/fish.jpg?fm=webp&w=100')).toBe('200 image/webp')
+  await stopCleanly(server)
+}
+
+/** With the lines of backpack.default for HTTPS and for two disks. */
+async function tryUnit(container: Container): Promise<void> {
+  const { root } = container.image
+  const examples = fs.readFileSync(join(workspaceRoot, 'docs', 'systemd', 'backpack.default'), 'utf8')
+  const options = examples.match(/(?<=^#BACKPACK_OPTIONS=")--(?:tls-cert|disk) [^"]*/gm) ?? []
+  const pairs = (unit.match(/(?<=^Environment=).*/gm) ?? []).join(' ').split(' ')
+  const variables = Object.fromEntries(pairs.map((pair) => pair.split('=') as [string, string]))
+  variables['BACKPACK_OPTIONS'] = options.join(' ')
+  for (const [name, value] of Object.entries(key)) container.write(`/etc/backpack/${name}`, `${value}\n`)
+  container.writeCertificate('/etc/backpack/tls')
+  const disks = options.join(' ').match(/\/mnt\/\S+/g) ?? []
+  expect(disks).toHaveLength(2)
+  for (const disk of disks) fs.mkdirSync(join(root, disk), { recursive: true })
+  fs.mkdirSync(join(root, 'opt/backpack/node_modules'))
+  fs.symlinkSync('../bin', join(root, 'opt/backpack/node_modules/.bin'))
+
+  const [, start = ''] = /^ExecStart=\/usr\/bin\/env (.*)$/m.exec(unit) ?? []
+  const command = start.replaceAll(/\$\{?(\w+)\}?/g, (_, name: string) => variables[name] ?? '')
+  const server = await container.start(command.split(' '), variables)
+  expect(server.stderr).toContain('2 copies')
+  expect(await container.request('https', '/photos/fish.jpg', '-T', photo)).toMatch(/^200 /)
+  container.writeCertificate('/etc/backpack/tls')
+  const [, reload = ''] = /^ExecReload=(.*)$/m.exec(unit) ?? []
+  expect((await runProgram('sh', ['-c', reload], { env: { MAINPID: String(server.pid) } })).exitCode).toBe(0)
+  await expect.poll(() => container.request('https', '/photos/fish.jpg')).toMatch(/^200 /)
+  await stopCleanly(server)
+}
+
+async function stopCleanly(server: ServerProcess): Promise<void> {
+  await server.stop()
+  // The log is on standard output. Health checks must not fill it.
+  expect({ exitCode: server.exitCode, log: server.stdout }).toEqual({ exitCode: 0, log: '' })
+}
+
+function filesBelow(directory: string) {
+  return fs.readdirSync(directory, { recursive: true, withFileTypes: true }).flatMap((entry) => {
+    if (!entry.isFile()) return []
+    const name = join(entry.parentPath, entry.name)
+    const { size, mode, mtimeMs } = fs.statSync(name)
+    return [{ name, size, mode, mtimeMs }]
+  })
+}
+
+/** Runs commands with the paths of the image, and with a free loopback port in place of the exposed one. */
+class Container {
+  readonly image: ScratchImage
+  readonly port: number
+  readonly entrypoint: readonly string[]
+  #trusted: readonly string[] = []
+
+  constructor(image: ScratchImage, port: number) {
+    this.image = image
+    this.port = port
+    this.entrypoint = JSON.parse(image.config['ENTRYPOINT'] ?? '') as string[]
+  }
+
+  run(command: readonly string[], variables: Readonly<Record<string, string>> = {}) {
+    return runProgram(...this.#invocation(command, variables))
+  }
+
+  async start(
+    command: readonly string[],
+    variables: Readonly<Record<string, string>>,
+  ): Promise<ServerProcess> {
+    const server = new ServerProcess(...this.#invocation(command, variables))
+    onTestFinished(() => server.stop())
+    await server.printed(/^Ctrl-C stops it/m)
+    return server
+  }
+
+  async isHealthy(): Promise<boolean> {
+    const [, command = ''] = / CMD (.*)/.exec(this.image.config['HEALTHCHECK'] ?? '') ?? []
+    const { exitCode, stdout } = await this.run(JSON.parse(command) as string[])
+    expect(stdout).toMatch(/^\/-\/ready: /)
+    return exitCode === 0
+  }
+
+  /** Sends a request that is signed with the key. Returns its status and content type. */
+  async request(scheme: string, target: string, ...args: readonly string[]): Promise<string> {
+    const signing = ['--aws-sigv4', 'aws:amz:us-east-1:s3', '--user', Object.values(key).join(':')]
+    const output = ['--silent', '--output', '/dev/null', '--write-out', '%{http_code} %{content_type}']
+    const options = [
+      ...signing,
+      '--header',
+      'x-amz-content-sha256: UNSIGNED-PAYLOAD',
+      ...output,
+      ...this.#trusted,
+    ]
+    return (await runProgram('curl', [...options, ...args, `${scheme}://127.0.0.1:${this.port}${target}`]))
+      .stdout
+  }
+
+  write(path: string, contents: string | Buffer): void {
+    const file = join(this.image.root, path)
+    fs.mkdirSync(dirname(file), { recursive: true })
+    fs.writeFileSync(file, contents)
+  }
+
+  /** From then on, request() trusts only the new certificate. */
+  writeCertificate(directory: string): void {
+    const { certFile, keyFile } = makeCertificate(temporaryDirectory(), 'site')
+    this.write(`${directory}/privkey.pem`, fs.readFileSync(keyFile))
+    this.write(`${directory}/fullchain.pem`, fs.readFileSync(certFile))
+    this.#trusted = ['--cacert', certFile]
+  }
+
+  #invocation(command: readonly string[], variables: Readonly<Record<string, string>>) {
+    const { root, env, config } = this.image
+    const replacements = new Map([
+      [config['EXPOSE'], String(this.port)],
+      ['0.0.0.0', '127.0.0.1'],
+    ])
+    const [program = '', ...args] = command.map((word) => replacements.get(word) ?? below(root, word))
+    const own = Object.entries(variables).map(([name, value]) => [name, below(root, value)] as const)
+    return [program, args, { cwd: root, env: { ...env, ...Object.fromEntries(own) } }] as const
+  }
+}
