@@ -1,4 +1,7 @@
 // Installs Backpack from the address of its repository, as the README says. The long form tries more package managers.
+// @module-tag curl
+// @module-tag openssl
+// @module-tag s3-clients
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { delimiter, join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -7,6 +10,8 @@ import { readManifest } from '../../setup/workspace.mjs'
 import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
 import { tryEverything } from './photo-round-trip.js'
 import { compilers, installNode, programsWithout } from './program-path.js'
+import { followReadme } from './readme.js'
+import { tryStartBackpack, tryStartCommand } from './server-round-trip.js'
 import { libraryNames, serveRepository } from './served-repository.js'
 import { UserProject } from './user-project.js'
 
@@ -17,7 +22,10 @@ test.each([npm11, pnpm10, ...(fullFaults ? [npm10, yarn1] : [])])(
   async (manager) => {
     const project = await UserProject.create({ manager })
     await project.addRepository(repository)
+    if (manager === npm11) await followReadme(project)
     await tryEverything(project, libraryNames)
+    await tryStartCommand(project)
+    await tryStartBackpack(project, 'backpack/server')
     for (const command of Object.keys(readManifest(workspaceRoot).bin ?? {})) {
       expect(await project.run(command, '--help')).toContain(command)
     }
@@ -31,6 +39,8 @@ test.each([npm12, ...(fullFaults ? [npm11] : [])])(
     const project = await UserProject.create({ manager, path })
     await project.addRepository(repository)
     await tryEverything(project, libraryNames)
+    await tryStartCommand(project)
+    await tryStartBackpack(project, 'backpack/server')
     expect(await project.runModule('version.mjs', 'console.log(process.version)')).toMatch(/^v26\./)
     await expect(project.runModule('client.cjs', "require('zookeeper')")).rejects.toThrow('zookeeper')
   },
