@@ -55,6 +55,7 @@ export {
   serverIdentityPath,
 } from './edit/kept-model.js'
 export { type ShardStore, writeModelForStores } from './edit/model-for-stores.js'
+export { copyQueue } from './queue/copy-queue.js'
 export { LocalQueue } from './queue/local-queue.js'
 export { inspectRedis, type RedisInspection } from './queue/inspect-redis.js'
 export { openQueue } from './queue/open-queue.js'

@@ -17,6 +17,23 @@ export {
 } from './node-answers.js'
 export { identifyStore } from './identify-store.js'
 export { type KeptSize, KeptSizes, type SizeAddress } from './kept-sizes.js'
+export {
+  compareVersions,
+  decryptMessage,
+  encryptMessage,
+  fingerprintsOf,
+  isRetiredSecret,
+  type ModelCopy,
+  modelCopyBytesMax,
+  modelCopyFile,
+  modelCopyTarget,
+  type ModelVersion,
+  modelVersionSchema,
+  parseModelCopy,
+  readModelCopy,
+  writeModelCopy,
+} from './model-copy.js'
+export { ModelCopyClient } from './model-copy-client.js'
 export type {
   DeleteNodeResult,
   GetResult,

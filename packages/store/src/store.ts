@@ -49,6 +49,8 @@ export class Store implements AsyncDisposable {
   readonly lineage: Lineage
   readonly names: NameLists
   readonly sizes: Sizes
+  /** @internal The directory, unless the store was opened for reading. */
+  readonly writablePath: string | undefined
   deletes = 0
   readonly #parts: StoreParts
   readonly #finder: BlobFinder
@@ -61,6 +63,7 @@ export class Store implements AsyncDisposable {
     const { options, volumes, keyMap } = parts
     this.#parts = parts
     this.#state = new StoreState(options)
+    this.writablePath = options.readOnly ? undefined : options.path
     this.recovery = parts.reports
     this.tombstones = parts.tombstones
     this.lineage = parts.lineage

@@ -186,6 +186,11 @@ export class RedisQueue implements ReplicationQueue {
     return retryParked(this.#servers, ids, this.#limits)
   }
 
+  /** Notes that a node needs a repair since `sinceMs`, unless that is noted already. */
+  async requireRepair(to: string, sinceMs: number): Promise<void> {
+    await this.#run('requireRepair', () => [to, sinceMs])
+  }
+
   async beginRepair(to: string): Promise<number | undefined> {
     const answers = await this.#run('beginRepair', () => [to])
     const times = answers.flatMap(({ reply }) => (reply === null ? [] : [Number(reply)]))
@@ -236,7 +241,16 @@ export class RedisQueue implements ReplicationQueue {
   }
 
   #run(
-    script: 'pause' | 'mark' | 'park' | 'beginRepair' | 'endRepair' | 'figures' | 'sign' | 'isSigned',
+    script:
+      | 'pause'
+      | 'mark'
+      | 'park'
+      | 'requireRepair'
+      | 'beginRepair'
+      | 'endRepair'
+      | 'figures'
+      | 'sign'
+      | 'isSigned',
     argsFor: () => readonly (string | number)[],
   ): Promise<Answer[]> {
     this.#assertOpen()

@@ -11,6 +11,7 @@ import {
   mark,
   park,
   pause,
+  requireRepair,
   retry,
   sign,
 } from './redis-upkeep-scripts.js'
@@ -195,6 +196,7 @@ const working = {
   retry,
   pause,
   mark,
+  requireRepair,
   beginRepair,
   endRepair,
   dropOld,

@@ -58,6 +58,9 @@ else redis.call('HDEL', failing, ARGV[1]) end
 return 1
 `
 
+/** ARGV: to, since when it needs a repair. */
+export const requireRepair = `return redis.call('HSETNX', needsRepair, ARGV[1], ARGV[2])`
+
 /** ARGV: to. Returns since when it needs a repair, or nothing. */
 export const beginRepair = `
 local since = redis.call('HGET', needsRepair, ARGV[1])

@@ -27,6 +27,9 @@ import {
 } from './data-directory.js'
 import { LocalStores } from './local-stores.js'
 import { type CopyOptions, setUpCopies } from './set-up-copies.js'
+import { ModelCopier } from './takeover/model-copier.js'
+import { refuseReplacedServer } from './takeover/refuse-replaced.js'
+import { readIdentity } from './takeover/server-identity.js'
 
 export const defaultBucket = 'photos'
 
@@ -48,6 +51,8 @@ export interface ServerOptions {
   readonly images?: ImageOptions | undefined
   readonly limits?: Partial<CoordinatorLimits> | undefined
   readonly log: DaemonLog
+  /** Receives warnings for the operator, which are also logged. */
+  readonly onNote?: ((line: string) => void) | undefined
   /** Called when the server cannot go on. */
   readonly onFatal: (error: Error) => void
 }
@@ -90,11 +95,11 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const queue = await openLockedQueue(directory)
     closers.push(() => queue.close())
     const { total: queuedAtStart } = await queue.figures()
-    const clusterSecret = isDevelopment
-      ? (options.clusterSecret ?? (await readDirectorySecret(directory)))
-      : await keepClusterSecret(directory, options.clusterSecret)
     const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
     closers.push(() => tree.close())
+    const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
+    await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })
+    const clusterSecret = isDevelopment ? knownSecret : await keepClusterSecret(directory, knownSecret)
     await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
     const watch = await watchCluster(tree)
     closers.push(() => watch.close())
@@ -104,9 +109,15 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())
     const { disks = [], replicas = [], capacityBytes } = options
-    const copyOptions: CopyOptions = { ...shared, disks, replicas, storePort, capacityBytes }
+    const version = await readIdentity(tree)
+    const copyOptions: CopyOptions = { ...shared, version, disks, replicas, storePort, capacityBytes }
     const warnings = await setUpCopies(tree, stores, copyOptions)
     warnings.push(...(await setUpAccess(tree, options.access)))
+
+    const copier =
+      clusterSecret &&
+      (await ModelCopier.open({ tree, watch, directory, clusterSecret, log, onNote: options.onNote }))
+    closers.push(async () => copier?.close())
 
     const daemon = { cluster: tree, queue, log, clusterSecret: clusterSecret?.reveal() }
     const replicator = await Replicator.open(daemon)
@@ -124,7 +135,16 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
         isLocal: localDirectory !== undefined,
         problem: stores.problemOf(id),
       }))
-    return { coordinator, copies, queuedAtStart, warnings, close: () => closeEach(closers) }
+    let closing: Promise<void> | undefined
+    const close = () => (closing ??= closeEach(closers))
+    // A program that embeds the server may only log the error, so the server also closes itself.
+    void copier?.superseded
+      .then((error) => {
+        onFatal(error)
+        return close()
+      })
+      .catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
+    return { coordinator, copies, queuedAtStart, warnings, close }
   } catch (error) {
     await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     throw error

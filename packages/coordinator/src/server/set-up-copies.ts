@@ -15,7 +15,7 @@ import {
   writeNode,
 } from '@backpack/cluster-model'
 import { messageOf, type Secret, urlOf } from '@backpack/protocol'
-import { HttpNodeClient } from '@backpack/store-client'
+import { HttpNodeClient, type ModelVersion } from '@backpack/store-client'
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
@@ -27,6 +27,7 @@ import {
   writeAddedPlaces,
 } from './data-directory.js'
 import { type LocalStores, localStoresIn } from './local-stores.js'
+import { refuseForeignReplica } from './takeover/refuse-replaced.js'
 
 const shardId = '1'
 const replicaTimeoutMs = 10_000
@@ -36,6 +37,8 @@ export interface CopyOptions {
   readonly disks: readonly string[]
   readonly replicas: readonly string[]
   readonly clusterSecret: Secret | undefined
+  /** Undefined until the model was first copied to a store. */
+  readonly version: ModelVersion | undefined
   readonly storePort: number
   /** Of a new shard. Undefined: it follows the disks. */
   readonly capacityBytes?: number | undefined
@@ -231,6 +234,7 @@ async function checkReplicas(
           'To change its address: backpack-cluster server add <id> <url> --update',
         )
       seen.set(uuid, url)
+      await refuseForeignReplica({ id: 'replica', url, storeUuid: uuid }, options)
     }
   } finally {
     await client.close()

@@ -15,6 +15,7 @@ import { type Daemon, type DaemonOptions, startDaemon } from '../server/start-da
 import type { StoreOptions } from '../options.js'
 import { Store } from '../store.js'
 import { refuseDirectoryOf2013 } from './refuse-directory-2013.js'
+import { refuseTakenOver } from './refuse-taken-over.js'
 import { tryIt } from './try-it.js'
 
 export interface DaemonSettings {
@@ -39,6 +40,7 @@ export interface DaemonSettings {
 export async function serveStore(settings: DaemonSettings, signal: AbortSignal): Promise<number> {
   const { directory, host, port, logLevel, clusterSecret, redirectToken, refuseUnsignedReads } = settings
   refuseDirectoryOf2013(directory)
+  await refuseTakenOver(directory, clusterSecret)
   const log = pino({ level: logLevel })
   const onFatal = (error: Error) => {
     log.fatal({ err: error }, 'the store cannot go on')
@@ -51,6 +53,8 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     finishing: 'answering the requests under way',
     open: () => Store.open({ path: directory, log, onFatal, ...settings.store }),
     async serve(store) {
+      // A takeover may have finished just before the store was locked.
+      await refuseTakenOver(directory, clusterSecret)
       daemon = await listen({
         ...{ store, host, port, log, refuseUnsignedReads },
         limits: uploadLimitsOf(settings),

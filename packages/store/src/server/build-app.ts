@@ -9,6 +9,7 @@ import {
   RequestRules,
 } from '@backpack/http-server'
 import { type DaemonLog, inDoubtHeader, sizesTarget, uncached } from '@backpack/protocol'
+import { modelCopyTarget } from '@backpack/store-client'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Server } from 'node:http'
 import { StoreError } from '../errors.js'
@@ -24,6 +25,7 @@ import { registerDigestRoutes } from './digest-routes.js'
 import type { HttpLimits } from './http-limits.js'
 import { registerLineageRoutes } from './lineage-routes.js'
 import type { DaemonMetrics } from './metrics.js'
+import { registerModelRoutes } from './model-routes.js'
 import { registerNamesRoute } from './names-route.js'
 import { registerOwnRoutes } from './own-routes.js'
 import type { RequestLog } from './request-log.js'
@@ -46,7 +48,10 @@ export interface AppParts {
 
 export const storeRules: Partial<ListenerRules> = {
   ignoresBody: (method, target) =>
-    method === 'POST' && !isAboutBlobs(target) && !target.startsWith(compactTarget),
+    method === 'POST' &&
+    !isAboutBlobs(target) &&
+    !target.startsWith(compactTarget) &&
+    target !== modelCopyTarget,
   // A store does not know the coordinators.
   s3Endpoint: () => undefined,
 }
@@ -84,6 +89,7 @@ export function buildApp(
   registerDigestRoutes(app, parts)
   registerNamesRoute(app, parts)
   registerLineageRoutes(app, parts)
+  registerModelRoutes(app, parts)
   registerCompactRoute(app, parts)
   registerUndeleteRoute(app, parts)
   registerSizeRoutes(app, parts)

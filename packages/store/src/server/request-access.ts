@@ -122,6 +122,14 @@ export class RequestAccess {
       throw unsigned('Only signed links are served here')
   }
 
+  /** For routes that exist only with a cluster secret, which permit() has then checked. Throws SIGNATURE_REQUIRED. */
+  requireSecret(): { secret: Secret; storeUuid: string } {
+    const [storeUuid, secret] = [this.#storeUuid, this.#clusterSecret]
+    if (secret === undefined || storeUuid === undefined)
+      throw unsigned('This needs a store with a cluster secret and a UUID')
+    return { secret, storeUuid }
+  }
+
   /** Who this store is. The proof is missing if there is no cluster secret. */
   identity(challenge: string): { uuid: string | undefined; proof: string | undefined } {
     const [uuid, secret] = [this.#storeUuid, this.#clusterSecret]

@@ -1,0 +1,226 @@
+// Copies every change of buckets and keys to all stores of a server, so that any of them can take over. At rest it sends nothing.
+import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
+import { type DaemonLog, detailOf, messageOf, type Secret } from '@backpack/protocol'
+import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
+import { resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { markSuperseded } from './refuse-replaced.js'
+import { buildModelCopy, isCompared, lineagePathOf, readLineage } from './server-identity.js'
+
+const retryMs = { first: 250, max: 10_000 }
+/** A new or restarting store has usually been reached by then. */
+const warnAfterMs = 3_000
+/** How long a start or a stop waits for slow stores. */
+const settleMsMax = 3_000
+
+export interface ModelCopierOptions {
+  readonly tree: ClusterTree
+  readonly watch: ClusterWatch
+  readonly directory: string
+  readonly clusterSecret: Secret
+  readonly log: DaemonLog
+  readonly onNote: ((line: string) => void) | undefined
+}
+
+interface Target {
+  node: ServerNode
+  /** Changes when the store restarts, after which it may have an older disk. */
+  run: string | undefined
+  /** What keyOf() was when the store last had the present copy. */
+  confirmed?: string
+  sending?: Promise<void> | undefined
+  retry?: NodeJS.Timeout
+  failure?: { readonly sinceMs: number; isReported: boolean } | undefined
+}
+
+export class ModelCopier {
+  /** Resolves with the error to stop with, if a store turns out to belong to a server that has taken over. */
+  readonly superseded: Promise<Error>
+  readonly #options: ModelCopierOptions
+  readonly #client: ModelCopyClient
+  readonly #targets = new Map<string, Target>()
+  /** The functions that end the watches, by znode. */
+  readonly #watches = new Map<string, () => void>()
+  #onSuperseded!: (error: Error) => void
+  #supersededError: Error | undefined
+  #copy: ModelCopy | undefined
+  #reading: Promise<void> = Promise.resolve()
+  #isReadQueued = false
+  #readRetry: NodeJS.Timeout | undefined
+  #isClosed = false
+
+  private constructor(options: ModelCopierOptions) {
+    this.#options = options
+    this.#client = new ModelCopyClient(options.clusterSecret)
+    this.superseded = new Promise((resolve) => {
+      this.#onSuperseded = resolve
+    })
+    this.#watches.set(
+      '/',
+      options.tree.watchChildren('/', () => this.#queueRead()),
+    )
+  }
+
+  /** Resolves after a first attempt at every store. Throws START_REFUSED if one of them belongs to a server that has taken over. */
+  static async open(options: ModelCopierOptions): Promise<ModelCopier> {
+    const copier = new ModelCopier(options)
+    let { servers } = options.watch.snapshot
+    const stop = options.watch.onChange((snapshot) => {
+      if (!isDeepStrictEqual(servers, snapshot.servers)) copier.#queueRead()
+      servers = snapshot.servers
+    })
+    copier.#watches.set('snapshot', stop)
+    await copier.#settle()
+    if (copier.#supersededError === undefined) return copier
+    await copier.close()
+    throw copier.#supersededError
+  }
+
+  /** A change that was made just before is still sent. */
+  async close(): Promise<void> {
+    if (this.#supersededError === undefined) await this.#settle()
+    this.#isClosed = true
+    await this.#reading
+    clearTimeout(this.#readRetry)
+    for (const stop of this.#watches.values()) stop()
+    for (const { retry } of this.#targets.values()) clearTimeout(retry)
+    await this.#client.close()
+  }
+
+  async #settle(): Promise<void> {
+    this.#queueRead()
+    await this.#reading
+    let timer: NodeJS.Timeout | undefined
+    const deadline = new Promise((resolve) => {
+      timer = setTimeout(resolve, settleMsMax)
+    })
+    await Promise.race([
+      Promise.all([...this.#targets.values()].map(async ({ sending }) => sending)),
+      deadline,
+    ])
+    clearTimeout(timer)
+  }
+
+  #queueRead(): void {
+    if (this.#isReadQueued || this.#isClosed) return
+    this.#isReadQueued = true
+    this.#reading = this.#reading.then(async () => {
+      this.#isReadQueued = false
+      const hasFailed = this.#readRetry !== undefined
+      clearTimeout(this.#readRetry)
+      this.#readRetry = undefined
+      try {
+        await this.#read()
+        if (hasFailed) this.#resolve({}, 'buckets and keys are copied to the stores again')
+      } catch (error) {
+        if (!hasFailed) this.#warn({}, 'buckets and keys cannot be copied to the stores', error)
+        this.#readRetry = setTimeout(() => this.#queueRead(), retryMs.max).unref()
+      }
+    })
+  }
+
+  async #read(): Promise<void> {
+    const { tree, watch, clusterSecret } = this.#options
+    const { servers } = watch.snapshot
+    this.#copy = await buildModelCopy(tree, clusterSecret)
+    const paths = [
+      ...Object.keys(this.#copy.nodes ?? {}).filter(isCompared),
+      ...[...servers.keys()].map(lineagePathOf),
+    ]
+    for (const path of paths.filter((each) => !this.#watches.has(each))) {
+      this.#watches.set(
+        path,
+        tree.watchNode(path, () => this.#queueRead()),
+      )
+      // It may have changed since it was read.
+      this.#queueRead()
+    }
+    for (const id of this.#targets.keys()) if (!servers.has(id)) this.#targets.delete(id)
+    for (const node of servers.values()) {
+      const run = (await readLineage(tree, node.id))?.run
+      const target = Object.assign(this.#targets.get(node.id) ?? {}, { node, run })
+      this.#targets.set(node.id, target)
+      this.#update(target)
+    }
+  }
+
+  /** Each store has its own request, so that one that hangs does not delay the others. */
+  #update(target: Target): void {
+    target.sending ??= this.#sendUntilCurrent(target).finally(() => {
+      target.sending = undefined
+      // A change may have arrived just as the last request ended.
+      if (target.failure === undefined && this.#needsCopy(target)) this.#update(target)
+    })
+  }
+
+  #needsCopy(target: Target): boolean {
+    const isStopped = this.#isClosed || this.#supersededError !== undefined
+    return (
+      !isStopped && this.#targets.get(target.node.id) === target && target.confirmed !== this.#keyOf(target)
+    )
+  }
+
+  #keyOf({ node, run }: Target): string {
+    return [node.url, node.storeUuid, run, this.#copy?.sequence].join(' ')
+  }
+
+  async #sendUntilCurrent(target: Target): Promise<void> {
+    clearTimeout(target.retry)
+    const { url, localDirectory } = target.node
+    const place = localDirectory === undefined ? url : resolve(this.#options.directory, localDirectory)
+    try {
+      while (this.#copy !== undefined && this.#needsCopy(target)) {
+        const key = this.#keyOf(target)
+        await this.#send(target.node, this.#copy, place)
+        target.confirmed = key
+        if (target.failure?.isReported === true)
+          this.#resolve({ store: place }, `${place} has the present buckets and keys`)
+        target.failure = undefined
+      }
+    } catch (error) {
+      if (this.#isClosed || this.#supersededError !== undefined) return
+      target.failure ??= { sinceMs: performance.now(), isReported: false }
+      const failingMs = performance.now() - target.failure.sinceMs
+      const waitMs = Math.min(retryMs.max, retryMs.first + failingMs)
+      target.retry = setTimeout(() => this.#update(target), waitMs).unref()
+      if (failingMs < warnAfterMs || target.failure.isReported) return
+      target.failure.isReported = true
+      this.#warn(
+        { store: place },
+        `${place} may have outdated buckets and keys, so a takeover from it could revive a revoked key`,
+        error,
+      )
+    }
+  }
+
+  async #send({ id, url, storeUuid }: ServerNode, copy: ModelCopy, place: string): Promise<void> {
+    if (storeUuid === undefined) throw new Error('It has not proved the cluster secret')
+    const node = { id, url, storeUuid }
+    const held = await this.#client.version(node).catch((error: unknown) => {
+      throw detailOf(error, 'status') === 404 ? new Error('It runs an earlier release. Upgrade it') : error
+    })
+    const order = held === undefined ? 'older' : compareVersions(held, copy)
+    if (order === 'same') return
+    if (order === 'older') return this.#client.send(node, copy)
+    if (order === 'superseding') {
+      this.#supersededError ??= await markSuperseded(this.#options.directory, place)
+      this.#onSuperseded(this.#supersededError)
+      throw this.#supersededError
+    }
+    const what =
+      order === 'newer' ? 'newer ones, so this data directory was set back' : 'those of another server'
+    throw new Error(
+      `It has ${what}. If this server's are right, remove ${modelCopyFile} from the store's directory`,
+    )
+  }
+
+  #warn(details: object, text: string, error: unknown): void {
+    this.#options.log.warn({ ...details, reason: messageOf(error) }, text)
+    this.#options.onNote?.(`Problem: ${text}. ${messageOf(error)}.`)
+  }
+
+  #resolve(details: object, text: string): void {
+    this.#options.log.info(details, text)
+    this.#options.onNote?.(`Resolved: ${text}.`)
+  }
+}

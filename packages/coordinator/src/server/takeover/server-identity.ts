@@ -1,0 +1,88 @@
+// Numbers the versions of a server's model, and builds the copy that its stores hold. See docs/formats/model-copy.md.
+import {
+  type ClusterTree,
+  loadModel,
+  nodePastCodec,
+  readModelNodes,
+  serverIdentityPath,
+  treePaths,
+  writeNode,
+} from '@backpack/cluster-model'
+import { ClusterError, type Secret } from '@backpack/protocol'
+import { fingerprintsOf, type ModelCopy, modelVersionSchema } from '@backpack/store-client'
+import { createHash, randomUUID } from 'node:crypto'
+import * as z from 'zod'
+
+const identitySchema = modelVersionSchema.extend({
+  changedAtMs: z.int(),
+  retiredSecrets: z.array(z.string()),
+})
+
+export type ServerIdentity = z.output<typeof identitySchema>
+
+/** Undefined until the first copy was made. Throws MODEL_INVALID. */
+export async function readIdentity(tree: ClusterTree): Promise<ServerIdentity | undefined> {
+  const node = await tree.get(serverIdentityPath)
+  try {
+    return node && identitySchema.parse(JSON.parse(node.data.toString()))
+  } catch (cause) {
+    throw new ClusterError('MODEL_INVALID', `${serverIdentityPath} cannot be read`, { cause })
+  }
+}
+
+/**
+ * The present copy. If it differs from the last one, its new sequence number is durable on return. Only the holder of the data
+ * directory's lock may call it. Throws MODEL_INVALID, so that a model which cannot be used never replaces a good copy.
+ */
+export async function buildModelCopy(
+  tree: ClusterTree,
+  secret: Secret,
+  { isMigrated = false } = {},
+): Promise<ModelCopy> {
+  const nodes = await readModelNodes(tree)
+  const { servers, shards } = loadModel(nodes)
+  const incompleteStores: string[] = []
+  for (const { nodes: members, leaving = [] } of shards.values()) {
+    for (const id of [...members, ...leaving]) {
+      const past = await readLineage(tree, id)
+      const isOnlyCopy = past === undefined && members.length + leaving.length === 1
+      const isComplete =
+        !leaving.includes(id) && (isOnlyCopy || (past?.run !== undefined && past.problem === undefined))
+      const uuid = servers.get(id)?.store_uuid
+      if (!isComplete && uuid !== undefined) incompleteStores.push(uuid)
+    }
+  }
+  let identity = (await readIdentity(tree)) ?? {
+    history: [randomUUID()],
+    sequence: 0,
+    digest: '',
+    changedAtMs: 0,
+    retiredSecrets: [],
+  }
+  const secrets = fingerprintsOf(secret, identity)
+  const compared = isMigrated
+    ? null
+    : [Object.entries(nodes).filter(([path]) => isCompared(path)), secrets, incompleteStores]
+  const digest = createHash('sha256').update(JSON.stringify(compared)).digest('hex')
+  if (digest !== identity.digest) {
+    identity = { ...identity, sequence: identity.sequence + 1, digest, changedAtMs: Date.now() }
+    await writeNode(tree, serverIdentityPath, Buffer.from(JSON.stringify(identity)))
+  }
+  const content = { secrets, incompleteStores, nodes: isMigrated ? null : nodes }
+  return { format: 'backpack-model-copy', formatVersion: 1, ...identity, ...content }
+}
+
+/** The sizes of shards change with every upload, so they make no new version. */
+export function isCompared(path: string): boolean {
+  return !path.startsWith(treePaths.shardSize(''))
+}
+
+export function lineagePathOf(serverId: string): string {
+  return `${treePaths.lineage}/${serverId}`
+}
+
+export async function readLineage(tree: ClusterTree, serverId: string) {
+  const path = lineagePathOf(serverId)
+  const node = await tree.get(path)
+  return node && nodePastCodec.decode(path, node.data)
+}
