@@ -1,5 +1,6 @@
 // Accepts the command line of 2013: `backpack <path> <listen host> <listen port> [redis host] [redis port]`
 import { showHost } from '@backpack/protocol'
+import { serverCommands } from './backpack.js'
 
 const positionalsMin = 3
 const positionalsMax = 5
@@ -15,6 +16,9 @@ export function fromArgumentsOf2013(args: readonly string[], commands: readonly 
   const [path, host, port, redisHost, redisPort = defaultRedisPort] = args.slice(0, count)
   if (count < positionalsMin || count > positionalsMax) return [...args]
   if (path === undefined || host === undefined || port === undefined || commands.includes(path))
+    return [...args]
+  // `backup <directory> <target>` has three arguments too, but the last one is no port.
+  if (!/^\d+$/.test(port) && serverCommands.some(({ usage }) => usage.startsWith(`${path} `)))
     return [...args]
   const served = ['serve', path, '--host', host, '--port', port]
   const redis = redisHost === undefined ? [] : ['--redis', `${showHost(redisHost)}:${redisPort}`]

@@ -20,6 +20,8 @@ test.each([
     gives: ['serve', 'd', '--host', 'h', '--port', '1', '--redis', '[::2]:6379'],
   },
   { args: ['list', 'a', 'b'], gives: ['list', 'a', 'b'] },
+  { args: ['backup', 'a', 'b'], gives: ['backup', 'a', 'b'] },
+  { args: ['backup', 'h', '1'], gives: ['serve', 'backup', '--host', 'h', '--port', '1'] },
   { args: ['d', 'h'], gives: ['d', 'h'] },
   { args: ['1', '2', '3', '4', '5', '6'], gives: ['1', '2', '3', '4', '5', '6'] },
   { args: ['--help'], gives: ['--help'] },
