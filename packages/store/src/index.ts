@@ -1,3 +1,4 @@
+export { backupInternals } from './backup/backup-internals.js'
 export type {
   CompactedVolume,
   CompactOptions,

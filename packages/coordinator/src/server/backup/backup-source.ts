@@ -1,0 +1,174 @@
+// The data directory that is backed up: its model, and the state of its stores. Nothing here writes to it.
+import {
+  type ClusterTree,
+  FileTree,
+  type ModelNodes,
+  nodePastCodec,
+  readCluster,
+  readModelNodes,
+  type ServerNode,
+  treePaths,
+} from '@backpack/cluster-model'
+import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import * as z from 'zod'
+import { dataFiles, readStoreIdentity } from '../data-directory.js'
+import { type BackupInternals, refuse, type VolumeSnapshots } from './backup-internals.js'
+import { type Choice, chooseStores, type NodeState, type Preferences } from './choose-stores.js'
+import { readBacklog } from './read-backlog.js'
+
+const pollMs = 250
+const ownLineageSchema = z.object({ inDoubt: z.boolean() })
+
+export interface SourceShard {
+  readonly id: string
+  readonly nodes: readonly NodeState[]
+}
+
+export interface Source {
+  readonly model: ModelNodes
+  readonly shards: readonly SourceShard[]
+}
+
+export interface SourceSnapshot extends Source {
+  readonly createdAt: string
+  readonly shards: readonly (SourceShard & Choice)[]
+  /** By store directory. */
+  readonly volumes: ReadonlyMap<string, VolumeSnapshots>
+}
+
+export interface SnapshotOptions extends Preferences {
+  readonly internals: BackupInternals
+  readonly waitMs: number
+  /** False: it waits only if a shard would be incomplete, and not to save space. */
+  readonly wantsBest: boolean
+  readonly onWait: () => void
+  readonly signal: AbortSignal
+}
+
+/** Refuses anything but a server's directory with an available store for each shard. */
+export async function readSource(directory: string): Promise<Source> {
+  checkDirectory(directory)
+  const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
+  try {
+    const { servers, shards, problems } = await readCluster(tree)
+    if (problems.length > 0)
+      refuse(
+        `The model of ${directory} is invalid: ${problems.join('; ')}`,
+        'Correct it with backpack-cluster.',
+      )
+    if (shards.size === 0)
+      refuse(`${directory} has no shards, so there is nothing to back up`, 'Check the path.')
+    // `npm start` of version 1.1 did not record which servers it runs.
+    const isUnmarked = [...servers.values()].every(({ localDirectory }) => localDirectory === undefined)
+    const pathOf = ({ id, localDirectory }: ServerNode) => {
+      const path = resolve(directory, localDirectory ?? `store-${id}`)
+      return localDirectory !== undefined || (isUnmarked && existsSync(path)) ? path : undefined
+    }
+    const found: SourceShard[] = []
+    for (const { id, nodes: members, leaving = [] } of shards.values()) {
+      const describe = async (node: ServerNode) => ({
+        ...(await describeNode(tree, node, pathOf(node))),
+        isLeaving: leaving.includes(node),
+      })
+      const nodes = await Promise.all([...members, ...leaving].map(describe))
+      if (nodes.every(({ unavailable }) => unavailable !== undefined))
+        refuse(
+          `Shard ${id} has no copy on this machine: ${nodes.map((node) => `${node.place} ${node.unavailable}`).join('; ')}`,
+          'Mount its disk, or give it a local copy with `backpack start --disk`. The previous backup is unchanged.',
+        )
+      found.push({ id, nodes })
+    }
+    return { model: await readModelNodes(tree), shards: found }
+  } finally {
+    await tree.close()
+  }
+}
+
+/** Chooses the stores, and fixes how much of their volumes is copied. While the server runs, it waits for stores that lag. */
+export async function snapshotSource(directory: string, options: SnapshotOptions): Promise<SourceSnapshot> {
+  const { internals, wantsBest, signal } = options
+  const deadlineMs = performance.now() + options.waitMs
+  while (true) {
+    const createdAt = new Date().toISOString()
+    const { model, shards: all } = await readSource(directory)
+    const paths = all.flatMap(({ nodes }) => nodes.flatMap((node) => (node.unavailable ? [] : [node.place])))
+    // A task is queued before its request is acknowledged, and may be done at any time. So the queue counts before and after the snapshot.
+    const before = await readBacklog(directory)
+    const snapshots = await internals.snapshotVolumes(paths)
+    const after = await readBacklog(directory)
+    const backlog = {
+      tasks: new Map([...before.tasks, ...after.tasks]),
+      needRepair: new Set([...before.needRepair, ...after.needRepair]),
+    }
+    const shards = all.map((shard) => ({ ...shard, ...chooseStores(shard.nodes, backlog, options) }))
+    const isGood = shards.every(({ isBest, gap }) => (wantsBest ? isBest : gap === undefined))
+    if (isGood || performance.now() >= deadlineMs || !paths.some(internals.isStoreRunning))
+      return {
+        createdAt,
+        model,
+        shards,
+        volumes: new Map(paths.map((path, at) => [path, snapshots[at] ?? []])),
+      }
+    options.onWait()
+    await delay(pollMs, undefined, { signal })
+  }
+}
+
+function checkDirectory(directory: string): void {
+  const has = (file: string) => existsSync(join(directory, file))
+  if (has(dataFiles.backup))
+    refuse(
+      `${directory} is a backup, not a data directory`,
+      'The order is: backpack backup <directory> <target>',
+    )
+  if (has(dataFiles.migrated))
+    refuse(
+      `The model of ${directory} has moved to ZooKeeper`,
+      'Back up a cluster with `backpack hold`, rsync and `backpack-cluster model save`.',
+    )
+  if (has(dataFiles.model)) return
+  if (has(dataFiles.store))
+    refuse(
+      `${directory} is a single store, not the data directory of a server`,
+      'Give the directory of `backpack start`. To copy a single store, see `backpack hold --help`.',
+    )
+  refuse(
+    `${directory} is not the data directory of a server: it has no ${dataFiles.model}`,
+    'Check the path, and that its disk is mounted. The previous backup is unchanged.',
+  )
+}
+
+async function describeNode(
+  tree: ClusterTree,
+  { id, url, storeUuid }: ServerNode,
+  path: string | undefined,
+): Promise<Omit<NodeState, 'isLeaving'>> {
+  const recordPath = `${treePaths.lineage}/${id}`
+  const record = await tree.get(recordPath)
+  const { run, problem } = record === undefined ? {} : nodePastCodec.decode(recordPath, record.data)
+  const recorded =
+    problem === undefined && run !== undefined ? 'compared' : (problem ?? 'new') === 'new' ? 'new' : 'behind'
+  if (path === undefined)
+    return { id, place: url, uuid: storeUuid, unavailable: 'is a replica', lineage: recorded }
+  const identity = await readStoreIdentity(path)
+  const uuid = storeUuid ?? identity?.uuid
+  const node = { id, place: path, uuid, lineage: recorded } as const
+  if (identity === undefined) return { ...node, unavailable: 'has no store' }
+  if (identity.uuid === undefined)
+    return { ...node, unavailable: 'has no readable UUID, which a start of the server assigns' }
+  if (identity.uuid !== uuid || problem === 'misplaced') return { ...node, unavailable: 'has another store' }
+  // The model may still have the record of the store that this one replaces.
+  const lineage = recorded === 'compared' && !(await knowsOfComparison(path)) ? 'behind' : recorded
+  return { ...node, unavailable: undefined, lineage }
+}
+
+async function knowsOfComparison(store: string): Promise<boolean> {
+  try {
+    return !ownLineageSchema.parse(JSON.parse(await readFile(join(store, 'lineage.json'), 'utf8'))).inDoubt
+  } catch {
+    return false
+  }
+}

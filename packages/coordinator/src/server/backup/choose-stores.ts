@@ -1,0 +1,65 @@
+// Decides which local stores of a shard are backed up. Pure.
+import type { Backlog, PendingTask } from './read-backlog.js'
+
+export interface NodeState {
+  readonly id: string
+  /** A directory, or the URL of a replica. */
+  readonly place: string
+  readonly uuid: string | undefined
+  /** Why it cannot be read here: it is a replica, or its disk is missing. */
+  readonly unavailable: string | undefined
+  /** 'compared': a repair has found it complete. 'behind': it was emptied, or came from a backup. */
+  readonly lineage: 'compared' | 'new' | 'behind'
+  readonly isLeaving: boolean
+}
+
+export interface Choice {
+  readonly stores: readonly NodeState[]
+  /** Why these stores may lack something that was acknowledged. */
+  readonly gap: string | undefined
+  /** False if waiting for the replicator could give a smaller or more complete backup. */
+  readonly isBest: boolean
+}
+
+export interface Preferences {
+  /** UUIDs of the stores that the backup has already. */
+  readonly preferred: ReadonlySet<string | undefined>
+  /** UUIDs of the stores in which this run has found problems. */
+  readonly suspect: ReadonlySet<string | undefined>
+}
+
+/** One complete store is enough. Without one, all available stores are taken, and a restore merges them. */
+export function chooseStores(
+  nodes: readonly NodeState[],
+  { tasks, needRepair }: Backlog,
+  { preferred, suspect }: Preferences,
+): Choice {
+  const available = nodes.filter(({ unavailable }) => unavailable === undefined)
+  if (nodes.length === 1) return { stores: available, gap: undefined, isBest: true }
+  const tasksOf = ({ id }: NodeState) => [...tasks.values()].filter(({ to }) => to === id)
+  const isTracked = ({ id, lineage, isLeaving }: NodeState) =>
+    lineage === 'compared' && !isLeaving && !needRepair.has(id)
+  const complete = available.filter((node) => isTracked(node) && tasksOf(node).length === 0)
+  const sound = complete.filter(({ uuid }) => !suspect.has(uuid))
+  const best = sound.find(({ uuid }) => preferred.has(uuid)) ?? sound[0]
+  const isDraining = nodes.some(({ isLeaving }) => isLeaving)
+  if (best !== undefined && !isDraining) return { stores: [best], gap: undefined, isBest: true }
+
+  const others = nodes.filter((node) => !available.includes(node))
+  // Until the first comparison, the first node is the one that had the photos before the others were added.
+  const isOriginal = (node: NodeState) =>
+    node === nodes[0] && !needRepair.has(node.id) && nodes.every(({ lineage }) => lineage === 'new')
+  const isLocalTask = ({ from }: PendingTask) => available.some(({ id }) => from.includes(id))
+  const isCovered =
+    others.length === 0 ||
+    available.some((node) => (isTracked(node) || isOriginal(node)) && tasksOf(node).every(isLocalTask))
+  if (isCovered) return { stores: available, gap: undefined, isBest: available.length === 1 || isDraining }
+  const lags = available.map((node) => {
+    const count = isTracked(node) || isOriginal(node) ? tasksOf(node).length : undefined
+    return count === undefined
+      ? `${node.place} has not been compared with the other copies`
+      : `${node.place} lacks ${count} queued ${count === 1 ? 'change' : 'changes'}`
+  })
+  const gap = [...lags, ...others.map(({ place, unavailable }) => `${place} ${unavailable}`)].join('; ')
+  return { stores: available, gap, isBest: false }
+}

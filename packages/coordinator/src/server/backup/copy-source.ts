@@ -1,0 +1,166 @@
+// Copies a server into the segment files of a backup, and decides whether the result may replace the previous backup.
+import { type BackupInternals, refuse, type SegmentFiles, type StoreCopier } from './backup-internals.js'
+import { snapshotSource, type Source, type SourceSnapshot } from './backup-source.js'
+import { type BackupContents, segmentsOf, volumesOf } from './manifest.js'
+
+/** Each pass copies only what arrived during the one before, so two are usual. */
+const passesMax = 50
+
+export interface CopyOptions {
+  readonly directory: string
+  readonly internals: BackupInternals
+  readonly segments: SegmentFiles
+  readonly previous: BackupContents | undefined
+  readonly verify: boolean
+  readonly force: boolean
+  readonly waitMs: number
+  readonly signal: AbortSignal
+  readonly onWait: () => void
+  /** Called before each pass with the bytes that it will read. */
+  readonly onPass: (bytes: number) => void
+  readonly onBytes: (bytes: number) => void
+}
+
+export interface Copied {
+  readonly contents: BackupContents
+  /** The store directories that the backup is made of. */
+  readonly stores: readonly string[]
+  readonly problems: readonly string[]
+}
+
+const consequences = {
+  covered: 'the backup keeps its intact copy',
+  damaged: 'the backup has no intact copy of that',
+  reverted: 'the backup no longer has that data',
+}
+
+export async function copySource(options: CopyOptions): Promise<Copied> {
+  const { directory, internals, segments, previous, verify, onBytes } = options
+  const earlier = new Map(
+    previous?.shards.flatMap(({ stores }) => stores.map((store) => [store.uuid, store.volumes])),
+  )
+  const copiers = new Map<string | undefined, StoreCopier>()
+  const suspect = new Set<string | undefined>()
+  for (let pass = 1; pass <= passesMax; pass++) {
+    const preferred = new Set(pass === 1 ? earlier.keys() : copiers.keys())
+    const snapshot = await snapshotSource(directory, {
+      ...options,
+      preferred,
+      suspect,
+      wantsBest: pass === 1,
+    })
+    checkSameServer(directory, snapshot, previous)
+    checkComplete(snapshot, options)
+    const work = snapshot.shards
+      .flatMap(({ stores }) => stores)
+      .map(({ uuid = '', place }) => {
+        const copier =
+          copiers.get(uuid) ??
+          new internals.StoreCopier({
+            directory: place,
+            segments,
+            previous: earlier.get(uuid) ?? [],
+            verify,
+            onBytes,
+          })
+        copiers.set(uuid, copier)
+        return { uuid, copier, volumes: snapshot.volumes.get(place) ?? [] }
+      })
+    options.onPass(work.reduce((sum, { copier, volumes }) => sum + copier.bytesToRead(volumes), 0))
+    let isDone = true
+    for (const { uuid, copier, volumes } of work) {
+      if (!(await copier.copy(volumes))) isDone = false
+      if (suspect.has(uuid) || copier.problems.every(({ kind }) => kind === 'covered')) continue
+      // Another disk may be intact.
+      suspect.add(uuid)
+      isDone = false
+    }
+    if (isDone) return conclude(snapshot, copiers, options)
+  }
+  refuse(
+    'Compaction or erasure changes the volumes faster than they can be copied',
+    'The previous backup is unchanged. Run the command again: it resumes.',
+  )
+}
+
+/** A server is recognised by its stores, also after a takeover. One whose stores are all new has none of the photos. */
+export function checkSameServer(
+  directory: string,
+  { shards }: Source,
+  previous: BackupContents | undefined,
+): void {
+  for (const { id, nodeUuids } of previous?.shards ?? []) {
+    const nodes = shards.find((shard) => shard.id === id)?.nodes ?? []
+    if (nodes.some(({ uuid }) => uuid !== undefined && nodeUuids.includes(uuid))) continue
+    refuse(
+      `The target has the backup of another server: ${directory} has none of the stores of its shard ${id}`,
+      'If the server has lost its photos, restore this backup. A new or restored server needs a new target.',
+    )
+  }
+}
+
+function gapsOf({ shards }: SourceSnapshot): string[] {
+  return shards.flatMap(({ id, gap }) =>
+    gap === undefined ? [] : [`No local copy of shard ${id} is complete: ${gap}`],
+  )
+}
+
+function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
+  const gaps = gapsOf(snapshot)
+  if (gaps.length === 0 || force) return
+  refuse(
+    gaps.join('\n'),
+    'The previous backup is unchanged. Run the server with all its disks until `backpack-cluster status` shows that nothing waits, or use --force to back up what is here.',
+  )
+}
+
+function conclude(
+  snapshot: SourceSnapshot,
+  copiers: ReadonlyMap<string | undefined, StoreCopier>,
+  { previous, force }: CopyOptions,
+): Copied {
+  const shards = snapshot.shards.map(({ id, nodes, stores }) => ({
+    id,
+    nodeUuids: nodes.flatMap(({ uuid }) => uuid ?? []),
+    stores: stores.map(({ uuid = '' }) => ({ uuid, volumes: copiers.get(uuid)?.volumes ?? [] })),
+  }))
+  const chosen = snapshot.shards.flatMap(({ stores }) => stores)
+  const isChosen = (uuid: string | undefined) => chosen.some((store) => store.uuid === uuid)
+  const found = [...copiers].flatMap(([uuid, { problems }]) =>
+    problems.map(({ kind, path, text }) => ({ kind, text: `${path} ${text}`, isInBackup: isChosen(uuid) })),
+  )
+  // Compaction moves a damaged photo as it is, so its intact copy may be in a volume that this backup would drop.
+  const kept = new Set(volumesOf({ shards }).map(({ superblock }) => superblock))
+  const dropsVolumes = volumesOf(previous).some(
+    (volume) => volume.segments.length > 0 && !kept.has(volume.superblock),
+  )
+  const emptied = (previous?.shards ?? [])
+    .filter((old) => segmentsOf({ shards: [old] }).length > 0)
+    .filter((old) => segmentsOf({ shards: shards.filter(({ id }) => id === old.id) }).length === 0)
+    .map(({ id }) => `Shard ${id} is empty, and was not at the last backup`)
+  const losses = found
+    .filter(
+      ({ kind, isInBackup }) => isInBackup && (kind === 'reverted' || (kind === 'damaged' && dropsVolumes)),
+    )
+    .map(({ text }) => text)
+  if (!force && losses.length + emptied.length > 0)
+    refuse(
+      [...losses, ...emptied].join('\n'),
+      'The previous backup is unchanged, because it may have the only intact copy. Restore what you need from it, then use --force; or back up to a new target.',
+    )
+  const gaps = gapsOf(snapshot)
+  const brokenCount = [...copiers.values()].reduce((sum, { brokenSegments }) => sum + brokenSegments.size, 0)
+  const problems = [
+    ...gaps,
+    ...emptied,
+    ...found.map(
+      ({ kind, text, isInBackup }) =>
+        `${text}; ${isInBackup ? consequences[kind] : 'another disk was backed up instead'}`,
+    ),
+    ...(brokenCount > 0
+      ? [`Damaged or missing files of the backup were copied again: ${brokenCount}. Check its disk`]
+      : []),
+  ]
+  const { createdAt, model } = snapshot
+  return { contents: { createdAt, model, shards, gaps }, stores: chosen.map(({ place }) => place), problems }
+}

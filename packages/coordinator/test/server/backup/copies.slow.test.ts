@@ -1,0 +1,95 @@
+// Which of a shard's copies a backup takes.
+import { silentLog } from '@backpack/protocol'
+import { startDaemon, Store } from '@backpack/store'
+import { startCommand } from '@backpack/test-cluster/run-command'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { damage, Machine, serve, unmount } from './machine.js'
+
+test('a disk that lags is never taken alone', async () => {
+  const machine = new Machine()
+  const { directory, disks, target } = machine
+  const [a, b] = disks
+  await machine.put({ both: 'both' }, { disks })
+  expect((await machine.backUp()).stores).toEqual([a])
+
+  let mount = unmount(a)
+  await machine.put({ onB: 'b' })
+  expect((await machine.backUp()).stores).toEqual([b])
+  mount()
+  expect(await machine.backUp()).toMatchObject({ stores: [b], writtenBytes: 0 })
+
+  mount = unmount(b)
+  await machine.put({ onA: 'a', both: 'newer' })
+  await machine.expectRefusal(
+    /No local copy of shard 1 is complete: .*a lacks 1 queued change; .*b has no store/,
+  )
+  mount()
+  expect((await machine.backUp()).stores).toEqual([a, b])
+  expect(await machine.restoredObjects()).toEqual({ both: 'newer', onA: 'a', onB: 'b' })
+
+  mount = unmount(b)
+  expect((await machine.backUp(3, '--force')).problems).toEqual([expect.stringContaining('lacks 1 queued')])
+  expect(await machine.restoredObjects(3)).toEqual({ both: 'newer', onA: 'a' })
+
+  await serve({ directory })
+  const waiting = startCommand('backpack', ['backup', directory, target, '--wait', '2m'])
+  await waiting.printed(/Waiting for a local copy/)
+  mount()
+  expect((await waiting.ended()).code).toBe(0)
+  expect(await machine.backUp()).toMatchObject({ stores: [expect.any(String)], writtenBytes: 0 })
+  expect(await machine.restoredObjects()).toEqual({ both: 'newer', onA: 'a', onB: 'b' })
+})
+
+test('a disk that has not been filled yet is not taken for the whole', async () => {
+  const machine = new Machine()
+  const [a, b] = machine.disks
+  await machine.put({ cat: 'cat' }, { disks: machine.disks })
+  for (const name of ['volumes', 'lineage.json']) rmSync(join(a, name), { recursive: true })
+  expect((await machine.backUp()).stores).toEqual([b])
+  unmount(b)
+  await machine.expectRefusal(/a has not been compared/)
+})
+
+test('damage on one disk makes the backup take the other', async () => {
+  const machine = new Machine()
+  const [a, b] = machine.disks
+  await machine.put({ cat: 'a cat' }, { disks: machine.disks })
+  damage(join(a, 'volumes'), 'a cat')
+  const problems = [expect.stringMatching(/damaged bytes .* another disk was backed up/)]
+  expect(await machine.backUp(3)).toMatchObject({ stores: [b], problems })
+  expect(await machine.restoredObjects()).toEqual({ cat: 'a cat' })
+})
+
+test('a replica is not needed, and cannot stand in for the local copy', async () => {
+  const machine = new Machine()
+  const clusterSecret = 'the secret of this cluster'
+  const store = await Store.open({ path: temporaryDirectory(), reserveBytes: 0 })
+  const daemon = await startDaemon({ store, host: '127.0.0.1', port: 0, log: silentLog, clusterSecret })
+  onTestFinished(() => daemon.drain().then(() => store.close()))
+  await machine.put({ cat: 'cat' }, { clusterSecret, replicas: [daemon.url] })
+  await machine.backUp()
+  expect(await machine.restoredObjects()).toEqual({ cat: 'cat' })
+  unmount(join(machine.directory, 'store-1'))
+  await machine.expectRefusal(/Shard 1 has no copy on this machine: .* has no store; .* is a replica/)
+})
+
+test('a store that went back in time does not replace the backup', async () => {
+  const machine = new Machine()
+  const volumes = join(machine.directory, 'store-1', 'volumes')
+  const earlier = temporaryDirectory()
+  await machine.put({ cat: 'cat' })
+  cpSync(volumes, earlier, { recursive: true })
+  await machine.put({ dog: 'dog' })
+  await machine.backUp()
+  cpSync(earlier, volumes, { recursive: true })
+  await machine.expectRefusal(/lacks data that it had/)
+  await machine.put({ fox: 'a longer needle in the place of the dog' })
+  await machine.expectRefusal(/lacks data that it had/)
+  await machine.backUp(3, '--force')
+  expect(Object.keys(await machine.restoredObjects())).toEqual(['cat', 'fox'])
+  rmSync(volumes, { recursive: true })
+  await machine.expectRefusal(/lacks volume 1\nShard 1 is empty/)
+})
