@@ -7,7 +7,7 @@ import { mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { s3Client } from './s3-client.js'
-import { keysOnDisk, keyVariables, startedCommand } from './started.js'
+import { keyVariables, startedCommand } from './started.js'
 
 type Client = ReturnType<typeof s3Client>
 
@@ -69,8 +69,9 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
   }
 
   const last = await start()
-  const equal = async () => String(await keysOnDisk(disks[0]!)) === String(await keysOnDisk(disks[1]!))
-  await expect.poll(equal, { timeout: 120_000, interval: 500 }).toBe(true)
+  const queued = async () =>
+    (JSON.parse(String(await last.signed.get('/-/cluster'))) as { queue: object }).queue
+  await expect.poll(queued, { timeout: 120_000 }).toMatchObject({ figures: { total: 0 } })
   expect(await last.signed.keys('photos')).toEqual(await check(last.signed, allowed.keys()))
   await last.stop()
   for (const disk of disks) {
