@@ -63,8 +63,8 @@ export class Coordinator implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the model has been read. Throws INVALID_OPTIONS, TREE_AWAY, CLIENT_MISSING (npm `zookeeper` is not
-   * installed) or SPOOL_FAILED, and leaves nothing open then.
+   * Resolves when the model has been read. Throws INVALID_OPTIONS, TREE_AWAY, CLIENT_MISSING (a forced native ZooKeeper
+   * client does not load) or SPOOL_FAILED, and leaves nothing open then.
    */
   static async open(options: CoordinatorOptions): Promise<Coordinator> {
     const gateway: GatewaySettings = { liveConfig: undefined }

@@ -62,6 +62,7 @@ test('each line says what is wrong and what to do; a script gets the same', asyn
     { state: Number(averageMs) > 100 ? 'warn' : 'ok' },
     { state: 'warn' },
   ])
+  expect(of('zookeeper client')[0]?.says).toMatch(/ uses the (native|javascript) client: \w/)
   expect(of('queue').map(({ state }) => state)).toEqual(['ok', 'fail'])
   expect(of('queue')[1]?.says).toContain(dead)
   for (const { state, remedy } of findings) expect(remedy === undefined).toBe(state === 'ok')

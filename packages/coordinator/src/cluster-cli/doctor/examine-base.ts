@@ -1,5 +1,10 @@
 // Asks ZooKeeper and the Redis servers of the queue.
-import { inspectRedis, type QueueAddresses, type RedisInspection } from '@backpack/cluster-model'
+import {
+  chooseZooKeeperClient,
+  inspectRedis,
+  type QueueAddresses,
+  type RedisInspection,
+} from '@backpack/cluster-model'
 import { countOf, type Finding } from '@backpack/command-line'
 import { type HostAndPort, messageOf, type RedisAccess, showAddress } from '@backpack/protocol'
 import { askZooKeeper, type ZooKeeperState } from './ask-zookeeper.js'
@@ -16,7 +21,14 @@ export async function examineZooKeeper(servers: readonly HostAndPort[]): Promise
     const state = await askZooKeeper(server).catch((error: unknown) => ({ trouble: messageOf(error) }))
     return { name, ...state }
   }
-  return judgeZooKeeper(await Promise.all(servers.map(ask)))
+  return [...judgeZooKeeper(await Promise.all(servers.map(ask))), await describeClient()]
+}
+
+/** Either client is fine. Daemons of another installation name theirs in their logs. */
+async function describeClient(): Promise<Finding> {
+  const { name, reason } = await chooseZooKeeperClient()
+  const says = `This installation uses the ${name} client: ${reason}`
+  return { check: 'zookeeper client', state: 'ok', says }
 }
 
 /** Pure. */
