@@ -42,6 +42,12 @@ export function refuseStart(problem: string, advice: string): never {
 export async function prepareDirectory(directory: string): Promise<void> {
   const has = (file: string) => existsSync(join(directory, file))
   if (has(dataFiles.backup)) {
+    const manifest = await readFile(join(directory, dataFiles.backup), 'utf8').catch(() => '')
+    if (manifest.includes('"state":"restoring"'))
+      refuseStart(
+        `The restore to ${directory} has not finished`,
+        `Run it again: backpack restore <backup> ${directory}`,
+      )
     refuseStart(
       `${directory} is a backup, and serving it would change it`,
       `Restore it: backpack restore ${directory} <new directory>`,
