@@ -30,6 +30,9 @@ export interface ProcessFilePlace {
   readonly prefix: string
 }
 
+/** The ids of this process's files that it released while their disk was gone. When the disk returns, they have no owner. */
+const leftBehind = new Set<string>()
+
 export class ProcessFile {
   /** `<pid>-<random>`, as in the name of the file. */
   readonly id: string
@@ -68,7 +71,11 @@ export class ProcessFile {
     if (this.#released) return
     this.#released = true
     clearInterval(this.#beat)
-    fs.rmSync(this.path, { force: true })
+    try {
+      fs.unlinkSync(this.path)
+    } catch {
+      leftBehind.add(this.id)
+    }
     fs.closeSync(this.#fd)
   }
 
@@ -104,7 +111,7 @@ export function findProcessFiles(
 
 /** The pid of the process that made the file, if it is alive. Who asks often can give an `isHeld` that remembers the answers. */
 export function livingOwnerOf({ path, id }: FoundProcessFile, isHeld = isFlocked): number | undefined {
-  const owner = readOwner(path, id)
+  const owner = leftBehind.has(id) ? undefined : readOwner(path, id)
   return owner !== undefined && isAlive(owner, path, isHeld) ? owner.pid : undefined
 }
 

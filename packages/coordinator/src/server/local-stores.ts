@@ -45,6 +45,8 @@ export interface LocalStoresOptions {
 interface RunningStore extends LocalStore {
   readonly store: StorePackage.Store
   readonly daemon: StorePackage.Daemon
+  /** Whether the model has had its UUID. */
+  isRecorded?: boolean
 }
 
 export class LocalStores {
@@ -148,8 +150,13 @@ export class LocalStores {
   async #followModel(): Promise<void> {
     const { watch, tree } = this.#options
     const wanted = localStoresIn(watch)
-    for (const { id, directory } of this.running)
-      if (!wanted.some((each) => each.id === id && each.directory === directory)) await this.#stop(id)
+    for (const running of [...this.#running.values()]) {
+      const entry = wanted.find(({ id, directory }) => id === running.id && directory === running.directory)
+      // `server replace` removes the UUID, and may keep the directory.
+      const isReplaced = running.isRecorded === true && entry?.storeUuid === undefined
+      if (entry === undefined || isReplaced) await this.#stop(running.id)
+      else running.isRecorded ||= entry.storeUuid === running.storeUuid
+    }
     for (const id of this.#problems.keys())
       if (!wanted.some((each) => each.id === id)) this.#problems.delete(id)
     for (const each of wanted) {

@@ -19,7 +19,7 @@ import {
   uploadLimitsOf,
   usageError,
 } from '@backpack/command-line'
-import { bucketNameRule, isBucketName, isReachable, type Secret } from '@backpack/protocol'
+import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
 import { statSync } from 'node:fs'
 import { pino } from 'pino'
 import * as z from 'zod'
@@ -28,7 +28,7 @@ import { nearUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './se
 
 /** The start message waits this long for the server to become ready. */
 const readyWaitMs = 5_000
-/** For a server that other machines can reach. MinIO has the same limit. */
+/** MinIO has the same limit. */
 const secretKeyBytesMin = 8
 
 const repeatable = z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value')))
@@ -110,13 +110,9 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
   )
 }
 
-async function readAccess({ host, publicRead }: z.output<typeof schema>): Promise<ServerAccess> {
+async function readAccess({ publicRead }: z.output<typeof schema>): Promise<ServerAccess> {
   const accessKey = (await readVariable('BACKPACK_ACCESS_KEY', 'access key', 1))?.reveal()
-  const secretKey = await readVariable(
-    'BACKPACK_SECRET_KEY',
-    'secret key',
-    isReachable(host) ? secretKeyBytesMin : 1,
-  )
+  const secretKey = await readVariable('BACKPACK_SECRET_KEY', 'secret key', secretKeyBytesMin)
   if ((accessKey === undefined) !== (secretKey === undefined))
     throw usageError('BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY go together, but only one is set.')
   const bucket = process.env['BACKPACK_BUCKET'] || undefined

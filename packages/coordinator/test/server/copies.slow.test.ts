@@ -2,6 +2,7 @@
 import { openTree, readCluster, replaceServer } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/protocol'
 import { startDaemon, Store } from '@backpack/store'
+import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -102,6 +103,15 @@ test('a disk that disappears while the server runs is closed, and taken back whe
   expect(readdirSync(a)).not.toContain('volumes')
   mount(a)
   await expect.poll(() => keysOnDisk(a), patiently).toEqual(['1', '2', '3'])
+})
+
+test('a new disk at the place of a lost one is filled after server replace', async () => {
+  const { directory, a, b } = machine()
+  expect(await (await started({ directory, disks: [a, b] })).status('PUT', '/photos/1', 'one')).toBe(200)
+  unmount(b)
+  const replaced = await runCommand('backpack-cluster', ['server', 'replace', '2', b, '--file', directory])
+  expect(replaced.code, replaced.stderr).toBe(0)
+  await expect.poll(() => keysOnDisk(b), patiently).toEqual(['1'])
 })
 
 test('without any of its disks, or with swapped ones, it does not start', async () => {

@@ -8,7 +8,7 @@ import { key, keyVariables, startedCommand } from './started.js'
 
 async function modelOf(directory: string) {
   const tree = await openTree({ file: join(directory, 'cluster.json') })
-  return readCluster(tree).finally(() => tree.close())
+  return readCluster(tree).then((model) => tree.close().then(() => model))
 }
 
 test('without a key it is open, says so, and has no other way to its photos', async () => {
@@ -75,7 +75,7 @@ test('a restart does not revive a revoked key', async () => {
 
 test.each([
   [['--host', '0.0.0.0'], {}, 1, 'has no key'],
-  [['--host', '0.0.0.0'], { ...keyVariables, BACKPACK_SECRET_KEY: 'short' }, 1, 'it must have 8'],
+  [[], { ...keyVariables, BACKPACK_SECRET_KEY: 'short' }, 1, 'it must have 8'],
   [[], { BACKPACK_ACCESS_KEY: 'app' }, 2, 'go together'],
   [[], { ...keyVariables, BACKPACK_SECRET_KEY_FILE: 'file' }, 2, 'not both'],
   [[], { BACKPACK_BUCKET: 'My Photos' }, 2, 'BACKPACK_BUCKET'],

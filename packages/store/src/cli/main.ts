@@ -6,7 +6,7 @@ import { fromArgumentsOf2013 } from './serve-2013.js'
 
 /** Runs `backpack` with `argv` (as process.argv) and sets the exit code. */
 export function runBackpack(argv: readonly string[], version: string): Promise<void> {
-  // A directory in a command line of 2013 may be called `backup`. The server's commands never have its three arguments.
+  // A directory in a command line of 2013 may be called `backup`. The server's commands never have a port in third place.
   const names = backpack.commands
     .filter((command) => !serverCommands.some((each) => each === command))
     .map(({ usage }) => usage.split(' ')[0] ?? '')

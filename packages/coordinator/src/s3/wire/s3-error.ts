@@ -97,8 +97,11 @@ export function asS3Error(thrown: unknown): S3Error {
   if (code === 'HEADERS_INVALID' && detailOf(thrown, 'tooLarge') === true)
     return new S3Error('MetadataTooLarge', error)
   // The reasons have the capacities of shards and disks, which only the clients that choose shards need.
-  const message =
-    detailOf(thrown, 'reasons') === undefined ? error : 'The bucket cannot take this upload now; see the log'
+  const withoutReasons =
+    code === 'OUT_OF_SPACE'
+      ? 'The disks are full up to their reserve (--reserve-bytes), or the shards have reached their size'
+      : 'The bucket cannot take this upload now; see the log'
+  const message = detailOf(thrown, 'reasons') === undefined ? error : withoutReasons
   return new S3Error(translations[code] ?? codeOfStatus(status), message)
 }
 
