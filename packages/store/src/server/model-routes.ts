@@ -14,6 +14,8 @@ import {
   writeModelCopy,
 } from '@backpack/store-client'
 import type { FastifyInstance } from 'fastify'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import * as z from 'zod'
 import { writeError } from '../disk/disk-errors.js'
 import { StoreError } from '../errors.js'
@@ -66,6 +68,9 @@ export function registerModelRoutes(
 
 function directoryOf({ writablePath }: Store): string {
   if (writablePath === undefined) throw new StoreError('READ_ONLY', 'The store was opened to read only')
+  // The keys must not land in the empty mount point of a disk that has gone.
+  if (!existsSync(join(writablePath, 'store.json')))
+    throw new StoreError('STORE_FAILED', 'The directory of the store is gone')
   return writablePath
 }
 

@@ -53,6 +53,8 @@ test('a store keeps the newest copy privately, also when its disk is full up to 
 
   writeFileSync(join(replica.path, 'model.json'), '{"formatVersion":2}')
   await expect(client.send(node, successor)).rejects.toThrow('damaged or of a newer release')
+  rmSync(join(replica.path, 'store.json'))
+  await expect(client.send(node, successor)).rejects.toThrow('directory of the store is gone')
 })
 
 test.for(['another secret of 16 bytes', null])(
