@@ -107,6 +107,7 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   })
   await expectUnchanged(one)
   await run('One machine', { from: 2 })
+  await expectUnchanged(one)
 
   expect(await run('A second machine')).toContain('can become the data directory')
   const [later, leaked] = ['later-key', 'leaked-key'].map((accessKey) => ({
@@ -134,6 +135,8 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   await stop('two', 'serve')
   await run('When the first machine is lost')
   await expectUnchanged(two)
+
+  await runLine(sections.get('One machine')!.at(-1)!, 'two')
 
   // The old services start again on both machines.
   const [, , oldServe = '', , oldStart = ''] = sections.get('A second machine')!
