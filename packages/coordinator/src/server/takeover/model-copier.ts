@@ -8,8 +8,8 @@ import { markSuperseded } from './refuse-replaced.js'
 import { buildModelCopy, isCompared, lineagePathOf, readLineage } from './server-identity.js'
 
 const retryMs = { first: 250, max: 10_000 }
-/** A new or restarting store has usually been reached by then. */
-const warnAfterMs = 3_000
+/** A restarting store is usually back by then. A new one must first be identified by the coordinator. */
+const warnAfterMs = { known: 3_000, new: 15_000 }
 /** How long a start or a stop waits for slow stores. */
 const settleMsMax = 3_000
 
@@ -183,7 +183,8 @@ export class ModelCopier {
       const failingMs = performance.now() - target.failure.sinceMs
       const waitMs = Math.min(retryMs.max, retryMs.first + failingMs)
       target.retry = setTimeout(() => this.#update(target), waitMs).unref()
-      if (failingMs < warnAfterMs || target.failure.isReported) return
+      const graceMs = target.node.storeUuid === undefined ? warnAfterMs.new : warnAfterMs.known
+      if (failingMs < graceMs || target.failure.isReported) return
       target.failure.isReported = true
       this.#warn(
         { store: place },

@@ -96,6 +96,7 @@ test('an unreachable store is reported and catches up, and so does one with a ne
   const server = await startServer({ replicas: [replica.url] })
   await addKey(server.directory, 'leaked-key')
   await untilCopyHas(replica.path, 'leaked-key')
+  expect(server.logged.join()).not.toContain('outdated')
   await replica.stop()
   await editModel(server.directory, (tree) => revokeKey(tree, { accessKey: 'leaked-key' }))
   await server.untilLogged(`${replica.url} may have outdated buckets and keys`)
