@@ -22,6 +22,8 @@ import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import type { StoreSettings } from './backpack-options.js'
 import { readStoreIdentity } from './data-directory.js'
+import { refuseSupersedingStore } from './takeover/refuse-replaced.js'
+import { readIdentity } from './takeover/server-identity.js'
 
 const mebibyte = 1024 ** 2
 const volumeBytes = { min: 8 * mebibyte, max: 3500 * mebibyte, diskRatioMax: 0.1 }
@@ -89,6 +91,7 @@ export class LocalStores {
       this.#noteProblem(wanted.id, `${path} ${absence}`, retryMs.missing)
       return
     }
+    await this.#refuseTakenOver(path)
     const { Store, startDaemon } = await importPackage<typeof StorePackage>({
       from: ['coordinator', import.meta.url],
       name: 'store',
@@ -129,6 +132,17 @@ export class LocalStores {
     await this.#work
     clearTimeout(this.#timer)
     await Promise.all([...this.#running.keys()].map((id) => this.#stop(id)))
+  }
+
+  /** A disk may have been taken over while it was missing. */
+  async #refuseTakenOver(path: string): Promise<void> {
+    const { tree, directory, onFatal } = this.#options
+    const version = await readIdentity(tree)
+    if (version === undefined) return
+    await refuseSupersedingStore(path, { directory, version }).catch((error: Error) => {
+      onFatal(error)
+      throw error
+    })
   }
 
   async #listen(

@@ -70,6 +70,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     limits: uploadLimitsOf(options),
     access: await readAccess(options),
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
+    onNote: printNote,
     onFatal: (error: Error) => {
       log.fatal({ err: error }, 'the server cannot go on')
       printNote(`The server cannot go on and stops: ${error.message}`)

@@ -151,7 +151,7 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   await runLine(oldStart, 'one')
   await s3(`${one.url}/photos/stray.jpg`, { method: 'PUT', body: 'stray', ca: one.ca })
   await s3(`${one.url}/photos/0.jpg`, { method: 'DELETE', ca: one.ca })
-  await one.daemons.get('start')!.printed(/may have outdated buckets and keys/)
+  await one.daemons.get('start')!.printed(/Problem: \S+ may have outdated buckets and keys/)
   await expectUnchanged(two)
   await stop('one', 'start')
 

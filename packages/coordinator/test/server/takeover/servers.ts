@@ -41,8 +41,8 @@ export async function startServer(options: BackpackOptions = {}) {
   const { directory = join(temporaryDirectory(), 'data') } = options
   const logged: string[] = []
   const note = (details: object, message: string) => {
-    const { reason = '', err } = details as { reason?: string; err?: Error }
-    logged.push(`${message} ${reason}${err?.message ?? ''}`)
+    const { reason = '', problem = '', err } = details as { reason?: string; problem?: string; err?: Error }
+    logged.push(`${message} ${reason}${problem}${err?.message ?? ''}`)
   }
   const server = await startBackpack({
     ...appKey,

@@ -4,7 +4,7 @@ import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { randomUUID } from 'node:crypto'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
@@ -77,6 +77,17 @@ test('a surviving disk takes over, also after a kill, and the old data directory
   expect(secretOf(disk)).toBe(secret)
   const second = await startServer({ directory: disk, clusterSecret: undefined })
   expect(await s3(`${second.url}/photos/cat.jpg`)).toEqual({ status: 200, etag, body: 'a cat' })
+})
+
+test('a disk that was taken over while it was missing is not opened when it returns', async () => {
+  const [disk, elsewhere] = [temporaryDirectory(), join(temporaryDirectory(), 'disk')]
+  const first = await startServer({ disks: [temporaryDirectory(), disk] })
+  await first.close()
+  renameSync(disk, elsewhere)
+  const again = await startServer({ directory: first.directory })
+  await takeover(elsewhere)
+  renameSync(elsewhere, disk)
+  await again.untilLogged(`a store is unavailable The server of ${first.directory} ${replaced}`)
 })
 
 test('it warns of a store that was still being filled', async () => {
