@@ -5,7 +5,7 @@ import type { Server } from 'node:http'
 /** The options that differ from daemon to daemon. */
 export type AppOptions = Pick<
   FastifyServerOptions<Server>,
-  'exposeHeadRoutes' | 'frameworkErrors' | 'rewriteUrl' | 'serverFactory'
+  'exposeHeadRoutes' | 'frameworkErrors' | 'rewriteUrl'
 > & {
   /** Routes handle the bodies of these methods. fastify neither reads them nor checks their Content-Type. */
   readonly unreadMethods?: readonly string[]

@@ -1,13 +1,5 @@
 // Puts the routes of the daemon together. It does not listen.
-import {
-  type BodyReader,
-  endUnread,
-  type ListenerRules,
-  makeApp,
-  makeServer,
-  type RequestHandler,
-  RequestRules,
-} from '@backpack/http-server'
+import { type BodyReader, endUnread, type ListenerRules, makeApp } from '@backpack/http-server'
 import { type DaemonLog, inDoubtHeader, sizesTarget, uncached } from '@backpack/protocol'
 import { modelCopyTarget } from '@backpack/store-client'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -56,18 +48,13 @@ export const storeRules: Partial<ListenerRules> = {
   s3Endpoint: () => undefined,
 }
 
-export function buildApp(
-  parts: AppParts,
-  rules = new RequestRules(parts.limits, storeRules),
-): FastifyInstance<Server> {
-  const { limits, log, access, store } = parts
+export function buildApp(parts: AppParts): FastifyInstance<Server> {
+  const { log, access, store } = parts
   const app = makeApp({
-    serverFactory: (handler) => makeServer(frontOf(parts, rules, handler), limits),
     rewriteUrl: ({ url = '/' }) => routeOf(url),
     frameworkErrors: (error, request, reply) => answerError(error, request, reply, log),
     unreadMethods: ['PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'],
   })
-  rules.watch(app.server)
   app.setErrorHandler((error: FastifyError, request, reply) => answerError(error, request, reply, log))
   app.setNotFoundHandler((request, reply) => answerUnknown(request, reply))
   app.decorateRequest('permit')
@@ -103,25 +90,6 @@ function routeOf(target: string): string {
   if (target.startsWith(undeleteTarget)) return undeleteRoute
   if (target.startsWith(sizesTarget)) return sizesRoute
   return isReservedTarget(target) ? target : blobRoute
-}
-
-/** Every request goes through here, even if it is refused before it has a route. */
-function frontOf(
-  { metrics, logRequest, draining }: AppParts,
-  rules: RequestRules,
-  fastifyHandler: RequestHandler,
-): RequestHandler {
-  return (request, response) => {
-    const startedAtMs = performance.now()
-    const { method = '', url: target } = request
-    if (draining()) response.setHeader('Connection', 'close')
-    response.once('close', () => {
-      const { statusCode: status } = response
-      metrics.answers.add(method, status)
-      logRequest?.({ method, target, status, ms: performance.now() - startedAtMs }, 'request')
-    })
-    rules.admit(request, response, () => fastifyHandler(request, response))
-  }
 }
 
 /** What the store is, not what a request did. Every read could get it, and the log has it once. */
