@@ -20,7 +20,13 @@ const text = sources
   .join('\n')
 
 /** What only a caller of the library sees, and what only the log says of a node. */
-const notAnswered = new Set(['INVALID_OPTIONS', 'NODE_AWAY'])
+const notAnswered = new Set([
+  'INVALID_OPTIONS',
+  'NODE_AWAY',
+  'MODEL_INVALID',
+  'PACKAGE_MISSING',
+  'START_REFUSED',
+])
 
 test('every code that is thrown here is documented with its status, and no others', () => {
   const rows = [...docs.matchAll(/^\| `([A-Z_]+)` \| (\d{3}) \| [^|]+ \|[^|]*\|$/gm)]
