@@ -30,7 +30,6 @@ interface Draft {
 
 export function planProvisioning(model: BucketModel, request: ProvisionRequest): EditPlan {
   const { bucket, publicRead } = request
-  if (publicRead && bucket === undefined) refuse('Public reading needs a bucket: give its name')
   const lists = new AccessLists(requireInitialised(model))
   const draft: Draft = { lists, done: [], warnings: [] }
   const key = request.key && { user: request.key.accessKey, token: request.key.secretKey }
@@ -41,8 +40,9 @@ export function planProvisioning(model: BucketModel, request: ProvisionRequest):
     draft.done.push(`Created bucket ${bucket}`)
   }
   if (key !== undefined) provisionKey(draft, key, bucket)
+  const publicBucket = publicRead ? (bucket ?? impliedPublicBucket(lists)) : undefined
   for (const name of lists.buckets.keys()) {
-    if (publicRead && name === bucket) allowPublicRead(draft, name)
+    if (name === publicBucket) allowPublicRead(draft, name)
     else endPublicRead(draft, name)
   }
   return {
@@ -96,6 +96,14 @@ function addAdmin({ lists, done }: Draft, key: Key): void {
     lists.allow(name, { ...key, flags: aclFlags.write })
     done.push(`Bucket ${name} was open to everybody: now it needs a key`)
   }
+}
+
+/** Without a name, the option must not publish another bucket than at the last start. */
+function impliedPublicBucket({ buckets }: AccessLists): string {
+  const [only, second] = buckets.keys()
+  const [marked = second === undefined ? only : undefined] =
+    [...buckets].find(([, { publicRead }]) => publicRead === true) ?? []
+  return marked ?? refuse('Public reading needs a bucket: name it in BACKPACK_BUCKET')
 }
 
 function allowPublicRead({ lists, done, warnings }: Draft, name: string): void {

@@ -17,10 +17,11 @@ import type { StatusRoutes } from './status-routes.js'
 /** Resolves when the port is open, and registers the daemon until it is drained. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startPlain(
   parts: CoordinatorParts,
-  { host, port, fastLane = true }: ListenOptions,
+  { host, port, fastLane = true, localHostsOnly = false }: ListenOptions,
   { servesPhotos }: { readonly servesPhotos: boolean },
 ): Promise<Listening> {
   const { watch, served, log } = parts
+  const checksHost = () => (localHostsOnly || !servesPhotos) && !watch.snapshot.requiresKeys
   let isDraining = false
   let status: Promise<StatusRoutes> | undefined
   const openStatus = () =>
@@ -39,8 +40,6 @@ export async function startPlain(
   async function serveReserved(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { url = '', headers } = request
     const { snapshot } = watch
-    if (!servesPhotos && !snapshot.requiresKeys && !isHealthCheck(url) && isForeignHost(headers.host))
-      return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
     if (url.startsWith(undeleteTarget)) {
       // A signed request may also come from a user who can write to the bucket. The route checks that.
       const isSigned = /^(?!basic |AWS4-)/i.test(headers.authorization ?? 'basic ')
@@ -54,7 +53,10 @@ export async function startPlain(
   }
 
   const handler: ListenHandler = (request, response) => {
-    if (isReservedTarget(request.url ?? '')) return serveReserved(request, response)
+    const { url = '', headers } = request
+    if (checksHost() && !isHealthCheck(url) && isForeignHost(headers.host))
+      return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
+    if (isReservedTarget(url)) return serveReserved(request, response)
     if (servesPhotos) return serveCounted(response, servePhoto(parts, request, response))
     return sendCode(response, 'NOT_FOUND', 'This port serves no photos, only the routes for backpack-cluster')
   }
@@ -66,7 +68,9 @@ export async function startPlain(
       s3Endpoint: () => [...parts.s3Endpoints][0],
       acceptsS3Signature: (target) => watch.snapshot.requiresKeys && isReservedTarget(target),
     },
-    fastPath: servesPhotos && fastLane ? (own) => new FastLane({ ...parts, ...own }) : undefined,
+    // The fast path does not look at the Host.
+    fastPath:
+      servesPhotos && fastLane && !checksHost() ? (own) => new FastLane({ ...parts, ...own }) : undefined,
     onDrain: () => (isDraining = true),
     onClosed: async () => (await status)?.close(),
   })

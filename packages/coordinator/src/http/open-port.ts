@@ -8,6 +8,8 @@ export interface ListenOptions {
   readonly port: number
   /** False sends every request through node:http, so that the two lanes can be compared. */
   readonly fastLane?: boolean
+  /** For the plain API: accepts only local names as Host until the cluster requires keys. Default: false. */
+  readonly localHostsOnly?: boolean
 }
 
 export interface Listening {

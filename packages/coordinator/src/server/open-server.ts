@@ -168,8 +168,7 @@ async function openLockedQueue(directory: string): Promise<LocalQueue> {
 async function setUpAccess(tree: ClusterTree, access: ServerAccess | undefined): Promise<readonly string[]> {
   const { key, publicRead = false } = access ?? {}
   const bucket =
-    access?.bucket ??
-    (publicRead || (await needsFirstBucket(tree, key !== undefined)) ? defaultBucket : undefined)
+    access?.bucket ?? ((await needsFirstBucket(tree, key !== undefined)) ? defaultBucket : undefined)
   if (access === undefined && bucket === undefined) return []
   const { warnings } = await provisionAccess(tree, {
     ...(key && { key }),

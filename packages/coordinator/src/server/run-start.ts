@@ -154,6 +154,10 @@ function announce(
     printNote('Warning: some copies are on the same file system, so one failure can destroy them together.')
   if (queuedAtStart > 0) printNote(`Copies still to be made from before: ${queuedAtStart}`)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
+  const readable = [...snapshot.buckets.values()].filter(
+    ({ access }) => typeof access !== 'string' && access.users.has('*'),
+  )
+  if (readable.length > 0) printNote(`Readable without a key: ${readable.map(({ name }) => name).join(', ')}`)
   if (!snapshot.requiresKeys)
     printNote(
       'No key is set, so the server is open to every program on this machine. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.',

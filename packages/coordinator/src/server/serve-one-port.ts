@@ -32,7 +32,10 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     // The key of the options may have been revoked.
     if (isReachable(host)) refuseOpenServer(host, coordinator.snapshot)
     const combined = await coordinator.listenCombined({ host, port, ...(tls && { tls }) })
-    const plain = plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort })
+    const plain =
+      plainPort === undefined
+        ? undefined
+        : await coordinator.listen({ host, port: plainPort, localHostsOnly: true })
     if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0 })
     const url = combined.url.replace(/\/$/, '')
     return { ...server, url, plainUrl: plain?.url, reload: () => combined.reload() }

@@ -1,4 +1,5 @@
 import { openTree, readCluster } from '@backpack/cluster-model'
+import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -86,4 +87,22 @@ test.each([
   const result = await runCommand('backpack', ['start', directory, '--port', '0', ...args], { env })
   expect([result.code, result.stderr]).toEqual([code, expect.stringContaining(message)])
   expect(existsSync(directory)).toBe(false)
+})
+
+test('--public-read without the variables publishes no other bucket than before', async () => {
+  const directory = temporaryDirectory()
+  await (await startedCommand([directory], keyVariables)).stop()
+  const site = { ...keyVariables, BACKPACK_BUCKET: 'site' }
+  await (await startedCommand([directory, '--public-read'], site)).stop()
+  const { anonymous, message } = await startedCommand([directory, '--public-read'])
+  expect([await anonymous.get('/photos/a'), await anonymous.get('/site/a')]).toEqual([403, 404])
+  expect(message).toContain('Readable without a key: site\n')
+})
+
+test('the plain port of an open server refuses foreign host names', async () => {
+  const { message } = await startedCommand([temporaryDirectory(), '--plain-port', '0'])
+  const port = Number(new URL(/Plain API: (\S+)/.exec(message)![1]!).port)
+  const put = async (host: string) =>
+    (await requestOnce(port, `PUT /a HTTP/1.1\r\nHost: ${host}\r\nContent-Length: 1\r\n\r\na`)).status
+  expect([await put('photos.example'), await put('localhost')]).toEqual([403, 200])
 })

@@ -162,5 +162,12 @@ function conclude(
       : []),
   ]
   const { createdAt, model } = snapshot
-  return { contents: { createdAt, model, shards, gaps }, stores: chosen.map(({ place }) => place), problems }
+  const damage = found
+    .filter(({ kind, isInBackup }) => isInBackup && kind === 'damaged')
+    .map(({ text }) => text)
+  return {
+    contents: { createdAt, model, shards, gaps, damage },
+    stores: chosen.map(({ place }) => place),
+    problems,
+  }
 }

@@ -40,6 +40,7 @@ const contentsSchema = z.object({
     }),
   ),
   gaps: z.array(z.string()),
+  damage: z.array(z.string()),
 })
 
 const fileSchema = z.union([

@@ -51,6 +51,7 @@ async function restore(options: z.output<typeof schema>, signal: AbortSignal) {
   const problems = [
     ...(isSpare ? [`${join(backup, dataFiles.backup)} is damaged, so its spare copy was used`] : []),
     ...contents.gaps.map((gap) => `The backup was made with --force. ${gap}`),
+    ...contents.damage.map((text) => `When the backup was made, ${text}`),
     ...(damagedBytes > 0
       ? [`${formatBytes(damagedBytes)} were already damaged when they were backed up`]
       : []),

@@ -4,7 +4,7 @@ import { type DaemonLog, detailOf, messageOf, type Secret } from '@backpack/prot
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { markSuperseded } from './refuse-replaced.js'
+import { markSuperseded, setBackError } from './refuse-replaced.js'
 import { buildModelCopy, isCompared, lineagePathOf, readLineage } from './server-identity.js'
 
 const retryMs = { first: 250, max: 10_000 }
@@ -34,7 +34,7 @@ interface Target {
 }
 
 export class ModelCopier {
-  /** Resolves with the error to stop with, if a store turns out to belong to a server that has taken over. */
+  /** Resolves with the error to stop with, if a store belongs to a server that has taken over, or has a newer model. */
   readonly superseded: Promise<Error>
   readonly #options: ModelCopierOptions
   readonly #client: ModelCopyClient
@@ -203,16 +203,15 @@ export class ModelCopier {
     const order = held === undefined ? 'older' : compareVersions(held, copy)
     if (order === 'same') return
     if (order === 'older') return this.#client.send(node, copy)
-    if (order === 'superseding') {
-      this.#supersededError ??= await markSuperseded(this.#options.directory, place)
-      this.#onSuperseded(this.#supersededError)
-      throw this.#supersededError
-    }
-    const what =
-      order === 'newer' ? 'newer ones, so this data directory was set back' : 'those of another server'
-    throw new Error(
-      `It has ${what}. If this server's are right, remove ${modelCopyFile} from the store's directory`,
-    )
+    if (order === 'foreign')
+      throw new Error(
+        `It has those of another server. If this server's are right, remove ${modelCopyFile} from the store's directory`,
+      )
+    const { directory } = this.#options
+    this.#supersededError ??=
+      order === 'newer' ? setBackError(directory, place) : await markSuperseded(directory, place)
+    this.#onSuperseded(this.#supersededError)
+    throw this.#supersededError
   }
 
   #warn(details: object, text: string, error: unknown): void {

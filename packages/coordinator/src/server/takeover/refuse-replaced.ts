@@ -5,6 +5,7 @@ import {
   compareVersions,
   isRetiredSecret,
   ModelCopyClient,
+  modelCopyFile,
   type ModelVersion,
   readModelCopy,
   type StoreNode,
@@ -42,15 +43,25 @@ export async function refuseReplacedServer(
       await refuseSupersedingStore(resolve(directory, localDirectory), { directory, version: identity })
 }
 
-/** Throws START_REFUSED if the store at `path` belongs to the server's successor. */
+/** Throws START_REFUSED if the store at `path` belongs to the server's successor, or has a newer model than the server. */
 export async function refuseSupersedingStore(
   path: string,
   { directory, version }: { directory: string; version: ModelVersion },
 ): Promise<void> {
   // A failed disk must not prevent the start.
   const held = await readModelCopy(path).catch(() => undefined)
-  if (typeof held === 'object' && compareVersions(held, version) === 'superseding')
-    throw await markSuperseded(directory, path)
+  const order = typeof held === 'object' ? compareVersions(held, version) : undefined
+  if (order === 'superseding') throw await markSuperseded(directory, path)
+  if (order === 'newer') throw setBackError(directory, path)
+}
+
+/** Serving the older model would revive the keys that were revoked since. */
+export function setBackError(directory: string, place: string): ClusterError {
+  const advice = `To keep the newer ones, run \`backpack takeover\` on that store. To keep the older ones, remove ${modelCopyFile} from the store's directory.`
+  return new ClusterError(
+    'START_REFUSED',
+    `${place} has newer buckets and keys, so ${directory} was set back.\n${advice}`,
+  )
 }
 
 /** Returns the error to stop with, also if the mark cannot be written. `place` is the store that knows of the takeover. */

@@ -93,3 +93,11 @@ test('a store that went back in time does not replace the backup', async () => {
   rmSync(volumes, { recursive: true })
   await machine.expectRefusal(/lacks volume 1\nShard 1 is empty/)
 })
+
+test('a restore reports a volume that was missing when the backup was made', async () => {
+  const machine = new Machine()
+  await machine.put({ lost: 'lost' })
+  rmSync(join(machine.directory, 'store-1', 'volumes', '00000001.volume'))
+  expect((await machine.backUp(3)).problems).toEqual([expect.stringContaining('no intact copy')])
+  expect(await machine.restoredObjects(3)).toEqual({})
+})

@@ -115,7 +115,7 @@ test('an unreachable store is reported and catches up, and so does one with a ne
   await untilCopyHas(replica.path, replica.uuid)
 })
 
-test('a data directory that was set back does not replace newer copies', async () => {
+test('a data directory that was set back is not served, and does not replace newer copies', async () => {
   const first = await startServer()
   await first.close()
   const { directory } = first
@@ -124,11 +124,11 @@ test('a data directory that was set back does not replace newer copies', async (
   await (await startServer({ directory })).close()
   writeFileSync(join(directory, 'cluster.json'), earlier)
 
-  const server = await startServer({ directory })
-  await server.untilLogged('this data directory was set back')
+  await expect(startServer({ directory })).rejects.toThrow('was set back')
   const file = join(directory, 'store-1', 'model.json')
   expect(readFileSync(file, 'utf8')).toContain('later-key')
   rmSync(file)
+  await startServer({ directory })
   await until(() => existsSync(file), 'the copy is written again')
 })
 
