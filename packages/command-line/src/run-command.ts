@@ -76,7 +76,8 @@ export function reportError(error: unknown): number {
   }
   if (isCoded(error)) {
     printNote(`${error.message} (${error.code})`)
-    if (error.cause instanceof Error) printNote(`Cause: ${error.cause.message}`)
+    if (error.cause instanceof Error && !error.message.includes(error.cause.message))
+      printNote(`Cause: ${error.cause.message}`)
     const help = advice[error.code]
     if (help !== undefined) printNote(help)
     return exitCodes.failed

@@ -50,9 +50,8 @@ test.each(alone)('the lines that %s gives can be pasted as they are', async (com
 
 test('whoever came through npx is given lines with npx', async () => {
   const { toPaste } = await introduce('backpack', temporaryDirectory(), { npm_lifecycle_event: 'npx' })
-  expect(toPaste.slice(0, 3)).toEqual([
-    'npx backpack serve ./photos',
-    'echo hello | npx backpack upload - --name hello.txt',
-    'curl http://127.0.0.1:10001/hello.txt',
+  expect(toPaste.slice(0, 2)).toEqual([
+    'npx backpack start',
+    'curl -T cat.jpg http://127.0.0.1:12002/photos/cat.jpg',
   ])
 })

@@ -1,7 +1,10 @@
 // Opens a server and its ports, for `backpack start` and startBackpack().
 import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpack/cluster-model'
-import { codeOf, isReachable } from '@backpack/protocol'
+import { readCertificate } from '@backpack/http-server'
+import { codeOf, isReachable, messageOf } from '@backpack/protocol'
+import { once } from 'node:events'
 import { existsSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { dataFiles, refuseStart } from './data-directory.js'
 import { type OpenServer, openServer, type ServerOptions } from './open-server.js'
@@ -26,6 +29,7 @@ export interface OnePortServer extends OpenServer {
 export async function serveOnePort(options: OnePortOptions): Promise<OnePortServer> {
   const { directory, host, port, tls, plainPort, access } = options
   if (isReachable(host) && access?.key === undefined) refuseOpenServer(host, await readModel(directory))
+  if (!existsSync(join(directory, dataFiles.model))) await checkEndpoint(options)
   const server = await openServer(options)
   try {
     const { coordinator } = server
@@ -43,6 +47,18 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     await server.close()
     throw error
   }
+}
+
+/** The first start decides where the photos are stored, so one that cannot listen must write nothing. */
+async function checkEndpoint({ host, port, tls }: OnePortOptions): Promise<void> {
+  if (tls !== undefined)
+    await readCertificate(tls).catch((error: unknown) =>
+      refuseStart(messageOf(error), 'Check --tls-cert and --tls-key.'),
+    )
+  if (port === 0) return
+  const probe = createServer((socket) => socket.destroy()).listen({ host, port })
+  await once(probe, 'listening')
+  await once(probe.close(), 'close')
 }
 
 export function openBucketsOf({ buckets }: Pick<ClusterSnapshot, 'buckets'>): string[] {

@@ -106,6 +106,7 @@ test('the commands sign from the model, and find the cluster secret beside it', 
   const [source, target] = [temporaryDirectory(), temporaryDirectory()]
   writeFileSync(join(source, 'cat.jpg'), 'meow')
   await run(`import ${source} photos`)
+  expect(JSON.stringify(await json('why photos/cat.jpg'))).toContain('"state":"found"')
   await run(`export photos ${target}`)
   expect(readFileSync(join(target, 'cat.jpg'), 'utf8')).toBe('meow')
   expect(await status('DELETE /photos/cat.jpg', root)).toBe(204)

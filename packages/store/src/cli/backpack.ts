@@ -29,10 +29,13 @@ export const backpack: ProgramOfCommands = {
   name: 'backpack',
   about: 'Stores photos and other small files, and serves them over HTTP.',
   firstSteps: [
-    { say: 'To try it:', lines: ['backpack serve ./photos'] },
+    { say: 'To try it:', lines: ['backpack start'] },
     {
       say: 'And in another terminal:',
-      lines: ['echo hello | backpack upload - --name hello.txt', 'curl http://127.0.0.1:10001/hello.txt'],
+      lines: [
+        'curl -T cat.jpg http://127.0.0.1:12002/photos/cat.jpg',
+        "curl -o small.jpg 'http://127.0.0.1:12002/photos/cat.jpg?w=400'",
+      ],
     },
   ],
   commands: [

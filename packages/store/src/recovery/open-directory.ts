@@ -1,6 +1,7 @@
 // Finds what is in a data directory and opens its volumes. docs/architecture.md lists the files.
 import { closeToOthers, privateDirectoryMode } from '@backpack/protocol'
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
@@ -66,8 +67,12 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
     }
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
   }
-  if (!writable)
-    throw new StoreError('FORMAT_UNKNOWN', `${path} is not a store: it has no store.json`, { path })
+  if (!writable) {
+    const why = existsSync(join(path, 'cluster.json'))
+      ? `it is the data directory of a server, whose stores are its disks or ${join(path, 'store-1')}`
+      : 'it has no store.json'
+    throw new StoreError('FORMAT_UNKNOWN', `${path} is not a store: ${why}`, { path })
+  }
   const identity: StoreIdentity = {
     formatVersion,
     storeId: randomInt(65_536),

@@ -10,7 +10,9 @@ import {
   sizeArgument,
   urlArgument,
 } from '@backpack/command-line'
+import { namespaceOf } from '@backpack/protocol'
 import * as z from 'zod'
+import { parseBucketAddress } from '../../undelete/bucket-address.js'
 import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
 import { askCoordinators, type CoordinatorAnswer } from '../why/ask-coordinators.js'
@@ -46,7 +48,15 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
   } else {
     // Imported only here, because it loads the whole coordinator.
     const { findHolders } = await import('../why/find-holders.js')
-    const holders = await findHolders(shards.values(), { name: what, clusterSecret, signal })
+    let holders = await findHolders(shards.values(), { name: what, clusterSecret, signal })
+    const { bucketName = '', name = '' } = parseBucketAddress(what) ?? {}
+    const bucket = snapshot.buckets.get(bucketName)
+    if (bucket !== undefined && holders.every(({ nodes }) => nodes.every(({ state }) => state !== 'found'))) {
+      const stored = namespaceOf(bucketName, 'photo') + name
+      const inBucket = await findHolders(bucket.shards, { name: stored, clusterSecret, signal })
+      if (inBucket.some(({ nodes }) => nodes.some(({ state }) => state === 'found' || state === 'deleted')))
+        holders = inBucket
+    }
     if (json) printJson({ name: what, holders, coordinators: answers })
     else for (const line of renderName(what, { holders, answers })) printLine(line)
   }
