@@ -4,6 +4,6 @@ export default tsupPreset({
   index: 'src/index.ts',
   client: 'src/client.ts',
   server: 'src/server.ts',
-  'image-child': 'src/images/work/child.ts',
+  'image-child': 'src/api/images/work/child.ts',
   'cli/main': 'src/cli/main.ts',
 })

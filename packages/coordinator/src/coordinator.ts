@@ -11,26 +11,30 @@ import type { NodeBlob } from '@backpack/store-client'
 import { ClusterError, detailsOfOptions, isReachable } from '@backpack/protocol'
 import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
-import type { AlarmNews } from './alarms/alarm-news.js'
-import { Readiness } from './api/readiness.js'
-import type { Bucket } from './bucket/bucket.js'
-import { openBucket } from './bucket/open-bucket.js'
-import { type DeleteReceipt, handleDelete } from './delete/handle-delete.js'
-import { handlePut, type PutReceipt } from './upload/handle-put.js'
-import type { PutBlobOptions } from './upload/put-options.js'
-import type { ImageOptions } from './image-options.js'
-import { handleGet, handleHead, type OpenBlob } from './read/handle-read.js'
-import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './undelete/handle-undelete.js'
-import type { ShardVersions } from './undelete/merge-versions.js'
-import { type GatewaySettings, withSettings } from './gateway-settings.js'
+import type { AlarmNews } from './core/alarms/alarm-news.js'
+import { Readiness } from './api/status/readiness.js'
+import type { Bucket } from './core/bucket/bucket.js'
+import { openBucket } from './core/bucket/open-bucket.js'
+import { type DeleteReceipt, handleDelete } from './core/delete/handle-delete.js'
+import { handlePut, type PutReceipt } from './core/upload/handle-put.js'
+import type { PutBlobOptions } from './core/upload/put-options.js'
+import type { ImageOptions } from './core/image-options.js'
+import { handleGet, handleHead, type OpenBlob } from './core/read/handle-read.js'
+import {
+  handleDeletedVersions,
+  handleUndelete,
+  type UndeleteReceipt,
+} from './core/undelete/handle-undelete.js'
+import type { ShardVersions } from './core/undelete/merge-versions.js'
+import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from '@backpack/gateway'
-import type { CoordinatorParts } from './parts.js'
-import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './http/open-port.js'
-import type { ImageParts } from './images/image-parts.js'
-import { makeParts } from './make-parts.js'
-import { type CoordinatorOptions, resolveOptions } from './options.js'
-import { prepareSpool } from './receive/spool-file.js'
-import { ShardSizes } from './nodes/shard-sizes.js'
+import type { CoordinatorParts } from './core/parts.js'
+import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
+import type { ImageParts } from './api/images/image-parts.js'
+import { makeParts } from './core/make-parts.js'
+import { type CoordinatorOptions, resolveOptions } from './core/options.js'
+import { prepareSpool } from './core/receive/spool-file.js'
+import { ShardSizes } from './core/nodes/shard-sizes.js'
 
 export class Coordinator implements AsyncDisposable {
   readonly tree: ClusterTree
@@ -180,13 +184,13 @@ export class Coordinator implements AsyncDisposable {
 
   /** Serves the buckets to clients of S3. Rejects with the error of listen(2), such as EADDRINUSE. */
   listenS3(options: ListenOptions): Promise<Listening> {
-    return this.#start(async () => (await import('./s3/start-s3.js')).startS3(this.#parts, options))
+    return this.#start(async () => (await import('./api/s3/start-s3.js')).startS3(this.#parts, options))
   }
 
   /** Serves photos in any size, as the option `images` says. Rejects like listenS3(). */
   listenImages(options: ListenOptions): Promise<Listening> {
     return this.#start(async () => {
-      const { startImages } = await import('./api/start-images.js')
+      const { startImages } = await import('./api/images/start-images.js')
       return startImages(this.#parts, await this.#openImages({}), options)
     })
   }
@@ -215,7 +219,7 @@ export class Coordinator implements AsyncDisposable {
   async listenGateway({ configFile }: { readonly configFile: string }): Promise<GatewayListening> {
     return this.#start(async () => {
       // Imported only here: most coordinators have no gateway, and its modules take a while to load.
-      const { openGateway } = await import('./open-gateway.js')
+      const { openGateway } = await import('./api/gateway/open-gateway.js')
       return openGateway(this.#parts, this.#gateway, configFile)
     })
   }
@@ -235,12 +239,12 @@ export class Coordinator implements AsyncDisposable {
 
   #listenPlain(options: ListenOptions, kind: { readonly servesPhotos: boolean }): Promise<Listening> {
     return this.#start(async () =>
-      (await import('./api/start-plain.js')).startPlain(this.#parts, options, kind),
+      (await import('./api/plain/start-plain.js')).startPlain(this.#parts, options, kind),
     )
   }
 
   #openImages(options: ImageOptions): Promise<ImageParts> {
-    this.#images ??= import('./images/open-images.js').then(({ openImages }) =>
+    this.#images ??= import('./api/images/open-images.js').then(({ openImages }) =>
       openImages(this.#parts, options, this.#closers),
     )
     return this.#images

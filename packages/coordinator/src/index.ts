@@ -33,9 +33,9 @@ export {
   type ClusterErrorCode,
   type DaemonLog as CoordinatorLog,
 } from '@backpack/protocol'
-export type { Alarm } from './alarms/alarm.js'
-export type { AlarmCode, Severity } from './alarms/alarm-kinds.js'
-export type { AlarmNews } from './alarms/alarm-news.js'
+export type { Alarm } from './core/alarms/alarm.js'
+export type { AlarmCode, Severity } from './core/alarms/alarm-kinds.js'
+export type { AlarmNews } from './core/alarms/alarm-news.js'
 export type {
   Bucket,
   ListedPhoto,
@@ -48,26 +48,26 @@ export type {
   PhotoPage,
   PhotoRange,
   WriteConditions,
-} from './bucket/bucket.js'
+} from './core/bucket/bucket.js'
 export { Coordinator } from './coordinator.js'
-export type { ImageFacts, ImageLimits, ImageOptions } from './image-options.js'
-export type { PutBlobOptions } from './upload/put-options.js'
+export type { ImageFacts, ImageLimits, ImageOptions } from './core/image-options.js'
+export type { PutBlobOptions } from './core/upload/put-options.js'
 export type { GatewayDoor, GatewayListening } from '@backpack/gateway'
-export type { DeleteReceipt } from './delete/handle-delete.js'
-export type { UndeleteReceipt } from './undelete/handle-undelete.js'
-export type { ShardVersion, ShardVersions } from './undelete/merge-versions.js'
-export type { PutReceipt } from './upload/handle-put.js'
-export type { OpenBlob } from './read/handle-read.js'
-export type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './http/open-port.js'
-export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from './limits.js'
-export type { CoordinatorOptions } from './options.js'
+export type { DeleteReceipt } from './core/delete/handle-delete.js'
+export type { UndeleteReceipt } from './core/undelete/handle-undelete.js'
+export type { ShardVersion, ShardVersions } from './core/undelete/merge-versions.js'
+export type { PutReceipt } from './core/upload/handle-put.js'
+export type { OpenBlob } from './core/read/handle-read.js'
+export type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
+export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from './core/limits.js'
+export type { CoordinatorOptions } from './core/options.js'
 export type {
   Measurements,
   NodeFigures,
   NodeMeasurement,
   WriteMeasurement,
-} from './nodes/measurements.js'
-export { orderNodes } from './nodes/node-order.js'
+} from './core/nodes/measurements.js'
+export { orderNodes } from './core/nodes/node-order.js'
 export {
   type ExcludedShard,
   pickShard,
@@ -75,5 +75,5 @@ export {
   scoreShards,
   type ShardFactors,
   type ShardScore,
-} from './placement/score-shards.js'
-export type { Exclusion, ExclusionCode } from './placement/exclude-shard.js'
+} from './core/placement/score-shards.js'
+export type { Exclusion, ExclusionCode } from './core/placement/exclude-shard.js'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { mintVersion } from '../src/mint-version.js'
+import { mintVersion } from '../src/core/mint-version.js'
 
 test('a version is sixteen hex digits of the present time', () => {
   const beforeMs = Date.now()

@@ -1,6 +1,6 @@
 // The functions that the files in bin/ call.
 import { runCommandOf2013, runProgram } from '@backpack/command-line'
-import { backpackCluster } from '../cluster-cli/backpack-cluster.js'
+import { backpackCluster } from '../admin/backpack-cluster.js'
 import { backpackCoordinator } from './backpack-coordinator.js'
 import { backpackImages } from './backpack-images.js'
 import { commandsOf2013 } from './commands-2013.js'

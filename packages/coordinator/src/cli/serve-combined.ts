@@ -2,7 +2,7 @@
 import { CliError, exitCodes, listenError, printNote } from '@backpack/command-line'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
 import type { Coordinator } from '../coordinator.js'
-import type { CombinedListening, CombinedOptions } from '../http/open-port.js'
+import type { CombinedListening, CombinedOptions } from '../api/common/open-port.js'
 
 /** Handles SIGHUP from the start, because the signal must not end a daemon that is still starting. */
 export class CombinedCommand {

@@ -14,7 +14,7 @@ import {
 import { isReachable, codeOf, type RedisAccess, type Secret } from '@backpack/protocol'
 import { pino } from 'pino'
 import { Coordinator } from '../coordinator.js'
-import type { Listening, ListenOptions } from '../http/open-port.js'
+import type { Listening, ListenOptions } from '../api/common/open-port.js'
 import { mayDo } from './may-do.js'
 import type { ServeArguments } from './serve-arguments.js'
 import { CombinedCommand } from './serve-combined.js'

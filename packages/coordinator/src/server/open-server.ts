@@ -15,8 +15,8 @@ import { codeOf, type DaemonLog, detailOf, importPackage, type Secret } from '@b
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
 import { Coordinator } from '../coordinator.js'
-import type { ImageOptions } from '../image-options.js'
-import type { CoordinatorLimits } from '../limits.js'
+import type { ImageOptions } from '../core/image-options.js'
+import type { CoordinatorLimits } from '../core/limits.js'
 import type { StoreSettings } from './backpack-options.js'
 import {
   dataFiles,

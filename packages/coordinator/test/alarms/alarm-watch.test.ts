@@ -4,7 +4,7 @@ import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Alarm } from '../../src/alarms/alarm.js'
+import type { Alarm } from '../../src/core/alarms/alarm.js'
 
 const often = { sizesEveryMs: 20, queueFiguresMs: 0, parkedCountedMs: 0 }
 

@@ -1,8 +1,8 @@
 import type { Shard } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import { alarmCodes } from '../../src/alarms/alarm-kinds.js'
-import type { ClusterFacts } from '../../src/alarms/cluster-facts.js'
-import { judgeCluster } from '../../src/alarms/judge-cluster.js'
+import { alarmCodes } from '../../src/core/alarms/alarm-kinds.js'
+import type { ClusterFacts } from '../../src/core/alarms/cluster-facts.js'
+import { judgeCluster } from '../../src/core/alarms/judge-cluster.js'
 import { atMs, copying, daemonOf, endedWith, idle, serverOf, shardOf, someFacts } from './some-facts.js'
 
 const { model } = someFacts()

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { ClusterFacts } from '../../src/alarms/cluster-facts.js'
-import { judgeCluster } from '../../src/alarms/judge-cluster.js'
+import type { ClusterFacts } from '../../src/core/alarms/cluster-facts.js'
+import { judgeCluster } from '../../src/core/alarms/judge-cluster.js'
 import { copying, idle, someFacts } from './some-facts.js'
 
 const putBack = new Map([['2', { problem: 'put back' as const }]])

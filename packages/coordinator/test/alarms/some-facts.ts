@@ -1,7 +1,7 @@
 // A healthy cluster for tests of the alarms: two shards of 1,000 photos on three machines.
 import type { DaemonEntry, QueueFigures, RepairState, ServerNode, Shard } from '@backpack/cluster-model'
-import type { ClusterFacts, NodeFacts } from '../../src/alarms/cluster-facts.js'
-import type { NodeFigures } from '../../src/nodes/measurements.js'
+import type { ClusterFacts, NodeFacts } from '../../src/core/alarms/cluster-facts.js'
+import type { NodeFigures } from '../../src/core/nodes/measurements.js'
 
 export const atMs = Date.UTC(2026, 0, 2, 3, 4, 5)
 export const photos = 1_000

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { bucketCluster, storedParts, textOf, uploadOf } from './bucket-cluster.js'
 import { advanceClock } from '../helpers/advance-clock.js'
-import { coordinatorLimits } from '../../src/limits.js'
+import { coordinatorLimits } from '../../src/core/limits.js'
 
 const uploadExpiryMs = coordinatorLimits.partUploadMs + 60_000
 

@@ -3,7 +3,7 @@ import { msOfVersion } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
 import { expect, test, vi } from 'vitest'
-import { folderOfUpload } from '../../src/bucket/photo-of.js'
+import { folderOfUpload } from '../../src/core/bucket/photo-of.js'
 import { bucketCluster, storedParts, textOf, uploadOf } from './bucket-cluster.js'
 
 const bytes = (text: string) => Buffer.from(text)

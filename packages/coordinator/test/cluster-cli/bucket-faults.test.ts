@@ -1,7 +1,7 @@
 // Bucket files that say something twice, limits, and what is shown where nobody may administer.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { beforeEach, expect, test } from 'vitest'
-import { repeatedKeys } from '../../src/cluster-cli/repeated-keys.js'
+import { repeatedKeys } from '../../src/admin/repeated-keys.js'
 import { BucketCluster } from './bucket-cluster.js'
 
 let cluster: BucketCluster

@@ -6,9 +6,9 @@ import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { judgeCondition } from '../../src/cluster-cli/doctor/judge-condition.js'
-import { stateIn } from '../../src/cluster-cli/doctor/ask-zookeeper.js'
-import { judgeQueue, judgeZooKeeper } from '../../src/cluster-cli/doctor/examine-base.js'
+import { judgeCondition } from '../../src/admin/doctor/judge-condition.js'
+import { stateIn } from '../../src/admin/doctor/ask-zookeeper.js'
+import { judgeQueue, judgeZooKeeper } from '../../src/admin/doctor/examine-base.js'
 import { backpackCluster } from './backpack-cluster.js'
 
 interface Finding {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { ClusterStatus, ShardStatus } from '../../src/cluster-cli/status/collect-status.js'
-import { describeAge } from '../../src/cluster-cli/status/describe-figures.js'
-import { renderBar, renderStatus } from '../../src/cluster-cli/status/render-status.js'
+import type { ClusterStatus, ShardStatus } from '../../src/admin/status/collect-status.js'
+import { describeAge } from '../../src/admin/status/describe-figures.js'
+import { renderBar, renderStatus } from '../../src/admin/status/render-status.js'
 
 const gb = 2 ** 30
 const atMs = Date.UTC(2026, 0, 2, 3, 4, 5)

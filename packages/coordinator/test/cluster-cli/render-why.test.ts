@@ -1,7 +1,7 @@
 // What `why` says of limits that nobody can hold.
 import { expect, test } from 'vitest'
-import type { CoordinatorAnswer, ShardExplanation } from '../../src/cluster-cli/why/ask-coordinators.js'
-import { renderShard } from '../../src/cluster-cli/why/render-why.js'
+import type { CoordinatorAnswer, ShardExplanation } from '../../src/admin/why/ask-coordinators.js'
+import { renderShard } from '../../src/admin/why/render-why.js'
 
 function answerWith(blobsOfNodes: Readonly<Record<string, number | null>>): CoordinatorAnswer {
   const nodes = Object.entries(blobsOfNodes).map(([node, blobs]) => {

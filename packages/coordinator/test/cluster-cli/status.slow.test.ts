@@ -16,7 +16,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { ClusterStatus } from '../../src/cluster-cli/status/collect-status.js'
+import type { ClusterStatus } from '../../src/admin/status/collect-status.js'
 import { backpackCluster } from './backpack-cluster.js'
 
 const parkedTask = {

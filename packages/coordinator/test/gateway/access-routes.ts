@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import { send } from '@backpack/test-cluster/http-request'
 import { buildGateway } from '../../../gateway/src/build-gateway.js'
 import type { GatewayParts } from '../../../gateway/src/gateway-parts.js'
-import { type AppParts, buildApp } from '../../src/http/own-routes.js'
-import { coordinatorLimits } from '../../src/limits.js'
+import { type AppParts, buildApp } from '../../src/api/status/own-routes.js'
+import { coordinatorLimits } from '../../src/core/limits.js'
 import type { SmallGateway } from './small-gateway.js'
 
 export interface AccessRoute {

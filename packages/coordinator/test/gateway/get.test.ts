@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { orderNodes } from '../../src/nodes/node-order.js'
+import { orderNodes } from '../../src/core/nodes/node-order.js'
 import { bytes, get, head, name, partsOf, target, withBlob } from './blob-reads.js'
 import { type SmallGateway, smallGateway } from './small-gateway.js'
 

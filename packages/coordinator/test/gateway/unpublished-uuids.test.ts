@@ -7,7 +7,7 @@ import { createServer } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { crc32 } from 'node:zlib'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { StoreUuids } from '../../src/nodes/store-uuids.js'
+import { StoreUuids } from '../../src/core/nodes/store-uuids.js'
 import { aclLine, type SmallGateway, smallGateway } from './small-gateway.js'
 
 const clusterSecret = 'the secret of the daemons'

@@ -1,7 +1,7 @@
 // Shards, a model and measurements to choose by, written down instead of measured.
 import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
-import type { Measurements, NodeMeasurement } from '../../src/nodes/measurements.js'
-import { noFreeSpaceLimits } from '../../src/limits.js'
+import type { Measurements, NodeMeasurement } from '../../src/core/nodes/measurements.js'
+import { noFreeSpaceLimits } from '../../src/core/limits.js'
 
 export const gigabyte = 2 ** 30
 

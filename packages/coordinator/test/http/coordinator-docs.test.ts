@@ -2,7 +2,7 @@
 import { clusterErrorCatalogue } from '@backpack/protocol'
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { answerCatalogue } from '../../src/http/answers.js'
+import { answerCatalogue } from '../../src/api/common/answers.js'
 
 /** The coordinator, and the private packages that throw for it. */
 const sources = ['coordinator', 'gateway', 'protocol'].map(

@@ -6,9 +6,9 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
-import { readImageConfig } from '../../src/images/config.js'
-import { keyOf, parseSize, sizeParameters } from '../../src/images/size.js'
-import { copyrightIn } from '../../src/images/work/copyright.js'
+import { readImageConfig } from '../../src/api/images/config.js'
+import { keyOf, parseSize, sizeParameters } from '../../src/api/images/size.js'
+import { copyrightIn } from '../../src/api/images/work/copyright.js'
 import { jpegOf, shown, smallImages, takesWebp } from './small-images.js'
 
 const require = createRequire(import.meta.url)

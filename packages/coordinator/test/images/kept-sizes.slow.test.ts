@@ -5,7 +5,7 @@ import sharp from 'sharp'
 import { thumbHashToAverageRGBA } from 'thumbhash'
 import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
-import type { ImageFacts } from '../../src/image-options.js'
+import type { ImageFacts } from '../../src/core/image-options.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
 
 test('a size is made once for all who ask, found by any image server at any node, and goes with its original', async () => {

@@ -2,7 +2,7 @@
 import { type Answer, send } from '@backpack/test-cluster/http-request'
 import type { ClusterPlan } from '@backpack/test-cluster/small-cluster'
 import sharp from 'sharp'
-import type { ImageOptions } from '../../src/image-options.js'
+import type { ImageOptions } from '../../src/core/image-options.js'
 import { bucketCluster } from '../bucket/bucket-cluster.js'
 
 export const takesWebp = { Accept: 'image/webp,*/*' }

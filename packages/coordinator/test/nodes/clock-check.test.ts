@@ -2,7 +2,7 @@ import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
-import { aheadOf } from '../../src/nodes/clock-check.js'
+import { aheadOf } from '../../src/core/nodes/clock-check.js'
 import { falseNode } from '../helpers/false-node.js'
 
 test('a clock differs only by what the time of the answer does not explain', () => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { NodeHealth } from '../../src/nodes/node-health.js'
+import { NodeHealth } from '../../src/core/nodes/node-health.js'
 
 const startMs = Date.UTC(2030, 0, 1)
 

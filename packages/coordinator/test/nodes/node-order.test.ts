@@ -1,6 +1,6 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import { orderNodes } from '../../src/nodes/node-order.js'
+import { orderNodes } from '../../src/core/nodes/node-order.js'
 
 const nodes = ['1', '4', '7'].map((id): ServerNode => ({ id, host: 'h', port: 1, url: 'http://h:1' }))
 const allUp = () => true

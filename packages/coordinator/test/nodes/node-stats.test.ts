@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import type { ChoiceExplanation, NodeExplanation } from '../../src/placement/explain-choice.js'
+import type { ChoiceExplanation, NodeExplanation } from '../../src/core/placement/explain-choice.js'
 import { falseNode } from '../helpers/false-node.js'
 
 const often = { sizesEveryMs: 20 }

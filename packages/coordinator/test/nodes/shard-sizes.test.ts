@@ -7,7 +7,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 import { Coordinator } from '../../src/coordinator.js'
-import { ShardSizes } from '../../src/nodes/shard-sizes.js'
+import { ShardSizes } from '../../src/core/nodes/shard-sizes.js'
 
 const often = { sizesEveryMs: 20 }
 /** The index log, whose bytes count, is not written in the middle of a test. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { countedBytesMin, WriteMeasurements } from '../../src/nodes/write-measurements.js'
+import { countedBytesMin, WriteMeasurements } from '../../src/core/nodes/write-measurements.js'
 
 const photoBytes = 64 * 1024
 

@@ -2,7 +2,7 @@ import type { Shard } from '@backpack/cluster-model'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
-import type { Measurements, NodeMeasurement } from '../../src/nodes/measurements.js'
+import type { Measurements, NodeMeasurement } from '../../src/core/nodes/measurements.js'
 import {
   drawShard,
   inQuestion,
@@ -10,7 +10,7 @@ import {
   pickShard,
   type RatedShard,
   scoreShards,
-} from '../../src/placement/score-shards.js'
+} from '../../src/core/placement/score-shards.js'
 import { gigabyte, healthyNode, measured, shardOf, snapshotOf } from '../helpers/measured.js'
 
 const photoBytes = 16 * 1024

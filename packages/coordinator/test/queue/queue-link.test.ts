@@ -2,8 +2,8 @@ import { type ReplicationQueue, type Task } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { coordinatorLimits } from '../../src/limits.js'
-import { QueueLink } from '../../src/queue/queue-link.js'
+import { coordinatorLimits } from '../../src/core/limits.js'
+import { QueueLink } from '../../src/core/queue/queue-link.js'
 
 const log = { info() {}, warn() {}, error() {} }
 

@@ -2,9 +2,9 @@
 import { gatewayRefusalOf } from '../../../gateway/src/gateway-answers.js'
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
-import { refusal } from '../../src/images/serve/answer-image.js'
-import type { S3Request } from '../../src/s3/wire/messages.js'
-import { asS3Error } from '../../src/s3/wire/s3-error.js'
+import { refusal } from '../../src/api/images/serve/answer-image.js'
+import type { S3Request } from '../../src/api/s3/wire/messages.js'
+import { asS3Error } from '../../src/api/s3/wire/s3-error.js'
 import { smallS3 } from '../s3/small-s3.js'
 
 const internal = 'http://store.internal:10004 /var/lib/backpack'

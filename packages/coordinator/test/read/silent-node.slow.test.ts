@@ -4,7 +4,7 @@ import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
-import { coordinatorLimits } from '../../src/limits.js'
+import { coordinatorLimits } from '../../src/core/limits.js'
 
 const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
 

@@ -10,8 +10,8 @@ import { createServer, type IncomingMessage, request as httpRequest } from 'node
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { coordinatorLimits, type CoordinatorLimits } from '../../src/limits.js'
-import { bodyErrors, type ReceivedBody, UploadReceiver } from '../../src/receive/receive-upload.js'
+import { coordinatorLimits, type CoordinatorLimits } from '../../src/core/limits.js'
+import { bodyErrors, type ReceivedBody, UploadReceiver } from '../../src/core/receive/receive-upload.js'
 
 const mebibyte = 1024 * 1024
 

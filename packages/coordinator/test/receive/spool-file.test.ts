@@ -5,8 +5,8 @@ import { expect, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { until } from '@backpack/test-cluster/until'
-import { guardSpool } from '../../src/receive/spool-space.js'
-import { prepareSpool, SpoolFile } from '../../src/receive/spool-file.js'
+import { guardSpool } from '../../src/core/receive/spool-space.js'
+import { prepareSpool, SpoolFile } from '../../src/core/receive/spool-file.js'
 
 test('a directory is made when missing, and what a killed coordinator left in it is removed, nothing else', async () => {
   const directory = join(temporaryDirectory(), 'a/b')

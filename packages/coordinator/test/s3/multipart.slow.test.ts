@@ -1,7 +1,7 @@
 // Multipart uploads when their bucket is deleted, and checksums over parts of the minimum size.
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { expect, test } from 'vitest'
-import { checksumKinds } from '../../src/s3/body/checksums.js'
+import { checksumKinds } from '../../src/api/s3/body/checksums.js'
 import { smallS3 } from './small-s3.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 import { beginUpload, ownS3 } from './begin-upload.js'

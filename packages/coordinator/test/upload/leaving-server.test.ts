@@ -5,7 +5,7 @@ import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { until } from '@backpack/test-cluster/until'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
-import { orderNodes } from '../../src/nodes/node-order.js'
+import { orderNodes } from '../../src/core/nodes/node-order.js'
 
 test.each(['has left', 'was replaced'])(
   'a photo that only a server got that %s is stored again, on those that stay',

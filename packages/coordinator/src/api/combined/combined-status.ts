@@ -1,9 +1,9 @@
 // The status routes of the combined port, whose metrics include those of the images.
 import { MetricsRegistry } from '@backpack/http-server'
-import { imageMetricsPrefix, renderImageMetrics } from '../../images/serve/image-metrics.js'
-import type { ImageService } from '../../images/serve/image-service.js'
-import type { CoordinatorParts } from '../../parts.js'
-import { openStatusRoutes, type StatusRoutes } from '../status-routes.js'
+import { imageMetricsPrefix, renderImageMetrics } from '../images/serve/image-metrics.js'
+import type { ImageService } from '../images/serve/image-service.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { openStatusRoutes, type StatusRoutes } from '../status/status-routes.js'
 
 export function openCombinedStatus(
   parts: CoordinatorParts,

@@ -1,12 +1,12 @@
 // Decides which API of the combined port a request is for. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { sizeParameters } from '../../images/size.js'
-import { getObject } from '../../s3/operations/get-object.js'
-import { routeOf } from '../../s3/routes.js'
-import { S3Error } from '../../s3/wire/s3-error.js'
-import { bucketOfHost, parseTarget, type Target } from '../../s3/wire/target.js'
-import { isHealthCheck } from '../admin-key.js'
-import { isForeignHost } from '../foreign-host.js'
+import { sizeParameters } from '../images/size.js'
+import { getObject } from '../s3/operations/get-object.js'
+import { routeOf } from '../s3/routes.js'
+import { S3Error } from '../s3/wire/s3-error.js'
+import { bucketOfHost, parseTarget, type Target } from '../s3/wire/target.js'
+import { isHealthCheck } from '../auth/admin-key.js'
+import { isForeignHost } from '../auth/foreign-host.js'
 
 export interface RequestLine {
   readonly method: string

@@ -3,21 +3,21 @@
 import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError, uncached } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { sendCode, sendJson, sendThrown } from '../../http/answers.js'
-import { type CombinedListening, type CombinedOptions, openPort } from '../../http/open-port.js'
-import type { ImageParts } from '../../images/image-parts.js'
-import type { ImageService } from '../../images/serve/image-service.js'
-import type { CoordinatorParts } from '../../parts.js'
-import { answerRequest } from '../../s3/answer-request.js'
-import { S3Lane } from '../../s3/s3-lane.js'
-import { serveHttp } from '../../s3/serve-http.js'
-import { endpointOf, xmlForm } from '../../s3/start-s3.js'
-import type { LaneHead } from '../../s3/wire/lane-head.js'
-import { S3Error } from '../../s3/wire/s3-error.js'
-import { isHealthCheck, requireAdminKey } from '../admin-key.js'
-import { foreignHostAdvice } from '../foreign-host.js'
-import type { Readiness } from '../readiness.js'
-import type { StatusRoutes } from '../status-routes.js'
+import { sendCode, sendJson, sendThrown } from '../common/answers.js'
+import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
+import type { ImageParts } from '../images/image-parts.js'
+import type { ImageService } from '../images/serve/image-service.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { answerRequest } from '../s3/answer-request.js'
+import { S3Lane } from '../s3/s3-lane.js'
+import { serveHttp } from '../s3/serve-http.js'
+import { endpointOf, xmlForm } from '../s3/start-s3.js'
+import type { LaneHead } from '../s3/wire/lane-head.js'
+import { S3Error } from '../s3/wire/s3-error.js'
+import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
+import { foreignHostAdvice } from '../auth/foreign-host.js'
+import type { Readiness } from '../status/readiness.js'
+import type { StatusRoutes } from '../status/status-routes.js'
 import { apiOf, isProtected, isRebindable, type RequestLine } from './route-request.js'
 
 /** None of them changes anything, because the port shares its origin with uploaded files. */
@@ -40,7 +40,7 @@ export async function startCombined(
   let endpoint = ''
 
   const imageService = () =>
-    (images ??= import('../../images/serve/image-service.js').then(
+    (images ??= import('../images/serve/image-service.js').then(
       async ({ ImageService }) => new ImageService(parts, await openImages()),
     ))
 

@@ -3,10 +3,10 @@
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { describe, expect, test } from 'vitest'
-import { checkText } from '../../../src/cluster-cli/nginx/configuration-file.js'
-import { generateNginx } from '../../../src/cluster-cli/nginx/generate-nginx.js'
-import type { NginxOptions } from '../../../src/cluster-cli/nginx/nginx-options.js'
-import { nginxTiers } from '../../../src/cluster-cli/nginx/nginx-tiers.js'
+import { checkText } from '../../../src/admin/nginx/configuration-file.js'
+import { generateNginx } from '../../../src/admin/nginx/generate-nginx.js'
+import type { NginxOptions } from '../../../src/admin/nginx/nginx-options.js'
+import { nginxTiers } from '../../../src/admin/nginx/nginx-tiers.js'
 import { addressesFor, nginxOptions, node, snapshotOf, some } from './snapshots.js'
 
 const work = commonTemporaryDirectory()

@@ -1,7 +1,7 @@
 // The text itself, for models of every kind, some of them hostile.
 import { describe, expect, test } from 'vitest'
-import { generateNginx } from '../../../src/cluster-cli/nginx/generate-nginx.js'
-import { type NginxTier, nginxTiers } from '../../../src/cluster-cli/nginx/nginx-tiers.js'
+import { generateNginx } from '../../../src/admin/nginx/generate-nginx.js'
+import { type NginxTier, nginxTiers } from '../../../src/admin/nginx/nginx-tiers.js'
 import { addressesFor, nginxOptions, node, shardOf, snapshotOf, some } from './snapshots.js'
 
 describe('hostile values of the model', () => {

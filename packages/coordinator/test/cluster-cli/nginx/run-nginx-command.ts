@@ -4,7 +4,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { runBackpackCluster } from '../../../src/cli/main.js'
-import type { Address } from '../../../src/cluster-cli/nginx/nginx-options.js'
+import type { Address } from '../../../src/admin/nginx/nginx-options.js'
 
 export interface Run {
   readonly exitCode: unknown

@@ -1,8 +1,8 @@
 // Models made by hand, and the options of a configuration with the defaults of the command.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
-import type { Address, NginxOptions } from '../../../src/cluster-cli/nginx/nginx-options.js'
-import type { NginxTier } from '../../../src/cluster-cli/nginx/nginx-tiers.js'
-import { defaultSizes } from '../../../src/cluster-cli/nginx/default-sizes.js'
+import type { Address, NginxOptions } from '../../../src/admin/nginx/nginx-options.js'
+import type { NginxTier } from '../../../src/admin/nginx/nginx-tiers.js'
+import { defaultSizes } from '../../../src/admin/nginx/default-sizes.js'
 
 export const imageFilterModule = '/usr/lib/nginx/modules/ngx_http_image_filter_module.so'
 

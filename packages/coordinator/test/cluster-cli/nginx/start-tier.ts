@@ -3,8 +3,8 @@ import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { generateNginx } from '../../../src/cluster-cli/nginx/generate-nginx.js'
-import type { NginxOptions } from '../../../src/cluster-cli/nginx/nginx-options.js'
+import { generateNginx } from '../../../src/admin/nginx/generate-nginx.js'
+import type { NginxOptions } from '../../../src/admin/nginx/nginx-options.js'
 import { nginxOptions, snapshotOf } from './snapshots.js'
 
 export async function startTier(

@@ -2,7 +2,7 @@
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
-import type { Address } from '../../../src/cluster-cli/nginx/nginx-options.js'
+import type { Address } from '../../../src/admin/nginx/nginx-options.js'
 
 const host = '127.0.0.1'
 

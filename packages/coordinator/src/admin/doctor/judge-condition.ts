@@ -1,0 +1,50 @@
+// What is wrong with a cluster now, as the answers of its doctor. `status` says the same. Pure.
+import type { Finding } from '@backpack/command-line'
+import type { AlarmCode } from '../../core/alarms/alarm-kinds.js'
+import type { ClusterStatus } from '../status/collect-status.js'
+
+/** What each check is about, and what it says if there is no such alarm. */
+const checks: readonly (readonly [string, readonly AlarmCode[], string])[] = [
+  ['model', ['MODEL_PROBLEM', 'ZOOKEEPER_AWAY'], 'The model can be read'],
+  ['shards', ['SHARD_AWAY', 'NO_WRITABLE_SHARD'], 'Every shard can be read, and there is one for uploads'],
+  ['stores', ['NODE_DOWN', 'NODE_NOT_READY'], 'Every store answers'],
+  ['machines', ['COPIES_TOGETHER'], 'No machine has two copies of a photo, if there is another one for it'],
+  ['clocks', ['CLOCK_DIFFERS'], 'The clocks of the stores are right'],
+  ['replicators', ['NO_REPLICATOR'], 'Missing copies are made'],
+  ['releases', ['VERSIONS_MIXED'], 'All daemons of a kind are of the same release'],
+]
+
+const states = { critical: 'fail', warning: 'warn', info: 'ok' } as const
+
+export function judgeCondition({
+  alarms,
+  shards,
+  servers,
+}: Pick<ClusterStatus, 'alarms' | 'shards' | 'servers'>): Finding[] {
+  const known = new Set<string>(checks.flatMap(([, codes]) => codes))
+  const found = (check: string, isMeant: (code: string) => boolean) =>
+    alarms.flatMap(({ code, severity, message: says, remedy }): Finding[] =>
+      isMeant(code) ? [{ check, state: states[severity], says, remedy }] : [],
+    )
+  const answers = checks.flatMap(([check, codes, says]): Finding[] => {
+    const wrong = found(check, (code) => (codes as readonly string[]).includes(code))
+    return wrong.length > 0 ? wrong : [{ check, state: 'ok', says }]
+  })
+  return [...answers, judgeCopies(shards, servers), ...found('now', (code) => !known.has(code))]
+}
+
+function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['servers']): Finding {
+  const check = 'copies'
+  const remedy = servers.some(({ directory }) => directory !== undefined)
+    ? 'Give `backpack start` a --replica on another machine or a further --disk, and run `backpack backup` regularly'
+    : 'Use shards of two stores, on two machines'
+  const single = shards.filter(({ nodes }) => nodes.length < 2).map(({ id }) => id)
+  if (single.length > 0) {
+    const says = `There is no second copy of the photos in shard ${single.join(', ')}`
+    return { check, state: 'warn', says, remedy }
+  }
+  if (new Set(servers.map(({ url }) => new URL(url).hostname)).size > 1)
+    return { check, state: 'ok', says: 'Every photo has a second copy' }
+  const says = 'All stores are on one machine: when it is lost, so are the photos'
+  return { check, state: 'warn', says, remedy }
+}

@@ -1,0 +1,75 @@
+// Asks the coordinators what is wrong with the cluster, so that `status` says the same as they do.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
+import * as z from 'zod'
+import { severities } from '../../core/alarms/alarm-kinds.js'
+import type { ShownRepair } from '../../core/alarms/judge-cluster.js'
+import { coordinatorUrls } from '../coordinator-urls.js'
+import { signedRead } from '../sign-from-model.js'
+
+const path = '/-/cluster'
+const answerMs = 3_000
+const countSchema = z.number().nullable()
+
+/** A newer coordinator can know more codes than this command. */
+const alarmSchema = z.object({
+  code: z.string(),
+  severity: z.enum(severities),
+  shard: z.string().optional(),
+  node: z.string().optional(),
+  sinceMs: z.number().optional(),
+  message: z.string(),
+  remedy: z.string(),
+})
+
+const repairSchema = z.object({
+  phase: z.enum(['comparing', 'copying']),
+  done: z.number(),
+  total: z.number(),
+  restMs: z.number().optional(),
+})
+
+const conditionSchema = z.object({
+  alarms: z.array(alarmSchema),
+  underReplicated: countSchema,
+  shards: z.array(
+    z.object({ id: z.string(), underReplicated: countSchema, repair: repairSchema.nullable() }),
+  ),
+})
+
+export type ShownAlarm = z.output<typeof alarmSchema>
+
+export interface ShownCondition {
+  /** The worst first. */
+  readonly alarms: readonly ShownAlarm[]
+  /** The photos with too few copies. Null if that is unknown. */
+  readonly underReplicated: number | null
+  /** By shard id. */
+  readonly ofShards: ReadonlyMap<string, number | null>
+  /** Those under way, by shard id. */
+  readonly repairs: ReadonlyMap<string, ShownRepair>
+}
+
+/** The first answer. Undefined if no coordinator answers, or all are of an earlier release. */
+export async function askCondition(
+  snapshot: ClusterSnapshot,
+  signal: AbortSignal,
+): Promise<ShownCondition | undefined> {
+  const headers = signedRead(snapshot, path)
+  const late = new AbortController()
+  const ended = AbortSignal.any([signal, late.signal, AbortSignal.timeout(answerMs)])
+  try {
+    return await Promise.any(coordinatorUrls(snapshot).map((url) => askOne(url, { headers, signal: ended })))
+  } catch {
+    return undefined
+  } finally {
+    late.abort()
+  }
+}
+
+async function askOne(coordinator: string, request: RequestInit): Promise<ShownCondition> {
+  const response = await fetch(`${coordinator}${path}`, { redirect: 'error', ...request })
+  const { alarms, underReplicated, shards } = conditionSchema.parse(await response.json())
+  const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
+  const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
+  return { alarms, underReplicated, ofShards, repairs }
+}

@@ -1,0 +1,123 @@
+// Collects everything that `status` shows. `status --json` prints the same object.
+import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@backpack/cluster-model'
+import type { ShownRepair } from '../../core/alarms/judge-cluster.js'
+import { countByTarget } from '../../core/alarms/parked-copies.js'
+import type { QueueAccess } from '../queue-access.js'
+import { askCondition, type ShownAlarm } from './ask-condition.js'
+import type { NodeState } from './ask-nodes.js'
+
+const parkedListedMax = 1_000
+
+export interface ClusterStatus {
+  readonly cluster: string
+  readonly atMs: number
+  readonly shards: readonly ShardStatus[]
+  readonly servers: readonly ServerStatus[]
+  readonly queue: QueueStatus
+  readonly daemons: readonly DaemonEntry[]
+  /** Of the model. They are among the alarms, too. */
+  readonly problems: readonly string[]
+  /** Everything that is wrong, the worst first. */
+  readonly alarms: readonly ShownAlarm[]
+  /** The photos with too few copies. Null if that is unknown. */
+  readonly underReplicated: number | null
+}
+
+export interface ShardStatus {
+  readonly id: string
+  readonly writable: boolean
+  /** Null while unknown. */
+  readonly capacityBytes: number | null
+  readonly currentBytes: number
+  /** The photos with too few copies. Null if that is unknown. */
+  readonly underReplicated: number | null
+  /** Null if none is under way. */
+  readonly repair: ShownRepair | null
+  /** Ids of servers. */
+  readonly nodes: readonly string[]
+}
+
+export interface ServerStatus {
+  readonly id: string
+  readonly url: string
+  readonly state: NodeState
+  /** Only for a store that `backpack start` runs. Absolute, or relative to its data directory. */
+  readonly directory?: string | undefined
+}
+
+export type QueueStatus =
+  | { readonly where: string; readonly figures: QueueFigures }
+  /** Why there are no figures. */
+  | { readonly error: string }
+
+/** Asks each part separately, with its own deadline. If one does not answer, the status says so and has the rest. */
+export async function collectStatus({
+  cluster,
+  tree,
+  watch,
+  openQueue,
+  signal,
+}: {
+  cluster: string
+  tree: ClusterTree
+  watch: ClusterWatch
+  openQueue: () => Promise<QueueAccess>
+  signal: AbortSignal
+}): Promise<ClusterStatus> {
+  const { snapshot } = watch
+  const { shards, servers, daemons, problems } = snapshot
+  // Loaded only here, because the HTTP client takes a while to load.
+  const { askNodes } = await import('./ask-nodes.js')
+  const [states, { status: queue, parked }, told] = await Promise.all([
+    askNodes(servers.values(), signal),
+    readQueue(openQueue),
+    askCondition(snapshot, signal),
+  ])
+  signal.throwIfAborted()
+  const figures = 'error' in queue ? undefined : queue.figures
+  const { judgeHere } = await import('./judge-here.js')
+  const condition =
+    told ?? (await judgeHere({ tree, model: snapshot, states, queue: figures, parked }, signal))
+  const away = tree.state === 'connected' ? [] : ['The model cannot be read now: this is what it was last']
+  return {
+    cluster,
+    atMs: Date.now(),
+    shards: [...shards.values()].map(({ id, readOnly, capacityBytes, currentBytes, nodes }) => ({
+      id,
+      writable: !readOnly,
+      capacityBytes: capacityBytes ?? null,
+      currentBytes,
+      underReplicated: condition.ofShards.get(id) ?? null,
+      repair: condition.repairs.get(id) ?? null,
+      nodes: nodes.map((node) => node.id),
+    })),
+    servers: [...servers.values()].map(({ id, url, localDirectory }) => ({
+      id,
+      url,
+      state: states.get(id) ?? 'down',
+      directory: localDirectory,
+    })),
+    queue,
+    daemons,
+    problems: [...away, ...problems],
+    alarms: condition.alarms,
+    underReplicated: condition.underReplicated,
+  }
+}
+
+interface ReadQueue {
+  readonly status: QueueStatus
+  /** How many parked copies each node waits for, by its id. */
+  readonly parked: ReadonlyMap<string, number>
+}
+
+async function readQueue(openQueue: () => Promise<QueueAccess>): Promise<ReadQueue> {
+  try {
+    const queue = await openQueue()
+    const figures = await queue.figures()
+    const parked = figures.parked === 0 ? [] : await queue.parked(parkedListedMax)
+    return { status: { where: queue.where, figures }, parked: countByTarget(parked) }
+  } catch (error) {
+    return { status: { error: (error as Error).message }, parked: new Map() }
+  }
+}

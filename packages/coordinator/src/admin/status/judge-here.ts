@@ -1,0 +1,79 @@
+// Works out what is wrong with the cluster when no coordinator can say it. Since when something lasts is then mostly unknown.
+import {
+  type ClusterSnapshot,
+  type ClusterTree,
+  type QueueFigures,
+  type ServerNode,
+} from '@backpack/cluster-model'
+import { HttpNodeClient } from '@backpack/store-client'
+import type { NodeFacts } from '../../core/alarms/cluster-facts.js'
+import { judgeCluster } from '../../core/alarms/judge-cluster.js'
+import { ReplicatorNotes } from '../../core/alarms/replicator-notes.js'
+import { coordinatorLimits } from '../../core/limits.js'
+import type { NodeFigures } from '../../core/nodes/measurements.js'
+import { figuresOf } from '../../core/nodes/read-figures.js'
+import type { ShownCondition } from './ask-condition.js'
+import type { NodeState } from './ask-nodes.js'
+
+export interface SeenCluster {
+  readonly tree: ClusterTree
+  readonly model: ClusterSnapshot
+  readonly states: ReadonlyMap<string, NodeState>
+  readonly queue: QueueFigures | undefined
+  /** How many parked copies each node waits for, by its id. */
+  readonly parked: ReadonlyMap<string, number>
+}
+
+export async function judgeHere(
+  { tree, model, states, queue, parked }: SeenCluster,
+  signal: AbortSignal,
+): Promise<ShownCondition> {
+  const answering = [...model.servers.values()].filter(({ id }) => states.get(id) !== 'down')
+  const [figures, notes] = await Promise.all([askFigures(answering, signal), readNotes(tree)])
+  const { alarms, underReplicated, copies, repairs } = judgeCluster({
+    atMs: Date.now(),
+    model,
+    isTreeAway: tree.state !== 'connected',
+    queue,
+    parked,
+    node: (id): NodeFacts => {
+      return { isUp: states.get(id) !== 'down', downSinceMs: undefined, figures: figures.get(id) }
+    },
+    ...notes,
+    photosBefore: new Map(),
+    clockDifferenceMsMax: coordinatorLimits.clockDifferenceMsMax,
+  })
+  return {
+    alarms,
+    underReplicated: underReplicated ?? null,
+    ofShards: new Map([...copies].map(([id, { missing }]) => [id, missing ?? null])),
+    repairs,
+  }
+}
+
+async function readNotes(tree: ClusterTree) {
+  const notes = new ReplicatorNotes(tree)
+  try {
+    return await notes.read()
+  } finally {
+    notes.close()
+  }
+}
+
+async function askFigures(
+  nodes: readonly ServerNode[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, NodeFigures>> {
+  await using client = new HttpNodeClient()
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(coordinatorLimits.statsAnswerMs)])
+  const asked = nodes.map(async (node): Promise<[string, NodeFigures][]> => {
+    const askedAtMs = Date.now()
+    try {
+      const figures = figuresOf(await client.getJson(node, '/-/stats', deadline), askedAtMs)
+      return figures === undefined ? [] : [[node.id, figures]]
+    } catch {
+      return []
+    }
+  })
+  return new Map((await Promise.all(asked)).flat())
+}

@@ -1,0 +1,51 @@
+// Opens the port of a listener, with the limits of the coordinator, and counts its connections for the metrics.
+import { type Endpoint, listen, type ListenerOptions, type ListenHandler } from '@backpack/http-server'
+import type { CoordinatorParts } from '../../core/parts.js'
+
+export interface ListenOptions {
+  readonly host: string
+  /** 0 picks a free port. */
+  readonly port: number
+  /** False sends every request through node:http, so that the two lanes can be compared. */
+  readonly fastLane?: boolean
+  /** For the plain API: accepts only local names as Host until the cluster requires keys. Default: false. */
+  readonly localHostsOnly?: boolean
+}
+
+export interface Listening {
+  /** `http://host:port/` */
+  readonly url: string
+  readonly port: number
+  /** Stops accepting, waits for requests under way (at most drainMs), closes the rest. Idempotent. */
+  drain(): Promise<void>
+}
+
+export interface CombinedOptions extends ListenOptions {
+  /** Serves HTTPS with these PEM files, and reloads them when they change. */
+  readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
+}
+
+export interface CombinedListening extends Listening {
+  /** Reads the certificate again. An invalid one is logged, and the previous one stays in use. Never rejects. */
+  reload(): Promise<void>
+}
+
+type PortOptions = Endpoint & Pick<ListenerOptions, 'rules' | 'fastPath' | 'onDrain' | 'onClosed'>
+
+/** Like listen(). */
+export async function openPort(
+  { limits, log, served }: CoordinatorParts,
+  handler: ListenHandler,
+  { host, port, tls, ...options }: PortOptions,
+): Promise<CombinedListening> {
+  const listener = await listen(handler, {
+    ...options,
+    endpoints: [{ host, port, tls }],
+    limits,
+    log,
+    onRefused: () => served.connectionsRefused++,
+  })
+  served.listeners.add(listener)
+  const drain = () => listener.drain().finally(() => served.listeners.delete(listener))
+  return { url: listener.url, port: listener.port, reload: listener.reload, drain }
+}

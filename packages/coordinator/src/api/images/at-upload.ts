@@ -1,0 +1,51 @@
+// Measures a picture before it is stored, and has its presets made afterwards. Neither ever makes an upload fail.
+import { type BlobDetails, headersToKeep } from '@backpack/protocol'
+import { readBytes } from '@backpack/store-client'
+import { headersOfFacts, type ImageFacts } from '../../core/image-options.js'
+import type { CoordinatorParts, UploadedImage, UploadWatcher } from '../../core/parts.js'
+import type { ImageParts } from './image-parts.js'
+import { findOriginal } from './original.js'
+
+/** Many clients say nothing, or something wrong, about a picture. But none calls it this. */
+const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
+
+export function watchUploads(parts: CoordinatorParts, { config, pool, maker }: ImageParts): UploadWatcher {
+  const { limits, presets, describe } = config
+  const mayBePicture = ({ sizeBytes, contentType = '' }: Pick<UploadedImage, 'sizeBytes' | 'contentType'>) =>
+    sizeBytes > 0 && sizeBytes <= limits.originalBytesMax && !otherType.test(contentType)
+  return {
+    async describe(upload) {
+      const { body, sizeBytes, details } = upload
+      if (!describe || !mayBePicture(upload)) return undefined
+      try {
+        const image = (await pool.run({ isUrgent: true }, async (worker) => {
+          const original = Buffer.isBuffer(body) ? body : await readBytes(await body(), sizeBytes)
+          return worker.run({ original, size: undefined, limits })
+        })) as ImageFacts
+        return { image, details: withFacts(details, image) }
+      } catch (err) {
+        parts.log.info({ err }, 'an upload was not measured')
+        return undefined
+      }
+    },
+    stored(address, image) {
+      if (presets.length === 0 || (describe && image === undefined)) return
+      findOriginal(parts, address).then(
+        (original) => {
+          // Nearly all browsers take WebP. AVIF follows when the first one asks.
+          for (const size of mayBePicture(original.photo) ? presets : [])
+            maker.makeLater(original, size.negotiates ? { ...size, format: 'webp' } : size)
+        },
+        (err: unknown) => parts.log.info({ err, name: address.name }, 'no sizes were made ahead'),
+      )
+    },
+  }
+}
+
+/** Throws HEADERS_INVALID if the photo has no room for more headers. */
+function withFacts(details: BlobDetails | undefined, image: ImageFacts): BlobDetails {
+  return {
+    headers: headersToKeep({ ...details?.headers, ...headersOfFacts(image) }),
+    expiresAtMs: details?.expiresAtMs,
+  }
+}

@@ -1,0 +1,55 @@
+// Finds the photo of which a size is wanted. All nodes of its shard are asked, so that none that has missed a delete can show it again.
+import type { Shard } from '@backpack/cluster-model'
+import { bucketOfName, ClusterError } from '@backpack/protocol'
+import type { Readable } from 'node:stream'
+import type { OpenPhoto, Photo } from '../../core/bucket/bucket.js'
+import { findIn, liveIn } from '../../core/bucket/find-name.js'
+import { readParts } from '../../core/bucket/part-list.js'
+import { photoOf, pointerIn } from '../../core/bucket/photo-of.js'
+import { readNeedle } from '../../core/bucket/read-needle.js'
+import { findLive } from '../../core/bucket/read-photo.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+
+export interface OriginalAddress {
+  /** As stores have it. */
+  readonly name: string
+  /** Not needed for a photo of a bucket. */
+  readonly shardId?: string | undefined
+}
+
+export interface Original {
+  readonly shard: Shard
+  /** With the name that stores have. */
+  readonly photo: Photo
+  /** Undefined if the photo was replaced or deleted meanwhile. */
+  open(range?: OpenPhoto['range']): Promise<Readable | undefined>
+}
+
+/** Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
+export async function findOriginal(
+  parts: CoordinatorParts,
+  { name, shardId = '' }: OriginalAddress,
+): Promise<Original> {
+  const bucketName = bucketOfName(name)
+  const scope = bucketName === undefined ? undefined : { parts, bucketName }
+  const named = scope === undefined ? parts.watch.snapshot.shards.get(shardId) : undefined
+  const finding = named && (await findIn(parts, [named], name))
+  const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name)
+  if (live === undefined)
+    throw new ClusterError('BLOB_MISSING', 'There is no photo of this name', {
+      deleted: finding?.newest !== undefined,
+    })
+  const { shard, blob, version } = live
+  // Outside of buckets, the header that leads to parts is anybody's text.
+  const pointer = scope && pointerIn(blob)
+  const { etag, sizeBytes } = blob
+  const photo = { ...photoOf(name, shard.id, blob), ...(pointer === undefined && { etag, sizeBytes }) }
+  return {
+    shard,
+    photo,
+    open: async (range) =>
+      scope !== undefined && pointer !== undefined
+        ? readParts(scope, pointer, range ?? { start: 0, end: photo.sizeBytes - 1 })
+        : (await readNeedle(parts, { shard, name, range, etag, versionMin: version }))?.body,
+  }
+}

@@ -1,0 +1,48 @@
+// Serves the images of one listener, within a memory limit for slow clients, and counts the responses.
+import { AnswerCounts, FairShares } from '@backpack/http-server'
+import { ClusterError } from '@backpack/protocol'
+import type { ServerResponse } from 'node:http'
+import type { CoordinatorParts } from '../../../core/parts.js'
+import { serveHttp } from '../../s3/serve-http.js'
+import type { S3Answer } from '../../s3/wire/messages.js'
+import type { Target } from '../../s3/wire/target.js'
+import type { ImageParts } from '../image-parts.js'
+import { answerImage, refusal } from './answer-image.js'
+import type { ImageRequest } from './check-reader.js'
+
+/** For sizes that wait for slow clients. */
+const answersBytesMax = 256 * 1024 ** 2
+
+export class ImageService {
+  readonly answers = new AnswerCounts()
+  readonly images: ImageParts
+  readonly #parts: CoordinatorParts
+  readonly #memory: FairShares
+
+  constructor(parts: CoordinatorParts, images: ImageParts) {
+    this.images = images
+    this.#parts = parts
+    this.#memory = new FairShares({ max: answersBytesMax, spareRatio: parts.limits.spareRatio })
+  }
+
+  /** `s3Target` is given if the address must mean what it means in S3. */
+  async serve(response: ServerResponse, s3Target?: Target): Promise<void> {
+    const raw = response.req
+    await serveHttp(this.#parts, response, (sent) => this.#respond({ ...sent, raw, s3Target }, response))
+    this.answers.add(raw.method ?? '', response.statusCode)
+  }
+
+  async #respond(request: ImageRequest, response: ServerResponse): Promise<S3Answer> {
+    const { client } = request
+    const said = await answerImage(this.#parts, this.images, request)
+    const bytes = Buffer.isBuffer(said.body) ? said.body.length : 0
+    if (bytes <= this.#parts.limits.answerBufferBytesMax || response.destroyed) return said
+    if (!this.#memory.take(client, bytes))
+      return refusal(
+        new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait for their clients: try again'),
+        request,
+      )
+    response.once('close', () => this.#memory.give(client, bytes))
+    return said
+  }
+}

@@ -1,0 +1,20 @@
+// What the daemon and its child processes say to each other.
+import type { ClusterErrorCode } from '@backpack/protocol'
+import type { ImageFacts, ImageLimits } from '../../../core/image-options.js'
+import type { Size } from '../size.js'
+
+export interface Picture {
+  readonly contentType: string
+  readonly data: Buffer
+}
+
+export interface Job {
+  readonly original: Buffer
+  /** Undefined asks for the facts. */
+  readonly size: Size | undefined
+  readonly limits: ImageLimits
+}
+
+export type JobEnd =
+  | { readonly result: Picture | ImageFacts }
+  | { readonly code: ClusterErrorCode; readonly message: string; readonly isSpent?: true }

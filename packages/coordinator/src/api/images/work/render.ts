@@ -1,0 +1,101 @@
+// Makes a size of an original, or finds its facts. Only the child processes import this file, and with it sharp.
+import { ClusterError } from '@backpack/protocol'
+import sharp, { type Metadata, type Sharp } from 'sharp'
+import { rgbaToThumbHash } from 'thumbhash'
+import type { ImageFacts } from '../../../core/image-options.js'
+import { parseSizeText } from '../size.js'
+import { copyrightIn } from './copyright.js'
+import type { Job, Picture } from './jobs.js'
+import { type Header, type PicturePlan, planPicture } from './plan-picture.js'
+
+// A libvips of the system may have many more loaders, some of which start other programs.
+const loaders = ['Jpeg', 'Png', 'Nsgif', 'Webp', 'Heif', 'Svg', 'Tiff']
+sharp.block({ operation: ['VipsForeignLoad'] })
+sharp.unblock({ operation: loaders.map((name) => `VipsForeignLoad${name}Buffer`) })
+sharp.cache(false)
+sharp.concurrency(1)
+
+/** A thumbhash is made of no more. */
+const hashedSize = parseSizeText('w=100&h=100&fm=png')
+const clear = { r: 255, g: 255, b: 255, alpha: 0 }
+
+/** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED and the errors of sharp. */
+export async function render({ original, size, limits }: Job): Promise<Picture | ImageFacts> {
+  const metadata = await sharp(original, { limitInputPixels: false, failOn: 'none' }).metadata()
+  const header = headerOf(metadata)
+  const plan = planPicture(header, size ?? hashedSize, limits)
+  const { width, height, fit, animated } = plan
+  // Browsers show many a photo about which a decoder warns.
+  const image = sharp(original, {
+    animated,
+    autoOrient: true,
+    failOn: 'truncated',
+    limitInputPixels: limits.originalPixelsMax,
+  }).resize({ width, height, fit, background: plan.format === 'jpeg' ? 'white' : clear })
+  // Without this, sharp leaves pictures of 16 bits that have a profile in Display P3.
+  if (metadata.hasProfile && metadata.space === 'rgb16') image.withIccProfile('srgb', { attach: false })
+  if (size === undefined) {
+    const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
+    const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')
+    return { width: header.width, height: header.height, type: typeOf(metadata), thumbhash }
+  }
+  if (plan.format === 'jpeg') image.flatten({ background: 'white' })
+  // Without a notice, sharp writes no metadata at all. It writes none into a GIF in any case.
+  const notice = plan.format === 'gif' ? undefined : copyrightIn(metadata)
+  const output = notice === undefined ? image : withCopyright(await pixelsOnly(image, plan, metadata), notice)
+  return { contentType: `image/${plan.format}`, data: await encode(output, plan, size.quality).toBuffer() }
+}
+
+function headerOf({ format, compression, autoOrient, pages = 1, hasAlpha }: Metadata): Header {
+  if (compression === 'hevc' && sharp.format.heif.input.fileSuffix?.includes('.heic') !== true)
+    throw new ClusterError('IMAGE_UNSUPPORTED', 'This is HEIC, which the installed sharp cannot read')
+  // The pages of other formats are no frames.
+  return { format, ...autoOrient, frames: format === 'gif' || format === 'webp' ? pages : 1, hasAlpha }
+}
+
+function typeOf({ format, compression }: Metadata): string {
+  if (format === 'heif') return compression === 'av1' ? 'image/avif' : 'image/heic'
+  return format === 'svg' ? 'image/svg+xml' : `image/${format}`
+}
+
+/**
+ * Returns an image that has only the pixels and the timing of `image`. withExif() edits the EXIF block of its input and leaves the
+ * thumbnail in it, so the encoder must never see the original.
+ */
+async function pixelsOnly(image: Sharp, plan: PicturePlan, { delay, loop }: Metadata): Promise<Sharp> {
+  const { data, info } = await image.raw().toBuffer({ resolveWithObject: true })
+  const { width, height, channels } = info
+  const { animated } = plan
+  const raw = { width, height, channels, ...(animated && { pageHeight: plan.height }) }
+  const pixels = sharp(data, { raw, animated, limitInputPixels: false })
+  return animated ? pixels.webp({ delay, loop }) : pixels
+}
+
+function withCopyright(image: Sharp, notice: string): Sharp {
+  image.withExif({ IFD0: { Copyright: notice } })
+  // EXIF is written in ASCII.
+  if (/^[ -~]*$/.test(notice)) return image
+  const text = notice.replace(/[&<>]/g, (mark) => `&#${mark.charCodeAt(0)};`)
+  return image.withXmp(
+    '<x:xmpmeta xmlns:x="adobe:ns:meta/"><rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#">' +
+      '<rdf:Description rdf:about="" xmlns:dc="http://purl.org/dc/elements/1.1/">' +
+      `<dc:rights><rdf:Alt><rdf:li xml:lang="x-default">${text}</rdf:li></rdf:Alt></dc:rights>` +
+      '</rdf:Description></rdf:RDF></x:xmpmeta>',
+  )
+}
+
+function encode(image: Sharp, { format }: PicturePlan, quality: number | undefined): Sharp {
+  switch (format) {
+    case 'jpeg':
+      return image.jpeg({ quality: quality ?? 80 })
+    case 'webp':
+      return image.webp({ quality: quality ?? 78, effort: 2 })
+    case 'avif':
+      // The same look needs a lower number here.
+      return image.avif({ quality: Math.ceil((quality ?? 78) * 0.7), effort: 2 })
+    case 'gif':
+      return image.gif({ effort: 3 })
+    case 'png':
+      return image.png()
+  }
+}

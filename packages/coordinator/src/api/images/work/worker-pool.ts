@@ -1,0 +1,113 @@
+// Lets work wait for a child process, in queues with a bound. An original is read only when its turn has come, so what waits costs no memory.
+import { ClusterError } from '@backpack/protocol'
+import type { ImageLimits } from '../../../core/image-options.js'
+import { Worker } from './worker.js'
+
+export interface Turn {
+  /** Whether somebody waits for the result. After a change, call hurry(). */
+  isUrgent: boolean
+  /** The same for all sizes of a photo. Nobody knows beforehand how slow it is, so they leave a process and places to others. */
+  readonly photoId?: string
+}
+
+interface Waiting {
+  readonly turn: Turn
+  readonly begin: (worker: Worker) => void
+  readonly refuse: () => void
+  timer?: NodeJS.Timeout
+}
+
+const backgroundWaitingMax = 1_000
+
+export class WorkerPool {
+  readonly #limits: ImageLimits
+  readonly #all: readonly Worker[]
+  readonly #free: Worker[]
+  #waiting: Waiting[] = []
+  readonly #working = new Set<Turn>()
+  #inBackground = 0
+  #closed = false
+
+  constructor(limits: ImageLimits) {
+    this.#limits = limits
+    this.#all = Array.from({ length: limits.workers }, () => new Worker())
+    this.#free = [...this.#all]
+  }
+
+  get waiting(): number {
+    return this.#waiting.length
+  }
+
+  /** Throws COORDINATOR_BUSY, and what `work` throws. */
+  run<Result>(turn: Turn, work: (worker: Worker) => Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const refuse = () =>
+        reject(new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait to be made: try again'))
+      const alike = this.#waiting
+        .map((other) => other.turn)
+        .filter((other) => other.isUrgent === turn.isUrgent)
+      const places = turn.isUrgent ? this.#limits.waitingMax : backgroundWaitingMax
+      if (this.#closed || alike.length >= places || countOfPhoto(turn, alike) >= places / 2) return refuse()
+      this.#waiting.push({ turn, refuse, begin: (worker) => resolve(this.#lend(worker, turn, work)) })
+      this.hurry()
+    })
+  }
+
+  /** Begins what can begin. Work in the background gets at most half of the processes, and only if nobody waits. */
+  hurry(): void {
+    while (this.#free.length > 0) {
+      const mayIdle = this.#inBackground < Math.max(1, Math.floor(this.#all.length / 2))
+      const urgent = this.#waiting.filter(({ turn }) => turn.isUrgent)
+      const next = (urgent.length === 0 && mayIdle ? this.#waiting : urgent).find(({ turn }) =>
+        this.#mayBegin(turn),
+      )
+      if (next === undefined) break
+      this.#take(next).begin(this.#free.pop() as Worker)
+    }
+    for (const waiting of this.#waiting)
+      if (waiting.turn.isUrgent)
+        waiting.timer ??= setTimeout(() => this.#take(waiting).refuse(), this.#limits.waitMs)
+  }
+
+  /** Idempotent. */
+  close(): void {
+    this.#closed = true
+    for (const waiting of this.#waiting) this.#take(waiting).refuse()
+    for (const worker of this.#all) worker.stop()
+  }
+
+  /** What is made of a photo in the background does not hold back a size that somebody waits for. */
+  #mayBegin(turn: Turn): boolean {
+    const others = [...this.#working].filter((other) => other.isUrgent || !turn.isUrgent)
+    return countOfPhoto(turn, others) < Math.max(1, this.#all.length - 1)
+  }
+
+  #take(waiting: Waiting): Waiting {
+    clearTimeout(waiting.timer)
+    this.#waiting = this.#waiting.filter((other) => other !== waiting)
+    return waiting
+  }
+
+  async #lend<Result>(
+    worker: Worker,
+    turn: Turn,
+    work: (worker: Worker) => Promise<Result>,
+  ): Promise<Result> {
+    const { isUrgent } = turn
+    if (!isUrgent) this.#inBackground++
+    this.#working.add(turn)
+    try {
+      return await work(worker)
+    } finally {
+      if (!isUrgent) this.#inBackground--
+      this.#working.delete(turn)
+      if (this.#closed) worker.stop()
+      this.#free.push(worker)
+      this.hurry()
+    }
+  }
+}
+
+function countOfPhoto({ photoId }: Turn, others: readonly Turn[]): number {
+  return photoId === undefined ? 0 : others.filter((other) => other.photoId === photoId).length
+}

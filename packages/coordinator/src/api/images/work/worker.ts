@@ -1,0 +1,61 @@
+// One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
+import { ClusterError, findBuiltFile, forkWorker } from '@backpack/protocol'
+import type { ChildProcess } from 'node:child_process'
+import type { ImageFacts } from '../../../core/image-options.js'
+import type { Job, JobEnd, Picture } from './jobs.js'
+
+/** Memory that a decoder has freed often stays with its process. */
+const jobsMax = 500
+
+export class Worker {
+  #child: ChildProcess | undefined
+  #jobs = 0
+  #timer: NodeJS.Timeout | undefined
+  #onEnd: ((end: JobEnd) => void) | undefined
+
+  /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED. */
+  async run(job: Job): Promise<Picture | ImageFacts> {
+    const { workMs, idleMs } = job.limits
+    const child = (this.#child ??= this.#start())
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.stop(`it took longer than ${workMs} ms`), workMs)
+    const end = await new Promise<JobEnd>((resolve) => {
+      this.#onEnd = resolve
+      if (child.connected) child.send(job)
+    })
+    clearTimeout(this.#timer)
+    if ('isSpent' in end && this.#jobs > 0 && this.#child === child) {
+      // The memory may be that of earlier pictures.
+      this.stop()
+      return this.run(job)
+    }
+    if ('isSpent' in end || ++this.#jobs >= jobsMax) this.stop()
+    else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
+    if ('result' in end) return end.result
+    throw new ClusterError(end.code, end.message)
+  }
+
+  /** The job under way fails. Idempotent. */
+  stop(reason = 'the daemon stops'): void {
+    clearTimeout(this.#timer)
+    this.#child?.kill('SIGKILL')
+    this.#child = undefined
+    this.#onEnd?.(new ClusterError('IMAGE_FAILED', `The picture was not made: ${reason}`))
+  }
+
+  #start(): ChildProcess {
+    const file = findBuiltFile('image-child.js', import.meta.url)
+    if (file === undefined)
+      throw new ClusterError(
+        'NOT_CONFIGURED',
+        'Sizes need image-child.js: do not bundle @backpack/coordinator',
+      )
+    const child = forkWorker(file)
+    const isCurrent = () => this.#child === child
+    child.on('message', (end: JobEnd) => isCurrent() && this.#onEnd?.(end))
+    child.on('error', ({ message }) => isCurrent() && this.stop(message))
+    child.on('exit', (code, signal) => isCurrent() && this.stop(`its process ended with ${signal ?? code}`))
+    this.#jobs = 0
+    return child
+  }
+}

@@ -1,0 +1,75 @@
+// PUT /name: passes the request to handlePut() and answers with its receipt.
+import {
+  announcedBytes,
+  copiesHeader,
+  copiesWanted,
+  detailsOfUpload,
+  nameOfTarget,
+  reasonFields,
+  recordChoice,
+  refuseConditions,
+  shardHeader,
+  versionHeader,
+} from '@backpack/protocol'
+import { clientOfAddress, expectsContinue } from '@backpack/http-server'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { checkPlainAccess, mayWritePlainly } from '@backpack/gateway'
+import { handlePut, type PutReceipt } from '../../core/upload/handle-put.js'
+import type { ChoiceExplanation } from '../../core/placement/explain-choice.js'
+import { asIn2013 } from '../../core/placement/placement-errors.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { type JsonAnswer, sendJson, sendThrown } from '../common/answers.js'
+
+export async function servePut(
+  parts: CoordinatorParts,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const { headers } = request
+  const name = nameOfTarget(request.url ?? '')
+  refuseConditions(headers)
+  const shardId = headers['x-backpack-shard'] as string | undefined
+  const wanted = shardId === undefined ? undefined : parts.watch.snapshot.shards.get(shardId)
+  if (wanted !== undefined) checkPlainAccess(wanted.access, request, 'write')
+  const sizeBytes = announcedBytes(headers)
+  const copies = copiesWanted(headers) ?? parts.copies
+  const details = detailsOfUpload(headers)
+  const choice = recordChoice<ChoiceExplanation>(headers)
+  const client = clientOfAddress(request.socket.remoteAddress)
+  let receipt: PutReceipt
+  try {
+    receipt = await handlePut(parts, {
+      name,
+      client,
+      receive: (onArriving) => {
+        // The client may send its body only after everything else was accepted (RFC 9110, 10.1.1).
+        if (expectsContinue(request)) response.writeContinue()
+        return parts.receiver.receiveRequest(request, sizeBytes, { client, onArriving })
+      },
+      announcedBytes: sizeBytes,
+      contentType: headers['content-type'],
+      details,
+      shardId,
+      mayUse: mayWritePlainly(request),
+      copies,
+      onChoice: choice.onChoice,
+    })
+  } catch (thrown) {
+    const error = asIn2013(thrown)
+    sendThrown(response, error, parts.log, { ...reasonFields(error), ...choice.fields() })
+    return
+  }
+  const { value, headers: receiptHeaders } = answerOf(receipt)
+  sendJson(response, 200, { ...value, ...choice.fields() }, receiptHeaders)
+}
+
+/** The answer to an upload that was taken. */
+export function answerOf({ shardId, version, etag, copies, image }: PutReceipt) {
+  const headers = {
+    [shardHeader]: shardId,
+    [versionHeader]: version,
+    ETag: etag,
+    [copiesHeader]: String(copies),
+  }
+  return { status: 200, value: { shard_id: shardId, image }, headers } satisfies JsonAnswer
+}

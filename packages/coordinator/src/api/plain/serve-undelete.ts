@@ -1,0 +1,156 @@
+// POST /-/undelete/<shard>:<name> or /-/undelete/<bucket>/<name> brings back a deleted or overwritten photo on all nodes of its shard. GET
+// says what there is. Whoever may write to the shard or bucket may do both.
+import type { ShardAccess } from '@backpack/cluster-model'
+import { expectsContinue, sendLateJson, withinHeartbeat } from '@backpack/http-server'
+import {
+  addressOfTarget,
+  decodeTarget,
+  logFailure,
+  problemsOf,
+  refusalOf,
+  refuseConditions,
+  versionPattern,
+} from '@backpack/protocol'
+import { checkPlainAccess } from '@backpack/gateway'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import * as z from 'zod'
+import { bucketOf } from '../../core/bucket/bucket-scope.js'
+import { deletedVersionsOf, undeletePhoto } from '../../core/bucket/undelete-photo.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
+import {
+  handleDeletedVersions,
+  handleUndelete,
+  type UndeleteReceipt,
+} from '../../core/undelete/handle-undelete.js'
+import type { ShardLook } from '../../core/undelete/look-at-nodes.js'
+import { sendCode, sendJson } from '../common/answers.js'
+
+/** An address follows. */
+export const undeleteTarget = '/-/undelete/'
+
+const optionsBytesMax = 4096
+const optionsSchema = z.strictObject({
+  /** The version to bring back. Default: the newest that is older than the present one. */
+  version: z.string('must be 16 hex digits').regex(versionPattern, 'must be 16 hex digits').optional(),
+})
+
+/** Whoever `isAdmin` needs no right of the shard or bucket. */
+export async function serveUndelete(
+  parts: CoordinatorParts,
+  request: IncomingMessage,
+  response: ServerResponse,
+  isAdmin: () => boolean,
+): Promise<void> {
+  const { method, url = '' } = request
+  if (method !== 'GET' && method !== 'POST') {
+    response.setHeader('Allow', 'GET, POST')
+    sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
+    return
+  }
+  const allowedPhoto = () => {
+    const photo = photoAt(parts, url.slice(undeleteTarget.length - 1))
+    if (!isAdmin()) checkPlainAccess(photo.access, request, 'write')
+    return photo
+  }
+  const photo = allowedPhoto()
+  if (method === 'GET') return sendWhenDone(parts, response, listOf(photo))
+  refuseConditions(request.headers)
+  if (expectsContinue(request)) response.writeContinue()
+  const options = readOptions(await textOf(request))
+  if ('problem' in options) {
+    sendCode(response, 'BAD_REQUEST', options.problem)
+    return
+  }
+  // The shard or its access list may have been added while the body arrived.
+  return sendWhenDone(parts, response, undelete(allowedPhoto(), options.version))
+}
+
+interface AskedPhoto {
+  /** As the answers name it. */
+  readonly address: object
+  readonly access: ShardAccess
+  versions(): Promise<ShardLook>
+  undelete(version: string | undefined): Promise<UndeleteReceipt>
+}
+
+function photoAt(parts: CoordinatorParts, target: string): AskedPhoto {
+  const inBucket = parseBucketAddress(decodeTarget(target))
+  if (inBucket !== undefined) {
+    const { bucketName, name } = inBucket
+    const scope = { parts, bucketName }
+    return {
+      address: { bucket: bucketName, name },
+      access: bucketOf(scope).access,
+      versions: () => deletedVersionsOf(scope, name),
+      undelete: (version) => undeletePhoto(scope, name, version),
+    }
+  }
+  const { shardId, name } = addressOfTarget(target)
+  return {
+    address: { shard: shardId, name },
+    access: parts.watch.snapshot.shards.get(shardId)?.access ?? 'open',
+    versions: () => handleDeletedVersions(parts, { shardId, name }),
+    undelete: (version) => handleUndelete(parts, { shardId, name, version }),
+  }
+}
+
+async function listOf(photo: AskedPhoto): Promise<object> {
+  const { present, versions, keepDeletedMs, away } = await photo.versions()
+  return {
+    ...photo.address,
+    present,
+    versions: versions.map((version) => ({ ...version, nodes: version.nodes.map(({ id }) => id) })),
+    keepDeletedMs: Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0)) || undefined,
+    away: away.map(({ id }) => id),
+  }
+}
+
+async function undelete(photo: AskedPhoto, version: string | undefined): Promise<object> {
+  const { shardId: shard, nodes, ...back } = await photo.undelete(version)
+  return { ...photo.address, shard, ...back, nodes: nodes.map(({ id }) => id) }
+}
+
+/** Undefined if it is too long. */
+async function textOf(request: IncomingMessage): Promise<string | undefined> {
+  const parts: Buffer[] = []
+  let bytes = 0
+  // Otherwise the client of a body that is too long would get no answer.
+  const received = request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>
+  for await (const part of received) {
+    bytes += part.length
+    if (bytes > optionsBytesMax) return undefined
+    parts.push(part)
+  }
+  return Buffer.concat(parts).toString('utf8')
+}
+
+function readOptions(text: string | undefined): z.output<typeof optionsSchema> | { problem: string } {
+  if (text === undefined) return { problem: `The options may have ${optionsBytesMax} bytes` }
+  let given: unknown
+  try {
+    given = text === '' ? {} : JSON.parse(text)
+  } catch {
+    return { problem: 'The options must be JSON' }
+  }
+  const parsed = optionsSchema.safeParse(given)
+  return parsed.success ? parsed.data : { problem: problemsOf(parsed.error, 'options').join('; ') }
+}
+
+/** An error that comes early is thrown. */
+async function sendWhenDone(
+  { log }: CoordinatorParts,
+  response: ServerResponse,
+  work: Promise<object>,
+): Promise<void> {
+  const result = await withinHeartbeat(work)
+  if (result !== undefined) {
+    sendJson(response, 200, result)
+    return
+  }
+  await sendLateJson(response, work, (thrown) => {
+    const { status, error, code } = refusalOf(thrown)
+    if (status >= 500) logFailure(log, thrown, {}, 'a photo was not brought back')
+    return { error, code, status }
+  })
+}

@@ -1,0 +1,97 @@
+// The plain listener serves the 2013 API and everything below /-/. The admin listener is the same without photos.
+import { registerDaemon } from '@backpack/cluster-model'
+import type { ListenHandler } from '@backpack/http-server'
+import { ClusterError } from '@backpack/protocol'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { sendCode, sendThrown } from '../common/answers.js'
+import { FastLane } from './fast-lane.js'
+import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
+import { servePhoto } from './serve-photo.js'
+import { serveUndelete, undeleteTarget } from './serve-undelete.js'
+import { packageVersion } from '../../package-version.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
+import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
+import type { StatusRoutes } from '../status/status-routes.js'
+
+/** Resolves when the port is open, and registers the daemon until it is drained. Rejects with the error of listen(2), such as EADDRINUSE. */
+export async function startPlain(
+  parts: CoordinatorParts,
+  { host, port, fastLane = true, localHostsOnly = false }: ListenOptions,
+  { servesPhotos }: { readonly servesPhotos: boolean },
+): Promise<Listening> {
+  const { watch, served, log } = parts
+  const checksHost = () => (localHostsOnly || !servesPhotos) && !watch.snapshot.requiresKeys
+  let isDraining = false
+  let status: Promise<StatusRoutes> | undefined
+  const openStatus = () =>
+    (status ??= import('../status/status-routes.js').then(({ openStatusRoutes }) =>
+      openStatusRoutes(parts, { draining: () => isDraining }),
+    ))
+  // Uptime and process metrics count from here. The admin listener may never be used, so it waits for a request.
+  if (servesPhotos) await openStatus()
+
+  function serveCounted(response: ServerResponse, serving: Promise<void>): Promise<void> {
+    return serving
+      .catch((error: unknown) => sendThrown(response, error, log))
+      .finally(() => served.countPhotoAnswer(response.req.method ?? '', response.statusCode))
+  }
+
+  async function serveReserved(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { url = '', headers } = request
+    const { snapshot } = watch
+    if (url.startsWith(undeleteTarget)) {
+      // A signed request may also come from a user who can write to the bucket. The route checks that.
+      const isSigned = /^(?!basic |AWS4-)/i.test(headers.authorization ?? 'basic ')
+      if (snapshot.requiresKeys && !isSigned && !requireAdminKey(snapshot, response)) return
+      const isAdmin = () => watch.snapshot.requiresKeys && hasAdminKey(watch.snapshot, request)
+      return serveCounted(response, serveUndelete(parts, request, response, isAdmin))
+    }
+    if (snapshot.requiresKeys && !isHealthCheck(url) && !requireAdminKey(snapshot, response)) return
+    const routes = await openStatus()
+    routes.serve(request, response)
+  }
+
+  const handler: ListenHandler = (request, response) => {
+    const { url = '', headers } = request
+    if (checksHost() && !isHealthCheck(url) && isForeignHost(headers.host))
+      return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
+    if (isReservedTarget(url)) return serveReserved(request, response)
+    if (servesPhotos) return serveCounted(response, servePhoto(parts, request, response))
+    return sendCode(response, 'NOT_FOUND', 'This port serves no photos, only the routes for backpack-cluster')
+  }
+
+  const listening = await openPort(parts, handler, {
+    host,
+    port,
+    rules: {
+      s3Endpoint: () => [...parts.s3Endpoints][0],
+      acceptsS3Signature: (target) => watch.snapshot.requiresKeys && isReservedTarget(target),
+    },
+    // The fast path does not look at the Host.
+    fastPath:
+      servesPhotos && fastLane && !checksHost() ? (own) => new FastLane({ ...parts, ...own }) : undefined,
+    onDrain: () => (isDraining = true),
+    onClosed: async () => (await status)?.close(),
+  })
+  try {
+    const { url } = listening
+    const registration = await registerDaemon(parts.tree, {
+      kind: 'coordinator',
+      url,
+      packageVersion: packageVersion(),
+    })
+    return {
+      ...listening,
+      drain: async () => void (await Promise.all([registration.close(), listening.drain()])),
+    }
+  } catch (error) {
+    await listening.drain()
+    throw error
+  }
+}
+
+/** The coordinator answers these targets itself. */
+function isReservedTarget(target: string): boolean {
+  return target === '/stats' || target.startsWith('/-/') || target.startsWith('/stats?')
+}

@@ -1,0 +1,189 @@
+// The body of a request, without its frames, and checked against everything that the headers and trailers say about it.
+import { createHash } from 'node:crypto'
+import { crc32 } from '@backpack/protocol'
+import {
+  formatChecksum,
+  type ReceivedBody,
+  type UploadReceiver,
+  type UploadSender,
+} from '../../../core/receive/receive-upload.js'
+import type { SignatureChain } from '../access/signature.js'
+import type { AnswerHeaders, HeldBytes, RequestHeaders, S3Request } from '../wire/messages.js'
+import { S3Error } from '../wire/s3-error.js'
+import { wholeNumberIn } from '../wire/target.js'
+import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
+import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
+
+export interface PayloadOptions {
+  /** What the signature or x-amz-content-sha256 says. */
+  readonly payloadHash: string
+  /** Called if the chunks are signed. */
+  readonly chain: () => SignatureChain | undefined
+  /** Whether the checksum headers are about something else than this body. */
+  readonly ignoresChecksums: boolean
+  /** For a document. The receiver knows the limit for a photo. */
+  readonly bytesMax: number
+}
+
+interface Check {
+  readonly header: string
+  /** Undefined if it comes in the trailer. */
+  readonly expected: Buffer | undefined
+  /** Stays undefined for CRC-32. */
+  digester: Digester | undefined
+}
+
+const hashHeader = 'x-amz-content-sha256'
+const signedChunks = /^STREAMING-AWS4-HMAC-SHA256-PAYLOAD(?:-TRAILER)?$/
+const noTrailers: ReadonlyMap<string, string> = new Map()
+
+export class Payload {
+  /** Without frames. Undefined if the client does not say. */
+  readonly sizeBytes: number | undefined
+  /** The checksums that were verified, for the answer. */
+  readonly verified: AnswerHeaders = {}
+  readonly #request: S3Request
+  readonly #decoder: ChunkDecoder | undefined
+  readonly #checks: Check[] = []
+  readonly #bytesMax: number
+  #trailers = noTrailers
+  #receivedBytes = 0
+
+  /** Throws S3Error if the headers are wrong already. */
+  constructor(request: S3Request, { payloadHash, chain, ignoresChecksums, bytesMax }: PayloadOptions) {
+    const { headers } = request
+    this.#request = request
+    this.#bytesMax = bytesMax
+    const isSigned = signedChunks.test(payloadHash)
+    const isFramed = isSigned || hasUnsignedFrames(payloadHash, headers)
+    const sizeBytes = wholeNumberIn(headers, isFramed ? 'x-amz-decoded-content-length' : 'content-length')
+    this.sizeBytes = sizeBytes
+    this.#checkSize(sizeBytes ?? 0)
+    if (isFramed) this.#decoder = new ChunkDecoder({ sizeBytes, chain: isSigned ? chain() : undefined })
+    else if (payloadHash !== 'UNSIGNED-PAYLOAD') this.#expectHash(payloadHash)
+    this.#expectMd5(headers.get('content-md5'))
+    if (!ignoresChecksums) this.#expectChecksums(headers)
+  }
+
+  /** Throws S3Error and the errors of the receiver, and leaves nothing behind then. */
+  async receive(receiver: UploadReceiver, onArriving?: UploadSender['onArriving']): Promise<ReceivedBody> {
+    for (const check of this.#checks) {
+      const begin = checksumKinds.get(check.header)?.begin
+      if (begin !== undefined) check.digester = await begin()
+    }
+    const { body, client } = this.#request
+    const holding = body.hold()
+    const received =
+      holding === undefined
+        ? await receiver.receiveParts(this.#parts(), this.sizeBytes, { client, onArriving, mayBeEmpty: true })
+        : this.#whole(await holding)
+    try {
+      for (const check of this.#checks) this.#verify(check, received)
+      return received
+    } catch (error) {
+      received.release()
+      throw error
+    }
+  }
+
+  #whole({ bytes, release }: HeldBytes): ReceivedBody {
+    try {
+      const body = this.#dataIn(bytes)
+      this.#end()
+      return { sizeBytes: body.length, body, checksum: formatChecksum(crc32(body)), release }
+    } catch (error) {
+      release()
+      throw error
+    }
+  }
+
+  async *#parts(): AsyncGenerator<Buffer> {
+    for await (const part of this.#request.body.parts()) {
+      const data = this.#dataIn(part)
+      if (data.length > 0) yield data
+    }
+    this.#end()
+  }
+
+  #dataIn(bytes: Buffer): Buffer {
+    const data = this.#decoder?.decode(bytes) ?? bytes
+    this.#receivedBytes += data.length
+    this.#checkSize(this.#receivedBytes)
+    for (const { digester } of this.#checks) digester?.update(data)
+    return data
+  }
+
+  #end(): void {
+    this.#trailers = this.#decoder?.end() ?? noTrailers
+    for (const name of this.#trailers.keys()) {
+      if (!trailersNamedIn(this.#request.headers).includes(name)) throw malformedTrailer()
+    }
+  }
+
+  #checkSize(sizeBytes: number): void {
+    if (sizeBytes > this.#bytesMax)
+      throw new S3Error('MaxMessageLengthExceeded', `This document may have ${this.#bytesMax} bytes`)
+  }
+
+  #expectHash(text: string): void {
+    if (!/^[0-9a-f]{64}$/i.test(text))
+      throw new S3Error(
+        'InvalidArgument',
+        `${hashHeader} must be a SHA-256, UNSIGNED-PAYLOAD or a known STREAMING-… value`,
+      )
+    this.#checks.push({
+      header: hashHeader,
+      expected: Buffer.from(text, 'hex'),
+      digester: createHash('sha256'),
+    })
+  }
+
+  #expectMd5(text: string | undefined): void {
+    if (text === undefined) return
+    const expected = decodeDigest(text, 16)
+    if (expected === undefined) throw new S3Error('InvalidDigest', 'Content-MD5 must be 16 bytes in base64')
+    this.#checks.push({ header: 'Content-MD5', expected, digester: createHash('md5') })
+  }
+
+  #expectChecksums(headers: RequestHeaders): void {
+    const trailing = trailersNamedIn(headers)
+    for (const header of checksumKinds.keys()) {
+      const text = headers.get(header)
+      if (text !== undefined)
+        this.#checks.push({ header, expected: checksumIn(header, text), digester: undefined })
+      if (trailing.includes(header)) this.#checks.push({ header, expected: undefined, digester: undefined })
+    }
+  }
+
+  #verify({ header, expected, digester }: Check, { checksum }: ReceivedBody): void {
+    const found = digester?.digest() ?? Buffer.from(checksum, 'hex')
+    if (!found.equals(expected ?? checksumIn(header, this.#trailers.get(header)))) {
+      const code = header === hashHeader ? 'XAmzContentSHA256Mismatch' : 'BadDigest'
+      throw new S3Error(code, `The body does not fit its ${header}: send it again`)
+    }
+    if (checksumKinds.has(header)) this.verified[header] = found.toString('base64')
+  }
+}
+
+/** An anonymous client has no x-amz-content-sha256 to say it with. */
+function hasUnsignedFrames(payloadHash: string, headers: RequestHeaders): boolean {
+  if (payloadHash !== 'UNSIGNED-PAYLOAD') return payloadHash === 'STREAMING-UNSIGNED-PAYLOAD-TRAILER'
+  const isDescribed = headers.has('x-amz-decoded-content-length') || headers.has('x-amz-trailer')
+  return isDescribed && /aws-chunked/i.test(headers.get('content-encoding') ?? '')
+}
+
+function trailersNamedIn(headers: RequestHeaders): readonly string[] {
+  return (
+    headers
+      .get('x-amz-trailer')
+      ?.toLowerCase()
+      .match(/[^, \t]+/g) ?? []
+  )
+}
+
+function checksumIn(header: string, text: string | undefined): Buffer {
+  if (text === undefined) throw malformedTrailer()
+  const bytes = decodeDigest(text, checksumKinds.get(header)?.sizeBytes ?? 0)
+  if (bytes === undefined) throw new S3Error('InvalidRequest', `Value for ${header} header is invalid.`)
+  return bytes
+}

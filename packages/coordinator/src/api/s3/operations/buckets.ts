@@ -1,0 +1,130 @@
+// ListBuckets, CreateBucket and DeleteBucket.
+import {
+  aclFlags,
+  addBucket,
+  type NamedBucket,
+  readCluster,
+  removeBucket,
+  whyReserved,
+} from '@backpack/cluster-model'
+import { bucketNameRule, codeOf, isBucketName, namespaceOf } from '@backpack/protocol'
+import { listNames } from '../../../core/bucket/list-names.js'
+import { deleteNeedle } from '../../../core/bucket/write-needle.js'
+import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../access/rights.js'
+import type { S3Answer } from '../wire/messages.js'
+import { S3Error } from '../wire/s3-error.js'
+import { wholeNumberIn } from '../wire/target.js'
+import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { bucketOf, type Call } from './call.js'
+import { owner } from './fixed-answers.js'
+import { untilSeen } from './until-seen.js'
+
+/** So many parts of objects that are gone are deleted with their bucket. */
+const leftPartsMax = 10_000
+const deletesAtOnce = 32
+
+/** Has the buckets that the sender may list. */
+export function listBuckets({ parts, signature, target: { query } }: Call): S3Answer {
+  const { snapshot } = parts.watch
+  const seesAll = isAdmin(snapshot, signature)
+  const visible = [...snapshot.buckets.values()].filter(
+    ({ access }) => seesAll || may(access, signature, 'list'),
+  )
+  // Tools try their keys with this request. An empty list would say that a wrong key is right.
+  const isStranger = () =>
+    (verifiedAnywhere(snapshot, signature) ?? creatorOf(snapshot, signature)) === undefined
+  if (signature !== undefined && visible.length === 0 && isStranger()) throw denialOf(snapshot, signature)
+  const prefix = query.get('prefix')
+  const rest = visible
+    .filter(({ name }) => name.startsWith(prefix ?? '') && name > (query.get('continuation-token') ?? ''))
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+  const page = rest.slice(0, wholeNumberIn(query, 'max-buckets'))
+  const entries = page.map(({ name, createdAtMs }) =>
+    element('Bucket', fields({ Name: name, CreationDate: xmlTime(createdAtMs) })),
+  )
+  const next = page.length < rest.length ? page.at(-1)?.name : undefined
+  return xmlAnswer(
+    'ListAllMyBucketsResult',
+    owner,
+    element('Buckets', entries.join('')),
+    fields({ ContinuationToken: next, Prefix: prefix }),
+  )
+}
+
+/** checkBody() has read the body. */
+export async function createBucket(call: Call): Promise<S3Answer> {
+  const { parts, signature } = call
+  const { snapshot } = parts.watch
+  const name = call.target.bucket
+  if (!isBucketName(name))
+    throw new S3Error('InvalidBucketName', `The name of a bucket has ${bucketNameRule}`)
+  const existing = snapshot.buckets.get(name)
+  const creator = creatorOf(snapshot, signature)
+  // rclone makes the bucket before it uploads, so its users must hear that it exists even if they may make none.
+  if (existing !== undefined && (creator !== undefined || may(existing.access, signature, 'write')))
+    throw taken(call, existing)
+  if (creator === undefined) throw denialOf(snapshot, signature)
+  const reserved = whyReserved(name)
+  if (reserved !== undefined) throw new S3Error('InvalidBucketName', reserved)
+  const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
+  let earlier: NamedBucket | undefined
+  try {
+    await addBucket(parts.tree, { name, ...acl, leavesReserve: true })
+  } catch (error) {
+    if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(parts.tree)).buckets.get(name)
+    if (earlier === undefined) throw error
+  }
+  await untilSeen(call, (bucket) => bucket !== undefined)
+  if (earlier !== undefined) throw taken(call, earlier)
+  return { status: 200, headers: { Location: `/${name}` } }
+}
+
+function taken({ signature }: Call, { name, access }: NamedBucket): S3Error {
+  const code = may(access, signature, 'write') ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists'
+  return new S3Error(code, 'There is a bucket of this name already', { BucketName: name })
+}
+
+export async function deleteBucket(call: Call): Promise<S3Answer> {
+  const name = call.target.bucket
+  const scope = { parts: call.parts, bucketName: name }
+  // What only a silent node has would belong to the next owner of the name.
+  const list = (kind: 'photo' | 'part', count: number) =>
+    listNames(scope, { prefix: namespaceOf(name, kind), needs: 'every node' }, count)
+  const requireEmpty = async () => {
+    if ((await list('photo', 1)).length > 0)
+      throw new S3Error('BucketNotEmpty', 'The bucket you tried to delete is not empty', { BucketName: name })
+  }
+  await requireEmpty()
+  await abortUploads(call)
+  const left = await list('part', leftPartsMax + 1)
+  if (left.length > leftPartsMax)
+    throw new S3Error('SlowDown', 'The parts of deleted objects are being removed: try again in some minutes')
+  // An upload may have ended meanwhile.
+  await requireEmpty()
+  await removeBucket(call.parts.tree, { name })
+  // Nothing looks after the parts of a bucket that is gone. Before, an upload might still have needed them.
+  while (left.length > 0) {
+    const some = left.splice(0, deletesAtOnce)
+    await Promise.all(
+      some.map(
+        async ({ name: part, shard, blob }) =>
+          blob && deleteNeedle(scope, part, { shard, version: blob.version }),
+      ),
+    )
+  }
+  await untilSeen(call, (bucket) => bucket === undefined)
+  return { status: 204, headers: {} }
+}
+
+/** Otherwise the next owner of the name could complete them and read their parts. */
+async function abortUploads(call: Call): Promise<void> {
+  const { uploads } = bucketOf(call)
+  const page = await uploads.list()
+  for (const upload of page.uploads) {
+    await uploads.abort(upload).catch((error: unknown) => {
+      if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
+    })
+  }
+  if (page.next !== undefined)
+    throw new S3Error('SlowDown', 'The bucket has more uploads to abort: try again')
+}

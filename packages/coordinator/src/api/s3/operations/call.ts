@@ -1,0 +1,92 @@
+// What every operation gets, and how it gets at the bucket and the body.
+import type { NamedBucket } from '@backpack/cluster-model'
+import { buffer } from 'node:stream/consumers'
+import { openBucket } from '../../../core/bucket/open-bucket.js'
+import type { CoordinatorParts } from '../../../core/parts.js'
+import type { PutRequest } from '../../../core/upload/handle-put.js'
+import { checkRight, type Right, verifiedAnywhere, verifiedIn } from '../access/rights.js'
+import { type Signature, SignatureChain } from '../access/signature.js'
+import { Payload } from '../body/payload.js'
+import type { S3Request } from '../wire/messages.js'
+import { parseXml, type XmlElement } from '../wire/read-xml.js'
+import { S3Error } from '../wire/s3-error.js'
+import type { Target } from '../wire/target.js'
+
+export interface Call {
+  readonly parts: CoordinatorParts
+  /** Its headers include those that a link has in its query. */
+  readonly request: S3Request
+  readonly target: Target
+  /** Undefined if the request is anonymous. */
+  readonly signature: Signature | undefined
+  /** What the operation needs at the bucket. Undefined if it decides by itself. */
+  readonly right: Right | undefined
+}
+
+/** Checks the right of the sender by the model of this moment. Throws like checkRight(). */
+export function allowedBucket({ parts, signature, target, right = 'manage' }: Call): NamedBucket {
+  return checkRight(parts.watch.snapshot, signature, target.bucket, right)
+}
+
+export function bucketOf({ parts, target }: Call): ReturnType<typeof openBucket> {
+  return openBucket(parts, target.bucket)
+}
+
+/** The body of PutObject or UploadPart. The bucket calls `receive` when it has admitted the upload. */
+export function uploadOf(call: Call): { readonly payload: Payload; readonly receive: PutRequest['receive'] } {
+  const { headers } = call.request
+  if (!headers.has('content-length') && !headers.has('transfer-encoding'))
+    throw new S3Error('MissingContentLength', 'An upload needs a Content-Length')
+  const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY })
+  call.parts.receiver.checkSize(payload.sizeBytes)
+  const receive: PutRequest['receive'] = async (onArriving) => {
+    const received = await payload.receive(call.parts.receiver, onArriving)
+    try {
+      // The user may have lost the right while the body came.
+      allowedBucket(call)
+      return received
+    } catch (error) {
+      received.release()
+      throw error
+    }
+  }
+  return { payload, receive }
+}
+
+interface BodyRules {
+  readonly bytesMax: number
+  readonly ignoresChecksums?: boolean
+}
+
+/** Documents are parsed one after the other, so that only one of those in spool files is in memory. */
+let parsing: Promise<unknown> = Promise.resolve()
+
+/** Receives and checks the body like that of an upload, and parses it. */
+export async function documentOf(call: Call, root: string, rules: BodyRules): Promise<XmlElement> {
+  const received = await payloadOf(call, rules).receive(call.parts.receiver)
+  try {
+    allowedBucket(call)
+    const { body } = received
+    if (Buffer.isBuffer(body) && body.length <= 32 * 1024) return await parseXml(body, root)
+    const parsed = parsing.then(async () =>
+      parseXml(Buffer.isBuffer(body) ? body : await buffer(body()), root),
+    )
+    parsing = Promise.allSettled([parsed]).then(() => undefined)
+    return await parsed
+  } finally {
+    received.release()
+  }
+}
+
+function payloadOf(call: Call, { bytesMax, ignoresChecksums = false }: BodyRules): Payload {
+  const { request, signature, parts } = call
+  const signed = signature?.claim.payloadHash ?? 'UNSIGNED-PAYLOAD'
+  const payloadHash =
+    signed === 'UNSIGNED-PAYLOAD' ? (request.headers.get('x-amz-content-sha256') ?? signed) : signed
+  const chain = () => {
+    const entry =
+      verifiedIn(allowedBucket(call).access, signature) ?? verifiedAnywhere(parts.watch.snapshot, signature)
+    return entry && signature && new SignatureChain(signature.claim, entry.token)
+  }
+  return new Payload(request, { payloadHash, chain, ignoresChecksums, bytesMax })
+}

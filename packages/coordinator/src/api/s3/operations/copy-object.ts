@@ -1,0 +1,106 @@
+// CopyObject and UploadPartCopy. The bytes go through the coordinator, and the copy is an upload like any other.
+import type { ListedPhoto, OpenPhoto } from '../../../core/bucket/bucket.js'
+import { openBucket } from '../../../core/bucket/open-bucket.js'
+import { refuseForeignPage } from '../access/cors.js'
+import { checkRight } from '../access/rights.js'
+import { crc32InBase64 } from '../body/checksums.js'
+import type { S3Answer } from '../wire/messages.js'
+import { noSuchKey, S3Error } from '../wire/s3-error.js'
+import { parseTarget, type Target } from '../wire/target.js'
+import { fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { bucketOf, type Call } from './call.js'
+import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
+import { checkPartExpiry, partAddressOf } from './multipart.js'
+import { photoOptionsOf, statedExpiryOf } from './put-object.js'
+
+export const copySourceHeader = 'x-amz-copy-source'
+/** As in S3. Clients copy larger objects in parts. */
+const copyBytesMax = 5 * 1024 ** 3
+
+type Copy = Pick<ListedPhoto, 'etag' | 'modifiedAtMs' | 'checksum'>
+
+export async function copyObject(call: Call): Promise<S3Answer> {
+  const { headers, client } = call.request
+  const { bucket, key } = call.target
+  const source = sourceOf(call)
+  const directive = headers.get('x-amz-metadata-directive') ?? 'COPY'
+  if (directive !== 'COPY' && directive !== 'REPLACE')
+    throw new S3Error('InvalidArgument', 'x-amz-metadata-directive must be COPY or REPLACE')
+  const isOntoItself = source.bucket === bucket && source.key === key
+  const stated = statedExpiryOf(headers)
+  if (directive === 'COPY' && isOntoItself && stated === undefined && !headers.has('x-amz-storage-class'))
+    throw new S3Error('InvalidRequest', 'To copy an object to itself, set x-amz-metadata-directive: REPLACE')
+  const replaced = directive === 'REPLACE' ? photoOptionsOf(headers) : undefined
+  const result = await copyFrom(call, { source, range: undefined }, ({ photo, body }) => {
+    const { sizeBytes, contentType } = photo
+    if (sizeBytes > copyBytesMax)
+      throw new S3Error('InvalidRequest', 'Copy an object of more than 5 GiB in parts')
+    const kept = replaced ?? { contentType, headers: photo.headers }
+    // The expiry belongs to the key. Clients rename with a copy, and edit metadata with a copy onto itself.
+    const expiresAtMs = stated === undefined && isOntoItself ? photo.expiresAtMs : (stated ?? undefined)
+    return bucketOf(call).put(key, body, {
+      ...kept,
+      expiresAtMs,
+      ...writeConditionsOf(headers),
+      sizeBytes,
+      client,
+    })
+  })
+  return xmlAnswer('CopyObjectResult', result)
+}
+
+export async function uploadPartCopy(call: Call): Promise<S3Answer> {
+  const { headers, client } = call.request
+  const part = partAddressOf(call)
+  await checkPartExpiry(call)
+  const range = sourceRangeOf(headers.get('x-amz-copy-source-range'))
+  const result = await copyFrom(call, { source: sourceOf(call), range }, ({ photo, body }) => {
+    if (range !== undefined && range.end >= photo.sizeBytes)
+      throw new S3Error('InvalidRange', `The source has only ${photo.sizeBytes} bytes`)
+    const sizeBytes = range === undefined ? photo.sizeBytes : range.end - range.start + 1
+    return bucketOf(call).uploads.putPart(part, body, { sizeBytes, client })
+  })
+  return xmlAnswer('CopyPartResult', result)
+}
+
+/** Returns the elements of the answer. */
+async function copyFrom(
+  { parts, request, signature }: Call,
+  { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
+  store: (open: OpenPhoto) => Promise<Copy>,
+): Promise<string> {
+  const { cors } = checkRight(parts.watch.snapshot, signature, source.bucket, 'read')
+  // A page must not get at another bucket by copying from it.
+  refuseForeignPage(cors, request, 'GET')
+  const open = await openBucket(parts, source.bucket).get(source.key, { range })
+  if (open === undefined) throw noSuchKey(source.key)
+  // The body can fail before the upload reads it. The upload still learns of that.
+  open.body.on('error', () => undefined)
+  try {
+    if (isUnchanged(open.photo, request.headers, `${copySourceHeader}-`)) throw conditionFailed()
+    const { etag, modifiedAtMs, checksum } = await store(open)
+    return fields({ LastModified: xmlTime(modifiedAtMs), ETag: etag, ChecksumCRC32: crc32InBase64(checksum) })
+  } finally {
+    open.body.destroy()
+  }
+}
+
+function sourceOf({ request }: Call): Target {
+  const text = Buffer.from(request.headers.get(copySourceHeader) ?? '', 'latin1').toString()
+  const source = parseTarget(text.replace(/^(?:\/|%2F)?/i, '/'))
+  if (
+    source.key === '' ||
+    source.isQueryMalformed ||
+    source.parameters.some(([name]) => name !== 'versionId')
+  )
+    throw new S3Error('InvalidArgument', `${copySourceHeader} must be bucket/key, percent-encoded`)
+  checkVersionId(source.query.get('versionId'))
+  return source
+}
+
+function sourceRangeOf(header: string | undefined): OpenPhoto['range'] {
+  if (header === undefined) return undefined
+  const [, start, end] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(header)?.map(Number) ?? []
+  if (start !== undefined && end !== undefined && start <= end) return { start, end }
+  throw new S3Error('InvalidArgument', 'x-amz-copy-source-range must have the form bytes=first-last')
+}

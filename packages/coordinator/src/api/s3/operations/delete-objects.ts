@@ -1,0 +1,69 @@
+// DeleteObject and DeleteObjects. To delete what does not exist is a success.
+import { logFailure, meaningOf } from '@backpack/protocol'
+import type { WriteConditions } from '../../../core/bucket/bucket.js'
+import type { S3Answer } from '../wire/messages.js'
+import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
+import { asS3Error, isConditionOnMissing, S3Error } from '../wire/s3-error.js'
+import { element, fields, xmlAnswer } from '../wire/write-xml.js'
+import { bucketOf, type Call, documentOf } from './call.js'
+import { checkVersionId, quoted, writeConditionsOf } from './conditions.js'
+
+const objectsMax = 1_000
+/** A thousand of the longest keys have more than 1 MiB. */
+const documentBytesMax = 2 * 1024 * 1024
+const deletedAtOnce = 16
+
+export async function deleteObject(call: Call): Promise<S3Answer> {
+  await deleteKey(call, call.target.key, writeConditionsOf(call.request.headers))
+  return { status: 204, headers: {} }
+}
+
+export async function deleteObjects(call: Call): Promise<S3Answer> {
+  const document = await documentOf(call, 'Delete', { bytesMax: documentBytesMax })
+  const objects = childrenOf(document, 'Object').map(readObject)
+  if (objects.length === 0 || objects.length > objectsMax)
+    throw malformedXml(`it must name 1 to ${objectsMax} objects`)
+  const isQuiet = textOf(document, 'Quiet')?.trim().toLowerCase() === 'true'
+  const results = objects.map(() => '')
+  const waiting = objects.entries()
+  let failure: unknown
+  const work = async () => {
+    for (const [at, { key, versionId, ifMatch }] of waiting) {
+      const named = fields({ Key: key, VersionId: versionId })
+      try {
+        checkVersionId(versionId)
+        await deleteKey(call, key, { ifMatch })
+        if (!isQuiet) results[at] = element('Deleted', named)
+      } catch (thrown) {
+        if (meaningOf(thrown).status >= 500) failure ??= thrown
+        const { s3Code, message } = asS3Error(thrown)
+        results[at] = element('Error', named, fields({ Code: s3Code, Message: message }))
+      }
+    }
+  }
+  await Promise.all(Array.from({ length: deletedAtOnce }, work))
+  if (failure !== undefined)
+    logFailure(call.parts.log, failure, { bucket: call.target.bucket }, 'delete failed')
+  return xmlAnswer('DeleteResult', ...results)
+}
+
+function readObject(object: XmlElement) {
+  const key = textOf(object, 'Key')
+  if (key === undefined || key === '') throw malformedXml('each Object needs a Key')
+  if ((textOf(object, 'Size') ?? textOf(object, 'LastModifiedTime')) !== undefined)
+    throw new S3Error('NotImplemented', 'Of the conditions of a delete, only the ETag is implemented')
+  const etag = textOf(object, 'ETag')
+  return {
+    key,
+    versionId: textOf(object, 'VersionId') || undefined,
+    ifMatch: etag ? quoted(etag) : undefined,
+  }
+}
+
+async function deleteKey(call: Call, key: string, conditions: WriteConditions): Promise<void> {
+  try {
+    await bucketOf(call).delete(key, conditions)
+  } catch (error) {
+    if (!isConditionOnMissing(error)) throw error
+  }
+}

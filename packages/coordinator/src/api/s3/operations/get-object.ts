@@ -1,0 +1,72 @@
+// GetObject and HeadObject.
+import { ClusterError } from '@backpack/protocol'
+import type { OpenPhoto, Photo, PhotoRange } from '../../../core/bucket/bucket.js'
+import { crc32Header, crc32InBase64 } from '../body/checksums.js'
+import type { AnswerHeaders, S3Answer } from '../wire/messages.js'
+import { noSuchKey, S3Error } from '../wire/s3-error.js'
+import { wholeNumberIn } from '../wire/target.js'
+import { bucketOf, type Call } from './call.js'
+import { hasReadConditions, isRangeWanted, isUnchanged, parseRange } from './conditions.js'
+import { objectHeaders, overridesOf, withoutContentHeaders } from './object-headers.js'
+
+/** How often conditions are checked anew because the object was replaced meanwhile. */
+const attemptsMax = 4
+
+export async function getObject(call: Call): Promise<S3Answer> {
+  const { method, headers } = call.request
+  const { key } = call.target
+  const overrides = overridesOf(call)
+  const asked = parseRange(headers.get('range'))
+  const bucket = bucketOf(call)
+  const partNumber = wholeNumberIn(call.target.query, 'partNumber')
+  if (partNumber !== undefined && asked !== undefined)
+    throw new S3Error('InvalidRequest', 'Ask for a range or for a partNumber, not for both')
+  if ((partNumber ?? 1) !== 1)
+    throw new S3Error('InvalidPartNumber', 'Every object is read as one part: ask for a range')
+  if (method === 'GET' && !hasReadConditions(headers))
+    return answerOf(call, found(await bucket.get(key, { range: asked }), key), overrides)
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const photo = found(await bucket.head(key), key)
+    if (isUnchanged(photo, headers))
+      return { status: 304, headers: withoutContentHeaders(objectHeaders(call, photo, overrides)) }
+    const range = isRangeWanted(photo, headers) ? asked : undefined
+    if (method === 'HEAD') return answerOf(call, { photo, range: range && placeIn(photo, range) }, overrides)
+    const open = found(await bucket.get(key, { range }), key)
+    if (open.photo.etag === photo.etag) return answerOf(call, open, overrides)
+    open.body.destroy()
+  }
+  throw new S3Error('SlowDown', 'The object is replaced all the time: try again')
+}
+
+function found<Found>(value: Found | undefined, key: string): Found {
+  if (value === undefined) throw noSuchKey(key)
+  return value
+}
+
+function placeIn({ sizeBytes }: Photo, range: PhotoRange): OpenPhoto['range'] {
+  const start = 'last' in range ? Math.max(0, sizeBytes - range.last) : range.start
+  if (start >= sizeBytes)
+    throw new ClusterError('RANGE_INVALID', 'The range is not in the object', { sizeBytes })
+  return { start, end: Math.min(('last' in range ? undefined : range.end) ?? sizeBytes, sizeBytes - 1) }
+}
+
+function answerOf(
+  call: Call,
+  { photo, range, body }: Omit<OpenPhoto, 'body'> & Pick<S3Answer, 'body'>,
+  overrides: AnswerHeaders | undefined,
+): S3Answer {
+  const headers = objectHeaders(call, photo, overrides)
+  if (range !== undefined) {
+    headers['Content-Range'] = `bytes ${range.start}-${range.end}/${photo.sizeBytes}`
+    return { status: 206, headers, body, sizeBytes: range.end - range.start + 1 }
+  }
+  if (call.request.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED') {
+    headers[crc32Header] = crc32InBase64(photo.checksum)
+    headers['x-amz-checksum-type'] = 'FULL_OBJECT'
+  }
+  const { sizeBytes } = photo
+  // Clients that download part by part take the size of the object from this header.
+  const isPart = sizeBytes > 0 && call.target.query.has('partNumber')
+  if (isPart) headers['Content-Range'] = `bytes 0-${sizeBytes - 1}/${sizeBytes}`
+  return { status: isPart ? 206 : 200, headers, body, sizeBytes }
+}

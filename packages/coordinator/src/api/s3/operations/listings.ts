@@ -1,0 +1,166 @@
+// ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in what they call the place to go on.
+import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/bucket/bucket.js'
+import type { S3Answer } from '../wire/messages.js'
+import { S3Error } from '../wire/s3-error.js'
+import { encodePath, type Target, wholeNumberIn } from '../wire/target.js'
+import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { bucketOf, type Call } from './call.js'
+import { owner, ownerFields } from './fixed-answers.js'
+
+const entriesMax = 1_000
+
+export function pageSizeIn(query: Target['query'], name: string): number {
+  return Math.min(wholeNumberIn(query, name) ?? entriesMax, entriesMax)
+}
+
+class Listing {
+  readonly limit: number
+  readonly #call: Call
+  readonly #prefix: string
+  readonly #delimiter: string | undefined
+  readonly #encoding: string | undefined
+
+  constructor(call: Call, limitName: string) {
+    const { query } = call.target
+    this.#call = call
+    this.limit = pageSizeIn(query, limitName)
+    this.#prefix = query.get('prefix') ?? ''
+    this.#delimiter = query.get('delimiter') || undefined
+    this.#encoding = query.get('encoding-type') || undefined
+    if ((this.#encoding ?? 'url') !== 'url') throw new S3Error('InvalidArgument', 'encoding-type must be url')
+  }
+
+  optionsAfter(after: string | undefined): PageOptions {
+    return { prefix: this.#prefix, delimiter: this.#delimiter, after: after || undefined, limit: this.limit }
+  }
+
+  async photosAfter(after: string | undefined): Promise<PhotoPage> {
+    if (this.limit === 0) return { photos: [], prefixes: [], next: undefined }
+    return bucketOf(this.#call).list(this.optionsAfter(after))
+  }
+
+  encode(name: string | undefined): string | undefined {
+    return name === undefined || this.#encoding === undefined ? name : encodePath(name)
+  }
+
+  photoFields({ name, modifiedAtMs, etag, sizeBytes }: ListedPhoto): string {
+    return fields({
+      Key: this.encode(name),
+      LastModified: xmlTime(modifiedAtMs),
+      ETag: etag,
+      Size: sizeBytes,
+      StorageClass: 'STANDARD',
+    })
+  }
+
+  /** What every listing has around its entries. */
+  around(
+    entries: readonly string[],
+    page: { readonly prefixes: readonly string[]; readonly next: unknown },
+  ): string {
+    const head = fields({
+      Prefix: this.encode(this.#prefix),
+      Delimiter: this.encode(this.#delimiter),
+      EncodingType: this.#encoding,
+      IsTruncated: page.next !== undefined,
+    })
+    const folders = page.prefixes.map((prefix) =>
+      element('CommonPrefixes', fields({ Prefix: this.encode(prefix) })),
+    )
+    return head + entries.join('') + folders.join('')
+  }
+}
+
+export async function listObjects(call: Call): Promise<S3Answer> {
+  const { query, bucket } = call.target
+  if (query.get('list-type') === '2') return listObjectsV2(call)
+  const listing = new Listing(call, 'max-keys')
+  const marker = query.get('marker') ?? ''
+  const page = await listing.photosAfter(marker)
+  const entries = page.photos.map((photo) => element('Contents', listing.photoFields(photo), owner))
+  const head = {
+    Name: bucket,
+    Marker: listing.encode(marker),
+    NextMarker: listing.encode(page.next),
+    MaxKeys: listing.limit,
+  }
+  return xmlAnswer('ListBucketResult', fields(head), listing.around(entries, page))
+}
+
+async function listObjectsV2(call: Call): Promise<S3Answer> {
+  const { query, bucket } = call.target
+  const listing = new Listing(call, 'max-keys')
+  const token = query.get('continuation-token')
+  const startAfter = query.get('start-after')
+  const page = await listing.photosAfter(token ? nameOfToken(token) : startAfter)
+  const shownOwner = query.get('fetch-owner') === 'true' ? owner : ''
+  const entries = page.photos.map((photo) => element('Contents', listing.photoFields(photo), shownOwner))
+  const head = {
+    Name: bucket,
+    StartAfter: listing.encode(startAfter),
+    ContinuationToken: token,
+    NextContinuationToken: page.next && tokenOf(page.next),
+    KeyCount: page.photos.length + page.prefixes.length,
+    MaxKeys: listing.limit,
+  }
+  return xmlAnswer('ListBucketResult', fields(head), listing.around(entries, page))
+}
+
+function tokenOf(name: string): string {
+  return Buffer.from(name).toString('base64url')
+}
+
+function nameOfToken(token: string): string {
+  const name = Buffer.from(token, 'base64url').toString()
+  if (tokenOf(name) !== token)
+    throw new S3Error('InvalidArgument', 'The continuation token provided is incorrect')
+  return name
+}
+
+/** Tools that empty a bucket ask for this, also if it never had versions. */
+export async function listObjectVersions(call: Call): Promise<S3Answer> {
+  const { query, bucket } = call.target
+  const listing = new Listing(call, 'max-keys')
+  const marker = query.get('key-marker') ?? ''
+  const page = await listing.photosAfter(marker)
+  const version = fields({ VersionId: 'null', IsLatest: true })
+  const entries = page.photos.map((photo) => element('Version', listing.photoFields(photo), version, owner))
+  const head = {
+    Name: bucket,
+    KeyMarker: listing.encode(marker),
+    VersionIdMarker: query.get('version-id-marker') ?? '',
+    NextKeyMarker: listing.encode(page.next),
+    NextVersionIdMarker: page.next && 'null',
+    MaxKeys: listing.limit,
+  }
+  return xmlAnswer('ListVersionsResult', fields(head), listing.around(entries, page))
+}
+
+export async function listMultipartUploads(call: Call): Promise<S3Answer> {
+  const { query, bucket } = call.target
+  const listing = new Listing(call, 'max-uploads')
+  const marker = query.get('key-marker') ?? ''
+  const afterUploadId = (marker && query.get('upload-id-marker')) || undefined
+  const page =
+    listing.limit === 0
+      ? { uploads: [], prefixes: [], next: undefined }
+      : await bucketOf(call).uploads.list({ ...listing.optionsAfter(marker), afterUploadId })
+  const entries = page.uploads.map(({ name, uploadId, startedAtMs }) => {
+    const upload = {
+      Key: listing.encode(name),
+      UploadId: uploadId,
+      StorageClass: 'STANDARD',
+      Initiated: xmlTime(startedAtMs),
+    }
+    return element('Upload', fields(upload), element('Initiator', ownerFields), owner)
+  })
+  const head = {
+    Bucket: bucket,
+    KeyMarker: listing.encode(marker),
+    UploadIdMarker: afterUploadId ?? '',
+    NextKeyMarker: listing.encode(page.next?.after ?? ''),
+    NextUploadIdMarker: page.next?.afterUploadId ?? '',
+    MaxUploads: listing.limit,
+  }
+  return xmlAnswer('ListMultipartUploadsResult', fields(head), listing.around(entries, page))
+}

@@ -1,0 +1,91 @@
+// An upload in parts, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
+import type { UploadAddress } from '../../../core/bucket/bucket.js'
+import { readUploadOptions, uploadUnknown } from '../../../core/bucket/upload-records.js'
+import type { S3Answer } from '../wire/messages.js'
+import { S3Error } from '../wire/s3-error.js'
+import { wholeNumberIn } from '../wire/target.js'
+import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { bucketOf, type Call, uploadOf } from './call.js'
+import { owner, ownerFields } from './fixed-answers.js'
+import { pageSizeIn } from './listings.js'
+import { photoOptionsOf, statedExpiryOf } from './put-object.js'
+
+export const partsMax = 10_000
+
+export function uploadAddressOf({ target }: Call): UploadAddress {
+  return { name: target.key, uploadId: target.query.get('uploadId') ?? '' }
+}
+
+/** Throws InvalidArgument. */
+export function partAddressOf(call: Call): UploadAddress & { readonly number: number } {
+  const number = wholeNumberIn(call.target.query, 'partNumber') ?? 0
+  if (number < 1 || number > partsMax)
+    throw new S3Error('InvalidArgument', `partNumber must be 1 to ${partsMax}`)
+  return { ...uploadAddressOf(call), number }
+}
+
+/** A part cannot set an expiry. Clients that add the header to every request of an upload have set it already. */
+export async function checkPartExpiry(call: Call): Promise<void> {
+  const { parts, request, target } = call
+  const stated = statedExpiryOf(request.headers)
+  if (stated === undefined) return
+  const options = await readUploadOptions({ parts, bucketName: target.bucket }, uploadAddressOf(call))
+  if (options === undefined) throw uploadUnknown()
+  if ((stated === null) === (options.expiresAtMs === undefined)) return
+  const message =
+    'A part cannot change the expiry: send the header with CreateMultipartUpload or CompleteMultipartUpload'
+  throw new S3Error('InvalidRequest', message)
+}
+
+export async function createMultipartUpload(call: Call): Promise<S3Answer> {
+  const { bucket, key } = call.target
+  const { uploadId } = await bucketOf(call).uploads.begin(key, photoOptionsOf(call.request.headers))
+  const answer = xmlAnswer(
+    'InitiateMultipartUploadResult',
+    fields({ Bucket: bucket, Key: key, UploadId: uploadId }),
+  )
+  // Some clients take from the answer which checksum their parts must have.
+  const algorithm = call.request.headers.get('x-amz-checksum-algorithm') ?? ''
+  if (/^\w+$/.test(algorithm)) answer.headers['x-amz-checksum-algorithm'] = algorithm
+  return answer
+}
+
+export async function uploadPart(call: Call): Promise<S3Answer> {
+  const part = partAddressOf(call)
+  await checkPartExpiry(call)
+  const { payload, receive } = uploadOf(call)
+  const options = { sizeBytes: payload.sizeBytes, client: call.request.client }
+  const { etag } = await bucketOf(call).uploads.putPart(part, receive, options)
+  return { status: 200, headers: { ETag: etag, ...payload.verified } }
+}
+
+export async function listParts(call: Call): Promise<S3Answer> {
+  const { query, bucket } = call.target
+  const upload = uploadAddressOf(call)
+  const limit = pageSizeIn(query, 'max-parts')
+  const marker = wholeNumberIn(query, 'part-number-marker') ?? 0
+  const rest = await bucketOf(call).uploads.parts(upload, { after: marker, limit: limit + 1 })
+  const page = rest.slice(0, limit)
+  const head = {
+    Bucket: bucket,
+    Key: upload.name,
+    UploadId: upload.uploadId,
+    StorageClass: 'STANDARD',
+    PartNumberMarker: marker,
+    NextPartNumberMarker: page.at(-1)?.number ?? 0,
+    MaxParts: limit,
+    IsTruncated: limit > 0 && rest.length > limit,
+  }
+  const entries = page.map(({ number, modifiedAtMs, etag, sizeBytes }) =>
+    element(
+      'Part',
+      fields({ PartNumber: number, LastModified: xmlTime(modifiedAtMs), ETag: etag, Size: sizeBytes }),
+    ),
+  )
+  return xmlAnswer('ListPartsResult', fields(head), element('Initiator', ownerFields), owner, ...entries)
+}
+
+export async function abortMultipartUpload(call: Call): Promise<S3Answer> {
+  await bucketOf(call).uploads.abort(uploadAddressOf(call))
+  return { status: 204, headers: {} }
+}

@@ -1,0 +1,56 @@
+// PutObject, and what an object keeps of the headers of its upload.
+import { detailsOfUpload, isKeptHeader } from '@backpack/protocol'
+import type { PhotoOptions } from '../../../core/bucket/bucket.js'
+import { headersOfFacts } from '../../../core/image-options.js'
+import type { RequestHeaders, S3Answer } from '../wire/messages.js'
+import { bucketOf, type Call, uploadOf } from './call.js'
+import { writeConditionsOf } from './conditions.js'
+
+const expireAfter = 'x-backpack-expire-after'
+const expiresAt = 'x-backpack-expires-at'
+
+export async function putObject(call: Call): Promise<S3Answer> {
+  const { request, target } = call
+  const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
+  const { ifMatch, ifNoneMatch } = writeConditionsOf(request.headers)
+  const { payload, receive } = uploadOf(call)
+  const { sizeBytes, verified } = payload
+  // Field by field: V8 makes slow objects of spreads.
+  const options = {
+    contentType,
+    headers,
+    expiresAtMs,
+    ifMatch,
+    ifNoneMatch,
+    sizeBytes,
+    client: request.client,
+  }
+  const { etag, image } = await bucketOf(call).put(target.key, receive, options)
+  return { status: 200, headers: Object.assign({ ETag: etag }, verified, image && headersOfFacts(image)) }
+}
+
+/** Throws HEADERS_INVALID. */
+export function photoOptionsOf(headers: RequestHeaders): PhotoOptions {
+  const said: Record<string, string> = {}
+  for (const [name, value] of headers) {
+    if (name === 'content-encoding') said[name] = withoutFraming(value)
+    else if (isKeptHeader(name) || name === 'pragma' || name.startsWith('x-backpack-')) said[name] = value
+  }
+  if (said[expireAfter] === 'never' && !headers.has(expiresAt)) delete said[expireAfter]
+  const details = detailsOfUpload(said)
+  const contentType = headers.get('content-type') || undefined
+  return { contentType, headers: details?.headers, expiresAtMs: details?.expiresAtMs }
+}
+
+/** The expiry that a request states: null for `never`, undefined if it has no such header. Throws HEADERS_INVALID. */
+export function statedExpiryOf(headers: RequestHeaders): number | null | undefined {
+  const stated = [...headers].filter(([name]) => name === expireAfter || name === expiresAt)
+  return stated.length === 0 ? undefined : (photoOptionsOf(new Map(stated)).expiresAtMs ?? null)
+}
+
+function withoutFraming(codings: string): string {
+  return codings
+    .split(',')
+    .filter((coding) => coding.trim().toLowerCase() !== 'aws-chunked')
+    .join(',')
+}

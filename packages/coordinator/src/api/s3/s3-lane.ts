@@ -1,0 +1,170 @@
+// Carries usual requests and their answers on the socket, without node:http. A request is looked at only when all of it is in memory,
+// so until then node:http can take it over. A connection that has gone there stays there.
+import {
+  clientOfAddress,
+  LaneBody,
+  type LaneConnection,
+  LaneConnections,
+  type RequestRules,
+} from '@backpack/http-server'
+import { ReusedBuffers } from '@backpack/protocol'
+import { WholeBody } from '@backpack/store-client'
+import type { Server } from 'node:http'
+import { Readable } from 'node:stream'
+import { LaneAnswers } from '../common/lane-answers.js'
+import { ReadingClient } from '../common/reading-client.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { answerRequest, logBrokenAnswer } from './answer-request.js'
+import { type LaneHead, readLaneHead } from './wire/lane-head.js'
+import type { HeldBytes, RequestBody, S3Answer } from './wire/messages.js'
+
+/** A slower body goes to node:http, where it holds memory only if its sender may write. */
+const bodyMsMax = 250
+const nothing: HeldBytes = { bytes: Buffer.alloc(0), release: () => undefined }
+
+export interface S3LaneParts {
+  readonly server: Server
+  readonly rules: RequestRules
+  /** False leaves a request to node:http. Default: every request is one for S3. */
+  readonly isForS3?: (head: LaneHead) => boolean
+}
+
+export class S3Lane {
+  readonly connections: LaneConnections
+  readonly #parts: CoordinatorParts
+  readonly #rules: RequestRules
+  readonly #isForS3: S3LaneParts['isForS3']
+  readonly #answers: LaneAnswers
+  readonly #memory = new ReusedBuffers({ freeBytesMax: 1024 * 1024 })
+
+  constructor(parts: CoordinatorParts, { server, rules, isForS3 }: S3LaneParts) {
+    this.#parts = parts
+    this.#rules = rules
+    this.#isForS3 = isForS3
+    this.#answers = new LaneAnswers(parts.limits.keepAliveMs)
+    this.connections = new LaneConnections({
+      server,
+      limits: parts.limits,
+      onBytes: (connection, bytes) => {
+        if (!this.#take(connection, bytes)) this.connections.handOver(connection, Buffer.from(bytes))
+      },
+      errorOf: (why) => new Error(`The request has ${why}`),
+    })
+  }
+
+  /** Returns false if node:http must answer. The next read overwrites `bytes`. */
+  #take(connection: LaneConnection, bytes: Buffer): boolean {
+    const { receiver, limits } = this.#parts
+    const { socket } = connection
+    const { readInto } = connection.reading
+    if (this.connections.isDraining || socket.writableLength > 0 || readInto === undefined) return false
+    const head = readLaneHead(bytes, limits)
+    if (head === undefined || head.bodyBytes > limits.memoryBodyBytesMax) return false
+    if (this.#isForS3?.(head) === false) return false
+    if (head.bodyBytes === 0) {
+      this.#begin(connection, head, nothing)
+      return true
+    }
+    const release = receiver.tryHold(clientOfAddress(socket.remoteAddress), head.bodyBytes)
+    if (release === undefined) return false
+    const request = Buffer.allocUnsafeSlow(head.bodyStart + head.bodyBytes)
+    request.set(bytes)
+    const held = { bytes: request.subarray(head.bodyStart), release }
+    if (bytes.length === request.length) this.#begin(connection, head, held)
+    else {
+      const untilMs = Date.now() + bodyMsMax
+      const body = new LaneBody({
+        request,
+        receivedBytes: bytes.length,
+        readInto,
+        bodies: receiver.bodies,
+        onPart() {},
+        untilMs,
+      })
+      void this.#beginWhenWhole(connection, body, head, held)
+    }
+    return true
+  }
+
+  async #beginWhenWhole(
+    connection: LaneConnection,
+    body: LaneBody,
+    head: LaneHead,
+    held: HeldBytes,
+  ): Promise<void> {
+    connection.busy = true
+    connection.body = body
+    await body.whole.catch(held.release)
+    // It may have gone to node:http meanwhile.
+    if (connection.body !== body) return
+    connection.body = undefined
+    if (body.isWhole) this.#begin(connection, head, held)
+    else this.connections.finish(connection, body.received)
+  }
+
+  #begin(connection: LaneConnection, head: LaneHead, held: HeldBytes): void {
+    const { socket } = connection
+    const client = clientOfAddress(socket.remoteAddress)
+    // It was for the answer before this one.
+    if (socket.timeout) socket.setTimeout(0)
+    this.connections.begin(connection)
+    this.#rules.takeTurn(
+      () => client,
+      () => void this.#serve(connection, head, held, client),
+    )
+  }
+
+  async #serve(
+    connection: LaneConnection,
+    { method, target, headers }: LaneHead,
+    held: HeldBytes,
+    client: string,
+  ): Promise<void> {
+    const request = { method, target, headers, client, body: bodyOf(held) }
+    const answer = await answerRequest(this.#parts, request)
+    held.release()
+    const { socket } = connection
+    const { body } = answer
+    try {
+      if (body instanceof Readable && !(body instanceof WholeBody))
+        await this.#stream(connection, answer, body)
+      else if (!socket.destroyed) this.#send(connection, answer, body)
+    } catch (error) {
+      if (!socket.destroyed) logBrokenAnswer(this.#parts, request, error)
+      socket.destroy()
+    }
+    this.connections.finish(connection, undefined)
+  }
+
+  /** Head and body go out in one piece. */
+  #send(
+    connection: LaneConnection,
+    { status, headers }: S3Answer,
+    body: Buffer | WholeBody | undefined,
+  ): void {
+    const head = this.#answers.head(status, headers, this.connections.isDraining)
+    const bytes = this.#memory.take(head.length + (body?.length ?? 0))
+    bytes.write(head, 'latin1')
+    if (body instanceof WholeBody) body.moveTo(bytes, head.length)
+    else body?.copy(bytes, head.length)
+    this.connections.write(connection, bytes)
+    if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
+  }
+
+  async #stream(connection: LaneConnection, answer: S3Answer, body: Readable): Promise<void> {
+    const { connections } = this
+    const client = new ReadingClient(
+      { limits: this.#parts.limits, answers: this.#answers, connections },
+      connection,
+    )
+    this.#send(connection, answer, undefined)
+    for await (const part of body) {
+      if (client.isGone()) return
+      await new Promise<void>((resolve) => client.write(part as Buffer, resolve))
+    }
+  }
+}
+
+function bodyOf(held: HeldBytes): RequestBody {
+  return { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
+}

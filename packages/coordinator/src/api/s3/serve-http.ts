@@ -1,0 +1,94 @@
+// Carries a request and its answer through node:http.
+import { clientOfAddress, endUnread, expectsContinue } from '@backpack/http-server'
+import { announcedBytes } from '@backpack/protocol'
+import { WholeBody } from '@backpack/store-client'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { Readable } from 'node:stream'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { logBrokenAnswer } from './answer-request.js'
+import type { RequestBody, RequestHeaders, S3Answer, S3Request } from './wire/messages.js'
+
+/** Rejects only if `answerOf` does. */
+export async function serveHttp(
+  parts: CoordinatorParts,
+  response: ServerResponse,
+  answerOf: (request: S3Request) => Promise<S3Answer>,
+): Promise<void> {
+  const request = response.req
+  const { method = '', url: target = '' } = request
+  const client = clientOfAddress(request.socket.remoteAddress)
+  const answer = await answerOf({
+    method,
+    target,
+    client,
+    headers: headersOf(request),
+    body: bodyOf(parts, response, client),
+  })
+  const { status, headers } = answer
+  const body = answer.body instanceof WholeBody ? answer.body.copyOut() : answer.body
+  const stream = body instanceof Readable ? body : undefined
+  const fail = (error: unknown) => {
+    if (!response.destroyed) logBrokenAnswer(parts, { method, target }, error)
+    response.destroy()
+  }
+  if (stream !== undefined) {
+    stream.on('error', fail)
+    if (response.destroyed) stream.destroy()
+    else response.once('close', () => stream.destroy())
+  }
+  try {
+    endUnread(request, response)
+    response.writeHead(status, headers)
+    if (stream === undefined) response.end(body)
+    else if (stream.destroyed) fail(stream.errored)
+    else stream.pipe(response)
+  } catch (error) {
+    fail(error)
+  }
+}
+
+/** node:http drops some repeated headers and joins others with a space, but a signature covers them as they came. */
+export function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
+  const headers = new Map<string, string>()
+  for (let at = 0; at < rawHeaders.length; at += 2) {
+    const name = (rawHeaders[at] as string).toLowerCase()
+    const value = rawHeaders[at + 1] as string
+    const before = headers.get(name)
+    headers.set(name, before === undefined ? value : `${before},${value}`)
+  }
+  return headers
+}
+
+function bodyOf(
+  { receiver, limits }: CoordinatorParts,
+  response: ServerResponse,
+  client: string,
+): RequestBody {
+  const request = response.req
+  const begin = () => {
+    // In S3 it is about the body without its frames, so the reader of bodies must not check it.
+    request.headers['content-md5'] = undefined
+    if (expectsContinue(request)) response.writeContinue()
+  }
+  return {
+    hold() {
+      const sizeBytes = announcedBytes(request.headers)
+      // A larger one is hashed as it comes, so that it keeps nobody waiting.
+      if (sizeBytes === undefined || sizeBytes > limits.memoryBodyBytesMax) return undefined
+      const release = receiver.tryHold(client, sizeBytes)
+      if (release === undefined) return undefined
+      begin()
+      return receiver.bodies.collect(request, sizeBytes).then(
+        (bytes) => ({ bytes, release }),
+        (error: unknown) => {
+          release()
+          throw error
+        },
+      )
+    },
+    parts() {
+      begin()
+      return receiver.bodies.parts(request)
+    },
+  }
+}

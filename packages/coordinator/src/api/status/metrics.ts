@@ -1,0 +1,141 @@
+// The metrics of a coordinator. Events are counted where they happen.
+import { MetricsRegistry } from '@backpack/http-server'
+import { setAlarms } from './alarm-metrics.js'
+import { sizesOf } from '../../core/cluster-stats.js'
+import { measurementsOf } from '../../core/placement/measurements-of.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+import { isRated, scoreShards } from '../../core/placement/score-shards.js'
+
+/** The weights of the shards are shown for an upload of this size. */
+const photoBytes = 64 * 1024
+
+export class CoordinatorMetrics {
+  readonly #registry = new MetricsRegistry('backpack_coordinator_')
+  readonly #parts: CoordinatorParts
+
+  constructor(parts: CoordinatorParts) {
+    this.#parts = parts
+  }
+
+  get contentType(): string {
+    return this.#registry.contentType
+  }
+
+  async render(): Promise<string> {
+    this.#registry.setRequests(this.#parts.served.answers)
+    this.#setOwn()
+    this.#setCluster()
+    this.#setChoice()
+    await this.#setQueue()
+    setAlarms(this.#registry, await this.#parts.alarms.look())
+    return this.#registry.render()
+  }
+
+  #setOwn(): void {
+    const { uploads, receiver, served } = this.#parts
+    this.#registry.set('connections', 'Open connections', served.connections)
+    this.#registry.total(
+      'connections_refused',
+      'Connections refused since the start',
+      served.connectionsRefused,
+    )
+    this.#registry.set('uploads_under_way', 'Uploads under way', uploads.underWay)
+    this.#registry.total('files_uploaded', 'Uploads taken since the start', uploads.uploaded)
+    this.#registry.total('files_read', 'Photos sent since the start', served.filesRead)
+    this.#registry.total(
+      'files_failed',
+      'Uploads failed since the start, by no fault of their client',
+      uploads.failed,
+    )
+    this.#registry.total(
+      'files_refused',
+      'Uploads refused since the start, by a fault of their client',
+      uploads.refused,
+    )
+    this.#registry.total(
+      'uploaded_bytes',
+      'Bytes of the uploads taken since the start',
+      uploads.uploadedBytes,
+    )
+    this.#registry.total(
+      'direct_copies',
+      'Copies made before the answer since the start',
+      uploads.directCopies,
+    )
+    this.#registry.total(
+      'queued_copies',
+      'Copies that uploads left to the queue since the start',
+      uploads.queuedCopies,
+    )
+    this.#registry.set('body_memory_bytes', 'Memory held by bodies under way', receiver.memoryBytes)
+    this.#registry.set('spool_files', 'Bodies under way in spool files', receiver.spoolFiles)
+  }
+
+  #setCluster(): void {
+    const { watch, isUp, inFlight } = this.#parts
+    const { snapshot } = watch
+    const { totalBytes, usedBytes, shards, writableShards } = sizesOf(snapshot)
+    const nodes = [...snapshot.servers.values()]
+    this.#registry.set('shards', 'Shards', shards)
+    this.#registry.set('writable_shards', 'Shards that take uploads', writableShards)
+    this.#registry.set('capacity_bytes', 'Capacity of all shards', totalBytes)
+    this.#registry.set('used_bytes', 'Used bytes of all shards', usedBytes)
+    this.#registry.set('nodes', 'Store nodes', nodes.length)
+    this.#registry.set('nodes_up', 'Store nodes that answer', nodes.filter(isUp).length)
+    this.#registry.set('model_problems', 'Parts of the model that cannot be used', snapshot.problems.length)
+    const perShard = this.#registry.labelled('in_flight_bytes', 'Bytes on their way to a shard', 'shard')
+    perShard.reset()
+    for (const [shard, bytes] of inFlight.bytesByShard) perShard.set({ shard }, bytes)
+  }
+
+  #setChoice(): void {
+    const { watch, writes } = this.#parts
+    const { snapshot } = watch
+    const measurements = measurementsOf(this.#parts)
+    const pains = this.#registry.labelled(
+      'node_write_us_per_byte',
+      'Microseconds per byte of recent uploads',
+      'node',
+    )
+    const failures = this.#registry.labelledTotal(
+      'node_write_failures',
+      'Uploads failed at a node since the start',
+      'node',
+    )
+    const clocks = this.#registry.labelled(
+      'node_clock_ahead_seconds',
+      'How far the clock of the coordinator is ahead of that of a node',
+      'node',
+    )
+    for (const gauge of [pains, failures, clocks]) gauge.reset()
+    for (const node of snapshot.servers.keys()) {
+      const { write, figures } = measurements.node(node)
+      if (figures?.clockAheadMs !== undefined) clocks.set({ node }, figures.clockAheadMs / 1000)
+      if (write !== undefined) pains.set({ node }, write.usPerByte)
+      failures.inc({ node }, writes.failuresOf(node))
+    }
+    const weights = this.#registry.labelled(
+      'shard_weight',
+      'Weight of a shard for 64 KiB, 0 when excluded',
+      'shard',
+    )
+    weights.reset()
+    for (const score of scoreShards(snapshot, measurements, photoBytes)) {
+      weights.set({ shard: score.shard.id }, isRated(score) ? score.weight : 0)
+    }
+  }
+
+  async #setQueue(): Promise<void> {
+    const figures = await this.#parts.queue.figures()
+    this.#registry.set('queue_servers_up', 'Servers of the queue that answer', figures?.serversUp ?? 0)
+    if (figures === undefined) return
+    const tasks = this.#registry.labelled('queue_tasks', 'Tasks in the queue, by state', 'state')
+    for (const state of ['due', 'delayed', 'leased', 'parked'] as const) tasks.set({ state }, figures[state])
+    this.#registry.set('queue_oldest_seconds', 'Age of the oldest task', figures.oldestAgeMs / 1000)
+    this.#registry.set(
+      'nodes_need_repair',
+      'Nodes to be compared whole',
+      Object.keys(figures.needsRepair).length,
+    )
+  }
+}

@@ -1,0 +1,101 @@
+// Finds out whether requests and listings can be served, by listing a prefix on every shard as a client's listing would. It works
+// only when somebody wants to know.
+import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
+import { detailOf, messageOf } from '@backpack/protocol'
+import { text } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import { askShards } from '../../core/bucket/bucket-scope.js'
+import { askNode } from '../../core/nodes/ask-node.js'
+import type { CoordinatorParts } from '../../core/parts.js'
+
+/** How long a result is reused. Anybody can request one, so this bounds the load on the stores. */
+const reuseMs = { ready: 1_000, notReady: 100 }
+const retryMs = { first: 10, max: 250 }
+/** The prefix is reserved, so the list is empty. */
+const namesTarget = '/-/names?prefix=-%2Fready&limit=1'
+
+export class Readiness {
+  readonly #parts: CoordinatorParts
+  #last:
+    | { readonly problem: string | undefined; readonly untilMs: number; readonly snapshot: ClusterSnapshot }
+    | undefined
+  #checking: Promise<boolean> | undefined
+
+  constructor(parts: CoordinatorParts) {
+    this.#parts = parts
+  }
+
+  /** Never rejects. */
+  async isReady(): Promise<boolean> {
+    const last = this.#last
+    if (last?.snapshot !== this.#parts.watch.snapshot || performance.now() >= last.untilMs)
+      return this.#check()
+    return last.problem === undefined
+  }
+
+  /** Rejects with the reason of the signal. */
+  async wait(signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted()
+    const done = new AbortController()
+    const aborted = new Promise<never>((_resolve, reject) =>
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { signal: done.signal }),
+    )
+    try {
+      for (let waitMs = retryMs.first; ; waitMs = Math.min(1.25 * waitMs, retryMs.max)) {
+        if (await Promise.race([aborted, this.#check()])) return
+        await Promise.race([aborted, setTimeout(waitMs, undefined, done)])
+      }
+    } finally {
+      done.abort()
+    }
+  }
+
+  #check(): Promise<boolean> {
+    const { watch, log } = this.#parts
+    const { snapshot } = watch
+    this.#checking ??= this.#findProblem(snapshot)
+      .catch(messageOf)
+      .then((problem) => {
+        const isReady = problem === undefined
+        if (!isReady && this.#last !== undefined && this.#last.problem === undefined)
+          log.warn({ problem }, 'no longer ready')
+        else if (problem !== this.#last?.problem) log.info({ problem }, isReady ? 'ready' : 'not ready')
+        this.#last = {
+          problem,
+          snapshot,
+          untilMs: performance.now() + (isReady ? reuseMs.ready : reuseMs.notReady),
+        }
+        this.#checking = undefined
+        return isReady
+      })
+    return this.#checking
+  }
+
+  async #findProblem({ shards, buckets }: ClusterSnapshot): Promise<string | undefined> {
+    if (shards.size === 0) return 'The model has no shards'
+    const { nodes, nodeStats, health, limits, isUp } = this.#parts
+    const signal = AbortSignal.timeout(limits.probeAnswerMs)
+    const listed = [...buckets.values()].flatMap((bucket) => bucket.shards.flatMap((shard) => shard.nodes))
+    const list = async (node: ServerNode) => {
+      try {
+        await text(await nodes.getStream(node, namesTarget, signal))
+      } catch (error) {
+        const code = detailOf(error, 'code')
+        // Only buckets are listed, so other shards need no index.
+        if (code === 'NAME_INDEX_OFF' && !listed.some(({ id }) => id === node.id)) return
+        // An index may be unable to catch up on a full disk. Clients must still reach the server, to read and to delete.
+        const isFull = nodeStats.of(node.id)?.availableBytes === 0
+        if (!isFull || (code !== 'NAME_INDEX_OFF' && code !== 'NAME_INDEX_BEHIND')) throw error
+      }
+    }
+    const { away, cause } = await askShards(this.#parts, [...shards.values()], list)
+    if (away.length === 0) return undefined
+    // Listings skip a node until it has responded again, and the next regular probe may be a second away.
+    const down = away.flatMap((shard) => shard.nodes).filter((node) => !isUp(node))
+    await Promise.allSettled(
+      down.map((node) => askNode(health, node, () => nodes.getJson(node, '/-/live', signal))),
+    )
+    const why = cause === undefined ? '' : `: ${messageOf(cause)}`
+    return `Shard ${away.map(({ id }) => id).join(',')} cannot be listed${why}`
+  }
+}
