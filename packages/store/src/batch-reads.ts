@@ -1,9 +1,9 @@
 // Reads many small blobs with few reads, in the order in which they stand in the volumes.
-import { neighboursIn } from './compact/batch-reader.js'
-import { type MoveSource, readerOf, soundNeedle } from './compact/find-to-move.js'
-import { encodeName } from './volume/blob-name.js'
-import type { NeedleLocation } from './volume/needle-location.js'
-import { isReadWhole, type NeedleRead } from './volume/needle-reader.js'
+import { neighboursIn } from './maintenance/compact/batch-reader.js'
+import { type MoveSource, readerOf, soundNeedle } from './maintenance/compact/find-to-move.js'
+import { encodeName } from './engine/volume/blob-name.js'
+import type { NeedleLocation } from './engine/volume/needle-location.js'
+import { isReadWhole, type NeedleRead } from './engine/volume/needle-reader.js'
 
 /** A blob that was asked for. */
 export interface BatchRead {

@@ -1,20 +1,25 @@
 // Opens the parts of a store in order: the lock, the identity, the recovered volumes, the key map.
 import { privateDirectoryMode, type ProcessLock } from '@backpack/protocol'
-import { Tombstones } from './digest/tombstones.js'
-import { DirectoryLock } from './disk/directory-lock.js'
-import { makeDirectory } from './disk/make-directory.js'
-import { warnOfSmallDisk } from './disk/space-guard.js'
-import { createKeyMap } from './key-map/create-key-map.js'
-import type { KeyMap } from './key-map/key-map.js'
-import { LocationIndex } from './key-map/location-index.js'
-import { Lineage } from './lineage/lineage.js'
-import { lookAtVolumeFiles } from './lineage/volume-files.js'
-import { refuseForeignFiles } from './new-directory.js'
-import { type ResolvedOptions, resolveOptions, type StoreOptions } from './options.js'
-import { prepareFolders, readIdentity, recoverVolumes, volumesDirectory } from './recovery/open-directory.js'
-import type { RecoveryReport } from './recovery/recover-volume.js'
-import { DamagedNeedles } from './volume/damaged-needles.js'
-import { VolumeSet } from './volume/volume-set.js'
+import { Tombstones } from './replication/digest/tombstones.js'
+import { DirectoryLock } from './engine/disk/directory-lock.js'
+import { makeDirectory } from './engine/disk/make-directory.js'
+import { warnOfSmallDisk } from './engine/disk/space-guard.js'
+import { createKeyMap } from './engine/key-map/create-key-map.js'
+import type { KeyMap } from './engine/key-map/key-map.js'
+import { LocationIndex } from './engine/key-map/location-index.js'
+import { Lineage } from './replication/epochs/lineage.js'
+import { lookAtVolumeFiles } from './replication/epochs/volume-files.js'
+import { refuseForeignFiles } from './engine/new-directory.js'
+import { type ResolvedOptions, resolveOptions, type StoreOptions } from './engine/options.js'
+import {
+  prepareFolders,
+  readIdentity,
+  recoverVolumes,
+  volumesDirectory,
+} from './engine/recovery/open-directory.js'
+import type { RecoveryReport } from './engine/recovery/recover-volume.js'
+import { DamagedNeedles } from './engine/volume/damaged-needles.js'
+import { VolumeSet } from './engine/volume/volume-set.js'
 
 export interface StoreParts {
   readonly options: ResolvedOptions

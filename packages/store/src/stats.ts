@@ -1,16 +1,16 @@
 // Counts what a store did since it was opened. The daemon shows this in /stats and in its Prometheus metrics.
 
 import type { SpaceGuard } from '@backpack/protocol'
-import type { LastCompaction } from './compact/counted-compactor.js'
-import type { KeyMapStats } from './key-map/key-map.js'
+import type { LastCompaction } from './maintenance/compact/counted-compactor.js'
+import type { KeyMapStats } from './engine/key-map/key-map.js'
 import type { NameIndexStats } from './names/name-index.js'
 import type { StoreParts } from './open-parts.js'
-import type { DamagedBlobs } from './scrub/damage-report.js'
-import type { ScrubStats } from './scrub/scrubber.js'
-import type { SizesStats } from './sizes/sizes.js'
-import type { VolumeFormat } from './volume/superblock.js'
-import type { Volume } from './volume/volume.js'
-import type { VolumeSet } from './volume/volume-set.js'
+import type { DamagedBlobs } from './maintenance/scrub/damage-report.js'
+import type { ScrubStats } from './maintenance/scrub/scrubber.js'
+import type { SizesStats } from './variants/sizes.js'
+import type { VolumeFormat } from './engine/volume/superblock.js'
+import type { Volume } from './engine/volume/volume.js'
+import type { VolumeSet } from './engine/volume/volume-set.js'
 
 const averagedOver = 1000
 

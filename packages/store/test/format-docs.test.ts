@@ -2,11 +2,16 @@
 import { encodeBatch } from '@backpack/protocol'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { encodeDetails } from '../src/volume/blob-details.js'
-import { encodeErasedPrefix, readAnyHeader } from '../src/volume/erased-needle.js'
-import { encodeBlock, encodeIndexHeader, encodeRecord } from '../src/volume/index-format.js'
-import { detailsChecksum, detailsIn, readNeedleHeader, volumeSeed } from '../src/volume/needle-format.js'
-import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../src/volume/superblock.js'
+import { encodeDetails } from '../src/engine/volume/blob-details.js'
+import { encodeErasedPrefix, readAnyHeader } from '../src/engine/volume/erased-needle.js'
+import { encodeBlock, encodeIndexHeader, encodeRecord } from '../src/engine/volume/index-format.js'
+import {
+  detailsChecksum,
+  detailsIn,
+  readNeedleHeader,
+  volumeSeed,
+} from '../src/engine/volume/needle-format.js'
+import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../src/engine/volume/superblock.js'
 import { digestOf } from './helpers/digest-of.js'
 import { encodeNeedle, indexRecord, needleFields } from './helpers/needles.js'
 

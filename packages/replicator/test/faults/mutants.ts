@@ -8,7 +8,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/server/digest-routes.slow',
     edits: [
       {
-        file: 'store/src/digest/store-digests.ts',
+        file: 'store/src/replication/digest/store-digests.ts',
         text: 'if (deleted && versionMs < tombstonesFromMs) continue',
         replacement: 'if (deleted) continue',
       },

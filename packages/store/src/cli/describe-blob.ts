@@ -1,10 +1,10 @@
 // Describes a blob as commands print it. Every --json uses this form.
 import { showName } from '@backpack/command-line'
 import { isUtf8 } from 'node:buffer'
-import type { BlobInfo } from '../blob/blob-info.js'
-import type { BlobHeaders } from '../volume/blob-details.js'
-import { formatVersion } from '../volume/blob-version.js'
-import { formatChecksum } from '../volume/format-checksum.js'
+import type { BlobInfo } from '../engine/blob/blob-info.js'
+import type { BlobHeaders } from '../engine/volume/blob-details.js'
+import { formatVersion } from '../engine/volume/blob-version.js'
+import { formatChecksum } from '../engine/volume/format-checksum.js'
 
 export interface BlobDescription {
   readonly name: string

@@ -6,7 +6,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import type { StoreOptions } from '../options.js'
+import type { StoreOptions } from '../engine/options.js'
 
 const defaultRedisPort = 6379
 /** host, host:port, [IPv6] or [IPv6]:port */

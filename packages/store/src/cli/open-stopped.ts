@@ -1,8 +1,8 @@
 // Opens a store for a command that changes it and also works through a daemon.
-import { nodeDiskFiles } from '../disk/disk-files.js'
+import { nodeDiskFiles } from '../engine/disk/disk-files.js'
 import { StoreError } from '../errors.js'
-import type { StoreOptions } from '../options.js'
-import { readIdentity } from '../recovery/open-directory.js'
+import type { StoreOptions } from '../engine/options.js'
+import { readIdentity } from '../engine/recovery/open-directory.js'
 import type { Store } from '../store.js'
 import { lockedBy } from './explain-url.js'
 import { noteLog, openWritable } from './open-store.js'

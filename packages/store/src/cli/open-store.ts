@@ -1,6 +1,6 @@
 // Opens a store for a command. Warnings go to standard error, and an opening that takes long shows its progress.
 import { printNote, Progress } from '@backpack/command-line'
-import type { StoreOptions } from '../options.js'
+import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'
 import type { DaemonLog } from '@backpack/protocol'
 

@@ -1,11 +1,11 @@
 // Reads the index log of one volume without opening a store. This works even if the rest of the directory is lost.
 import { CliError, printNote } from '@backpack/command-line'
 import { basename } from 'node:path'
-import { readRecords, surveyIndex } from '../volume/read-index.js'
-import { nodeDiskFiles } from '../disk/disk-files.js'
-import type { IndexRecord } from '../volume/index-format.js'
-import { needleKinds } from '../volume/needle-format.js'
-import { recoverVolume } from '../recovery/recover-volume.js'
+import { readRecords, surveyIndex } from '../engine/volume/read-index.js'
+import { nodeDiskFiles } from '../engine/disk/disk-files.js'
+import type { IndexRecord } from '../engine/volume/index-format.js'
+import { needleKinds } from '../engine/volume/needle-format.js'
+import { recoverVolume } from '../engine/recovery/recover-volume.js'
 import { noteLog } from './open-store.js'
 
 const volumeFile = /^\d{8}\.volume$/

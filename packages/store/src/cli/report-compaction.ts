@@ -1,7 +1,7 @@
 // Says what a compaction did: a line for each volume, and a summary.
 import { countOf, formatBytes, printJson, printLine, printNote } from '@backpack/command-line'
-import type { CompactedVolume } from '../compact/compactor.js'
-import { garbageOf } from '../compact/plan-compaction.js'
+import type { CompactedVolume } from '../maintenance/compact/compactor.js'
+import { garbageOf } from '../maintenance/compact/plan-compaction.js'
 
 export interface CompactionReport {
   readonly volumes: readonly CompactedVolume[]

@@ -1,5 +1,5 @@
 // People know a blob by its URL, and type its name on another system than the one that stored it.
-import { encodeName } from '../volume/blob-name.js'
+import { encodeName } from '../engine/volume/blob-name.js'
 
 /**
  * Returns the names that somebody may mean: as given, percent-decoded as in a URL, and with accents in one piece or in two. The first is

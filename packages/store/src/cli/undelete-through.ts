@@ -3,11 +3,11 @@ import { checksumOfBytes, pathOfName, type Secret, versionPattern } from '@backp
 import { type NodeAnswer, readLate, readText } from '@backpack/store-client'
 import { randomInt } from 'node:crypto'
 import * as z from 'zod'
-import type { BlobInfo } from '../blob/blob-info.js'
-import { undeleteTarget } from '../server/blob-target.js'
+import type { BlobInfo } from '../engine/blob/blob-info.js'
+import { undeleteTarget } from '../http/blob-target.js'
 import { Daemon, systemErrorOf } from '@backpack/transfer'
-import type { DeletedVersions } from '../undelete/deleted-versions.js'
-import { formatVersion, nextVersion, parseVersion } from '../volume/blob-version.js'
+import type { DeletedVersions } from '../maintenance/undelete/deleted-versions.js'
+import { formatVersion, nextVersion, parseVersion } from '../engine/volume/blob-version.js'
 import { explainUrl, refusalOf } from './explain-url.js'
 
 const refusalBytesMax = 64 * 1024

@@ -8,7 +8,7 @@ import { Readable, Transform } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { guessContentType } from '@backpack/protocol'
 import { readSteadyFile } from '@backpack/transfer'
-import { blobBytesMax } from '../volume/needle-format.js'
+import { blobBytesMax } from '../engine/volume/needle-format.js'
 
 const standardInput = '-'
 

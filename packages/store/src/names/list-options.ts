@@ -1,7 +1,7 @@
 // What a listing may ask for, in the library and over HTTP.
 import { problemsOf, storedNameBytesMax } from '@backpack/protocol'
 import * as z from 'zod'
-import type { BlobInfo } from '../blob/blob-info.js'
+import type { BlobInfo } from '../engine/blob/blob-info.js'
 import { StoreError } from '../errors.js'
 import type { PageQuery } from './name-page.js'
 

@@ -1,8 +1,8 @@
 // Reads the index logs of a store from where the name index is, and adds their records to it.
 import { join } from 'node:path'
-import { nodeDiskFiles } from '../disk/disk-files.js'
-import { IndexLogReader } from '../volume/index-log-reader.js'
-import { indexFileName } from '../volume/volume-file.js'
+import { nodeDiskFiles } from '../engine/disk/disk-files.js'
+import { IndexLogReader } from '../engine/volume/index-log-reader.js'
+import { indexFileName } from '../engine/volume/volume-file.js'
 import type { KnownVolume } from './name-folder.js'
 import type { NameTable } from './name-table.js'
 

@@ -1,7 +1,7 @@
 // The keys and values of the name index. No I/O here; docs/formats/names.md describes them.
 import { crc32 } from 'node:zlib'
-import type { NeedleRank } from '../volume/blob-version.js'
-import { type IndexRecord, needsNewerRelease } from '../volume/index-format.js'
+import type { NeedleRank } from '../engine/volume/blob-version.js'
+import { type IndexRecord, needsNewerRelease } from '../engine/volume/index-format.js'
 
 /** With another number, every store makes its index anew. */
 export const namesFormat = 2

@@ -10,15 +10,15 @@ import {
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { checkDirectory } from '../../src/check/check-directory.js'
-import type { VolumeReport } from '../../src/check/check-report.js'
+import { checkDirectory } from '../../src/maintenance/check/check-directory.js'
+import type { VolumeReport } from '../../src/maintenance/check/check-report.js'
 import {
   encodeBlock,
   encodeRecord,
   indexHeaderBytes,
   readBlock,
   recordsOf,
-} from '../../src/volume/index-format.js'
+} from '../../src/engine/volume/index-format.js'
 import { openStore } from '../helpers/open-store.js'
 
 /** A closed store with blobs n0..n9 in one volume, n0 overwritten and n1 deleted; its index log has two blocks. */

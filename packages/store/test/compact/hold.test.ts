@@ -3,7 +3,7 @@ import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { isHeld } from '../../src/compact/hold.js'
+import { isHeld } from '../../src/maintenance/compact/hold.js'
 
 const dayMs = 24 * 3_600_000
 

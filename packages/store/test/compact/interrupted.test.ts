@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { checkDirectory } from '../../src/check/check-directory.js'
+import { checkDirectory } from '../../src/maintenance/check/check-directory.js'
 import { copyStore, expectContents, fillStore } from '../helpers/filled-store.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'

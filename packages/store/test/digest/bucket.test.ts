@@ -1,6 +1,13 @@
 // Stores of different releases compare their digests, so what is pinned here must never change.
 import { describe, expect, test } from 'vitest'
-import { formatBucket, hashOfName, parseBucket, partOf, slotOf, toBucket } from '../../src/digest/bucket.js'
+import {
+  formatBucket,
+  hashOfName,
+  parseBucket,
+  partOf,
+  slotOf,
+  toBucket,
+} from '../../src/replication/digest/bucket.js'
 import { digestOf } from '../helpers/digest-of.js'
 import { indexRecord } from '../helpers/needles.js'
 

@@ -2,7 +2,7 @@ import { cpSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { DirectoryLock } from '../../src/disk/directory-lock.js'
+import { DirectoryLock } from '../../src/engine/disk/directory-lock.js'
 import { startLockHolder } from '../helpers/lock-holder.js'
 
 interface Owner {

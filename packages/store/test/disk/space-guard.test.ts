@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { guardSpace } from '../../src/disk/space-guard.js'
+import { guardSpace } from '../../src/engine/disk/space-guard.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 
 async function lookedAt(

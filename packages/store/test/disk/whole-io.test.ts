@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import type { DiskFile } from '../../src/disk/disk-files.js'
-import { readFully, writeFully } from '../../src/disk/whole-io.js'
+import type { DiskFile } from '../../src/engine/disk/disk-files.js'
+import { readFully, writeFully } from '../../src/engine/disk/whole-io.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 
 async function openFile() {

@@ -1,12 +1,12 @@
 // What the doctor says of each figure. The figures themselves come from real machines in doctor.slow.test.ts.
 // @module-tag linux
 import { expect, test } from 'vitest'
-import { judgeClock } from '../../src/doctor/check-clock.js'
-import { judgeInodes } from '../../src/doctor/check-inodes.js'
-import { judgeMemory } from '../../src/doctor/check-memory.js'
-import { judgeOpenFiles } from '../../src/doctor/check-open-files.js'
-import { judgeSpace } from '../../src/doctor/check-space.js'
-import { judgeSync } from '../../src/doctor/check-sync.js'
+import { judgeClock } from '../../src/cli/doctor/check-clock.js'
+import { judgeInodes } from '../../src/cli/doctor/check-inodes.js'
+import { judgeMemory } from '../../src/cli/doctor/check-memory.js'
+import { judgeOpenFiles } from '../../src/cli/doctor/check-open-files.js'
+import { judgeSpace } from '../../src/cli/doctor/check-space.js'
+import { judgeSync } from '../../src/cli/doctor/check-sync.js'
 
 const gibibyte = 1024 ** 3
 

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
-import { checkDirectory } from '../../src/check/check-directory.js'
+import { checkDirectory } from '../../src/maintenance/check/check-directory.js'
 import { type DiskFiles, Store, type StoreOptions } from '../../src/index.js'
 import { ExpectedBlobs, observe, type Observed, problemsOf } from '../helpers/expected-blobs.js'
 import { KillableFiles } from '../helpers/killable-files.js'

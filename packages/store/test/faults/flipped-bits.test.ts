@@ -4,7 +4,7 @@ import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../src/index.js'
-import { chunkBytes, needleHeaderBytes } from '../../src/volume/needle-format.js'
+import { chunkBytes, needleHeaderBytes } from '../../src/engine/volume/needle-format.js'
 import { openStore } from '../helpers/open-store.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
 

@@ -7,7 +7,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/blob/volume-writer.ts',
+        file: 'store/src/engine/blob/volume-writer.ts',
         text: "if (this.#options.durability === 'sync') await this.#options.syncer.sync(volume, endBytes)",
         replacement: '',
       },
@@ -18,7 +18,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/blob/volume-writer.ts',
+        file: 'store/src/engine/blob/volume-writer.ts',
         text: 'const endBytes = await this.#write(volume, batch, startBytes)',
         replacement: `
           let at = startBytes
@@ -32,7 +32,7 @@ export const mutants: readonly Mutant[] = [
           const endBytes = await this.#write(volume, batch, startBytes)`,
       },
       {
-        file: 'store/src/blob/volume-writer.ts',
+        file: 'store/src/engine/blob/volume-writer.ts',
         text: 'const published = this.#options.keyMap.publish(publications, { volumeId: volume.id, endBytes })',
         replacement: 'const published = undefined',
       },
@@ -43,7 +43,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/disk/whole-io.ts',
+        file: 'store/src/engine/disk/whole-io.ts',
         text: 'pending = dropWritten(pending, written)',
         replacement: 'return',
       },
@@ -54,11 +54,15 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/volume/volume-file.ts',
+        file: 'store/src/engine/volume/volume-file.ts',
         text: 'await files.syncDirectory(directory)',
         replacement: '',
       },
-      { file: 'store/src/volume/volume.ts', text: 'await files.syncDirectory(directory)', replacement: '' },
+      {
+        file: 'store/src/engine/volume/volume.ts',
+        text: 'await files.syncDirectory(directory)',
+        replacement: '',
+      },
     ],
   },
   {
@@ -66,7 +70,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/blob/volume-syncer.ts',
+        file: 'store/src/engine/blob/volume-syncer.ts',
         text: `    try {
       await volume.file.file.dataSync()
     } catch (cause) {
@@ -88,7 +92,7 @@ export const mutants: readonly Mutant[] = [
         replacement: "name: 'moved', durability: 'os'",
       },
       {
-        file: 'store/src/compact/volume-remover.ts',
+        file: 'store/src/maintenance/compact/volume-remover.ts',
         text: 'for (const writer of this.#parts.writers) await writer.sync()',
         replacement: '',
       },
@@ -99,7 +103,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/compact/move-needle.ts',
+        file: 'store/src/maintenance/compact/move-needle.ts',
         text: "return mover.holding(name.toString('utf8'), async () => {",
         replacement: 'return mover.holding(String(Math.random()), async () => {',
       },
@@ -110,7 +114,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/compact/census.ts',
+        file: 'store/src/maintenance/compact/census.ts',
         text: 'if (entry.tombstone && !isErased(cursor)) findings.needTombstone.add(cursor)',
         replacement: '',
       },
@@ -121,7 +125,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/compaction-flips.slow',
     edits: [
       {
-        file: 'store/src/key-map/newest-needle.ts',
+        file: 'store/src/engine/key-map/newest-needle.ts',
         text: 'if (damaged !== source.isDamaged(other)) return !damaged',
         replacement: '',
       },

@@ -1,7 +1,7 @@
 // A process that fills a table key map and says what it takes: run with --expose-gc, and with the number of names.
-import type { Publication } from '../../src/key-map/key-map.js'
-import { NameHash } from '../../src/key-map/name-hash.js'
-import { TableKeyMap } from '../../src/key-map/table-key-map.js'
+import type { Publication } from '../../src/engine/key-map/key-map.js'
+import { NameHash } from '../../src/engine/key-map/name-hash.js'
+import { TableKeyMap } from '../../src/engine/key-map/table-key-map.js'
 
 export interface TableMemory {
   readonly names: number

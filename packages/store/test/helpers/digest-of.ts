@@ -1,8 +1,8 @@
 // The digest of index records, as a store makes it from its logs.
-import { hashOfName, hourOf, slotOf } from '../../src/digest/bucket.js'
-import { type DigestBucket, DigestSums } from '../../src/digest/digest-sums.js'
-import { encodeRecord, IndexCursor, type IndexRecord } from '../../src/volume/index-format.js'
-import type { VolumeFormat } from '../../src/volume/superblock.js'
+import { hashOfName, hourOf, slotOf } from '../../src/replication/digest/bucket.js'
+import { type DigestBucket, DigestSums } from '../../src/replication/digest/digest-sums.js'
+import { encodeRecord, IndexCursor, type IndexRecord } from '../../src/engine/volume/index-format.js'
+import type { VolumeFormat } from '../../src/engine/volume/superblock.js'
 
 export function digestOf(records: readonly IndexRecord[], format: VolumeFormat = 2): DigestBucket[] {
   const sums = new DigestSums()

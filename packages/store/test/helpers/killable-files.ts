@@ -1,6 +1,6 @@
 // The files of a process that can be killed: what it wrote stays in the page cache, synced or not, and every further
 // call of the dead process fails.
-import type { DiskFile, DiskFiles } from '../../src/disk/disk-files.js'
+import type { DiskFile, DiskFiles } from '../../src/engine/disk/disk-files.js'
 
 export class KillableFiles implements DiskFiles {
   readonly #files: DiskFiles

@@ -1,5 +1,5 @@
 // The process behind startLockHolder().
-import { DirectoryLock } from '../../src/disk/directory-lock.js'
+import { DirectoryLock } from '../../src/engine/disk/directory-lock.js'
 
 DirectoryLock.take(process.argv[2]!)
 process.stdin.on('end', () => process.exit()).resume()

@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
-import type { DiskFile, DiskFiles } from '../../src/disk/disk-files.js'
+import type { DiskFile, DiskFiles } from '../../src/engine/disk/disk-files.js'
 import { type FileChange, FileImage } from './file-image.js'
 import { unsyncedFiles } from './unsynced-files.js'
 

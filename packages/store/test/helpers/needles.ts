@@ -1,6 +1,6 @@
 // Needles and index records as a writer makes them, for tests that write bytes themselves.
 import { crc32 } from 'node:zlib'
-import type { IndexRecord } from '../../src/volume/index-format.js'
+import type { IndexRecord } from '../../src/engine/volume/index-format.js'
 import {
   chunkBytes,
   chunkCount,
@@ -8,7 +8,7 @@ import {
   needleKinds,
   type NeedleFields,
   paddingLength,
-} from '../../src/volume/needle-format.js'
+} from '../../src/engine/volume/needle-format.js'
 
 /** A JPEG with this data and the name cats/1.jpg, unless `more` says otherwise. */
 export function needleFields(data: Buffer, more: Partial<NeedleFields> = {}): NeedleFields {

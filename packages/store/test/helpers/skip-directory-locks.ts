@@ -1,6 +1,6 @@
 import type { ProcessLock } from '@backpack/protocol'
 import { afterAll, beforeAll } from 'vitest'
-import { DirectoryLock } from '../../src/disk/directory-lock.js'
+import { DirectoryLock } from '../../src/engine/disk/directory-lock.js'
 
 const noLock: Pick<ProcessLock, 'onLost' | 'release'> = { onLost() {}, release() {} }
 

@@ -4,7 +4,7 @@ import fs from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { privateFileMode } from '@backpack/protocol'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
-import type { DiskFiles } from '../../src/disk/disk-files.js'
+import type { DiskFiles } from '../../src/engine/disk/disk-files.js'
 import { unsyncedFiles } from './unsynced-files.js'
 
 export function threadlessFiles(random: SeededRandom): DiskFiles {

@@ -1,6 +1,6 @@
 // A disk that does not do what it is asked: writes short, runs out of space, fails a sync. Real files underneath,
 // or another disk of the tests.
-import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../src/disk/disk-files.js'
+import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 
 const wholeBytes = 8
 

@@ -1,4 +1,4 @@
-import { type DiskFiles, nodeDiskFiles } from '../../src/disk/disk-files.js'
+import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 
 /** Real files whose syncs return at once, for tests that open a store hundreds of times and pull no plug. */
 export const unsyncedFiles: DiskFiles = {

@@ -1,11 +1,16 @@
 // Looks at and damages the files of a store from outside, as a bad disk would.
 import { appendFileSync, closeSync, openSync, readFileSync, readSync, statSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { nodeDiskFiles } from '../../src/disk/disk-files.js'
-import { indexFileName, sealFileName, VolumeFile, volumeFileName } from '../../src/volume/volume-file.js'
-import { type NeedleFields, volumeSeed } from '../../src/volume/needle-format.js'
-import { scanVolume } from '../../src/volume/scan-volume.js'
-import type { IndexRecord } from '../../src/volume/index-format.js'
+import { nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
+import {
+  indexFileName,
+  sealFileName,
+  VolumeFile,
+  volumeFileName,
+} from '../../src/engine/volume/volume-file.js'
+import { type NeedleFields, volumeSeed } from '../../src/engine/volume/needle-format.js'
+import { scanVolume } from '../../src/engine/volume/scan-volume.js'
+import type { IndexRecord } from '../../src/engine/volume/index-format.js'
 import { encodeNeedle, needleFields } from './needles.js'
 
 export function volumePath(path: string, volumeId = 1): string {

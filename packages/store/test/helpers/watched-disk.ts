@@ -1,6 +1,6 @@
 // Real files, and a list of what was read from them.
-import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../src/disk/disk-files.js'
-import { superblockBytes } from '../../src/volume/superblock.js'
+import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
+import { superblockBytes } from '../../src/engine/volume/superblock.js'
 
 export interface DiskRead {
   readonly path: string

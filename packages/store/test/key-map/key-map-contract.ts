@@ -2,7 +2,7 @@
 import { rmSync, truncateSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import type { IndexRecord } from '../../src/volume/index-format.js'
+import type { IndexRecord } from '../../src/engine/volume/index-format.js'
 import type { Store, StoreOptions } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
-import { NameHash } from '../../src/key-map/name-hash.js'
+import { NameHash } from '../../src/engine/key-map/name-hash.js'
 
 const officialKey = Buffer.from([0, 1, 2, 3, 4, 5, 6, 7])
 const counting = Buffer.from(Array.from({ length: 64 }, (_, at) => at))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RedisCodec } from '../../src/key-map/redis-codec.js'
+import { RedisCodec } from '../../src/engine/key-map/redis-codec.js'
 
 const codec = new RedisCodec({ prefix: 'p*[x]:' }, 'f00')
 

@@ -9,7 +9,7 @@ import {
   parseMarker,
   parseVolumeMarker,
   planReplay,
-} from '../../src/key-map/redis-marker.js'
+} from '../../src/engine/key-map/redis-marker.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { needlesOf, volumePath } from '../helpers/volume-on-disk.js'

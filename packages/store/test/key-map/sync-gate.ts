@@ -1,4 +1,4 @@
-import { type DiskFiles, nodeDiskFiles } from '../../src/disk/disk-files.js'
+import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 
 /** Real files, with a hook before each sync: after the key map was asked, before it is told. */
 export class SyncGate {

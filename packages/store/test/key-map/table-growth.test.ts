@@ -1,8 +1,8 @@
 // The table by itself, without files: what it remembers while its segments grow.
 import { expect, test } from 'vitest'
-import { NameHash } from '../../src/key-map/name-hash.js'
-import { sizeClassOf, sizeOfClass } from '../../src/volume/size-class.js'
-import { TableKeyMap } from '../../src/key-map/table-key-map.js'
+import { NameHash } from '../../src/engine/key-map/name-hash.js'
+import { sizeClassOf, sizeOfClass } from '../../src/engine/volume/size-class.js'
+import { TableKeyMap } from '../../src/engine/key-map/table-key-map.js'
 
 const bytesPerNameMax = 18
 const names = 300_000

@@ -6,8 +6,8 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { parseLines } from '../../src/names/list-options.js'
 import { type PageQuery, readPage } from '../../src/names/name-page.js'
 import { NameTable } from '../../src/names/name-table.js'
-import { compareRank } from '../../src/volume/blob-version.js'
-import { encodeRecord, type IndexRecord } from '../../src/volume/index-format.js'
+import { compareRank } from '../../src/engine/volume/blob-version.js'
+import { encodeRecord, type IndexRecord } from '../../src/engine/volume/index-format.js'
 import { indexRecord } from '../helpers/needles.js'
 
 /** In UTF-16, the last two are in the other order. */

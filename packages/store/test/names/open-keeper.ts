@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { type ListOptions, pageQueryOf, parseLines } from '../../src/names/list-options.js'
 import { NameKeeper } from '../../src/names/name-keeper.js'
-import { volumeFileName } from '../../src/volume/volume-file.js'
+import { volumeFileName } from '../../src/engine/volume/volume-file.js'
 
 export function openKeeper(storePath: string, path: string) {
   const volumesPath = join(storePath, 'volumes')

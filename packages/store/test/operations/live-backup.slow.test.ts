@@ -6,7 +6,7 @@ import { renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { expect, test } from 'vitest'
-import type { CheckReport, VolumeReport } from '../../src/check/check-report.js'
+import type { CheckReport, VolumeReport } from '../../src/maintenance/check/check-report.js'
 import { openStore } from '../helpers/open-store.js'
 import { Machine, sections } from './run-page.js'
 

@@ -1,9 +1,9 @@
 // Uploads may hold anything, also needles: bytes inside a blob are never taken for a needle of the volume.
 import { readFileSync, rmSync } from 'node:fs'
 import { test } from 'vitest'
-import { needleHeaderBytes, volumeSeed } from '../../src/volume/needle-format.js'
+import { needleHeaderBytes, volumeSeed } from '../../src/engine/volume/needle-format.js'
 import { Store } from '../../src/index.js'
-import type { IndexRecord } from '../../src/volume/index-format.js'
+import type { IndexRecord } from '../../src/engine/volume/index-format.js'
 import { type Contents, expectContents, fillStore } from '../helpers/filled-store.js'
 import { encodeNeedle, needleFields } from '../helpers/needles.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'

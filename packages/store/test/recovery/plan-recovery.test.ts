@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type FoundVolume, planRecovery } from '../../src/recovery/plan-recovery.js'
+import { type FoundVolume, planRecovery } from '../../src/engine/recovery/plan-recovery.js'
 
 const sound: FoundVolume = {
   volumeBytes: 10_000,

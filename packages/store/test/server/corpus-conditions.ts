@@ -1,6 +1,6 @@
 // Ranges, conditional requests, versions, deletes.
 import { crc32 } from 'node:zlib'
-import { formatEtag } from '../../src/blob/blob-info.js'
+import { formatEtag } from '../../src/engine/blob/blob-info.js'
 import { get, largeBytes, patternBytes, presentDate, presentVersion, put, request } from './corpus-request.js'
 import type { CorpusEntry } from './corpus.js'
 

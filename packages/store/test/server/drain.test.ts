@@ -3,7 +3,7 @@ import { isListening } from '@backpack/test-cluster/is-listening'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import { chunkBytes } from '../../src/volume/needle-format.js'
+import { chunkBytes } from '../../src/engine/volume/needle-format.js'
 import { lanes, runDaemon } from '../helpers/daemon.js'
 import { get, largeBytes, patternBytes, request } from './corpus-request.js'
 

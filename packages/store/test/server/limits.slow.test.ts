@@ -3,7 +3,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import type { HttpLimits } from '../../src/server/http-limits.js'
+import type { HttpLimits } from '../../src/http/http-limits.js'
 import { lanes, runDaemon, untilDelivered } from '../helpers/daemon.js'
 import { get, put, request } from './corpus-request.js'
 import { openConnections } from './open-connections.js'

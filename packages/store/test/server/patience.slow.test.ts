@@ -3,7 +3,7 @@ import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
 import { setTimeout } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import type { HttpLimits } from '../../src/server/http-limits.js'
+import type { HttpLimits } from '../../src/http/http-limits.js'
 import { lanes, runDaemon } from '../helpers/daemon.js'
 import { get, request } from './corpus-request.js'
 

@@ -13,7 +13,7 @@ import { randomUUID } from 'node:crypto'
 import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
-import { formatVersion } from '../../src/volume/blob-version.js'
+import { formatVersion } from '../../src/engine/volume/blob-version.js'
 import { lanes, runDaemon } from '../helpers/daemon.js'
 
 const clusterSecret = 'the secret of this cluster'

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { headerOf, RawConnection, requestOnce, type RawResponse } from '@backpack/test-cluster/raw-http'
-import { formatVersion } from '../../src/volume/blob-version.js'
+import { formatVersion } from '../../src/engine/volume/blob-version.js'
 import { lanes, runDaemon, type RunOptions, type RunningDaemon } from '../helpers/daemon.js'
 import { patternBytes } from './corpus-request.js'
 

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { StoreOptions } from '../../src/index.js'
-import { formatVersion } from '../../src/volume/blob-version.js'
+import { formatVersion } from '../../src/engine/volume/blob-version.js'
 import { runDaemon } from '../helpers/daemon.js'
 import { flipBit, sizeFiles } from './with-sizes.js'
 

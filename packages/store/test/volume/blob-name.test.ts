@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { StoreError } from '../../src/index.js'
-import { encodeName, encodeNewName, isReservedName } from '../../src/volume/blob-name.js'
+import { encodeName, encodeNewName, isReservedName } from '../../src/engine/volume/blob-name.js'
 
 function codeOf(work: () => unknown): string | undefined {
   try {

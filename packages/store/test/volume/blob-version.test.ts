@@ -7,7 +7,7 @@ import {
   nextVersion,
   parseVersion,
   versionMs,
-} from '../../src/volume/blob-version.js'
+} from '../../src/engine/volume/blob-version.js'
 
 test('a first version is the time in the upper bits and the store in the lower', () => {
   const version = nextVersion({ nowMs: 1_700_000_000_000, present: undefined, storeId: 0xabcd })

@@ -1,9 +1,9 @@
 // An erased needle is valid from its first 8 bytes on, whatever else of it has reached the disk.
 import { expect, test } from 'vitest'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
-import { encodeErasedPrefix, erasingBytes, readAnyHeader } from '../../src/volume/erased-needle.js'
-import { needleKinds, readNeedleHeader, volumeSeed } from '../../src/volume/needle-format.js'
-import { hasOldBytes } from '../../src/volume/old-bytes.js'
+import { encodeErasedPrefix, erasingBytes, readAnyHeader } from '../../src/engine/volume/erased-needle.js'
+import { needleKinds, readNeedleHeader, volumeSeed } from '../../src/engine/volume/needle-format.js'
+import { hasOldBytes } from '../../src/engine/volume/old-bytes.js'
 import { encodeNeedle, flipEachBit, needleFields } from '../helpers/needles.js'
 
 const place = { seed: volumeSeed(Buffer.alloc(16, 7)), offsetBytes: 480 }

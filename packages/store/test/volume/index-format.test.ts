@@ -10,9 +10,9 @@ import {
   type IndexRecord,
   readBlock,
   recordsOf,
-} from '../../src/volume/index-format.js'
-import { needleLength1 } from '../../src/volume/needle-format.js'
-import type { VolumeFormat } from '../../src/volume/superblock.js'
+} from '../../src/engine/volume/index-format.js'
+import { needleLength1 } from '../../src/engine/volume/needle-format.js'
+import type { VolumeFormat } from '../../src/engine/volume/superblock.js'
 import { flipEachBit, indexRecord } from '../helpers/needles.js'
 
 const salt = Buffer.from('000102030405060708090a0b0c0d0e0f', 'hex')

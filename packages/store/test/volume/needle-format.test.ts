@@ -21,9 +21,9 @@ import {
   readNeedleHeader,
   volumeSeed,
   wholeChecksumBytesMax,
-} from '../../src/volume/needle-format.js'
-import { storedNameBytesMax } from '../../src/volume/blob-name.js'
-import { dataMatches } from '../../src/volume/needle-reader.js'
+} from '../../src/engine/volume/needle-format.js'
+import { storedNameBytesMax } from '../../src/engine/volume/blob-name.js'
+import { dataMatches } from '../../src/engine/volume/needle-reader.js'
 import { encodeNeedle, flipEachBit, needleFields } from '../helpers/needles.js'
 
 const salt = Buffer.from('000102030405060708090a0b0c0d0e0f', 'hex')

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { chunkBytes, wholeChecksumBytesMax } from '../../src/volume/needle-format.js'
+import { chunkBytes, wholeChecksumBytesMax } from '../../src/engine/volume/needle-format.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 

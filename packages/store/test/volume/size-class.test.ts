@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { sizeClassOf, sizeOfClass } from '../../src/volume/size-class.js'
-import { blobBytesMax, needlePrefixBytesMax } from '../../src/volume/needle-format.js'
+import { sizeClassOf, sizeOfClass } from '../../src/engine/volume/size-class.js'
+import { blobBytesMax, needlePrefixBytesMax } from '../../src/engine/volume/needle-format.js'
 
 const longestNeedle = needlePrefixBytesMax + blobBytesMax
 

@@ -6,7 +6,7 @@ import {
   encodeSuperblock,
   superblockBytes,
   type VolumeFormat,
-} from '../../src/volume/superblock.js'
+} from '../../src/engine/volume/superblock.js'
 import { flipEachBit } from '../helpers/needles.js'
 
 const salt = Buffer.from('000102030405060708090a0b0c0d0e0f', 'hex')

@@ -3,10 +3,10 @@ export {
   encodeBlock,
   encodeIndexHeader,
   encodeRecord,
-} from '../../../../packages/store/src/volume/index-format.js'
-export { NameHash } from '../../../../packages/store/src/key-map/name-hash.js'
-export { TableKeyMap } from '../../../../packages/store/src/key-map/table-key-map.js'
-export { nodeDiskFiles } from '../../../../packages/store/src/disk/disk-files.js'
-export { needleLength } from '../../../../packages/store/src/volume/needle-format.js'
-export { indexFileName, volumeFileName } from '../../../../packages/store/src/volume/volume-file.js'
-export { encodeSuperblock, superblockBytes } from '../../../../packages/store/src/volume/superblock.js'
+} from '../../../../packages/store/src/engine/volume/index-format.js'
+export { NameHash } from '../../../../packages/store/src/engine/key-map/name-hash.js'
+export { TableKeyMap } from '../../../../packages/store/src/engine/key-map/table-key-map.js'
+export { nodeDiskFiles } from '../../../../packages/store/src/engine/disk/disk-files.js'
+export { needleLength } from '../../../../packages/store/src/engine/volume/needle-format.js'
+export { indexFileName, volumeFileName } from '../../../../packages/store/src/engine/volume/volume-file.js'
+export { encodeSuperblock, superblockBytes } from '../../../../packages/store/src/engine/volume/superblock.js'

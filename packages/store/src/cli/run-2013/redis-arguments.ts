@@ -1,7 +1,7 @@
 // Reads [redis host] [redis port] at the end of a command's arguments. Without them the embedded key map is used. The password and
 // TLS come from the environment.
 import { parseArguments, portArgument } from '@backpack/command-line'
-import type { StoreOptions } from '../../options.js'
+import type { StoreOptions } from '../../engine/options.js'
 import { keyMapOf } from '../key-map-arguments.js'
 
 const defaultRedisPort = '6379'

@@ -8,7 +8,7 @@ import {
   wholeNumberArgument,
 } from '@backpack/command-line'
 import { keyMapOf2013 } from './redis-arguments.js'
-import type { StoreOptions } from '../../options.js'
+import type { StoreOptions } from '../../engine/options.js'
 import { openWritable } from '../open-store.js'
 import { restoreKeys } from '../restore-keys.js'
 

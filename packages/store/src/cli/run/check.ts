@@ -12,8 +12,8 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { checkDirectory } from '../../check/check-directory.js'
-import type { CheckReport, VolumeReport } from '../../check/check-report.js'
+import { checkDirectory } from '../../maintenance/check/check-directory.js'
+import type { CheckReport, VolumeReport } from '../../maintenance/check/check-report.js'
 
 const schema = z.object({ directory: pathArgument, json: z.boolean(), quiet: z.boolean() })
 

@@ -9,7 +9,7 @@ import {
   wholeNumberArgument,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import type { CompactedVolume, CompactOptions, CompactResult } from '../../compact/compactor.js'
+import type { CompactedVolume, CompactOptions, CompactResult } from '../../maintenance/compact/compactor.js'
 import { compactThrough } from '../compact-through.js'
 import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
 import { openStopped } from '../open-stopped.js'

@@ -8,7 +8,7 @@ import {
   sizeArgument,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { examine } from '../../doctor/examine.js'
+import { examine } from '../doctor/examine.js'
 import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
 
 const schema = z.object({

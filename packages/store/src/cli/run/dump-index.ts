@@ -1,9 +1,9 @@
 import { parseArguments, pathArgument, printLines, showName, toJson } from '@backpack/command-line'
 import * as z from 'zod'
-import type { IndexRecord } from '../../volume/index-format.js'
-import { formatVersion } from '../../volume/blob-version.js'
-import { formatChecksum } from '../../volume/format-checksum.js'
-import { needleKinds } from '../../volume/needle-format.js'
+import type { IndexRecord } from '../../engine/volume/index-format.js'
+import { formatVersion } from '../../engine/volume/blob-version.js'
+import { formatChecksum } from '../../engine/volume/format-checksum.js'
+import { needleKinds } from '../../engine/volume/needle-format.js'
 import { endOf, readIndex, recordLine } from '../read-index.js'
 
 const schema = z.object({ file: pathArgument, json: z.boolean() })

@@ -11,8 +11,8 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { findName, type NameOnDisk, type NeedleOnDisk } from '../../erase/find-name.js'
-import { formatVersion, versionMs } from '../../volume/blob-version.js'
+import { findName, type NameOnDisk, type NeedleOnDisk } from '../../maintenance/erase/find-name.js'
+import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
 import { spellingsOf } from '../spellings.js'
 
 const schema = z.object({ directory: pathArgument, name: z.string(), json: z.boolean() })

@@ -16,7 +16,7 @@ import { DirectorySink, type ExportSink, isInside, listName, ownFolder } from '@
 import { FileOutput, StreamOutput } from '../../transfer/export/ndjson-outputs.js'
 import { NdjsonSink } from '../../transfer/export/ndjson-sink.js'
 import { type ExportSummary, runExport } from '../../transfer/export/run-export.js'
-import type { BlobInfo } from '../../blob/blob-info.js'
+import type { BlobInfo } from '../../engine/blob/blob-info.js'
 import type { Store } from '../../store.js'
 import { openReadOnly } from '../open-store.js'
 

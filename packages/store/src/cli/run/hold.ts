@@ -8,9 +8,9 @@ import {
 } from '@backpack/command-line'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
-import { hold, holdMsMax, isRemoving, release } from '../../compact/hold.js'
-import { nodeDiskFiles } from '../../disk/disk-files.js'
-import { readIdentity } from '../../recovery/open-directory.js'
+import { hold, holdMsMax, isRemoving, release } from '../../maintenance/compact/hold.js'
+import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
+import { readIdentity } from '../../engine/recovery/open-directory.js'
 import { noteLog } from '../open-store.js'
 
 const removalMsMax = 120_000

@@ -11,7 +11,7 @@ import {
 import { stat } from 'node:fs/promises'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
-import { encodeNewName } from '../../volume/blob-name.js'
+import { encodeNewName } from '../../engine/volume/blob-name.js'
 import {
   adviceForTwoFolders,
   detailsArguments,

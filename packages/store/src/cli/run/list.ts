@@ -9,9 +9,9 @@ import {
   usageError,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import type { BlobInfo } from '../../blob/blob-info.js'
+import type { BlobInfo } from '../../engine/blob/blob-info.js'
 import type { ListEntry } from '../../names/list-options.js'
-import type { ScanEntry } from '../../scan.js'
+import type { ScanEntry } from '../../engine/scan.js'
 import type { Store } from '../../store.js'
 import { describeBlob } from '../describe-blob.js'
 import { openReadOnly } from '../open-store.js'

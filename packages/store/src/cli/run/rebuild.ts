@@ -12,13 +12,13 @@ import {
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { DirectoryLock } from '../../disk/directory-lock.js'
-import { nodeDiskFiles } from '../../disk/disk-files.js'
-import { isUnborn, readIdentity, volumesDirectory } from '../../recovery/open-directory.js'
+import { DirectoryLock } from '../../engine/disk/directory-lock.js'
+import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
+import { isUnborn, readIdentity, volumesDirectory } from '../../engine/recovery/open-directory.js'
 import { noteLog } from '../open-store.js'
-import { type RebuiltIndex, rebuildIndex } from '../../recovery/rebuild-index.js'
-import { DamagedNeedles } from '../../volume/damaged-needles.js'
-import type { Place } from '../../volume/needle-location.js'
+import { type RebuiltIndex, rebuildIndex } from '../../engine/recovery/rebuild-index.js'
+import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
+import type { Place } from '../../engine/volume/needle-location.js'
 
 const volumeFile = /^\d{8}\.volume$/
 

@@ -10,8 +10,8 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import type { LastCompaction } from '../../compact/counted-compactor.js'
-import type { DamagedBlobs } from '../../scrub/damage-report.js'
+import type { LastCompaction } from '../../maintenance/compact/counted-compactor.js'
+import type { DamagedBlobs } from '../../maintenance/scrub/damage-report.js'
 import type { VolumeStats } from '../../stats.js'
 import { openReadOnly } from '../open-store.js'
 

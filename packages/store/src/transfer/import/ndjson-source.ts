@@ -3,7 +3,7 @@
 import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
-import { encodeNewName } from '../../volume/blob-name.js'
+import { encodeNewName } from '../../engine/volume/blob-name.js'
 import {
   factsSchema,
   type ImportFinding,

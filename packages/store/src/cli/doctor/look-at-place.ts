@@ -1,0 +1,74 @@
+// Finds out what is at a path: a store, an empty directory, or nothing yet. Every check begins with it.
+import fs from 'node:fs/promises'
+import { basename, dirname, join, resolve } from 'node:path'
+import { DirectoryLock } from '../../engine/disk/directory-lock.js'
+import { volumesDirectory } from '../../engine/recovery/open-directory.js'
+
+const volumeFile = /^\d{8}\.volume$/
+const indexFile = /^\d{8}\.index$/
+
+export interface FileOfStore {
+  readonly path: string
+  readonly sizeBytes: number
+  readonly changedAtMs: number
+}
+
+export interface Place {
+  readonly directory: string
+  readonly exists: boolean
+  /** The directory, or the nearest one above it that exists. A new store gets the disk and the rights of that one. */
+  readonly nearest: string
+  /** A file where a directory would have to be. */
+  readonly fileInTheWay: string | undefined
+  /** The process that writes to the directory. */
+  readonly ownerPid: number | undefined
+  readonly volumes: readonly FileOfStore[]
+  readonly indexLogs: readonly FileOfStore[]
+}
+
+/** Leaves out what it may not read: checkOwnership() reports that. */
+export async function lookAtPlace(given: string): Promise<Place> {
+  const directory = resolve(given)
+  const { nearest, fileInTheWay } = await nearestDirectory(directory)
+  const exists = nearest === directory
+  const files = exists ? await filesIn(volumesDirectory(directory)) : []
+  return {
+    directory,
+    exists,
+    nearest,
+    fileInTheWay,
+    ownerPid: exists ? ownerOf(directory) : undefined,
+    volumes: files.filter(({ path }) => volumeFile.test(basename(path))),
+    indexLogs: files.filter(({ path }) => indexFile.test(basename(path))),
+  }
+}
+
+async function nearestDirectory(
+  path: string,
+  fileInTheWay?: string,
+): Promise<Pick<Place, 'nearest' | 'fileInTheWay'>> {
+  const found = await fs.stat(path).catch(() => undefined)
+  const parent = dirname(path)
+  if (found?.isDirectory() === true || parent === path) return { nearest: path, fileInTheWay }
+  return nearestDirectory(parent, found === undefined ? fileInTheWay : path)
+}
+
+function ownerOf(directory: string): number | undefined {
+  try {
+    return DirectoryLock.ownerOf(directory)
+  } catch {
+    return undefined
+  }
+}
+
+async function filesIn(folder: string): Promise<FileOfStore[]> {
+  const names = await fs.readdir(folder).catch(() => [])
+  const files: FileOfStore[] = []
+  for (const name of names) {
+    const path = join(folder, name)
+    // A running store may remove a file meanwhile.
+    const found = await fs.stat(path).catch(() => undefined)
+    if (found?.isFile() === true) files.push({ path, sizeBytes: found.size, changedAtMs: found.mtimeMs })
+  }
+  return files
+}

@@ -1,0 +1,121 @@
+// What callers learn about a stored blob.
+import { StoreError } from '../../errors.js'
+import { formatVersion, versionMs } from '../volume/blob-version.js'
+import { formatChecksum } from '../volume/format-checksum.js'
+import { type BlobHeaders, decodeDetails } from '../volume/blob-details.js'
+import { detailsChecksum, detailsIn, headerVersion, isServable } from '../volume/needle-format.js'
+import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'
+import type { NeedleLocation } from '../volume/needle-location.js'
+
+/** Where a needle stands on disk: its first byte and its length, header and padding included. */
+export interface Location {
+  readonly volumeId: number
+  readonly offsetBytes: number
+  readonly lengthBytes: number
+}
+
+export interface BlobInfo {
+  readonly name: string
+  readonly sizeBytes: number
+  /** Milliseconds since 1970 times 65,536, plus the id of the store that took the blob first. */
+  readonly version: bigint
+  /** CRC-32 of the data. */
+  readonly checksum: number
+  /** Version and checksum in hex, with quotes: the same on every replica. */
+  readonly etag: string
+  /** The content type given at put; undefined if none was given. */
+  readonly contentType: string | undefined
+  /** When the first store took the blob, in milliseconds since 1970. */
+  readonly modifiedAtMs: number
+  /** What was said of it at put, by lower-case name; undefined if nothing was. */
+  readonly headers?: BlobHeaders | undefined
+  /** From then on the blob counts as deleted. Undefined if it does not end. */
+  readonly expiresAtMs?: number | undefined
+  /** Eight hex digits, the same on every replica with the same headers and end. Undefined if there are none. */
+  readonly detailsChecksum?: string | undefined
+  readonly location: Location
+}
+
+export function formatEtag(version: bigint, checksum: number): string {
+  return `"${formatVersion(version)}-${formatChecksum(checksum)}"`
+}
+
+interface BlobFields {
+  name: string
+  version: bigint
+  dataLength: number
+  dataChecksum: number
+  contentType: string
+  /** Undefined if only the index was read. */
+  details: Buffer | undefined
+  endSeconds: number
+  /** Computed from the details if it is missing. */
+  detailsChecksum?: number
+  location: Location
+}
+
+const nothing = Buffer.alloc(0)
+
+class StoredBlob implements BlobInfo {
+  readonly name: string
+  readonly sizeBytes: number
+  readonly version: bigint
+  readonly checksum: number
+  readonly etag: string
+  readonly contentType: string | undefined
+  readonly modifiedAtMs: number
+  readonly headers?: BlobHeaders
+  readonly expiresAtMs?: number
+  readonly location: Location
+  readonly #detailsChecksum: number
+
+  constructor(fields: BlobFields) {
+    const { name, version, dataLength, dataChecksum, contentType, details, endSeconds, location } = fields
+    const { volumeId, offsetBytes, lengthBytes } = location
+    this.name = name
+    this.sizeBytes = dataLength
+    this.version = version
+    this.checksum = dataChecksum
+    this.etag = formatEtag(version, dataChecksum)
+    this.contentType = contentType === '' ? undefined : contentType
+    this.modifiedAtMs = versionMs(version)
+    const headers = details === undefined ? undefined : decodeDetails(details)
+    if (headers !== undefined) this.headers = headers
+    if (endSeconds > 0) this.expiresAtMs = endSeconds * 1000
+    this.location = { volumeId, offsetBytes, lengthBytes }
+    this.#detailsChecksum = fields.detailsChecksum ?? detailsChecksum(details ?? nothing, endSeconds)
+  }
+
+  /** Not a field: it says nothing that the other fields do not. */
+  get detailsChecksum(): string | undefined {
+    const checksum = this.#detailsChecksum
+    return checksum === 0 ? undefined : formatChecksum(checksum)
+  }
+
+  /** JSON has no bigint. There the version is the same sixteen hex digits as in the ETag. */
+  toJSON(): object {
+    return { ...this, version: formatVersion(this.version) }
+  }
+}
+
+export function toBlobInfo(fields: BlobFields): BlobInfo {
+  return new StoredBlob(fields)
+}
+
+/** Throws FORMAT_UNKNOWN if only a newer release can serve the needle. */
+export function infoOfNeedle(name: string, needle: NeedleRead, location: NeedleLocation): BlobInfo {
+  if (!isServable(needle.bytes, 0, needle.header)) {
+    throw new StoreError('FORMAT_UNKNOWN', 'A newer release wrote this blob, and only that can serve it')
+  }
+  const { dataLength, dataChecksum, endSeconds } = needle.header
+  return toBlobInfo({
+    name,
+    version: headerVersion(needle.header),
+    dataLength,
+    dataChecksum,
+    contentType: contentTypeOf(needle),
+    details: detailsIn(needle.bytes, 0, needle.header),
+    endSeconds,
+    location,
+  })
+}

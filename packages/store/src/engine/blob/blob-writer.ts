@@ -1,0 +1,262 @@
+// Writes a blob or a tombstone under its name. For each name, one caller at a time looks at the present needle, decides, and
+// appends. Every replica decides in the same way about versions, preconditions and the needle that wins.
+import type { SpaceGuard } from '@backpack/protocol'
+import { type BlobInfo, type Location, toBlobInfo } from './blob-info.js'
+import { StoreError } from '../../errors.js'
+import type { ReceivedBody } from './incoming/receive-body.js'
+import { NameLocks } from './name-locks.js'
+import { formatVersion, nextVersion } from '../volume/blob-version.js'
+import { detailsChecksum, needleKinds, wholeChecksumBytesMax } from '../volume/needle-format.js'
+import {
+  checkPreconditions,
+  type DeleteOptions,
+  type EncodedPut,
+  type PutOptions,
+  refuseOlder,
+} from './put-rules.js'
+import { BlobFinder, type PresentNeedle } from './blob-finder.js'
+import { chunksVerify } from './chunks-verify.js'
+import type { VolumeWriter } from './volume-writer.js'
+import type { Draft } from './write-needles.js'
+
+export interface PutResult extends BlobInfo {
+  /** False if exactly this needle (same version and checksum) was already stored. */
+  readonly created: boolean
+}
+
+export interface DeleteResult {
+  /** 'missing': the name was never stored; 'gone': it was deleted before. */
+  readonly outcome: 'deleted' | 'missing' | 'gone'
+  /** The tombstone's version; undefined when the name is missing. */
+  readonly version: bigint | undefined
+}
+
+export type Stored = Pick<PutResult, 'created' | 'version' | 'checksum'>
+
+/** Hears either of an error, or of what was stored. It must not throw: others of the same write hear of theirs after it. */
+export type PutListener = (error: unknown, result: Stored | undefined) => void
+
+class Deletion implements DeleteResult {
+  readonly outcome: DeleteResult['outcome']
+  readonly version: bigint | undefined
+
+  constructor(outcome: DeleteResult['outcome'], version: bigint | undefined) {
+    this.outcome = outcome
+    this.version = version
+  }
+
+  /** The version is written as in a BlobInfo. */
+  toJSON(): object {
+    return { ...this, version: this.version === undefined ? undefined : formatVersion(this.version) }
+  }
+}
+
+const nothing = Buffer.alloc(0)
+
+export interface BlobWriterParts {
+  readonly finder: BlobFinder
+  /** Takes bodies up to 1 MiB. Many of them share one sync. */
+  readonly small: VolumeWriter
+  /** Takes the others. It is separate, so that small bodies never wait behind large ones. */
+  readonly large: VolumeWriter
+  readonly space: SpaceGuard
+  readonly storeId: number
+  readonly tombstones: { isKnownToAll(version: bigint): boolean }
+}
+
+export class BlobWriter {
+  readonly #parts: BlobWriterParts
+  readonly #locks = new NameLocks()
+
+  constructor(parts: BlobWriterParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * When it resolves, the blob is as durable as `durability` promises. Throws PRECONDITION_FAILED, VERSION_CONFLICT, DISK_FULL
+   * and the errors of the key map and the disk.
+   */
+  put(name: string, put: NewBlob): Promise<PutResult> {
+    return this.holding(name, () => this.putHeld(name, put))
+  }
+
+  /** Like put(), for a tombstone. */
+  delete(name: string, nameBytes: Buffer, options: DeleteOptions): Promise<DeleteResult> {
+    return this.holding(name, () => this.#delete(nameBytes, options))
+  }
+
+  /** Writes a tombstone of this version, unless the name has something newer. */
+  async deleteVersion(name: Buffer, version: bigint): Promise<void> {
+    try {
+      await this.delete(name.toString('utf8'), name, { version })
+    } catch (error) {
+      if (!(error instanceof StoreError && error.code === 'VERSION_CONFLICT')) throw error
+    }
+  }
+
+  /** Resolves when no put or delete is running. */
+  idle(): Promise<void> {
+    return this.#locks.idle()
+  }
+
+  /** Like put(), for a caller that is holding the name. */
+  async putHeld(name: string, { about, body, options }: NewBlob): Promise<PutResult> {
+    const { name: nameBytes, contentType, details, endSeconds } = about
+    const present = await this.#parts.finder.present(nameBytes)
+    checkPreconditions(present, options)
+    const version = options.version ?? this.#nextVersion(present)
+    const { dataLength, dataChecksum, data } = body
+    const checksumOfDetails = detailsChecksum(details, endSeconds)
+    const rank = { version, tombstone: false, dataChecksum, detailsChecksum: checksumOfDetails }
+    const order = BlobFinder.compare(rank, present)
+    // Field by field: spreading objects costs as much as the rest of a put.
+    const resultAt = (location: Location, created: boolean): PutResult => {
+      const info = toBlobInfo({
+        name,
+        version,
+        dataLength,
+        dataChecksum,
+        contentType: contentType.toString('latin1'),
+        details,
+        endSeconds,
+        detailsChecksum: checksumOfDetails,
+        location,
+      }) as BlobInfo & { created: boolean }
+      info.created = created
+      return info
+    }
+    if (order === 'older') refuseOlder(present)
+    if (order === 'same' && present !== undefined && present.sound && (await this.#verifies(nameBytes))) {
+      return resultAt(present.entry, false)
+    }
+    // Otherwise the next start could not tell which of the two equal needles is the sound one.
+    if (order === 'same') await this.#parts.finder.damageSaved()
+    const inMemory = Array.isArray(data)
+    // The space of a body on the disk was claimed while it came.
+    if (inMemory) this.#parts.space.claim(dataLength)
+    const writer =
+      body.writer ?? (dataLength <= wholeChecksumBytesMax ? this.#parts.small : this.#parts.large)
+    const location = await writer.append(draftOf({ about, body, version, replaces: present?.entry }))
+    return resultAt(location, true)
+  }
+
+  /**
+   * Like put(), for a blob up to 1 MiB. It takes a fraction of the time, but only if the name is new. For others it returns false and does
+   * nothing.
+   */
+  putNew(name: string, { about, body, options }: NewBlob, onPut: PutListener): boolean {
+    const { finder, small, space } = this.#parts
+    if (!finder.isUnknown(about.name) || !this.#locks.tryAcquire(name)) return false
+    const version = options.version ?? this.#nextVersion(undefined)
+    const failed = (error: unknown) => {
+      this.#locks.release(name)
+      onPut(error, undefined)
+    }
+    const stored = () => {
+      this.#locks.release(name)
+      onPut(undefined, { created: true, version, checksum: body.dataChecksum })
+    }
+    try {
+      checkPreconditions(undefined, options)
+      space.claim(body.dataLength)
+      small.add(draftOf({ about, body, version, replaces: undefined }), { stored, failed })
+    } catch (error) {
+      failed(error)
+    }
+    return true
+  }
+
+  async #delete(name: Buffer, options: DeleteOptions): Promise<DeleteResult> {
+    const present = await this.#parts.finder.present(name)
+    checkPreconditions(present, options)
+    if (present === undefined) {
+      // A replicator of an earlier release would copy a tombstone that went from one store back from another, again and again.
+      const isNeedless = options.version === undefined || this.#parts.tombstones.isKnownToAll(options.version)
+      if (isNeedless) return new Deletion('missing', undefined)
+    } else if (options.version === undefined && !present.live) {
+      return new Deletion('gone', present.rank.version)
+    }
+    const version = options.version ?? this.#nextVersion(present)
+    const order = BlobFinder.compare(
+      { version, tombstone: true, dataChecksum: 0, detailsChecksum: 0 },
+      present,
+    )
+    if (order === 'older') refuseOlder(present)
+    if (order === 'same' && present?.sound === true) return new Deletion('gone', version)
+    await this.#parts.small.append({
+      name,
+      contentType: nothing,
+      details: nothing,
+      endSeconds: 0,
+      version,
+      tombstone: true,
+      kind: needleKinds.blob,
+      dataLength: 0,
+      dataChecksum: 0,
+      chunkChecksums: [],
+      data: [],
+      replaces: present?.entry,
+    })
+    return new Deletion('deleted', version)
+  }
+
+  #nextVersion(present: PresentNeedle | undefined): bigint {
+    return nextVersion({ nowMs: Date.now(), present: present?.rank.version, storeId: this.#parts.storeId })
+  }
+
+  /** Whether the present needle can be read without a fault. If it cannot, a second copy from a replica replaces it. */
+  async #verifies(name: Buffer): Promise<boolean> {
+    const { finder } = this.#parts
+    try {
+      const found = await finder.find(name, { withData: true })
+      if (found === undefined) return false
+      const { dataVerified, header } = found.needle
+      const sound = dataVerified || header.tombstone || (await chunksVerify(found))
+      if (sound) finder.noteSound(found.entry)
+      else finder.noteDamage(found.entry)
+      return sound
+    } catch {
+      return false
+    }
+  }
+
+  /** Runs `work` while nobody else writes under the name. */
+  async holding<T>(name: string, work: () => Promise<T>): Promise<T> {
+    const held = this.#locks.acquire(name)
+    if (held !== undefined) await held
+    try {
+      return await work()
+    } finally {
+      this.#locks.release(name)
+    }
+  }
+}
+
+/** A body that has arrived, with everything that is written about it. */
+export interface NewBlob {
+  readonly about: EncodedPut
+  readonly body: ReceivedBody
+  readonly options: PutOptions
+}
+
+function draftOf({
+  about: { name, contentType, details, endSeconds },
+  body: { data, dataLength, dataChecksum, chunkChecksums },
+  version,
+  replaces,
+}: Pick<NewBlob, 'about' | 'body'> & Pick<Draft, 'version' | 'replaces'>): Draft {
+  return {
+    name,
+    contentType,
+    details,
+    endSeconds,
+    version,
+    tombstone: false,
+    kind: needleKinds.blob,
+    dataLength,
+    dataChecksum,
+    chunkChecksums,
+    data,
+    replaces,
+  }
+}

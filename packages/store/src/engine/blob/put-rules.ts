@@ -1,0 +1,155 @@
+// The rules for put and delete: content types, versions and preconditions.
+import { endSecondsMax } from '@backpack/protocol'
+import { formatEtag } from './blob-info.js'
+import { StoreError } from '../../errors.js'
+import { formatVersion, versionMs, versionMsMax } from '../volume/blob-version.js'
+import { formatChecksum } from '../volume/format-checksum.js'
+import { type BlobHeaders, encodeDetails } from '../volume/blob-details.js'
+import { encodeNewName } from '../volume/blob-name.js'
+import { contentTypeBytesMax } from '../volume/needle-format.js'
+import type { PresentNeedle } from './blob-finder.js'
+
+export interface Preconditions {
+  /** Requires that the present blob has this ETag (with quotes). '*' only requires that there is a blob (RFC 9110, 13.1.1). */
+  readonly ifMatch?: string | undefined
+  /** Requires that the present blob has none of these ETags. '*' requires that there is no blob with this name (RFC 9110, 13.1.2). */
+  readonly ifNoneMatch?: string | undefined
+  /** Requires that the present blob is not newer, to the second. Ignored if `ifMatch` is given (RFC 9110, 13.1.4). ms since 1970. */
+  readonly ifUnmodifiedSinceMs?: number | undefined
+}
+
+export interface PutOptions extends Preconditions {
+  /** As in a Content-Type header, `type/subtype` first; at most 255 printable ASCII bytes. */
+  readonly contentType?: string | undefined
+  /**
+   * Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`, the last of at most 8 KiB
+   * together. Clients get them with the blob.
+   */
+  readonly headers?: BlobHeaders | undefined
+  /** From then on the blob counts as deleted. Milliseconds since 1970, rounded up to whole seconds. */
+  readonly expiresAtMs?: number | undefined
+  /** Only for copies: the version that the first store gave. If it is missing, this store assigns one. */
+  readonly version?: bigint | undefined
+  /** The exact length of a stream's data; another length is refused. */
+  readonly sizeBytes?: number | undefined
+  /** The CRC-32 of the data, as in the ETag. Data with another checksum is refused and not stored. */
+  readonly checksum?: number | undefined
+  readonly signal?: AbortSignal | undefined
+  /** Who uploads, such as an address. Clients share the memory for uploads, and none can use it up for the others. */
+  readonly client?: string | undefined
+}
+
+export interface DeleteOptions extends Preconditions {
+  readonly version?: bigint | undefined
+}
+
+const printableAscii = /^[\u0020-\u007e]*$/
+/** type "/" subtype, then optional parameters (RFC 9110, 8.3.1). */
+const mediaType = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+[ \t]*(;|$)/
+export const versionMax = 2n ** 64n - 1n
+
+export function isMediaType(text: string): boolean {
+  return mediaType.test(text)
+}
+
+/** What a needle says about a new blob besides its data. */
+export interface EncodedPut {
+  readonly name: Buffer
+  readonly contentType: Buffer
+  readonly details: Buffer
+  /** Seconds since 1970; 0 if the blob does not end. */
+  readonly endSeconds: number
+}
+
+/**
+ * Throws NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, CONTENT_TYPE_INVALID, HEADERS_INVALID and VERSION_INVALID.
+ */
+export function encodePut(name: string, options: PutOptions): EncodedPut {
+  const { contentType, headers, expiresAtMs, version } = options
+  checkVersion(version)
+  return {
+    name: encodeNewName(name),
+    contentType: encodeContentType(contentType),
+    details: encodeDetails(headers),
+    endSeconds: endSecondsOf(expiresAtMs),
+  }
+}
+
+/** Most photos of one sender have the same type. */
+let lastType = { text: '', bytes: Buffer.alloc(0) }
+
+/** Nobody may change the bytes. Throws CONTENT_TYPE_INVALID. */
+export function encodeContentType(contentType = ''): Buffer {
+  if (contentType === lastType.text) return lastType.bytes
+  const named = contentType === '' || isMediaType(contentType)
+  if (!named || contentType.length > contentTypeBytesMax || !printableAscii.test(contentType)) {
+    throw new StoreError(
+      'CONTENT_TYPE_INVALID',
+      `A content type reads "type/subtype" and has at most ${contentTypeBytesMax} printable ASCII bytes`,
+    )
+  }
+  lastType = { text: contentType, bytes: Buffer.from(contentType, 'latin1') }
+  return lastType.bytes
+}
+
+/**
+ * Takes also versions from a clock that runs ahead, so that such blobs can be overwritten, deleted and copied. Refuses only those
+ * after which there would be no room for newer ones. Throws VERSION_INVALID.
+ */
+export function checkVersion(version: bigint | undefined): void {
+  if (version === undefined) return
+  if (version < 0n || version > versionMax) throw new StoreError('VERSION_INVALID', 'A version has 64 bits')
+  if (versionMs(version) > versionMsMax) {
+    throw new StoreError(
+      'VERSION_INVALID',
+      `Version ${formatVersion(version)} is too near to the last one: no newer blob could replace it`,
+    )
+  }
+}
+
+/** Returns the end of a blob in seconds since 1970, or 0 if it has none. Throws HEADERS_INVALID. */
+function endSecondsOf(expiresAtMs: number | undefined): number {
+  if (expiresAtMs === undefined) return 0
+  const seconds = Math.ceil(expiresAtMs / 1000)
+  if (seconds > 0 && seconds <= endSecondsMax) return seconds
+  throw new StoreError('HEADERS_INVALID', 'A blob can end at a time until the year 2106')
+}
+
+/** Throws CHECKSUM_MISMATCH if a CRC-32 is expected and `checksum` differs from it. */
+export function checkChecksum(checksum: number, expected: number | undefined): void {
+  if (expected === undefined || checksum === expected) return
+  const [came, wanted] = [checksum, expected].map(formatChecksum)
+  throw new StoreError('CHECKSUM_MISMATCH', `The body has the checksum ${came} instead of ${wanted}`)
+}
+
+/** Throws PRECONDITION_FAILED. */
+export function checkPreconditions(
+  present: PresentNeedle | undefined,
+  { ifMatch, ifNoneMatch, ifUnmodifiedSinceMs }: Preconditions,
+): void {
+  const live = present?.live === true ? present.rank : undefined
+  const etag = live === undefined ? undefined : formatEtag(live.version, live.dataChecksum)
+  if (etag !== undefined && isAmong(etag, ifNoneMatch?.replaceAll('W/"', '"'))) {
+    throw new StoreError('PRECONDITION_FAILED', 'There is such a blob of this name already')
+  }
+  const isOther =
+    ifMatch === undefined
+      ? live !== undefined && isModifiedSince(versionMs(live.version), ifUnmodifiedSinceMs)
+      : etag === undefined || !isAmong(etag, ifMatch)
+  if (isOther) throw new StoreError('PRECONDITION_FAILED', 'The blob is not the one that was expected')
+}
+
+function isAmong(etag: string, tags: string | undefined): boolean {
+  return tags !== undefined && (tags.trim() === '*' || tags.split(',').some((tag) => tag.trim() === etag))
+}
+
+/** Dates of HTTP have whole seconds. */
+export function isModifiedSince(modifiedAtMs: number, sinceMs = Number.POSITIVE_INFINITY): boolean {
+  return Math.floor(modifiedAtMs / 1000) * 1000 > sinceMs
+}
+
+/** Always throws VERSION_CONFLICT, with the present version in the details. */
+export function refuseOlder(present: PresentNeedle | undefined): never {
+  const version = present?.rank.version
+  throw new StoreError('VERSION_CONFLICT', 'A newer version of this blob is stored', { version })
+}

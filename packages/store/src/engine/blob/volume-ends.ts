@@ -1,0 +1,161 @@
+// Lets a few bodies at a time go straight to where they belong, behind the last needle of a volume that nobody else writes to. The header
+// comes last, when the checksums are known and the rules of a put allow the blob. Until then, its place has one that never becomes valid. A
+// body that does not become a blob is cut off again.
+import { randomInt } from 'node:crypto'
+import { writeFully } from '../disk/whole-io.js'
+import { StoreError } from '../../errors.js'
+import {
+  chunkCount,
+  encodeNeedlePrefix,
+  needleAlignBytes,
+  needleKinds,
+  needleLength,
+  type NeedleSizes,
+} from '../volume/needle-format.js'
+import type { Volume } from '../volume/volume.js'
+import type { BodyPlace, TakeEnd } from './incoming/body-place.js'
+import type { EncodedPut } from './put-rules.js'
+import type { VolumeSyncer } from './volume-syncer.js'
+import type { VolumeWriter } from './volume-writer.js'
+import { DataInPlace } from './write-needles.js'
+
+/** A slow client may keep one for long, so there are only a few. */
+export const volumeEndsMax = 2
+
+export class VolumeEnds {
+  readonly #syncer: VolumeSyncer
+  /** Those that were used last come first, so that few volumes grow. */
+  readonly #free: VolumeWriter[]
+  readonly #taken = new Set<Promise<VolumeEnd>>()
+  #closed = false
+
+  /** Nobody else may append to these writers. */
+  constructor(writers: readonly VolumeWriter[], syncer: VolumeSyncer) {
+    this.#free = [...writers]
+    this.#syncer = syncer
+  }
+
+  /** Returns what finds a place for the body of this blob. It throws DISK_FULL and WRITE_FAILED. */
+  for(about: EncodedPut): TakeEnd {
+    return async (dataLength) => {
+      const writer = this.#closed ? undefined : this.#free.shift()
+      if (writer === undefined) return undefined
+      const taking = this.#take(writer, { ...about, dataLength })
+      this.#taken.add(taking)
+      const giveBack = () => {
+        this.#taken.delete(taking)
+        this.#free.unshift(writer)
+      }
+      try {
+        const end = await taking
+        end.onLeft(giveBack)
+        return end
+      } catch (error) {
+        giveBack()
+        throw error
+      }
+    }
+  }
+
+  async #take(writer: VolumeWriter, sizes: NeedleSizes): Promise<VolumeEnd> {
+    const volume = await writer.takeVolume(needleLength(sizes))
+    return new VolumeEnd(volume, { writer, syncer: this.#syncer, prefix: encodeBegun(sizes, volume) })
+  }
+
+  /** Cuts off what is still arriving. Its upload fails with STORE_CLOSED when it goes on. No blob may be on its way to a volume. */
+  async close(): Promise<void> {
+    this.#closed = true
+    const discard = (end: VolumeEnd) => end.discard()
+    await Promise.allSettled([...this.#taken].map((taking) => taking.then(discard)))
+  }
+}
+
+/**
+ * What stands before the data while they arrive. It says that the needle is longer than it will be. So if the process dies, the next start
+ * sees an incomplete needle, and need not search the data for others.
+ */
+function encodeBegun(sizes: NeedleSizes, { file }: Volume): Buffer {
+  // Nobody can send data that fit.
+  const dataChecksum = randomInt(2 ** 32)
+  const chunkChecksums = Array.from({ length: chunkCount(sizes.dataLength) }, () => dataChecksum)
+  const begun = { version: 0n, tombstone: false, kind: needleKinds.blob, endSeconds: 0 }
+  const place = { seed: file.seed, offsetBytes: file.committedBytes, spareBytes: needleAlignBytes }
+  return encodeNeedlePrefix({ ...sizes, ...begun, dataChecksum, chunkChecksums }, place)
+}
+
+interface VolumeEndParts {
+  readonly writer: VolumeWriter
+  readonly syncer: VolumeSyncer
+  /** Stands where the header belongs until that is written. */
+  readonly prefix: Buffer
+}
+
+class VolumeEnd implements BodyPlace {
+  readonly data: DataInPlace
+  readonly writer: VolumeWriter
+  readonly #syncer: VolumeSyncer
+  readonly #volume: Volume
+  readonly #startBytes: number
+  readonly #prefix: Buffer
+  #writing: Promise<void> = Promise.resolve()
+  #isWritten = false
+  #failure: unknown = new StoreError('ABORTED', 'The upload was given up')
+  #leaving: Promise<void> | undefined
+  #onLeft: () => void = () => undefined
+
+  constructor(volume: Volume, { writer, syncer, prefix }: VolumeEndParts) {
+    this.data = new DataInPlace(volume)
+    this.writer = writer
+    this.#syncer = syncer
+    this.#volume = volume
+    this.#startBytes = volume.file.committedBytes
+    this.#prefix = prefix
+  }
+
+  onLeft(callback: () => void): void {
+    this.#onLeft = callback
+  }
+
+  get isStored(): boolean {
+    return this.#volume.file.committedBytes > this.#startBytes
+  }
+
+  write(buffers: readonly Buffer[], position: number): Promise<void> {
+    this.#writing = this.#write(buffers, position)
+    return this.#writing
+  }
+
+  async #write(buffers: readonly Buffer[], position: number): Promise<void> {
+    const { file } = this.#volume
+    // A sealed volume is compacted although its end is taken, so its file may be closed.
+    if (file.sealed) throw new StoreError('SYNC_FAILED', `Volume ${file.id} was sealed meanwhile`)
+    if (this.#leaving !== undefined || !file.acquire())
+      throw new StoreError('STORE_CLOSED', 'The store is closed')
+    this.#isWritten = true
+    try {
+      if (position === 0) await writeFully(file.file, [this.#prefix, ...buffers], this.#startBytes)
+      else await writeFully(file.file, buffers, this.#startBytes + this.#prefix.length + position)
+    } catch (cause) {
+      this.#failure = cause
+      throw cause
+    } finally {
+      file.release()
+    }
+  }
+
+  discard(): Promise<void> {
+    this.#leaving ??= this.#leave()
+    return this.#leaving
+  }
+
+  async #leave(): Promise<void> {
+    await this.#writing.catch(() => undefined)
+    const { file } = this.#volume
+    if (this.#isWritten && !this.isStored && !file.sealed) {
+      // If it cannot even be sealed, the store has failed, and says so itself.
+      await this.#syncer.takeBack(this.#volume, this.#startBytes, this.#failure).catch(() => undefined)
+    }
+    file.isTaken = false
+    this.#onLeft()
+  }
+}

@@ -1,0 +1,63 @@
+// Syncs volumes, and decides what becomes of one after a failed write or sync.
+import type { DaemonLog } from '@backpack/protocol'
+import { isDiskFull } from '../disk/disk-errors.js'
+import { StoreError } from '../../errors.js'
+import type { Volume } from '../volume/volume.js'
+import type { VolumeSet } from '../volume/volume-set.js'
+
+export interface VolumeSyncerParts {
+  readonly volumes: VolumeSet
+  readonly log: DaemonLog
+  readonly onFatal: (error: Error) => void
+}
+
+export class VolumeSyncer {
+  readonly #parts: VolumeSyncerParts
+
+  constructor(parts: VolumeSyncerParts) {
+    this.#parts = parts
+  }
+
+  /** Everything before `endBytes` was written. Throws SYNC_FAILED, and the volume is sealed then. */
+  async sync(volume: Volume, endBytes: number): Promise<void> {
+    try {
+      await volume.file.file.dataSync()
+    } catch (cause) {
+      await this.#seal(volume, cause)
+      throw new StoreError('SYNC_FAILED', `Volume ${volume.id} could not be synced and is sealed`, { cause })
+    }
+    volume.file.syncedBytes = Math.max(volume.file.syncedBytes, endBytes)
+  }
+
+  /**
+   * Takes back what was written from `startBytes` on. If the disk is full or a body is not complete, that part is cut off and the volume
+   * stays in use. Any other error seals the volume. Before that, one sync is tried to keep what was acknowledged without a sync.
+   */
+  async takeBack(volume: Volume, startBytes: number, cause: unknown): Promise<void> {
+    if (isDiskFull(cause) || cause instanceof StoreError) {
+      try {
+        await volume.file.file.truncate(startBytes)
+        await volume.file.file.dataSync()
+        return
+      } catch (error) {
+        this.#parts.log.error(
+          { err: error, volumeId: volume.id },
+          'an incomplete needle could not be cut off',
+        )
+      }
+    }
+    if (volume.file.syncedBytes < startBytes) await this.sync(volume, startBytes).catch(() => undefined)
+    if (!volume.file.sealed) await this.#seal(volume, cause)
+  }
+
+  async #seal(volume: Volume, cause: unknown): Promise<void> {
+    const { log, onFatal, volumes } = this.#parts
+    log.error({ err: cause, volumeId: volume.id, sealedAtBytes: volume.file.syncedBytes }, 'volume sealed')
+    try {
+      await volume.seal(volumes.files, cause)
+    } catch (error) {
+      onFatal(error as Error)
+      throw error
+    }
+  }
+}

@@ -1,0 +1,152 @@
+// Writes the needles of one batch one after another, with as few system calls as possible.
+import type { DiskFile } from '../disk/disk-files.js'
+import { readFully, writeFully } from '../disk/whole-io.js'
+import { StoreError } from '../../errors.js'
+import {
+  encodeNeedlePrefix,
+  needleAlignBytes,
+  type NeedleFields,
+  type NeedlePlace,
+  paddingLength,
+  prefixLength,
+  writeNeedlePrefix,
+} from '../volume/needle-format.js'
+import type { NeedleLocation } from '../volume/needle-location.js'
+import type { Volume } from '../volume/volume.js'
+import type { VolumeFile } from '../volume/volume-file.js'
+
+const copyBytes = 1024 * 1024
+const smallBytesMax = 8 * 1024
+const togetherBytesMax = 1024 * 1024
+
+/** The data stands where it belongs already, behind the last needle of this volume and the place of its own header. */
+export class DataInPlace {
+  readonly volume: Volume
+
+  constructor(volume: Volume) {
+    this.volume = volume
+  }
+}
+
+/** The data in memory, a file that contains exactly this data, or the place in a volume that has it. */
+export type NeedleData = readonly Buffer[] | DiskFile | DataInPlace
+
+/** A blob that is ready to be written. All its data has arrived, and its checksums are known. */
+export interface NeedleDraft extends NeedleFields {
+  readonly data: NeedleData
+}
+
+export interface Draft extends NeedleDraft {
+  /** The location that the key map had for this name. The name must stay locked until its writer has told what became of it. */
+  readonly replaces: NeedleLocation | undefined
+  /** The needle must go to a volume with a higher id. All drafts of one batch must have the same. */
+  readonly aboveVolumeId?: number | undefined
+  /** Its data is in a file, and fails its checksums. */
+  readonly isDamaged?: boolean | undefined
+}
+
+export class NeedleWriter {
+  /** All batches use this buffer, because only one batch is written at a time. */
+  #pieces: GatheredPieces | undefined
+
+  /** Throws the errors of the disk. After an error, any part may have been written. Nothing is synced. */
+  async write(volume: VolumeFile, drafts: readonly NeedleDraft[], startBytes: number): Promise<void> {
+    volume.changedAtMs = Date.now()
+    const pieces = (this.#pieces ??= new GatheredPieces())
+    // An error may have left some of the last batch.
+    pieces.take()
+    let offsetBytes = startBytes
+    for (const draft of drafts) {
+      const { data, dataLength } = draft
+      const place = { seed: volume.seed, offsetBytes }
+      const prefixBytes = prefixLength(draft)
+      const padding = paddings[paddingLength(prefixBytes + dataLength)] as Buffer
+      if (data instanceof DataInPlace) {
+        await writeFully(volume.file, [padding], startBytes + prefixBytes + dataLength)
+        return writeFully(volume.file, [encodeNeedlePrefix(draft, place)], startBytes)
+      }
+      if (!isInMemory(data)) {
+        const prefix = encodeNeedlePrefix(draft, place)
+        return writeFile(volume, { prefix, file: data, padding, draft, startBytes })
+      }
+      pieces.addPrefix(draft, prefixBytes, place)
+      for (const piece of data) pieces.add(piece)
+      if (padding.length > 0) pieces.add(padding)
+      offsetBytes += prefixBytes + dataLength + padding.length
+    }
+    await writeFully(volume.file, pieces.take(), startBytes)
+  }
+}
+
+/** Small pieces go into one buffer, because one large piece is written faster than many small ones. */
+class GatheredPieces {
+  readonly #memory = Buffer.allocUnsafeSlow(togetherBytesMax)
+  #buffers: Buffer[] = []
+  #start = 0
+  #end = 0
+
+  addPrefix(fields: NeedleFields, prefixBytes: number, place: NeedlePlace): void {
+    if (this.#end + prefixBytes > this.#memory.length) this.add(encodeNeedlePrefix(fields, place))
+    else {
+      const { seed, offsetBytes } = place
+      this.#end = writeNeedlePrefix(this.#memory, fields, { seed, offsetBytes, at: this.#end })
+    }
+  }
+
+  add(piece: Buffer): void {
+    if (piece.length <= smallBytesMax && this.#end + piece.length <= this.#memory.length) {
+      this.#memory.set(piece, this.#end)
+      this.#end += piece.length
+      return
+    }
+    this.#endBuffer()
+    this.#buffers.push(piece)
+  }
+
+  #endBuffer(): void {
+    if (this.#end > this.#start) this.#buffers.push(this.#memory.subarray(this.#start, this.#end))
+    this.#start = this.#end
+  }
+
+  /** Returns everything that was added since the last call. It must be written before the next piece is added. */
+  take(): Buffer[] {
+    this.#endBuffer()
+    const buffers = this.#buffers
+    this.#buffers = []
+    this.#start = this.#end = 0
+    return buffers
+  }
+}
+
+/** By their length. */
+const paddings = Array.from({ length: needleAlignBytes }, (_, length) => Buffer.alloc(length))
+
+function isInMemory(data: NeedleDraft['data']): data is readonly Buffer[] {
+  return Array.isArray(data)
+}
+
+/** A blob whose data is in a file is always a batch of its own. */
+async function writeFile(
+  volume: VolumeFile,
+  needle: { prefix: Buffer; file: DiskFile; padding: Buffer; draft: NeedleDraft; startBytes: number },
+): Promise<void> {
+  const { prefix, file, padding, startBytes } = needle
+  const { dataLength } = needle.draft
+  const dataBytes = startBytes + prefix.length
+  await writeFully(volume.file, [prefix], startBytes)
+  const buffer = Buffer.allocUnsafe(Math.min(copyBytes, dataLength))
+  for (let done = 0; done < dataLength; done += buffer.length) {
+    const part = buffer.subarray(0, Math.min(buffer.length, dataLength - done))
+    await readReceived(file, part, done)
+    await writeFully(volume.file, [part], dataBytes + done)
+  }
+  await writeFully(volume.file, [padding], dataBytes + dataLength)
+}
+
+/** Throws READ_FAILED if the received data cannot be read, because that is not a fault of the volume. */
+async function readReceived(file: DiskFile, part: Buffer, position: number): Promise<void> {
+  const read = await readFully(file, part, position).catch((cause: unknown) => {
+    throw new StoreError('READ_FAILED', 'A received body could not be read back', { cause })
+  })
+  if (read < part.length) throw new StoreError('READ_FAILED', 'A received body became shorter')
+}

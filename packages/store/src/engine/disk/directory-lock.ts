@@ -1,0 +1,24 @@
+// Refuses a second writer on a data directory.
+import { ProcessLock } from '@backpack/protocol'
+import { StoreError } from '../../errors.js'
+
+/** Earlier releases look for files of this name, too. */
+const prefix = 'lock'
+
+export const DirectoryLock = {
+  /** Throws DIRECTORY_LOCKED with the owner's pid. */
+  take(directory: string): ProcessLock {
+    const refusal = (pid: number) =>
+      new StoreError(
+        'DIRECTORY_LOCKED',
+        `${directory} is in use by process ${pid}; stop it first, or ask it over HTTP`,
+        { pid, directory },
+      )
+    return ProcessLock.take({ directory, prefix, refusal })
+  },
+
+  /** Returns the pid of the process that writes to the directory, if there is one. */
+  ownerOf(directory: string): number | undefined {
+    return ProcessLock.ownerOf({ directory, prefix })
+  },
+}

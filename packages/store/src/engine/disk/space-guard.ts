@@ -1,0 +1,62 @@
+// The reserve of a store's disk, so that recovery, index logs and compaction always have room to work.
+import { type DaemonLog, SpaceGuard } from '@backpack/protocol'
+import { StoreError } from '../../errors.js'
+import type { DiskFiles } from './disk-files.js'
+
+export type { SpaceGuard }
+
+const reserveRatio = 0.02
+
+interface Reserve {
+  readonly reserveBytes?: number | undefined
+  readonly volumeBytesMax: number
+}
+
+/** How much of a disk of this size a store keeps free. */
+export function reserveOf(totalBytes: number, { reserveBytes, volumeBytesMax }: Reserve): number {
+  return reserveBytes ?? volumeBytesMax + reserveRatio * totalBytes
+}
+
+/** Says at the start that a store can take nothing, however empty its disk is. */
+export async function warnOfSmallDisk(
+  files: DiskFiles,
+  path: string,
+  options: SmallDiskOptions,
+): Promise<void> {
+  // A disk that does not tell its size is no reason not to start.
+  const space = await files.space(path).catch(() => undefined)
+  if (space === undefined) return
+  const { totalBytes } = space
+  const reserveBytes = Math.ceil(reserveOf(totalBytes, options))
+  if (reserveBytes < totalBytes) return
+  const message =
+    'the disk is smaller than the reserve, so the store takes no blob: lower reserveBytes (--reserve-bytes)'
+  options.log.warn({ path, totalBytes, reserveBytes }, message)
+}
+
+interface SmallDiskOptions extends Reserve {
+  readonly log: DaemonLog
+}
+
+/**
+ * Without `reserveBytes`, the reserve is the size of one volume plus 2 % of the disk. The guard throws DISK_FULL when it is
+ * reached.
+ */
+export function guardSpace(files: Pick<DiskFiles, 'space'>, path: string, reserve: Reserve): SpaceGuard {
+  return new SpaceGuard({
+    look: () => files.space(path),
+    reserveBytes: (totalBytes) => reserveOf(totalBytes, reserve),
+    full: (details) =>
+      new StoreError(
+        'DISK_FULL',
+        'The disk is full up to its reserve; free some space or lower reserveBytes (--reserve-bytes)',
+        details,
+      ),
+  })
+}
+
+/** Whether there is room for less than this before the reserve is reached. */
+export async function isShortOf(space: SpaceGuard, bytes: number): Promise<boolean> {
+  await space.refresh()
+  return space.availableBytes < bytes
+}

@@ -1,0 +1,71 @@
+// Gives a key map access to the index logs and volumes, so that it can fill itself.
+import { StoreError } from '../../errors.js'
+import type { IndexCursor, IndexRecord } from '../volume/index-format.js'
+import { nameOf, rankOf, readNeedle } from '../volume/needle-reader.js'
+import type { SomePlaces, VolumeSet } from '../volume/volume-set.js'
+import type { LocationSource, RankedName, VolumeRange } from './key-map.js'
+import type { NeedleLocation, Place } from '../volume/needle-location.js'
+
+export class LocationIndex implements LocationSource {
+  readonly #volumes: VolumeSet
+
+  constructor(volumes: VolumeSet) {
+    this.#volumes = volumes
+  }
+
+  isDamaged(place: Place): boolean {
+    return this.#volumes.damaged.has(place)
+  }
+
+  get recordCount(): number {
+    return this.#volumes.all().reduce((sum, { index }) => sum + index.recordCount, 0)
+  }
+
+  forEach(visit: (cursor: IndexCursor) => void, places?: SomePlaces): Promise<void> {
+    return this.#volumes.forEachRecord(visit, places)
+  }
+
+  async *pages(
+    { volumeId, fromBytes, toBytes }: VolumeRange,
+    recordsMax: number,
+  ): AsyncGenerator<readonly IndexRecord[], void, undefined> {
+    const volume = this.#volumes.get(volumeId)
+    if (volume === undefined) return
+    const isWanted = ({ offsetBytes, damage }: IndexCursor) =>
+      offsetBytes >= fromBytes && offsetBytes < toBytes && !damage
+    let page: IndexRecord[] = []
+    for await (const record of volume.index.records(isWanted)) {
+      page.push(record)
+      if (page.length < recordsMax) continue
+      yield page
+      page = []
+    }
+    if (page.length > 0) yield page
+  }
+
+  ends(): ReadonlyMap<number, number> {
+    return new Map(this.#volumes.all().map(({ id, file }) => [id, file.committedBytes]))
+  }
+
+  async needleAt(entry: NeedleLocation): Promise<RankedName | undefined> {
+    const volume = this.#volumes.get(entry.volumeId)
+    if (volume === undefined) return undefined
+    if (!volume.file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
+    try {
+      const needle = await readNeedle(volume.file, entry, { name: undefined, withData: false })
+      return typeof needle === 'string'
+        ? undefined
+        : { name: nameOf(needle), kind: needle.header.kind, ...rankOf(needle) }
+    } finally {
+      volume.file.release()
+    }
+  }
+
+  async recordAt({ volumeId, offsetBytes }: NeedleLocation): Promise<RankedName | undefined> {
+    let record: IndexRecord | undefined
+    await this.#volumes.get(volumeId)?.index.forEach((cursor) => {
+      if (cursor.offsetBytes === offsetBytes && !cursor.damage) record = cursor.record()
+    }, volumeId)
+    return record
+  }
+}

@@ -1,0 +1,61 @@
+// Keeps a store from being made among somebody's photos. A folder that has other files in it never becomes a store.
+import type { Dirent } from 'node:fs'
+import fs from 'node:fs/promises'
+import { join } from 'node:path'
+import { StoreError } from '../errors.js'
+
+const identityFile = 'store.json'
+
+/** What a store has before, or without, its store.json, and the files in these folders. */
+const ownFolders: Readonly<Record<string, RegExp>> = {
+  volumes: /^\d{8}\.(volume|index|sealed)(\.|$)/,
+  sizes: /^\d{8}\.(volume|index)$/,
+  incoming: /^\d+\.part$/,
+  names: /^(level|runs|index\.json(\.tmp)?)$/,
+}
+const ownFile =
+  /^(lock-\d+-[0-9a-f]+|(store|damaged|compaction|scrub|tombstones|retired|hold|erase|deaths|lineage|model)\.json)(\.tmp)?$|^removal\.tmp$/
+
+/** A new disk or a new home directory has these. Names with a dot in front count as such, too. */
+const systemEntry =
+  /^(\..*|lost\+found|System Volume Information|\$RECYCLE\.BIN|@eaDir|desktop\.ini|Thumbs\.db)$/i
+
+/**
+ * Throws DIRECTORY_NOT_EMPTY (details.directory, details.found) if the directory is not a store and has files that no store made. A
+ * directory may be missing.
+ */
+export async function refuseForeignFiles(directory: string): Promise<void> {
+  const found = await foreignEntry(directory)
+  if (found === undefined) return
+  throw new StoreError(
+    'DIRECTORY_NOT_EMPTY',
+    `${directory} is not a store, and has other files in it, such as ${found}. A new store needs an empty directory`,
+    { directory, found },
+  )
+}
+
+async function foreignEntry(directory: string): Promise<string | undefined> {
+  const entries = await entriesOf(directory)
+  if (entries.some(({ name }) => name === identityFile)) return undefined
+  for (const entry of entries) {
+    const { name } = entry
+    if (systemEntry.test(name) || ownFile.test(name)) continue
+    const ownFiles = ownFolders[name]
+    if (ownFiles === undefined || !entry.isDirectory()) return name
+    const inside = await entriesOf(join(directory, name))
+    const foreign = inside.find((each) => !ownFiles.test(each.name) && !systemEntry.test(each.name))
+    if (foreign !== undefined) return join(name, foreign.name)
+  }
+  return undefined
+}
+
+async function entriesOf(directory: string): Promise<Dirent[]> {
+  try {
+    return await fs.readdir(directory, { withFileTypes: true })
+  } catch (error) {
+    // If it is something else than a directory, making it says so.
+    const { code } = error as NodeJS.ErrnoException
+    if (code === 'ENOENT' || code === 'ENOTDIR') return []
+    throw error
+  }
+}

@@ -1,0 +1,213 @@
+// The options of a store. They are parsed once, frozen and passed down. The units are in the names.
+import { type DaemonLog, problemsOf, Secret, silentLog } from '@backpack/protocol'
+import * as z from 'zod'
+import type { DiskFiles } from './disk/disk-files.js'
+import { nodeDiskFiles } from './disk/disk-files.js'
+import { StoreError } from '../errors.js'
+import { blobBytesMax } from './volume/needle-format.js'
+
+const mebibyte = 1024 * 1024
+/** The largest body that is kept in memory. */
+export const heldBytesMax = 16 * mebibyte
+/** Offsets are stored in 29 bits as multiples of 8 bytes, so a volume must stay below 4 GiB. */
+const volumeBytesLimit = 3500 * mebibyte
+
+/** The content of a Redis value: where the needle of a name is. The needle of a deleted blob is a tombstone. */
+export interface RedisValue {
+  readonly volumeId: number
+  readonly offsetBytes: number
+  readonly lengthBytes: number
+  readonly tombstone: boolean
+}
+
+export interface RedisKeyMapSettings {
+  /** Default: 127.0.0.1. */
+  host?: string | undefined
+  /** Default: 6379. */
+  port?: number | undefined
+  /** Default: 0. */
+  db?: number | undefined
+  /** An ACL user. Default: the default user of Redis. */
+  user?: string | undefined
+  /** It is wrapped at once and never logged. */
+  password?: string | undefined
+  /** Talks over TLS. With `ca` that is the default. */
+  tls?: boolean | undefined
+  /** The certificates of the authorities to trust, as PEM. Default: those that Node trusts. */
+  ca?: string | undefined
+  /**
+   * Put before every key. With '' the keys are plain names, as in 2013. If several stores share a database, no prefix may be the
+   * beginning of another.
+   */
+  prefix?: string | undefined
+  /** Makes the Redis key for a name (UTF-8). Two names must never get the same key, and no key may begin with a NUL. */
+  encodeKey?: ((name: Buffer) => Buffer) | undefined
+  encodeValue?: ((entry: RedisValue) => string | Buffer) | undefined
+  decodeValue?: ((value: Buffer) => RedisValue | undefined) | undefined
+  /** If a command gets no answer within this time, Redis counts as away. Default: 2,000. */
+  commandTimeoutMs?: number | undefined
+}
+
+export interface StoreOptions {
+  /** The data directory. It is made if it is missing. */
+  path: string
+  /**
+   * With 'sync', the default, a write is acknowledged when it survives a power cut. With 'os', when the operating system has it.
+   */
+  durability?: 'sync' | 'os' | undefined
+  /** Takes no lock and changes nothing on disk. Use it to read a directory while its daemon runs. */
+  readOnly?: boolean | undefined
+  /** Default: a table in memory. */
+  keyMap?: { kind: 'table' } | { kind: 'redis'; redis?: RedisKeyMapSettings | undefined } | undefined
+  /** A volume is closed for writing before it grows larger than this. Default and maximum: 3,500 MiB. */
+  volumeBytesMax?: number | undefined
+  /** Default and maximum: 1 GiB. */
+  blobBytesMax?: number | undefined
+  /** The largest blob that is kept in memory until it is written. Default and maximum: 16 MiB. Tests use less. */
+  heldBytesMax?: number | undefined
+  /** Disk space that always stays free. Default: one volume and 2 % of the disk. */
+  reserveBytes?: number | undefined
+  /** Disk space for the sizes that image servers make of the blobs. 0: none are kept. Default: 5 % of the disk, at most 32 GiB. */
+  sizesBytesMax?: number | undefined
+  /** Memory for all uploads together. There is a quarter more for clients that use little. Default: 160 MiB. */
+  memoryBytesMax?: number | undefined
+  /**
+   * Memory for downloads of blobs above 64 KiB. It makes them faster. Clients that find it full get their blobs in smaller parts.
+   * Default: 64 MiB.
+   */
+  downloadMemoryBytesMax?: number | undefined
+  /** At most this many blobs share one write and one sync. Default: 1,024. */
+  batchBlobsMax?: number | undefined
+  /** How far the index logs may lag behind, and with durability 'os' also the syncs. Default: 1,000. */
+  flushIntervalMs?: number | undefined
+  /**
+   * The store compacts volumes by itself if at least this part of them is garbage, such as 0.25. Default: only when compact() is
+   * called.
+   */
+  compactGarbageRatio?: number | undefined
+  /** How often it looks for them. Default: 3,600,000. When the disk is nearly full, it looks every minute. */
+  compactIntervalMs?: number | undefined
+  /**
+   * A volume stays for so long after compaction emptied it, less when the disk is nearly full, so that a copy of the directory that began
+   * before is whole. Default: 60,000.
+   */
+  compactGraceMs?: number | undefined
+  /** For so long after a blob was deleted or replaced, undelete() can bring it back. Default: only until its space is needed. */
+  keepDeletedMs?: number | undefined
+  /** The bytes of a deleted or replaced blob are gone from the volumes within this time. Default: when its volume is compacted. */
+  eraseAfterMs?: number | undefined
+  /** No other store has copies of these blobs, so nobody else needs to hear of a deletion. Default: false. */
+  standalone?: boolean | undefined
+  /** Reads every blob once in so many days, to find damage. Default: never. */
+  scrubDays?: number | undefined
+  /** Keeps an ordered index of all names, for list(). Default: from the first list() on. */
+  nameIndex?: boolean | undefined
+  /** How long a caller may wait for memory before it gets STORE_BUSY. Default: 10,000. */
+  waitMsMax?: number | undefined
+  /**
+   * How long close() waits for a stream or a scan from which nobody reads. After that they fail with STORE_CLOSED. Default: 10,000.
+   */
+  stalledMsMax?: number | undefined
+  /** How many bits of the name hash the table uses. Tests use fewer to force collisions. */
+  hashBits?: number | undefined
+  log?: DaemonLog | undefined
+  /** The file system. Tests use one that fails. */
+  files?: DiskFiles | undefined
+  /** Called if the store cannot go on: it lost its lock, or cannot record that a volume is bad. The process should then exit. */
+  onFatal?: ((error: Error) => void) | undefined
+}
+
+/** Requires a schema for every option and allows no other schema. */
+type ShapeOf<Options> = { [Name in keyof Options]-?: z.ZodType<unknown, Options[Name]> }
+
+const redisSchema = z
+  .strictObject({
+    host: z.string().min(1).default('127.0.0.1'),
+    port: z.int().min(1).max(65535).default(6379),
+    db: z.int().min(0).default(0),
+    user: z.string().min(1).optional(),
+    password: z
+      .string('must be a string')
+      .min(1)
+      .transform((text) => new Secret(text))
+      .optional(),
+    tls: z.boolean().optional(),
+    ca: z.string().min(1).optional(),
+    prefix: z.string().default(''),
+    encodeKey: z.custom<(name: Buffer) => Buffer>((value) => typeof value === 'function').optional(),
+    encodeValue: z
+      .custom<(entry: RedisValue) => string | Buffer>((value) => typeof value === 'function')
+      .optional(),
+    decodeValue: z
+      .custom<(value: Buffer) => RedisValue | undefined>((value) => typeof value === 'function')
+      .optional(),
+    commandTimeoutMs: z.int().min(10).default(2_000),
+  } satisfies ShapeOf<RedisKeyMapSettings>)
+  .refine(({ user, password }) => user === undefined || password !== undefined, 'a user needs a password')
+
+const optionsSchema = z
+  .strictObject({
+    path: z.string().min(1),
+    durability: z.enum(['sync', 'os']).default('sync'),
+    readOnly: z.boolean().default(false),
+    keyMap: z
+      .discriminatedUnion('kind', [
+        z.strictObject({ kind: z.literal('table') }),
+        z.strictObject({ kind: z.literal('redis'), redis: redisSchema.prefault({}) }),
+      ])
+      .default({ kind: 'table' }),
+    volumeBytesMax: z.int().min(4096).max(volumeBytesLimit).default(volumeBytesLimit),
+    blobBytesMax: z.int().min(1).max(blobBytesMax).default(blobBytesMax),
+    heldBytesMax: z.int().min(0).max(heldBytesMax).default(heldBytesMax),
+    reserveBytes: z.int().min(0).optional(),
+    sizesBytesMax: z.int().min(0).optional(),
+    memoryBytesMax: z
+      .int()
+      .min(2 * mebibyte)
+      .default(160 * mebibyte),
+    downloadMemoryBytesMax: z
+      .int()
+      .min(4 * mebibyte)
+      .default(64 * mebibyte),
+    batchBlobsMax: z.int().min(1).max(4096).default(1024),
+    flushIntervalMs: z.int().min(10).max(60_000).default(1_000),
+    compactGarbageRatio: z.number().min(0.01).max(1).optional(),
+    compactIntervalMs: z.int().min(10).default(3_600_000),
+    compactGraceMs: z.int().min(0).default(60_000),
+    keepDeletedMs: z.int().min(1).optional(),
+    eraseAfterMs: z.int().min(1).optional(),
+    standalone: z.boolean().default(false),
+    scrubDays: z.number().min(0.000_001).optional(),
+    nameIndex: z.boolean().optional(),
+    waitMsMax: z.int().min(1).default(10_000),
+    stalledMsMax: z.int().min(0).default(10_000),
+    hashBits: z.int().min(1).max(64).default(64),
+    log: z.custom<DaemonLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
+    files: z.custom<DiskFiles>((value) => typeof value === 'object' && value !== null).default(nodeDiskFiles),
+    onFatal: z.custom<(error: Error) => void>((value) => typeof value === 'function').optional(),
+  } satisfies ShapeOf<StoreOptions>)
+  .refine(isErasable, {
+    path: ['eraseAfterMs'],
+    message: 'must be longer than keepDeletedMs: what is erased cannot be brought back',
+  })
+
+/** Whether deleted blobs can be kept as long as one option says, and gone when the other one says. */
+function isErasable({
+  keepDeletedMs = 0,
+  eraseAfterMs = Number.POSITIVE_INFINITY,
+}: Pick<StoreOptions, 'keepDeletedMs' | 'eraseAfterMs'>): boolean {
+  return keepDeletedMs < eraseAfterMs
+}
+
+export type ResolvedOptions = Readonly<z.output<typeof optionsSchema>>
+export type RedisOptions = Readonly<z.output<typeof redisSchema>>
+
+/** Reports all problems at once, each with its path. Throws INVALID_OPTIONS. */
+export function resolveOptions(options: StoreOptions): ResolvedOptions {
+  const parsed = optionsSchema.safeParse(options)
+  if (!parsed.success) {
+    const problems = problemsOf(parsed.error, 'options')
+    throw new StoreError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
+  }
+  return Object.freeze(parsed.data)
+}

@@ -1,0 +1,165 @@
+// Finds what is in a data directory and opens its volumes. docs/architecture.md lists the files.
+import { closeToOthers, privateDirectoryMode } from '@backpack/protocol'
+import { randomBytes, randomInt, randomUUID } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import fs from 'node:fs/promises'
+import { join } from 'node:path'
+import * as z from 'zod'
+import { storeUuidPattern } from '@backpack/protocol'
+import type { DiskFiles } from '../disk/disk-files.js'
+import { replaceFile } from '../disk/replace-file.js'
+import { StoreError } from '../../errors.js'
+import { hashKeyBytes } from '../key-map/name-hash.js'
+import { decodeSuperblock, superblockBytes } from '../volume/superblock.js'
+import type { Volume } from '../volume/volume.js'
+import { indexFileName } from '../volume/volume-file.js'
+import { type RecoverOptions, type RecoveryReport, recoverVolume } from './recover-volume.js'
+
+const formatVersion = 1
+const volumeFile = /^\d{8}\.volume$/
+
+const identitySchema = z.object({
+  formatVersion: z.literal(formatVersion),
+  /** This becomes the low bits of the versions that this store assigns. */
+  storeId: z.int().min(0).max(65_535),
+  /** Signatures name the store by it. A store of an earlier release gets one when it is opened for writing. */
+  uuid: z.string().regex(storeUuidPattern).optional(),
+  hashKey: z.string().regex(/^[0-9a-f]{16}$/),
+  createdAt: z.string(),
+})
+
+export type StoreIdentity = z.output<typeof identitySchema>
+
+export function volumesDirectory(path: string): string {
+  return join(path, 'volumes')
+}
+
+export function sizesDirectory(path: string): string {
+  return join(path, 'sizes')
+}
+
+export function incomingDirectory(path: string): string {
+  return join(path, 'incoming')
+}
+
+/**
+ * Reads the identity of a store. If `writable` is set, it makes a store.json if there is none, and adds a UUID if that is missing.
+ * Throws FORMAT_UNKNOWN.
+ */
+export async function readIdentity(path: string, options: RecoverOptions): Promise<StoreIdentity> {
+  const { files, writable } = options
+  const identityPath = join(path, 'store.json')
+  try {
+    const json = JSON.parse(await fs.readFile(identityPath, 'utf8')) as object
+    const parsed = identitySchema.safeParse(json)
+    if (parsed.success && writable && parsed.data.uuid === undefined) {
+      return await addUuid(path, { ...json, ...parsed.data }, options)
+    }
+    if (parsed.success) return parsed.data
+    throw new StoreError('FORMAT_UNKNOWN', `${identityPath} is not of format version ${formatVersion}`, {
+      cause: parsed.error,
+    })
+  } catch (error) {
+    if (error instanceof SyntaxError) {
+      throw new StoreError('FORMAT_UNKNOWN', `${identityPath} is no JSON; remove it and it is made anew`, {
+        cause: error,
+      })
+    }
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+  }
+  if (!writable) {
+    const why = existsSync(join(path, 'cluster.json'))
+      ? `it is the data directory of a server, whose stores are its disks or ${join(path, 'store-1')}`
+      : 'it has no store.json'
+    throw new StoreError('FORMAT_UNKNOWN', `${path} is not a store: ${why}`, { path })
+  }
+  const identity: StoreIdentity = {
+    formatVersion,
+    storeId: randomInt(65_536),
+    uuid: randomUUID(),
+    hashKey: randomBytes(hashKeyBytes).toString('hex'),
+    createdAt: new Date().toISOString(),
+  }
+  await writeIdentity(path, identity, files)
+  return identity
+}
+
+/** A full disk must not keep a store from being opened. Without a UUID, daemons sign their requests as before. */
+async function addUuid(
+  path: string,
+  identity: StoreIdentity,
+  { files, log }: RecoverOptions,
+): Promise<StoreIdentity> {
+  const named = { ...identity, uuid: randomUUID() }
+  try {
+    await writeIdentity(path, named, files)
+    return named
+  } catch (err) {
+    log.warn({ err }, 'store.json could not get a UUID; the next start tries again')
+    return identity
+  }
+}
+
+async function writeIdentity(path: string, identity: StoreIdentity, files: DiskFiles): Promise<void> {
+  const text = `${JSON.stringify(identity, undefined, 2)}\n`
+  await replaceFile(files, { directory: path, path: join(path, 'store.json'), text })
+}
+
+/**
+ * Makes the folders, closes everything to other users, and empties `incoming/`, because nothing in there was ever acknowledged. Removes
+ * files that were to replace others.
+ */
+export async function prepareFolders(path: string, files: DiskFiles): Promise<void> {
+  const volumes = volumesDirectory(path)
+  for (const folder of [volumes, incomingDirectory(path)]) {
+    await fs.mkdir(folder, { recursive: true, mode: privateDirectoryMode })
+    await closeToOthers(folder)
+  }
+  await closeToOthers(path)
+  for (const name of await fs.readdir(path)) if (name.endsWith('.json')) await closeToOthers(join(path, name))
+  for (const name of await fs.readdir(volumes)) {
+    // Whoever was writing it has died.
+    if (name.endsWith('.tmp')) await files.remove(join(volumes, name))
+    else await closeToOthers(join(volumes, name))
+  }
+  for (const name of await fs.readdir(incomingDirectory(path)))
+    await files.remove(join(incomingDirectory(path), name))
+  await files.syncDirectory(path)
+}
+
+/** Recovers every volume. Returns them in order of id. */
+export async function recoverVolumes(
+  path: string,
+  options: RecoverOptions,
+): Promise<{ volumes: Volume[]; reports: RecoveryReport[] }> {
+  const directory = volumesDirectory(path)
+  const volumes: Volume[] = []
+  const reports: RecoveryReport[] = []
+  const names = (await fs.readdir(directory)).filter((name) => volumeFile.test(name)).sort()
+  try {
+    for (const name of names) {
+      if (await isUnborn(directory, name)) {
+        if (options.writable) await options.files.remove(join(directory, name))
+        continue
+      }
+      const { volume, report } = await recoverVolume(join(directory, name), options)
+      volumes.push(volume)
+      reports.push(report)
+    }
+  } catch (error) {
+    for (const volume of volumes) await volume.close()
+    throw error
+  }
+  return { volumes, reports }
+}
+
+/** Whether the creation of a volume was interrupted. Such a volume has no superblock, no needle and no index log. */
+export async function isUnborn(directory: string, name: string): Promise<boolean> {
+  const path = join(directory, name)
+  const { size } = await fs.stat(path)
+  if (size > superblockBytes) return false
+  const indexed = await fs
+    .stat(join(directory, indexFileName(Number.parseInt(name, 10))))
+    .catch(() => undefined)
+  return indexed === undefined && decodeSuperblock(await fs.readFile(path)) === undefined
+}

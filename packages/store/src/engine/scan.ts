@@ -1,0 +1,136 @@
+// Goes over all blobs in the order of the volumes. It reads the index logs if names are enough, and the volumes if data is
+// wanted.
+import { Readable } from 'node:stream'
+import type { BlobHandle } from './blob/blob-handle.js'
+import { type BlobInfo, toBlobInfo } from './blob/blob-info.js'
+import { StoreError } from '../errors.js'
+import { type IndexCursor, type IndexRecord, isErased, needsNewerRelease } from './volume/index-format.js'
+import type { KeyMap } from './key-map/key-map.js'
+import { scanVolume } from './volume/scan-volume.js'
+import { hasEnded } from './volume/blob-details.js'
+import { superblockBytes } from './volume/superblock.js'
+import type { Volume } from './volume/volume.js'
+import type { VolumeSet } from './volume/volume-set.js'
+import type { DaemonLog } from '@backpack/protocol'
+
+export interface ScanOptions {
+  /** The cursor of the last entry that was seen. Without it, the scan starts at the beginning. */
+  readonly after?: string | undefined
+  /** Also returns the verified data. Without this option content types are not known. */
+  readonly withData?: boolean | undefined
+  /** Called for each damaged part of a volume that a scan with `withData` leaves out. */
+  readonly onDamage?: ((damage: { volumeId: number; offsetBytes: number }) => void) | undefined
+}
+
+export interface ScanEntry {
+  readonly info: BlobInfo
+  /**
+   * Set with `withData` for blobs up to 1 MiB. Larger blobs are read through open(). The buffer is a view of 4 MiB that were read
+   * at once. So copy it if you keep only a few of many blobs.
+   */
+  readonly data: Buffer | undefined
+  /** Pass it as `after` to continue after this entry, even in another process. */
+  readonly cursor: string
+  /** The data as a stream. */
+  open(): Readable
+}
+
+export interface ScanParts {
+  readonly keyMap: KeyMap
+  readonly volumes: VolumeSet
+  readonly log: DaemonLog
+  openBlob(name: string): Promise<BlobHandle | undefined>
+}
+
+const cursorPattern = /^(\d{1,7}):(\d{1,10})$/
+
+export async function* scanStore(
+  parts: ScanParts,
+  options: ScanOptions,
+): AsyncGenerator<ScanEntry, void, undefined> {
+  const from = parseCursor(options.after)
+  for (const volume of parts.volumes.living()) {
+    if (volume.id < from.volumeId) continue
+    const fromBytes = volume.id === from.volumeId ? from.endBytes : superblockBytes
+    const found =
+      options.withData === true
+        ? scanData(parts, volume, { fromBytes, onDamage: options.onDamage })
+        : scanNames(volume, fromBytes)
+    for await (const { record, contentType, details, data } of found) {
+      const name = record.name.toString('utf8')
+      if (!isReadable(record) || !(await isCurrent(parts, volume, record))) continue
+      const location = { volumeId: volume.id, ...record }
+      yield {
+        info: toBlobInfo({ ...record, name, contentType, details, location }),
+        data,
+        cursor: `${volume.id}:${record.offsetBytes + record.lengthBytes}`,
+        open: () => Readable.from(readBlob(parts, name), { objectMode: false }),
+      }
+    }
+  }
+}
+
+interface Scanned {
+  readonly record: IndexRecord
+  readonly contentType: string
+  readonly details: Buffer | undefined
+  readonly data: Buffer | undefined
+}
+
+async function* scanNames({ index }: Volume, fromBytes: number): AsyncGenerator<Scanned, void, undefined> {
+  const isWanted = ({ damage, offsetBytes }: IndexCursor) => !damage && offsetBytes >= fromBytes
+  for await (const record of index.records(isWanted))
+    yield { record, contentType: '', details: undefined, data: undefined }
+}
+
+async function* scanData(
+  parts: ScanParts,
+  volume: Volume,
+  { fromBytes, onDamage }: { fromBytes: number; onDamage: ScanOptions['onDamage'] },
+): AsyncGenerator<Scanned, void, undefined> {
+  const range = { fromBytes, limitBytes: volume.file.committedBytes }
+  volume.file.beginReading()
+  try {
+    for await (const finding of scanVolume(volume.file, range)) {
+      if (finding.kind === 'needle') {
+        yield finding
+        continue
+      }
+      parts.log.warn({ volumeId: volume.id, ...finding }, 'scan left out damage')
+      onDamage?.({ volumeId: volume.id, offsetBytes: finding.offsetBytes })
+    }
+  } catch (error) {
+    // What was still needed of a removed volume comes later, in its new place.
+    const isRemoved = parts.volumes.get(volume.id) !== volume
+    if (!(isRemoved && error instanceof StoreError && error.code === 'STORE_CLOSED')) throw error
+  } finally {
+    volume.file.endReading()
+  }
+}
+
+function isReadable(record: IndexRecord): boolean {
+  return !record.tombstone && !isErased(record) && !hasEnded(record.endSeconds) && !needsNewerRelease(record)
+}
+
+/** Whether the key map points to exactly this needle. If not, the blob was overwritten or deleted. */
+async function isCurrent({ keyMap }: ScanParts, volume: Volume, record: IndexRecord): Promise<boolean> {
+  const looked = keyMap.find(record.name)
+  const entry = looked instanceof Promise ? await looked : looked
+  return entry?.volumeId === volume.id && entry.offsetBytes === record.offsetBytes
+}
+
+async function* readBlob(parts: ScanParts, name: string): AsyncGenerator<Buffer, void, undefined> {
+  const blob = await parts.openBlob(name)
+  if (blob === undefined || blob.deleted)
+    throw new StoreError('READ_FAILED', 'The blob was deleted meanwhile')
+  yield* blob.read()
+}
+
+function parseCursor(after: string | undefined): { volumeId: number; endBytes: number } {
+  if (after === undefined) return { volumeId: 0, endBytes: 0 }
+  const [, volumeId, endBytes] = cursorPattern.exec(after) ?? []
+  if (volumeId === undefined || endBytes === undefined) {
+    throw new StoreError('INVALID_OPTIONS', `${JSON.stringify(after)} is no cursor of a scan`)
+  }
+  return { volumeId: Number(volumeId), endBytes: Number(endBytes) }
+}

@@ -1,0 +1,30 @@
+// What an application says about a blob besides its content type. A needle keeps it as the header lines that clients get, so that
+// they can be sent without being understood: `cache-control: max-age=60\r\n`. The lines are sorted, so those that a reader must
+// know (see isServable()) come first.
+import { type BlobHeaders, headerLines, headersToKeep, messageOf } from '@backpack/protocol'
+import { StoreError } from '../../errors.js'
+
+export type { BlobHeaders }
+export { headersInLines as decodeDetails } from '@backpack/protocol'
+
+const nothing = Buffer.alloc(0)
+
+/** The same headers give the same bytes, in whatever order they come. Throws HEADERS_INVALID. */
+export function encodeDetails(headers: BlobHeaders | undefined): Buffer {
+  if (headers === undefined) return nothing
+  return headerLines(invalidAsOurs(() => headersToKeep(headers)) ?? {})
+}
+
+/** The rules are those of all daemons, and so is their HEADERS_INVALID. */
+export function invalidAsOurs<Result>(read: () => Result): Result {
+  try {
+    return read()
+  } catch (cause) {
+    throw new StoreError('HEADERS_INVALID', messageOf(cause))
+  }
+}
+
+/** Whether a blob that ends at this time has ended. 0 means never. */
+export function hasEnded(endSeconds: number): boolean {
+  return endSeconds !== 0 && endSeconds * 1000 <= Date.now()
+}

@@ -1,0 +1,174 @@
+// All volumes of a store by id. This also decides which of them the writers fill.
+import { join } from 'node:path'
+import type { DiskFiles } from '../disk/disk-files.js'
+import { StoreError } from '../../errors.js'
+import { DamagedNeedles } from './damaged-needles.js'
+import { type IndexCursor, isErased } from './index-format.js'
+import type { NeedleLocation } from './needle-location.js'
+import { superblockBytes, type WriterName } from './superblock.js'
+import { Volume } from './volume.js'
+import { indexFileName, sealFileName, volumeFileName, volumeIdMax } from './volume-file.js'
+
+/** How many writers a store has for large blobs. */
+const largeWriters = 3
+
+/** Where needles stand that somebody looks for. */
+export interface SomePlaces {
+  /** False only if none is in this part of the volume. */
+  mayBeIn(volumeId: number, fromBytes: number, toBytes: number): boolean
+}
+
+export class VolumeSet {
+  readonly files: DiskFiles
+  readonly directory: string
+  readonly storeId: number
+  readonly volumeBytesMax: number
+  readonly damaged: DamagedNeedles
+  readonly #volumes = new Map<number, Volume>()
+  /** Empty volumes that no writer has taken yet. The oldest one is last. */
+  readonly #spare: Volume[] = []
+  /** The volumes that each kind of writer filled when the store was closed. The last one is last. */
+  readonly #last = new Map<WriterName, Volume[]>()
+  #idMax = 0
+
+  constructor(options: {
+    files: DiskFiles
+    directory: string
+    storeId: number
+    volumeBytesMax: number
+    damaged?: DamagedNeedles
+  }) {
+    this.files = options.files
+    this.directory = options.directory
+    this.storeId = options.storeId
+    this.volumeBytesMax = options.volumeBytesMax
+    this.damaged = options.damaged ?? new DamagedNeedles()
+  }
+
+  /**
+   * Takes over opened volumes, in order of id. Each writer goes on with its last volume. All others that have needles are never
+   * written again, so a backup needs to copy them only once.
+   */
+  adopt(volumes: readonly Volume[]): void {
+    for (const volume of volumes) {
+      this.#volumes.set(volume.id, volume)
+      this.#idMax = Math.max(this.#idMax, volume.id)
+      const { superblock, committedBytes } = volume.file
+      if (superblock.writer === undefined && committedBytes === superblockBytes) this.#spare.unshift(volume)
+      else this.#noteLast(superblock.writer ?? 'small', volume)
+    }
+  }
+
+  #noteLast(writer: WriterName, volume: Volume): void {
+    const last = [...(this.#last.get(writer) ?? []), volume]
+    this.#last.set(writer, last.slice(writer === 'large' ? -largeWriters : -1))
+  }
+
+  get(volumeId: number): Volume | undefined {
+    return this.#volumes.get(volumeId)
+  }
+
+  /** Like all(), but also visits volumes that are added meanwhile, and none that was removed. So a scan misses nothing that moves. */
+  living(): IterableIterator<Volume> {
+    return this.#volumes.values()
+  }
+
+  /** Returns all volumes in order of id. */
+  all(): Volume[] {
+    return [...this.#volumes.values()]
+  }
+
+  /** When somebody last began to write, in ms since 1970. 0: not since the store was opened. */
+  get changedAtMs(): number {
+    let latestMs = 0
+    for (const { file } of this.#volumes.values()) latestMs = Math.max(latestMs, file.changedAtMs)
+    return latestMs
+  }
+
+  hasRoom(volume: Volume, lengthBytes: number): boolean {
+    const { sealed, retired, superblock } = volume.file
+    return (
+      !(sealed || retired) &&
+      superblock.format === 2 &&
+      volume.file.committedBytes + lengthBytes <= this.volumeBytesMax
+    )
+  }
+
+  /**
+   * Returns a volume with room for this writer and an id above `aboveId`: its last one, an empty one or a new one. A new one is durable
+   * when this resolves.
+   */
+  async takeWritable(writer: WriterName, lengthBytes: number, aboveId = 0): Promise<Volume> {
+    const fits = (volume: Volume) => volume.id > aboveId && this.hasRoom(volume, lengthBytes)
+    const last = this.#last.get(writer)?.pop()
+    if (last !== undefined && fits(last)) return last
+    // Compaction must know its own volumes again.
+    const spareAt = writer === 'moved' || writer === 'bin' ? -1 : this.#spare.findLastIndex(fits)
+    const [spare] = spareAt === -1 ? [] : this.#spare.splice(spareAt, 1)
+    return spare ?? this.#create(writer)
+  }
+
+  /** Adds an empty volume for the next writer that needs one. */
+  async addSpare(): Promise<Volume> {
+    const volume = await this.#create()
+    this.#spare.unshift(volume)
+    return volume
+  }
+
+  async #create(writer?: WriterName): Promise<Volume> {
+    if (this.#idMax >= volumeIdMax)
+      throw new StoreError('WRITE_FAILED', `A store has at most ${volumeIdMax} volumes`)
+    const volumeId = ++this.#idMax
+    const ids = { volumeId, storeId: this.storeId, writer }
+    const volume = await Volume.create(this.files, this.directory, ids)
+    volume.garbageBytes = 0
+    volume.tombstones = 0
+    this.#volumes.set(volumeId, volume)
+    return volume
+  }
+
+  /**
+   * Removes a volume in which nothing is needed any more. Its file is closed when the reads of this moment end; a download finds its
+   * blob again for the next part. The highest id on disk is never removed, so that none is given twice.
+   */
+  async remove(volume: Volume): Promise<void> {
+    if (!this.all().some(({ id }) => id > volume.id)) await this.addSpare()
+    await volume.index.stopRewriting()
+    const { files, directory } = this
+    // In this order: a log without its volume looks like a lost volume, and a volume without its seal would give back what was refused.
+    for (const fileName of [indexFileName, volumeFileName, sealFileName]) {
+      await files.remove(join(directory, fileName(volume.id)))
+      await files.syncDirectory(directory)
+    }
+    this.#volumes.delete(volume.id)
+    volume.closeWhenUnread()
+    this.damaged.forgetVolume(volume.id)
+  }
+
+  /** Counts a needle that another one has replaced. */
+  noteGarbage({ volumeId, lengthBytes, tombstone }: NeedleLocation): void {
+    const volume = this.#volumes.get(volumeId)
+    if (volume === undefined) return
+    volume.replacedBytes += lengthBytes
+    volume.replacedAtMs = performance.now()
+    if (volume.garbageBytes !== undefined) volume.garbageBytes += lengthBytes
+    if (tombstone && volume.tombstones !== undefined) volume.tombstones = Math.max(0, volume.tombstones - 1)
+  }
+
+  /** Calls `visit` for every needle that the index logs list, except those that were erased, in order of volume and offset. */
+  async forEachRecord(visit: (cursor: IndexCursor) => void, places?: SomePlaces): Promise<void> {
+    const visitNeedle = (cursor: IndexCursor) => {
+      if (!cursor.damage && !isErased(cursor)) visit(cursor)
+    }
+    for (const { id, index } of this.all()) {
+      const isWanted = places && ((from: number, to: number) => places.mayBeIn(id, from, to))
+      await index.forEach(visitNeedle, id, isWanted)
+    }
+  }
+
+  /** Waits this long for readers who do not go on. */
+  async close(stalledMsMax?: number): Promise<void> {
+    await this.damaged.saved()
+    await Promise.all(this.all().map((volume) => volume.close(stalledMsMax)))
+  }
+}

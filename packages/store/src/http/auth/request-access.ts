@@ -1,0 +1,266 @@
+// Decides who may send which request to this daemon. With a cluster secret, only those who have it can change anything. Reads may
+// need a signature or a link. Without these options everything is allowed. With them, every target is protected unless it is
+// listed here as open.
+import {
+  checkDaemonSignature,
+  type DaemonRequest,
+  detailsToSign,
+  type ExpectedSeal,
+  followsBody,
+  parseSecret,
+  proveIdentity,
+  type Secret,
+  SecretError,
+  type SignatureCheck,
+  daemonSignatureHeader,
+} from '@backpack/protocol'
+import type { IncomingHttpHeaders } from 'node:http'
+import { StoreError } from '../../errors.js'
+import { undeleteTarget } from '../blob-target.js'
+import { checkLink, checkRedirectHeaders, linkKeys, type LinkState, parseLink } from './redirect-link.js'
+
+/** Monitoring uses these targets. They show no blob. */
+const openTargets: ReadonlySet<string> = new Set(['/stats', '/-/live', '/-/ready', '/-/stats', '/-/metrics'])
+
+export interface AccessOptions {
+  /** Signatures and links for another store are refused. */
+  readonly storeUuid?: string | undefined
+  readonly clusterSecret?: string | undefined
+  readonly redirectToken?: string | undefined
+  readonly refuseUnsignedReads?: boolean | undefined
+}
+
+/** A request as it was received. */
+export interface AccessRequest {
+  readonly method: string
+  /** The request target without decoding. */
+  readonly target: string
+  readonly headers: IncomingHttpHeaders
+  /** Names and values in turn, as node:http gives them. */
+  readonly rawHeaders: readonly string[]
+}
+
+/** What the routes must know about a request that was allowed. */
+export interface Permit {
+  /** The target without the query of a link. */
+  readonly target: string
+  /** The CRC-32 of the body according to the signer; undefined if nobody gave one. */
+  readonly checksum: number | undefined
+  /** The seal of the body according to the signer; undefined if nobody gave one. */
+  readonly seal?: ExpectedSeal | undefined
+  /** The answer is for this client alone: a link or a signature opened it. */
+  readonly personal?: boolean
+  /** An open target must not name any blob. */
+  readonly withoutNames?: boolean
+}
+
+/** A PUT as the fast lane reads it. */
+export interface PlainPut extends Omit<DaemonRequest, 'method' | 'checksum' | 'seal' | 'storeUuid'> {
+  readonly signature: string | undefined
+}
+
+/** Also the photos of buckets begin so. */
+const reservedSpelling = /^\/(?:-|%2d)(?:\/|%2f)/i
+
+export class RequestAccess {
+  readonly #storeUuid: string | undefined
+  readonly #clusterSecret: Secret | undefined
+  readonly #linkKeys: readonly Secret[] | undefined
+  readonly #refuseUnsignedReads: boolean
+
+  /** Throws INVALID_OPTIONS. The error does not show the secrets. */
+  constructor({ storeUuid, clusterSecret, redirectToken, refuseUnsignedReads = false }: AccessOptions) {
+    this.#storeUuid = storeUuid
+    this.#clusterSecret = secretOf(clusterSecret, 'clusterSecret')
+    const token = secretOf(redirectToken, 'redirectToken')
+    this.#linkKeys = token === undefined ? undefined : linkKeys(token, storeUuid)
+    this.#refuseUnsignedReads = refuseUnsignedReads
+    if (refuseUnsignedReads && clusterSecret === undefined && redirectToken === undefined) {
+      throw new StoreError(
+        'INVALID_OPTIONS',
+        'refuseUnsignedReads needs a clusterSecret or a redirectToken: else nobody could read',
+      )
+    }
+  }
+
+  /** True if no request needs a check. */
+  get isOpen(): boolean {
+    return this.#clusterSecret === undefined && this.#linkKeys === undefined
+  }
+
+  /**
+   * Throws SIGNATURE_REQUIRED, SIGNATURE_INVALID, VERSION_REQUIRED, LINK_INVALID and LINK_EXPIRED. For a link it also throws the
+   * errors of decodeTarget().
+   */
+  permit(request: AccessRequest): Permit {
+    const { method, target } = request
+    if (method === 'GET' || method === 'HEAD') {
+      return this.#permitRead(request)
+    }
+    if (this.#clusterSecret === undefined) return { target, checksum: undefined }
+    const { checksum, seal } = this.#checkSignature(this.#clusterSecret, request)
+    const hasBody =
+      method === 'PUT' || (method === 'POST' && Number(request.headers['content-length'] ?? 0) > 0)
+    const isSealedBehind = method === 'PUT' && followsBody(seal?.text)
+    if (hasBody && checksum === undefined && !isSealedBehind) {
+      throw new StoreError(
+        'SIGNATURE_INVALID',
+        `The signature of a ${method} must hold the checksum of its body`,
+      )
+    }
+    // Without a version, the same request sent again would undo every change in between.
+    const writes = method === 'PUT' || method === 'DELETE' || target.startsWith(undeleteTarget)
+    if (writes && request.headers['x-backpack-version'] === undefined) {
+      throw new StoreError('VERSION_REQUIRED', `A signed ${method} of a blob must say its X-Backpack-Version`)
+    }
+    return { target, checksum: checksum === undefined ? undefined : Number.parseInt(checksum, 16), seal }
+  }
+
+  /** For a POST that reads. Throws SIGNATURE_REQUIRED if nobody may read without a link. With a cluster secret, every POST is signed. */
+  requireReader(): void {
+    if (this.#refuseUnsignedReads && this.#clusterSecret === undefined)
+      throw unsigned('Only signed links are served here')
+  }
+
+  /** For routes that exist only with a cluster secret, which permit() has then checked. Throws SIGNATURE_REQUIRED. */
+  requireSecret(): { secret: Secret; storeUuid: string } {
+    const [storeUuid, secret] = [this.#storeUuid, this.#clusterSecret]
+    if (secret === undefined || storeUuid === undefined)
+      throw unsigned('This needs a store with a cluster secret and a UUID')
+    return { secret, storeUuid }
+  }
+
+  /** Who this store is. The proof is missing if there is no cluster secret. */
+  identity(challenge: string): { uuid: string | undefined; proof: string | undefined } {
+    const [uuid, secret] = [this.#storeUuid, this.#clusterSecret]
+    const proof =
+      uuid === undefined || secret === undefined ? undefined : proveIdentity(secret, uuid, challenge)
+    return { uuid, proof }
+  }
+
+  /** Whether the fast lane may answer a GET or HEAD of this target. It may not answer a link. */
+  mayReadPlain(target: string): boolean {
+    if (this.#clusterSecret !== undefined && reservedSpelling.test(target)) return false
+    return !this.#refuseUnsignedReads && (this.#linkKeys === undefined || !target.includes('?'))
+  }
+
+  /** For the fast lane. Returns undefined if the request is refused or needs the full check. */
+  permitPlainPut({ signature, ...request }: PlainPut): Permit | undefined {
+    const { target } = request
+    if (this.#clusterSecret === undefined) return { target, checksum: undefined }
+    const checked = checkDaemonSignature(
+      this.#clusterSecret,
+      { method: 'PUT', storeUuid: this.#storeUuid, ...request },
+      { header: signature },
+    )
+    if (!checked.valid || checked.checksum === undefined || request.version === undefined) return undefined
+    return { target, checksum: Number.parseInt(checked.checksum, 16), seal: checked.seal }
+  }
+
+  #permitRead(request: AccessRequest): Permit {
+    const { target } = request
+    const everybodys = { target, checksum: undefined }
+    const [path = ''] = target.split('?', 1)
+    if (openTargets.has(path)) return { ...everybodys, ...this.#permitNames(request) }
+    const reserved = reservedSpelling.test(target)
+    if (this.#linkKeys !== undefined && !reserved) {
+      const link = parseLink(target)
+      if (link !== undefined) {
+        requireGood(checkLink(this.#linkKeys, link, Date.now()))
+        return { ...everybodys, target: link.target, personal: true }
+      }
+      const headers = pairsOf(request.rawHeaders)
+      const state = checkRedirectHeaders(this.#linkKeys, { target, headers }, Date.now())
+      if (state !== undefined) {
+        requireGood(state)
+        return { ...everybodys, personal: true }
+      }
+    }
+    // Who does not have the secret may read a blob by its name, but not list all names. Routes decode a target, so the digests
+    // have many spellings. Everything reserved is closed that is not listed as open.
+    const isClosed = this.#refuseUnsignedReads || (reserved && this.#clusterSecret !== undefined)
+    if (!isClosed) return everybodys
+    if (this.#clusterSecret === undefined) throw unsigned('Only signed links are served here')
+    this.#checkSignature(this.#clusterSecret, request)
+    return { ...everybodys, personal: true }
+  }
+
+  /** Who may not list the names in a digest does not see them elsewhere either. */
+  #permitNames(request: AccessRequest): Pick<Permit, 'personal' | 'withoutNames'> {
+    if (this.#clusterSecret === undefined) return { withoutNames: this.#refuseUnsignedReads }
+    try {
+      this.#checkSignature(this.#clusterSecret, request)
+      return { personal: true }
+    } catch {
+      return { withoutNames: true }
+    }
+  }
+
+  /** Returns what the signer says about the body. */
+  #checkSignature(
+    secret: Secret,
+    { method, target, headers }: Omit<AccessRequest, 'rawHeaders'>,
+  ): Extract<SignatureCheck, { valid: true }> {
+    if (headers['transfer-encoding'] !== undefined) {
+      throw new StoreError('SIGNATURE_INVALID', 'A signed request has a Content-Length, or no body')
+    }
+    const signed = {
+      method,
+      target,
+      storeUuid: this.#storeUuid,
+      sizeBytes: Number(headers['content-length'] ?? 0),
+      version: textOf(headers['x-backpack-version']),
+      contentType: headers['content-type'],
+      details: method === 'PUT' ? detailsToSign(headers) : undefined,
+    }
+    const checked = checkDaemonSignature(secret, signed, { header: textOf(headers[daemonSignatureHeader]) })
+    if (checked.valid) return checked
+    switch (checked.reason) {
+      case 'missing':
+        throw unsigned('This takes a signature with the cluster secret')
+      case 'malformed':
+        throw new StoreError(
+          'SIGNATURE_INVALID',
+          'X-Backpack-Signature is not 2:<ms>:<checksum>:<seal>:<signature>',
+        )
+      case 'wrong':
+        throw new StoreError('SIGNATURE_INVALID', 'The signature is not that of this request to this store')
+      case 'too old or too new':
+        throw new StoreError(
+          'SIGNATURE_INVALID',
+          'The request was signed more than 5 minutes ago, or ahead of this clock: set the clocks',
+        )
+    }
+  }
+}
+
+function secretOf(text: string | undefined, option: string): Secret | undefined {
+  if (text === undefined) return undefined
+  try {
+    return parseSecret(text, option)
+  } catch (cause) {
+    if (!(cause instanceof SecretError)) throw cause
+    throw new StoreError('INVALID_OPTIONS', cause.message, { cause })
+  }
+}
+
+function unsigned(message: string): StoreError {
+  return new StoreError('SIGNATURE_REQUIRED', message)
+}
+
+function requireGood(state: LinkState): void {
+  if (state === 'wrong') throw new StoreError('LINK_INVALID', 'The signature is not that of this link')
+  if (state === 'expired') throw new StoreError('LINK_EXPIRED', 'The time of this link is over')
+}
+
+function textOf(value: string | string[] | undefined): string | undefined {
+  return Array.isArray(value) ? value.join(', ') : value
+}
+
+function pairsOf(rawHeaders: readonly string[]): [string, string][] {
+  const pairs: [string, string][] = []
+  for (let at = 0; at + 1 < rawHeaders.length; at += 2) {
+    pairs.push([rawHeaders[at] ?? '', rawHeaders[at + 1] ?? ''])
+  }
+  return pairs
+}

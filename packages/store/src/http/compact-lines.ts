@@ -1,0 +1,51 @@
+// What `POST /-/compact` is asked with, and the lines that it answers with.
+import * as z from 'zod'
+import type { CompactedVolume, CompactProgress, CompactResult } from '../maintenance/compact/compactor.js'
+
+export const compactTarget = '/-/compact'
+
+export const compactRequest = z.strictObject({
+  garbageRatioMin: z.number().min(0).max(1).optional(),
+  dryRun: z.boolean().optional(),
+  bytesPerSecondMax: z.int().min(1).optional(),
+})
+
+export type CompactRequest = z.output<typeof compactRequest>
+
+/** The last line has a `result`, or `error` and `code` if the compaction ended early. There may be empty lines. */
+export type CompactLine =
+  | { readonly progress: CompactProgress }
+  | { readonly volume: CompactedVolume }
+  | { readonly result: CompactResult }
+  | { readonly error: string; readonly code: string }
+
+/** A later release may say more. */
+const volume = z.looseObject({
+  volumeId: z.number(),
+  usedBytes: z.number(),
+  liveBytes: z.number(),
+  keptBytes: z.number(),
+  dueBytes: z.number(),
+  liveNeedles: z.number(),
+  tombstones: z.number(),
+  outcome: z.enum(['removed', 'planned', 'damaged', 'no-room']),
+  movedNeedles: z.number(),
+  movedBytes: z.number(),
+  damagedNeedles: z.number(),
+  lackingBytes: z.number(),
+})
+
+export const compactLine: z.ZodType<CompactLine> = z.union([
+  z.object({
+    progress: z.object({ volumeId: z.number(), movedBytes: z.number(), totalBytes: z.number() }),
+  }),
+  z.object({ volume }),
+  z.object({
+    result: z.looseObject({
+      volumes: z.array(volume),
+      regainedBytes: z.number(),
+      sizesBytes: z.number().optional(),
+    }),
+  }),
+  z.object({ error: z.string(), code: z.string() }),
+])

@@ -1,0 +1,70 @@
+// Sends the chunks of a recent blob after the first one. They are read on this thread, one in each round of the event loop. This does
+// the same as sendRest() with callbacks in place of promises, because for a chunk in the page cache those cost a part of the whole.
+import type { LaneConnection } from '@backpack/http-server'
+import type { HotBlob, HotChunks } from '../../engine/blob/hot-chunks.js'
+import { inTurn } from '../../engine/disk/long-reads.js'
+import { formatEtag } from '../../engine/blob/blob-info.js'
+import { headerVersion } from '../../engine/volume/needle-format.js'
+import { nameOf } from '../../engine/volume/needle-reader.js'
+import { type DownloadParts, sendChunk, sendRest } from './lane-download.js'
+
+export interface HotDownloadOrder {
+  readonly chunks: HotChunks
+  readonly connection: LaneConnection
+  readonly blob: HotBlob
+  /** A copy of what stands before the data in the needle. */
+  readonly prefix: Buffer
+  /** Every chunk is read to it. */
+  readonly memory: Buffer
+  /** Called when the kernel has taken everything, or the client is gone. */
+  readonly onEnd: () => void
+}
+
+export class HotDownload {
+  readonly #parts: DownloadParts
+  readonly #order: HotDownloadOrder
+  #at: number
+
+  constructor(parts: DownloadParts, order: HotDownloadOrder) {
+    this.#parts = parts
+    this.#order = order
+    this.#at = order.blob.firstBytes
+  }
+
+  /** To be called when the kernel has taken the chunk before. */
+  readonly sendNext = (): void => {
+    const { connection, blob, onEnd } = this.#order
+    if (connection.socket.destroyed || this.#at === blob.header.dataLength) onEnd()
+    else inTurn(this.#readNext)
+  }
+
+  readonly #readNext = (): void => {
+    const { chunks, connection, blob, prefix, memory, onEnd } = this.#order
+    if (connection.socket.destroyed) {
+      onEnd()
+      return
+    }
+    const chunk = chunks.readNext(blob, prefix, this.#at, memory)
+    if (chunk === undefined) {
+      void this.#goOnNormally().finally(onEnd)
+      return
+    }
+    this.#at += chunk.length
+    sendChunk(connection, this.#parts.limits, chunk, this.sendNext)
+  }
+
+  /** The blob may have been moved. If it is damaged, the normal way reports it. */
+  async #goOnNormally(): Promise<void> {
+    const { store, log, limits } = this.#parts
+    const { connection, blob, prefix: bytes, memory } = this.#order
+    const { header } = blob
+    const name = nameOf({ bytes, header, dataVerified: false }).toString()
+    const found = await store.openBlob(name, { withData: false }).catch(() => undefined)
+    if (found?.info.etag === formatEtag(headerVersion(header), header.dataChecksum)) {
+      await sendRest({ log, limits, connection }, { blob: found, memory, start: this.#at })
+      return
+    }
+    log.error({ name }, 'an answer ended early: the blob was replaced and its space given back')
+    connection.socket.destroy()
+  }
+}

@@ -1,0 +1,81 @@
+// POST /-/blobs stores many small photos that came in one body, POST /-/blobs/read gives them back in one, and POST /-/blobs/head says what
+// there is. So one request, one signature, one write and one sync serve them all. docs/formats/batch.md has the form. Most batches go through batch-lane.ts instead.
+import { type BodyReader, clientOfAddress } from '@backpack/http-server'
+import {
+  ReusedBuffers,
+  batchHeadTarget,
+  batchReadTarget,
+  batchTarget,
+  type DaemonLog,
+} from '@backpack/protocol'
+import type { FastifyInstance } from 'fastify'
+import type { Store } from '../../store.js'
+import { announcedBatchBytes, receiveBatch } from '../batch/receive-batch.js'
+import { headTogether } from '../batch/head-together.js'
+import { readTogether } from '../batch/read-together.js'
+import type { Permit, RequestAccess } from '../auth/request-access.js'
+import { storeBatch } from '../batch/store-batch.js'
+
+interface RouteParts {
+  readonly store: Store
+  readonly bodies: BodyReader
+  readonly log: DaemonLog
+  readonly access: RequestAccess
+}
+
+export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, access }: RouteParts): void {
+  app.post(batchTarget, async (request, reply) => {
+    const sizeBytes = announcedBatchBytes(request)
+    const isSigned = request.getDecorator<Permit>('permit').checksum !== undefined
+    const release = await store.batches.writes.hold(
+      sizeBytes,
+      clientOfAddress(request.raw.socket.remoteAddress),
+    )
+    let settled: Promise<unknown> | undefined
+    try {
+      const records = await receiveBatch({ request, reply, bodies }, sizeBytes)
+      const stored = await storeBatch({ store, log }, records, isSigned)
+      settled = stored.settled
+      reply.header('Content-Type', 'application/octet-stream')
+      return await reply.send(stored.answer)
+    } finally {
+      if (settled === undefined) release()
+      else void settled.then(release)
+    }
+  })
+
+  app.post(batchHeadTarget, async (request, reply) => {
+    access.requireReader()
+    const sizeBytes = announcedBatchBytes(request)
+    const client = clientOfAddress(request.raw.socket.remoteAddress)
+    const release = await store.batches.writes.hold(sizeBytes, client)
+    try {
+      const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
+      reply.header('Content-Type', 'application/octet-stream')
+      return await reply.send(await headTogether({ store, log }, names))
+    } finally {
+      release()
+    }
+  })
+
+  const buffers = new ReusedBuffers()
+  app.post(batchReadTarget, async (request, reply) => {
+    access.requireReader()
+    const sizeBytes = announcedBatchBytes(request)
+    const releaseNames = await store.batches.writes.hold(
+      sizeBytes,
+      clientOfAddress(request.raw.socket.remoteAddress),
+    )
+    try {
+      const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
+      const { parts, release } = await readTogether({ store, log }, names, buffers)
+      // The client may have gone meanwhile.
+      if (reply.raw.closed) release()
+      else reply.raw.once('close', release)
+      reply.header('Content-Type', 'application/octet-stream')
+      return await reply.send(parts.length === 1 ? parts[0] : Buffer.concat(parts))
+    } finally {
+      releaseNames()
+    }
+  })
+}

@@ -1,0 +1,243 @@
+// PUT, GET, HEAD and DELETE of a blob through fastify. These routes can do everything, unlike the fast lane.
+import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/http-server'
+import {
+  detailsOfUpload,
+  type DaemonLog,
+  followsBody,
+  inDoubtHeader,
+  missingKept,
+  parseHttpDate,
+  photoKept,
+  sealTagBytes,
+} from '@backpack/protocol'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { OutgoingHttpHeaders } from 'node:http'
+import { StoreError } from '../../errors.js'
+import { invalidAsOurs } from '../../engine/volume/blob-details.js'
+import { formatVersion, parseVersion } from '../../engine/volume/blob-version.js'
+import { blobBytesMax, wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
+import type { BodySource } from '../../engine/blob/incoming/body-receiver.js'
+import type { Preconditions } from '../../engine/blob/put-rules.js'
+import type { Store } from '../../store.js'
+import { sendCode } from '../answer-codes.js'
+import { decodeTarget } from '../blob-target.js'
+import { failsPrecondition, isNotModified, parseRange, rangeStillHolds } from '../byte-ranges.js'
+import { contentTypeFor } from '../guess-content-type.js'
+import { parseLink } from '../auth/redirect-link.js'
+import type { Permit } from '../auth/request-access.js'
+import { blobHeaders, detailsHeaders, unchangedHeaders } from '../response-head.js'
+import { requireSeal, sealedParts } from '../auth/sealed-body.js'
+import { mayWait, type RangeOrder, type RangePart, readRangePart, sendRange } from '../send-range.js'
+
+/** Every target that is not reserved is routed here. A name may contain anything, so fastify's router must not interpret it. */
+export const blobRoute = '/blob'
+export const versionHeader = 'X-Backpack-Version'
+const noBlob = 'There is no blob of this name'
+const noBlobNorLink =
+  'There is no blob of this name. It ends like the link of a redirect: only a store with --redirect-token-file knows links'
+
+export function registerBlobRoutes(
+  app: FastifyInstance,
+  { store, bodies, log }: { store: Store; bodies: BodyReader; log: DaemonLog },
+): void {
+  app.put(blobRoute, (request, reply) => servePut(store, bodies, request, reply))
+  app.get(blobRoute, (request, reply) => serveGet({ store, log }, request, reply))
+  app.head(blobRoute, (request, reply) => serveHead(store, request, reply))
+  app.delete(blobRoute, (request, reply) => serveDelete(store, request, reply))
+}
+
+async function servePut(store: Store, bodies: BodyReader, request: FastifyRequest, reply: FastifyReply) {
+  const { target, checksum } = permitOf(request)
+  const name = decodeTarget(target)
+  const version = requestedVersion(request)
+  const isCopy = version !== undefined
+  const sizeBytes = announcedLength(request, isCopy)
+  const details = invalidAsOurs(() => detailsOfUpload(request.headers, { isCopy }))
+  const result = await store.put(name, bodyOf(reply, bodies, sizeBytes), {
+    sizeBytes,
+    contentType: contentTypeFor(name, request.headers['content-type']),
+    headers: details?.headers,
+    expiresAtMs: details?.expiresAtMs,
+    version,
+    checksum,
+    client: clientOfAddress(request.raw.socket.remoteAddress),
+    ...preconditionsOf(request),
+  })
+  reply.code(result.created ? 201 : 204)
+  const { etag } = result
+  return reply
+    .headers({ ETag: etag, [versionHeader]: formatVersion(result.version), ...detailsHeaders(result) })
+    .send()
+}
+
+/** The body of a PUT. It is read when the store has memory for it, and compared with its seal. */
+export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: number): BodySource {
+  const { request } = reply
+  const { seal } = permitOf(request)
+  const goAhead = () => {
+    if (expectsContinue(request.raw)) reply.raw.writeContinue()
+  }
+  const collect = async () => {
+    goAhead()
+    return requireSeal(await bodies.collect(request.raw, sizeBytes), seal)
+  }
+  const small = sizeBytes <= wholeChecksumBytesMax && !followsBody(seal?.text)
+  const parts = startingWith(goAhead, bodies.parts(request.raw))
+  return small ? collect : seal === undefined ? parts : sealedParts(parts, seal, sizeBytes)
+}
+
+/** Returns what build-app.ts found out about the request before it came here. */
+export function permitOf(request: FastifyRequest): Permit {
+  return request.getDecorator<Permit>('permit')
+}
+
+/** Tells the client to send its body when the rest of its request was accepted (RFC 9110, 10.1.1). */
+async function* startingWith(goAhead: () => void, parts: AsyncGenerator<Buffer, void, undefined>) {
+  goAhead()
+  yield* parts
+}
+
+/**
+ * A body without a length or without any bytes gets 411, as in 2013. Scripts rely on this. Only a daemon that copies a blob knows
+ * that it is empty on purpose.
+ */
+export function announcedLength(request: FastifyRequest, isCopy: boolean): number {
+  const { headers } = request
+  const length = headers['content-length']
+  const sizeBytes = Number(length) - (followsBody(permitOf(request).seal?.text) ? sealTagBytes : 0)
+  const isMissing = length === undefined || sizeBytes < 0 || headers['transfer-encoding'] !== undefined
+  if (isMissing || (sizeBytes === 0 && !isCopy)) {
+    throw new StoreError('LENGTH_REQUIRED', 'A PUT needs a Content-Length of at least 1')
+  }
+  if (!Number.isSafeInteger(sizeBytes) || sizeBytes > blobBytesMax) {
+    throw new StoreError('BLOB_TOO_LARGE', `A blob may have ${blobBytesMax} bytes`)
+  }
+  return sizeBytes
+}
+
+export function requestedVersion({ headers }: FastifyRequest): bigint | undefined {
+  const text = headers['x-backpack-version']
+  if (text === undefined) return undefined
+  const version = typeof text === 'string' ? parseVersion(text) : undefined
+  if (version === undefined) throw new StoreError('VERSION_INVALID', `${versionHeader} must be 16 hex digits`)
+  return version
+}
+
+export function preconditionsOf({ headers }: FastifyRequest): Preconditions {
+  return {
+    ifMatch: headers['if-match'],
+    ifNoneMatch: headers['if-none-match'],
+    ifUnmodifiedSinceMs: parseHttpDate(headers['if-unmodified-since']),
+  }
+}
+
+async function serveGet(
+  { store, log }: { store: Store; log: DaemonLog },
+  request: FastifyRequest,
+  reply: FastifyReply,
+) {
+  const startedAtMs = performance.now()
+  const blob = await openPresent(store, request, reply, true)
+  if (blob === undefined) return reply
+  const { info } = blob
+  const wanted = rangeStillHolds(request.headers['if-range'] as string | undefined, info)
+    ? parseRange(request.headers.range, info.sizeBytes)
+    : 'whole'
+  if (wanted === 'unsatisfiable') {
+    reply.header('Content-Range', `bytes */${info.sizeBytes}`)
+    throw new StoreError('RANGE_INVALID', `The blob has ${info.sizeBytes} bytes`)
+  }
+  const range = wanted === 'whole' ? { start: 0, end: info.sizeBytes - 1 } : wanted
+  const headers = blobHeaders(info, isPersonal(reply))
+  const order = { blob, range, memory: store.downloads }
+  // The beginning is verified before any header is sent. If a later part is damaged, the connection is ended.
+  const first = await readRangePart(order)
+  const sizeBytes = range.end - range.start + 1
+  reply.headers(headers).header('Content-Length', String(sizeBytes))
+  if (wanted !== 'whole') {
+    reply.code(206).header('Content-Range', `bytes ${range.start}-${range.end}/${info.sizeBytes}`)
+  }
+  store.gets.add(sizeBytes, performance.now() - startedAtMs)
+  return sendData(reply, { order, first, log })
+}
+
+/** Sends the head that the reply has, and the range of which `first` is the beginning. */
+export function sendData(
+  reply: FastifyReply,
+  { order, first, log }: { order: RangeOrder; first: RangePart; log: DaemonLog },
+): FastifyReply {
+  const response = reply.raw
+  if (mayWait(response, first, order)) return reply.send(first.bytes)
+  reply.hijack()
+  response.writeHead(reply.statusCode, reply.getHeaders() as OutgoingHttpHeaders)
+  sendRange(response, order, first).catch((error: unknown) => {
+    log.error({ err: error, target: reply.request.originalUrl }, 'an answer ended early')
+    response.destroy()
+  })
+  return reply
+}
+
+/** Whether build-app.ts has said already that the answer is for its client alone. */
+function isPersonal(reply: FastifyReply): boolean {
+  return reply.hasHeader('Cache-Control')
+}
+
+function keep(reply: FastifyReply, cacheControl: string): FastifyReply {
+  return isPersonal(reply) ? reply : reply.header('Cache-Control', cacheControl)
+}
+
+async function serveHead(store: Store, request: FastifyRequest, reply: FastifyReply) {
+  const blob = await openPresent(store, request, reply, false)
+  if (blob === undefined) return reply
+  return reply
+    .headers(blobHeaders(blob.info, isPersonal(reply)))
+    .header('Content-Length', String(blob.info.sizeBytes))
+    .send()
+}
+
+/** Returns the live blob of the request, or undefined if the request was already answered with 404, 410 or 304. */
+async function openPresent(store: Store, request: FastifyRequest, reply: FastifyReply, withData: boolean) {
+  const { target } = permitOf(request)
+  const name = decodeTarget(target)
+  // The data of a recent large blob is read to memory that is used again.
+  const blob = await store.openBlob(name, {
+    withData: withData && store.hotReader?.isRecentLarge(name) !== true,
+  })
+  if (blob === undefined) {
+    await sendCode(
+      keep(reply, missingKept),
+      'NOT_FOUND',
+      parseLink(target) === undefined ? noBlob : noBlobNorLink,
+    )
+    return undefined
+  }
+  if (request.headers[inDoubtHeader] === undefined) store.lineage.requireKnown(blob.info.location)
+  if (blob.deleted) {
+    // By its end a replicator tells a photo that has ended from one that somebody deleted.
+    reply.headers({ [versionHeader]: formatVersion(blob.info.version), ...detailsHeaders(blob.info) })
+    await sendCode(keep(reply, photoKept), 'DELETED', 'The blob was deleted')
+    return undefined
+  }
+  if (failsPrecondition(request.headers, blob.info)) {
+    throw new StoreError('PRECONDITION_FAILED', 'The blob is not the one that was expected')
+  }
+  if (isNotModified(request.headers, blob.info)) {
+    await reply
+      .code(304)
+      .headers(unchangedHeaders(blob.info, isPersonal(reply)))
+      .send()
+    return undefined
+  }
+  return blob
+}
+
+async function serveDelete(store: Store, request: FastifyRequest, reply: FastifyReply) {
+  const name = decodeTarget(permitOf(request).target)
+  const { outcome, version } = await store.delete(name, {
+    version: requestedVersion(request),
+    ...preconditionsOf(request),
+  })
+  if (version !== undefined) reply.header(versionHeader, formatVersion(version))
+  if (outcome === 'missing') return sendCode(reply, 'NOT_FOUND', noBlob)
+  return reply.code(204).send()
+}

@@ -1,0 +1,102 @@
+// Serves digests to the other nodes of the shard as NDJSON: all buckets in order, or every needle of a range of buckets. A
+// replicator that has compared them all says here which tombstones may go.
+import { endUnread } from '@backpack/http-server'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import * as z from 'zod'
+import type { DigestOptions } from '../../replication/digest/store-digests.js'
+import type { Store } from '../../store.js'
+import { OpenAnswers } from './open-answers.js'
+import { parsedQuery } from './parsed-query.js'
+import { sendLines } from './send-lines.js'
+import { withHeartbeat } from './with-heartbeat.js'
+
+const linesBytes = 16 * 1024
+/** Each of them may hold some megabytes. */
+const answersMax = 16
+const partsMax = 65_536
+
+const wholeNumber = z
+  .string()
+  .regex(/^\d{1,15}$/, 'must be a whole number')
+  .transform(Number)
+
+const digestQuery = z.strictObject({
+  /** ms since 1970 */
+  before: wholeNumber,
+  tombstonesFrom: wholeNumber.optional(),
+  /** One line for all buckets together. */
+  total: z.literal('1').optional(),
+})
+
+const tombstonesQuery = z.strictObject({
+  /** ms since 1970 */
+  safeBefore: wholeNumber,
+})
+
+const listQuery = z
+  .strictObject({
+    before: wholeNumber,
+    to: z.string().optional(),
+    part: wholeNumber.optional(),
+    parts: wholeNumber.pipe(z.int().min(1).max(partsMax)).optional(),
+  })
+  .refine(({ part = 0, parts = 1 }) => part < parts, 'part must be less than parts')
+
+export function registerDigestRoutes(app: FastifyInstance, { store }: { store: Store }): void {
+  const answers = new OpenAnswers(answersMax)
+  app.get('/-/digest', (request, reply) => {
+    const query = parsedQuery(digestQuery, request)
+    const { before: beforeMs, tombstonesFrom: tombstonesFromMs } = query
+    answers.add(reply.raw)
+    return sendLines(
+      reply,
+      withHeartbeat((signal) => {
+        const options = { beforeMs, tombstonesFromMs, signal }
+        return linesOfBuckets(query.total === undefined ? store.digest(options) : totalOf(store, options))
+      }),
+    )
+  })
+
+  app.get('/-/digest/:bucket', (request: FastifyRequest<{ Params: { bucket: string } }>, reply) => {
+    const { before, ...range } = parsedQuery(listQuery, request)
+    const { bucket } = request.params
+    answers.add(reply.raw)
+    return sendLines(
+      reply,
+      withHeartbeat((signal) =>
+        linesOfPages(store.digestBucket({ ...range, bucket, beforeMs: before, signal })),
+      ),
+    )
+  })
+
+  app.post('/-/tombstones', async (request, reply) => {
+    await store.tombstones.raise(parsedQuery(tombstonesQuery, request).safeBefore)
+    endUnread(request.raw, reply.raw)
+    return { safeBeforeMs: store.tombstones.safeBeforeMs }
+  })
+}
+
+async function* totalOf(store: Store, options: DigestOptions): AsyncGenerator<unknown, void, undefined> {
+  yield await store.digests.total(options)
+}
+
+async function* linesOfBuckets(
+  buckets: AsyncGenerator<unknown, void, undefined>,
+): AsyncGenerator<Buffer, void, undefined> {
+  let lines = ''
+  for await (const bucket of buckets) {
+    lines += `${JSON.stringify(bucket)}\n`
+    if (lines.length < linesBytes) continue
+    yield Buffer.from(lines)
+    lines = ''
+  }
+  if (lines !== '') yield Buffer.from(lines)
+}
+
+async function* linesOfPages(
+  pages: AsyncGenerator<readonly unknown[], void, undefined>,
+): AsyncGenerator<Buffer, void, undefined> {
+  for await (const page of pages) {
+    yield Buffer.from(page.map((entry) => `${JSON.stringify(entry)}\n`).join(''))
+  }
+}

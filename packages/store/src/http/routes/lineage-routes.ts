@@ -1,0 +1,65 @@
+// A replicator learns here whether the store is what it was, and says what came out.
+import { endUnread } from '@backpack/http-server'
+import { type DaemonLog, lineageTarget, type LineageVerdict, lineageVerdicts } from '@backpack/protocol'
+import type { FastifyInstance } from 'fastify'
+import { setTimeout as delay } from 'node:timers/promises'
+import * as z from 'zod'
+import type { Store } from '../../store.js'
+import { parsedQuery } from './parsed-query.js'
+
+/** Shorter than a client waits for an answer. */
+const waitMsMax = 4_000
+/** While reads wait for the verdict of the one who asks. */
+const urgentWaitMs = 100
+
+const reportQuery = z.strictObject({
+  wait: z
+    .string()
+    .regex(/^\d{1,4}$/, 'must be a number of milliseconds')
+    .transform(Number)
+    .pipe(z.int().max(waitMsMax))
+    .optional(),
+})
+
+const verdictQuery = z.strictObject({
+  node: z.string().min(1).max(100),
+  verdict: z.enum(lineageVerdicts),
+  run: z.string().max(100).optional(),
+})
+
+const meanings: Readonly<Record<Exclude<LineageVerdict, 'known'>, string>> = {
+  sound: 'a replicator has compared this store. It serves all of its photos',
+  doubt:
+    'this store was put back from a copy. It serves what it had before when a replicator has compared it',
+  alone:
+    'this store was put back from a copy. It serves everything, because no other node of its shard answers',
+  misplaced:
+    'this store has the disk of another shard, and serves nothing. Put the disks back where they belong, or start it with an empty directory',
+}
+
+export function registerLineageRoutes(
+  app: FastifyInstance,
+  { store, drainSignal, log }: { store: Store; drainSignal: AbortSignal; log: DaemonLog },
+): void {
+  let said: LineageVerdict = 'sound'
+  // With `wait` the answer comes later. Whoever waits for it notices at once when the process ends.
+  app.get(lineageTarget, async (request) => {
+    const { wait = 0 } = parsedQuery(reportQuery, request)
+    const waitMs = store.lineage.verdictAwaited === undefined ? wait : Math.min(wait, urgentWaitMs)
+    if (waitMs > 0) await delay(waitMs, undefined, { signal: drainSignal, ref: false }).catch(() => undefined)
+    return store.lineage.report()
+  })
+
+  app.post(lineageTarget, async (request, reply) => {
+    const { node, verdict, run } = parsedQuery(verdictQuery, request)
+    if (verdict === 'known') store.lineage.recognize(run)
+    else {
+      if (verdict !== said) log[verdict === 'sound' ? 'info' : 'warn']({ node }, meanings[verdict])
+      said = verdict
+      const doubt = { answering: verdict === 'alone', misplaced: verdict === 'misplaced' }
+      await (verdict === 'sound' ? store.lineage.settle(node) : store.lineage.doubt(node, doubt))
+    }
+    endUnread(request.raw, reply.raw)
+    return store.lineage.report()
+  })
+}

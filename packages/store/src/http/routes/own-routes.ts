@@ -1,0 +1,60 @@
+// Routes with information about the daemon itself: /stats as in 2013, and everything below /-/.
+import type { FastifyInstance } from 'fastify'
+import { challengePattern, identityTarget } from '@backpack/protocol'
+import type { Store } from '../../store.js'
+import { sendCode } from '../answer-codes.js'
+import type { DaemonMetrics } from '../metrics.js'
+import { packageVersion } from '../../package-version.js'
+import type { Permit, RequestAccess } from '../auth/request-access.js'
+
+export function registerOwnRoutes(
+  app: FastifyInstance,
+  parts: { store: Store; metrics: DaemonMetrics; access: RequestAccess; draining: () => boolean },
+): void {
+  const { store, metrics, access, draining } = parts
+  const options = { exposeHeadRoute: true }
+  const version = packageVersion()
+  const isReady = () => store.ready() && !draining()
+  app.get('/stats', options, () => {
+    const { gets, puts } = store
+    return {
+      gets: { count: gets.count, bytes: gets.bytes, avg: gets.averageMs },
+      puts: { count: puts.count, bytes: puts.bytes, avg: puts.averageMs },
+    }
+  })
+
+  app.get('/-/live', options, () => ({ live: true }))
+
+  app.get('/-/ready', options, (_request, reply) => {
+    const ready = isReady()
+    if (!ready) reply.code(503).header('Retry-After', '1')
+    return reply.send({ ready })
+  })
+
+  app.get('/-/stats', options, async (request) => {
+    const { damagedBlobs, ...stats } = await store.stats()
+    const { withoutNames = false } = request.getDecorator<Permit>('permit')
+    const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs
+    // Daemons send a photo with headers or an end only to a store that says this. Earlier releases would drop them,
+    // and know no batches.
+    const said = { keepsDetails: true, takesBatches: true, packageVersion: version }
+    return {
+      ...stats,
+      damagedBlobs: damaged,
+      recovery: store.recovery,
+      ready: isReady(),
+      clockMs: Date.now(),
+      ...said,
+    }
+  })
+
+  app.get<{ Querystring: { challenge?: unknown } }>(identityTarget, ({ query: { challenge } }, reply) => {
+    if (typeof challenge === 'string' && challengePattern.test(challenge)) return access.identity(challenge)
+    return sendCode(reply, 'BAD_REQUEST', `${identityTarget} needs a challenge of 32 hex digits`)
+  })
+
+  app.get('/-/metrics', options, async (_request, reply) => {
+    const { contentType, text } = await metrics.render()
+    return reply.header('Content-Type', contentType).send(text)
+  })
+}

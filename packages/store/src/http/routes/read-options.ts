@@ -1,0 +1,58 @@
+// Reads the options of a POST: a small JSON object that may be signed.
+import { type BodyReader, expectsContinue } from '@backpack/http-server'
+import { problemsOf } from '@backpack/protocol'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { crc32 } from 'node:zlib'
+import type * as z from 'zod'
+import { StoreError } from '../../errors.js'
+import type { Permit } from '../auth/request-access.js'
+import { requireSeal } from '../auth/sealed-body.js'
+
+const optionsBytesMax = 4096
+
+interface OptionsSource {
+  readonly request: FastifyRequest
+  readonly reply: FastifyReply
+  readonly bodies: BodyReader
+}
+
+/**
+ * Without a body, the defaults count. Throws LENGTH_REQUIRED, INVALID_OPTIONS, CHECKSUM_MISMATCH, SIGNATURE_INVALID and the errors of
+ * the reader.
+ */
+export async function readOptions<Schema extends z.ZodType>(
+  schema: Schema,
+  source: OptionsSource,
+): Promise<z.output<Schema>> {
+  const body = await bodyOf(source)
+  let given: unknown
+  try {
+    given = body.length === 0 ? {} : JSON.parse(body.toString('utf8'))
+  } catch {
+    throw invalid(['options: must be JSON'])
+  }
+  const parsed = schema.safeParse(given)
+  if (!parsed.success) throw invalid(problemsOf(parsed.error, 'options'))
+  return parsed.data
+}
+
+async function bodyOf({ request, reply, bodies }: OptionsSource): Promise<Buffer> {
+  const { headers, raw } = request
+  if (headers['transfer-encoding'] !== undefined) {
+    throw new StoreError('LENGTH_REQUIRED', 'The options need a Content-Length')
+  }
+  const sizeBytes = Number(headers['content-length'] ?? 0)
+  if (sizeBytes === 0) return Buffer.alloc(0)
+  if (sizeBytes > optionsBytesMax) throw invalid([`options: may have ${optionsBytesMax} bytes`])
+  if (expectsContinue(raw)) reply.raw.writeContinue()
+  const { checksum, seal } = request.getDecorator<Permit>('permit')
+  const body = requireSeal(await bodies.collect(raw, sizeBytes), seal)
+  if (checksum !== undefined && crc32(body) !== checksum) {
+    throw new StoreError('CHECKSUM_MISMATCH', 'The body does not have the checksum that was signed')
+  }
+  return body
+}
+
+function invalid(problems: readonly string[]): StoreError {
+  return new StoreError('INVALID_OPTIONS', `Nothing is done: ${problems.join('; ')}`, { problems })
+}

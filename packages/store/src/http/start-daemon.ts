@@ -1,0 +1,93 @@
+// Starts the daemon. A net server accepts the connections, the fast lane comes second, and node:http with fastify last.
+import { type BodyErrors, BodyReader, listen } from '@backpack/http-server'
+import { type DaemonLog, isReachable } from '@backpack/protocol'
+import { StoreError } from '../errors.js'
+import type { Store } from '../store.js'
+import { buildApp, storeRules } from './build-app.js'
+import { FastLane } from './fast-path/fast-lane.js'
+import { type HttpLimits, httpLimits } from './http-limits.js'
+import { DaemonMetrics } from './metrics.js'
+import { requestLogOf } from './request-log.js'
+import { RequestAccess } from './auth/request-access.js'
+
+export interface DaemonOptions {
+  readonly store: Store
+  readonly host: string
+  /** 0 picks a free port. */
+  readonly port: number
+  /** A pino logger fits. At its level `debug` it gets every request. */
+  readonly log: DaemonLog
+  readonly limits?: Partial<HttpLimits>
+  /**
+   * The cluster secret, 16 to 4,096 bytes. If it is set, every request except GET and HEAD must be signed with it. Coordinators
+   * and replicators that have the secret do this. It is a string here, but it is wrapped at once, so that no log shows it.
+   */
+  readonly clusterSecret?: string
+  /**
+   * The secret of the gateway, 16 to 4,096 bytes. Links that are signed with it are served until they expire. No log shows it.
+   * Gateways send clients to this daemon, so it needs a clusterSecret too, unless only this machine can reach it.
+   */
+  readonly redirectToken?: string
+  /** Serves blobs and digests only to signed requests and links. This needs one of the two options above. */
+  readonly refuseUnsignedReads?: boolean
+  /** False sends every request through node:http, so that the two lanes can be compared. */
+  readonly fastLane?: boolean
+}
+
+export interface Daemon {
+  readonly url: string
+  readonly port: number
+  /** Stops accepting, waits for requests in progress (at most drainMs) and closes the rest. The store stays open. */
+  drain(): Promise<void>
+}
+
+const bodyErrors: BodyErrors = {
+  cutShort: (message, cause) => new StoreError('LENGTH_MISMATCH', message, { cause }),
+  tooSlow: (message) => new StoreError('BODY_TOO_SLOW', message),
+  damaged: (message) => new StoreError('CHECKSUM_MISMATCH', message),
+}
+
+/**
+ * Resolves when the daemon listens on the port. Rejects with the error of listen(2), such as EADDRINUSE. Rejects with
+ * INVALID_OPTIONS if a secret is not valid or missing.
+ */
+export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
+  const { store, host, port, log } = options
+  const limits = { ...httpLimits, ...options.limits }
+  if (options.redirectToken !== undefined && options.clusterSecret === undefined && isReachable(host)) {
+    const why = 'the clients that are sent here could overwrite and delete every blob'
+    throw new StoreError('INVALID_OPTIONS', `redirectToken needs a clusterSecret: else ${why}`)
+  }
+  const access = new RequestAccess({ ...options, storeUuid: store.uuid })
+  const metrics = new DaemonMetrics(store)
+  const logRequest = requestLogOf(log)
+  const bodies = new BodyReader(limits, bodyErrors)
+  const draining = new AbortController()
+  const parts = { store, log, logRequest, limits, metrics, bodies, access }
+  const app = buildApp({ ...parts, draining: () => draining.signal.aborted, drainSignal: draining.signal })
+  await app.ready()
+  const reader = options.fastLane === false ? undefined : store.hotReader
+  store.lineage.expectVerdict(limits.firstVerdictMs)
+  const listener = await listen(app.routing, {
+    endpoints: [{ host, port }],
+    limits,
+    log,
+    rules: storeRules,
+    fastPath: reader && (({ server }) => new FastLane({ ...parts, reader, server })),
+    onRequest: ({ method = '', url: target }, response) => {
+      const startedAtMs = performance.now()
+      response.once('close', () => {
+        const { statusCode: status } = response
+        metrics.answers.add(method, status)
+        logRequest?.({ method, target, status, ms: performance.now() - startedAtMs }, 'request')
+      })
+    },
+    onDrain: () => draining.abort(),
+    onClosed: () => {
+      bodies.close()
+      return app.close()
+    },
+  })
+  metrics.connections = () => listener.connections
+  return { url: listener.url, port: listener.port, drain: listener.drain }
+}

@@ -1,0 +1,14 @@
+import { DirectoryLock } from '../../engine/disk/directory-lock.js'
+import { restoreStore } from './restore-store.js'
+import { SegmentFiles } from './segment-files.js'
+import { snapshotVolumes } from './snapshot-volumes.js'
+import { StoreCopier } from './store-copier.js'
+
+/** @internal For `backpack backup` and `backpack restore`, whose code is in @backpack/coordinator. It may change in any release. */
+export const backupInternals = {
+  SegmentFiles,
+  StoreCopier,
+  snapshotVolumes,
+  restoreStore,
+  isStoreRunning: (directory: string): boolean => DirectoryLock.ownerOf(directory) !== undefined,
+}

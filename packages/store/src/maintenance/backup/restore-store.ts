@@ -1,0 +1,75 @@
+// Makes a new store from volumes in a backup. It has a new identity and no lineage, so it serves everything at once.
+import { privateDirectoryMode, silentLog } from '@backpack/protocol'
+import { join } from 'node:path'
+import { nodeDiskFiles as files } from '../../engine/disk/disk-files.js'
+import { makeDirectory } from '../../engine/disk/make-directory.js'
+import { writeFully } from '../../engine/disk/whole-io.js'
+import { StoreError } from '../../errors.js'
+import { readIdentity, volumesDirectory } from '../../engine/recovery/open-directory.js'
+import { rebuildIndex } from '../../engine/recovery/rebuild-index.js'
+import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../engine/volume/superblock.js'
+import { volumeFileName } from '../../engine/volume/volume-file.js'
+import type { VolumeBackup } from './backup-records.js'
+import type { SegmentFiles } from './segment-files.js'
+
+export interface RestoreStoreOptions {
+  readonly segments: SegmentFiles
+  /** May come from several stores of one shard. The newest needle of each name then counts, as after a repair. */
+  readonly volumes: readonly VolumeBackup[]
+  readonly signal: AbortSignal
+  /** Called twice for every byte: when it is written, and when it is read back. */
+  readonly onBytes: (bytes: number) => void
+  /** Called with the path of a missing or damaged segment file. If it returns, the needles that are intact are restored. */
+  readonly onBrokenSegment: (path: string) => void
+}
+
+/** Returns the UUID of the store, which is durable by then. Throws WRITE_FAILED, FORMAT_UNKNOWN and the errors of the disk. */
+export async function restoreStore(directory: string, options: RestoreStoreOptions): Promise<string> {
+  const { volumes, signal, onBytes } = options
+  const folder = volumesDirectory(directory)
+  for (const each of [directory, folder]) await makeDirectory(each, files, privateDirectoryMode)
+  for (const [at, volume] of volumes.entries()) {
+    // Needles do not depend on the id of their volume, and those of two stores would collide.
+    const volumeId = at + 1
+    const name = volumeFileName(volumeId)
+    const isIntact = await writeVolume(join(folder, name), { ...volume, id: volumeId }, options)
+    const { damagedBytes } = await rebuildIndex(folder, name, { signal, onBytes, onDamagedNeedle() {} })
+    if (isIntact && damagedBytes > 0)
+      throw new StoreError(
+        'WRITE_FAILED',
+        `${join(folder, name)} differs from what was written; check its disk`,
+      )
+  }
+  const { uuid } = await readIdentity(directory, { files, writable: true, log: silentLog })
+  return uuid as string
+}
+
+/** Returns whether every byte of it should verify. */
+async function writeVolume(
+  path: string,
+  volume: VolumeBackup,
+  options: RestoreStoreOptions,
+): Promise<boolean> {
+  const { segments, onBytes, onBrokenSegment } = options
+  const superblock = decodeSuperblock(Buffer.from(volume.superblock, 'hex'))
+  if (superblock === undefined) throw new StoreError('FORMAT_UNKNOWN', 'The backup has an invalid superblock')
+  const file = await files.open(path, 'wx+')
+  let isIntact = true
+  try {
+    await writeFully(file, [encodeSuperblock({ ...superblock, volumeId: volume.id })], 0)
+    let offsetBytes = superblockBytes
+    for (const segment of volume.segments) {
+      const isVerified = await segments.read(segment, async (piece, at) => {
+        await writeFully(file, [piece], offsetBytes + at)
+        onBytes(piece.length)
+      })
+      if (!isVerified) onBrokenSegment(segments.pathOf(segment.sha256))
+      isIntact &&= isVerified && segment.damagedBytes === 0
+      offsetBytes += segment.sizeBytes
+    }
+    await file.dataSync()
+    return isIntact
+  } finally {
+    await file.close()
+  }
+}

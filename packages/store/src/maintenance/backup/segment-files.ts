@@ -1,0 +1,160 @@
+// The segment files of a backup. Each is named after the SHA-256 of its bytes, so writing one never changes what a manifest refers to.
+import { privateDirectoryMode } from '@backpack/protocol'
+import { createHash } from 'node:crypto'
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../engine/disk/disk-files.js'
+import { makeDirectory } from '../../engine/disk/make-directory.js'
+import { readFully, writeFully } from '../../engine/disk/whole-io.js'
+import { StoreError } from '../../errors.js'
+import type { Segment } from './backup-records.js'
+
+const bufferBytes = 1024 * 1024
+
+export interface FileRange {
+  readonly file: DiskFile
+  readonly offsetBytes: number
+  readonly sizeBytes: number
+}
+
+type OnPiece = (piece: Buffer, offsetInRange: number) => Promise<void>
+type SegmentFile = Pick<Segment, 'sha256' | 'sizeBytes'>
+
+/** Only one process may write, one segment at a time. */
+export class SegmentFiles {
+  readonly #directory: string
+  readonly #signal: AbortSignal
+  readonly #files: DiskFiles
+  readonly #buffer = Buffer.allocUnsafe(bufferBytes)
+  readonly #unsyncedFolders = new Set<string>()
+  /** Files that no manifest refers to: an interrupted run has left them. */
+  #leftovers = new Set<string>()
+  writtenBytes = 0
+
+  /** `backup` is the directory of the backup. */
+  constructor(backup: string, signal: AbortSignal, files: DiskFiles = nodeDiskFiles) {
+    this.#directory = join(backup, 'segments')
+    this.#signal = signal
+    this.#files = files
+  }
+
+  pathOf(sha256: string): string {
+    return join(this.#directory, sha256.slice(0, 2), sha256)
+  }
+
+  /** Lets add() resume an interrupted run. */
+  findLeftovers(referenced: ReadonlySet<string>): void {
+    this.#leftovers = new Set(this.#list().filter((sha256) => !referenced.has(sha256)))
+  }
+
+  /** Does not read the file. */
+  has({ sha256, sizeBytes }: SegmentFile): boolean {
+    return statSync(this.pathOf(sha256), { throwIfNoEntry: false })?.size === sizeBytes
+  }
+
+  /** Returns false if the file is missing, unreadable or damaged. `onPiece` gets what could be read, before it is verified. */
+  async read({ sha256, sizeBytes }: SegmentFile, onPiece?: OnPiece): Promise<boolean> {
+    let file: DiskFile | undefined
+    try {
+      file = await this.#files.open(this.pathOf(sha256), 'r')
+      return (await this.hash({ file, offsetBytes: 0, sizeBytes }, onPiece)) === sha256
+    } catch (error) {
+      const { code, syscall } = error as NodeJS.ErrnoException
+      if (code === 'ENOENT' || (code === 'EIO' && syscall === 'read')) return false
+      throw error
+    } finally {
+      await file?.close()
+    }
+  }
+
+  /** If the file ends early, the hash is that of the bytes that it has. */
+  async hash({ file, offsetBytes, sizeBytes }: FileRange, onPiece?: OnPiece): Promise<string> {
+    const hash = createHash('sha256')
+    for (let done = 0; done < sizeBytes; done += bufferBytes) {
+      this.#signal.throwIfAborted()
+      const wanted = this.#buffer.subarray(0, sizeBytes - done)
+      const piece = wanted.subarray(0, await readFully(file, wanted, offsetBytes + done))
+      hash.update(piece)
+      await onPiece?.(piece, done)
+    }
+    return hash.digest('hex')
+  }
+
+  /**
+   * Copies the range, syncs the copy and reads it back. Returns its hash, or undefined if `isValid` rejects the copy. Its name is durable
+   * after sync(). Throws WRITE_FAILED if other bytes are read back, and the errors of the disk.
+   */
+  async add(source: FileRange, isValid: (copy: DiskFile) => Promise<boolean>): Promise<string | undefined> {
+    const resumed = await this.#resume(source, isValid)
+    if (resumed !== undefined) return resumed
+    const files = this.#files
+    await makeDirectory(this.#directory, files, privateDirectoryMode)
+    await files.remove(this.#temporary)
+    const copy = await files.open(this.#temporary, 'wx+')
+    let sha256: string
+    try {
+      sha256 = await this.hash(source, (piece, at) => writeFully(copy, [piece], at))
+      await copy.dataSync()
+      if ((await this.hash({ ...source, file: copy, offsetBytes: 0 })) !== sha256)
+        throw new StoreError(
+          'WRITE_FAILED',
+          `${this.#temporary} differs from what was written; check its disk`,
+        )
+      if (!(await isValid(copy))) return undefined
+    } finally {
+      await copy.close()
+    }
+    const path = this.pathOf(sha256)
+    await makeDirectory(dirname(path), files, privateDirectoryMode)
+    await files.rename(this.#temporary, path)
+    this.#unsyncedFolders.add(dirname(path))
+    this.writtenBytes += source.sizeBytes
+    return sha256
+  }
+
+  async sync(): Promise<void> {
+    if (this.#unsyncedFolders.size === 0) return
+    for (const folder of [...this.#unsyncedFolders, this.#directory]) await this.#files.syncDirectory(folder)
+    this.#unsyncedFolders.clear()
+  }
+
+  /** Returns the bytes that were freed. Files with other names stay. */
+  async removeAllBut(referenced: ReadonlySet<string>): Promise<number> {
+    await this.#files.remove(this.#temporary)
+    let freedBytes = 0
+    for (const sha256 of this.#list().filter((each) => !referenced.has(each))) {
+      this.#signal.throwIfAborted()
+      freedBytes += statSync(this.pathOf(sha256)).size
+      await this.#files.remove(this.pathOf(sha256))
+    }
+    return freedBytes
+  }
+
+  get #temporary(): string {
+    return join(this.#directory, 'segment.tmp')
+  }
+
+  async #resume(source: FileRange, isValid: (copy: DiskFile) => Promise<boolean>) {
+    if (this.#leftovers.size === 0) return undefined
+    const sha256 = await this.hash(source)
+    if (!this.#leftovers.delete(sha256) || !(await this.read({ ...source, sha256 }))) return undefined
+    const copy = await this.#files.open(this.pathOf(sha256), 'r')
+    try {
+      this.#unsyncedFolders.add(dirname(this.pathOf(sha256)))
+      return (await isValid(copy)) ? sha256 : undefined
+    } finally {
+      await copy.close()
+    }
+  }
+
+  #list(): string[] {
+    if (!existsSync(this.#directory)) return []
+    return readdirSync(this.#directory, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && /^[0-9a-f]{2}$/.test(entry.name))
+      .flatMap(({ name: folder }) =>
+        readdirSync(join(this.#directory, folder)).filter(
+          (name) => /^[0-9a-f]{64}$/.test(name) && name.startsWith(folder),
+        ),
+      )
+  }
+}

@@ -1,0 +1,287 @@
+// Gives back the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
+// removed. Reads and writes go on. One volume is moved at a time, so the disk needs room for the rest of one.
+import type { DaemonLog } from '@backpack/protocol'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
+import { currentNeedles, replacedNeedles } from '../../replication/digest/current-needles.js'
+import { StoreError } from '../../errors.js'
+import type { KeyMap } from '../../engine/key-map/key-map.js'
+import type { IndexRecord } from '../../engine/volume/index-format.js'
+import type { Place } from '../../engine/volume/needle-location.js'
+import type { Volume } from '../../engine/volume/volume.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import { measureVolume, type VolumeUse } from './measure-volume.js'
+import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
+import { garbageOf, planCompaction } from './plan-compaction.js'
+import type { RetiredVolumes } from './retired-volumes.js'
+import type { Bin } from './bin.js'
+import type { Census } from './census.js'
+import { currentParts, type VolumeRemover } from './volume-remover.js'
+
+/** This many needles are moved at once, so that they share syncs. */
+const movesAtOnce = 32
+/** Room for index logs and for what others write meanwhile. */
+const spareBytes = 64 * 1024 * 1024
+
+export interface CompactOptions {
+  /** Moves volumes of which at least this part is garbage. Default: 0.25. */
+  readonly garbageRatioMin?: number | undefined
+  /** Only says what would be moved. */
+  readonly dryRun?: boolean | undefined
+  /** Bytes that are moved in a second. Default: as fast as possible. */
+  readonly bytesPerSecondMax?: number | undefined
+  readonly signal?: AbortSignal | undefined
+  readonly onProgress?: ((progress: CompactProgress) => void) | undefined
+  /** Called when a volume is done, so that an interrupted compaction can say what it did. */
+  readonly onVolume?: ((volume: CompactedVolume) => void) | undefined
+}
+
+export interface CompactProgress {
+  readonly volumeId: number
+  readonly movedBytes: number
+  /** Of all volumes that are going to be moved. */
+  readonly totalBytes: number
+}
+
+export interface CompactedVolume extends VolumeUse {
+  /**
+   * - `removed`: nothing in it is needed. Its files go when the grace time is over. Its `damagedNeedles` have moved as they are.
+   * - `planned`: in a dry run. `lackingBytes` says whether there is room now.
+   * - `damaged`: some needles or their headers cannot be read, so the volume stays. The others were moved.
+   * - `no-room`: nothing was moved, as the disk lacks `lackingBytes` for it.
+   */
+  readonly outcome: 'removed' | 'planned' | 'damaged' | 'no-room'
+  readonly movedNeedles: number
+  readonly movedBytes: number
+  readonly damagedNeedles: number
+  readonly lackingBytes: number
+}
+
+export interface CompactResult {
+  readonly volumes: readonly CompactedVolume[]
+  readonly regainedBytes: number
+  /** What came back besides from the sizes of such blobs, or would in a dry run. Missing if that is nothing. */
+  readonly sizesBytes?: number | undefined
+}
+
+export interface CompactorParts extends Omit<NeedleMover, 'writer'> {
+  readonly volumes: VolumeSet
+  readonly keyMap: KeyMap
+  /** It must sync each needle before it is acknowledged, whatever the store does with new blobs. */
+  readonly writer: VolumeWriter
+  /** All that may be filling a volume. */
+  readonly writers: readonly VolumeWriter[]
+  readonly remover: VolumeRemover
+  readonly retired: RetiredVolumes
+  readonly census: Census
+  readonly bin: Bin
+  readonly dropSizes: (bytes: number) => Promise<void>
+  readonly freeBytes: () => Promise<number>
+  readonly log: DaemonLog
+}
+
+/** Measuring a volume reads its index log. Without a selection, all are measured, and the tombstones that may go are found. */
+interface Selection {
+  readonly mayBeWorthIt?: ((volume: Volume) => boolean) | undefined
+}
+
+export class Compactor {
+  readonly #parts: CompactorParts
+  #running: Promise<CompactResult> | undefined
+  readonly #closing = new AbortController()
+
+  constructor(parts: CompactorParts) {
+    this.#parts = parts
+  }
+
+  /** Throws STORE_BUSY if another compaction is running, the reason of the signal, and the errors of put(). */
+  async run(options: CompactOptions & Selection): Promise<CompactResult> {
+    if (this.#running !== undefined) throw new StoreError('STORE_BUSY', 'Another compaction is running')
+    this.#running = this.#run(options)
+    try {
+      return await this.#running
+    } finally {
+      this.#running = undefined
+    }
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined
+  }
+
+  get isClosed(): boolean {
+    return this.#closing.signal.aborted
+  }
+
+  /**
+   * A running compaction ends with STORE_CLOSED. What it has moved stays moved. When this resolves, it does not touch the directory any
+   * more.
+   */
+  async close(): Promise<void> {
+    this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
+    await this.#running?.catch(() => undefined)
+  }
+
+  async #run({
+    garbageRatioMin = 0.25,
+    dryRun = false,
+    mayBeWorthIt,
+    ...given
+  }: CompactOptions & Selection): Promise<CompactResult> {
+    const signals = given.signal === undefined ? [] : [given.signal]
+    const options = { ...given, signal: AbortSignal.any([this.#closing.signal, ...signals]) }
+    const uses: VolumeUse[] = []
+    const { volumes: all, retired, census, bin, keyMap } = this.#parts
+    const parts = currentParts(keyMap, options.signal)
+    if (!dryRun && mayBeWorthIt === undefined) await census.take(parts)
+    for (const volume of all.all()) {
+      if (retired.has(volume) || bin.keeps(volume) || mayBeWorthIt?.(volume) === false) continue
+      uses.push(await measureVolume(parts, volume, census))
+    }
+    const plan = planCompaction(uses, {
+      garbageRatioMin,
+      isDamaged: (id) => (all.get(id)?.damagedRegions ?? 0) > 0,
+    })
+    const pace = new Pace(
+      options,
+      plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0),
+    )
+    const volumes: CompactedVolume[] = []
+    for (const use of plan) {
+      const volume = this.#parts.volumes.get(use.volumeId)
+      if (volume === undefined) continue
+      const done = dryRun
+        ? { ...unmoved(use, 'planned'), lackingBytes: await this.#lackingBytes(use) }
+        : await this.#compact(volume, use, pace, options.signal)
+      if (done === undefined) continue
+      volumes.push(done)
+      options.onVolume?.(done)
+    }
+    const removed = volumes.filter(({ outcome }) => outcome === 'removed')
+    return { volumes, regainedBytes: removed.reduce((sum, use) => sum + garbageOf(use), 0) }
+  }
+
+  /** Returns undefined if the volume has to wait for a body that is arriving there, however long that takes. */
+  async #compact(
+    volume: Volume,
+    use: VolumeUse,
+    pace: Pace,
+    signal: AbortSignal,
+  ): Promise<CompactedVolume | undefined> {
+    const { writers, remover, retired, log } = this.#parts
+    if ((await this.#lackingBytes(use)) > 0) await retired.makeRoom()
+    await this.#parts.dropSizes(await this.#lackingBytes(use))
+    const lackingBytes = await this.#lackingBytes(use)
+    if (lackingBytes > 0) return { ...unmoved(use, 'no-room'), lackingBytes }
+    // Also if it has to wait: with one large upload after the other, its end would never be free.
+    volume.file.retired = true
+    if (volume.file.isTaken && !volume.file.sealed) return undefined
+    for (const writer of writers) await writer.leave(volume)
+    const moved = await this.#moveAll(volume, pace, signal)
+    const binnedBytes = await this.#moveToBin(volume, pace, signal)
+    const result = { ...use, ...moved, movedBytes: moved.movedBytes + binnedBytes, lackingBytes: 0 }
+    if (!(await remover.isEmptied(volume, signal))) {
+      log.warn({ volumeId: volume.id }, 'a volume has damage, and is not removed')
+      return { ...result, outcome: 'damaged' }
+    }
+    signal.throwIfAborted()
+    await retired.add(volume)
+    log[moved.damagedNeedles > 0 ? 'warn' : 'info']({ ...moved, volumeId: volume.id }, 'volume compacted')
+    return { ...result, outcome: 'removed' }
+  }
+
+  async #lackingBytes({ liveBytes, keptBytes }: VolumeUse): Promise<number> {
+    const movingBytes = liveBytes + keptBytes
+    return movingBytes === 0 ? 0 : Math.max(0, movingBytes + spareBytes - (await this.#parts.freeBytes()))
+  }
+
+  async #moveAll(volume: Volume, pace: Pace, signal: AbortSignal) {
+    const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
+    let movedBytes = 0
+    const { keyMap, census } = this.#parts
+    const parts = currentParts(keyMap, signal)
+    for await (const { cursor, places } of currentNeedles(parts, volume, census.isNeeded)) {
+      const needles = places.map((place) => {
+        cursor.at = place
+        census.noteMove(cursor)
+        const { offsetBytes, lengthBytes, nameStart, nameEnd } = cursor
+        return { offsetBytes, lengthBytes, name: Buffer.from(cursor.bytes.subarray(nameStart, nameEnd)) }
+      })
+      for (let at = 0; at < needles.length; at += movesAtOnce) {
+        const some = needles.slice(at, at + movesAtOnce)
+        const ends = await allSettled(
+          some.map(({ name, ...place }) => this.#move(name, { volumeId: volume.id, ...place })),
+        )
+        for (const end of ends) counts[end]++
+        const bytes = some.reduce(
+          (sum, { lengthBytes }, index) => sum + (ends[index]?.startsWith('moved') ? lengthBytes : 0),
+          0,
+        )
+        movedBytes += bytes
+        await pace.moved(volume.id, bytes)
+        signal.throwIfAborted()
+      }
+    }
+    return { movedNeedles: counts.moved, damagedNeedles: counts['moved-damaged'] + counts.stuck, movedBytes }
+  }
+
+  /** Returns the bytes that moved. */
+  async #moveToBin(volume: Volume, pace: Pace, signal: AbortSignal): Promise<number> {
+    const { keyMap, census, bin } = this.#parts
+    let movedBytes = 0
+    const add = async (records: readonly IndexRecord[]) => {
+      bin.closeOldVolumes()
+      const sizes = await allSettled(records.map((record) => bin.add(volume.id, record)))
+      const bytes = sizes.reduce((sum, size) => sum + size, 0)
+      movedBytes += bytes
+      await pace.moved(volume.id, bytes)
+      signal.throwIfAborted()
+    }
+    for await (const { cursor, places, present } of replacedNeedles(currentParts(keyMap, signal), volume)) {
+      const records: IndexRecord[] = []
+      for (const [at, place] of places.entries()) {
+        cursor.at = place
+        if (census.isKept(cursor, present[at])) records.push(cursor.record())
+      }
+      for (let at = 0; at < records.length; at += movesAtOnce) await add(records.slice(at, at + movesAtOnce))
+    }
+    return movedBytes
+  }
+
+  #move(name: Buffer, place: Place): Promise<MoveEnd> {
+    return moveNeedle(this.#parts, name, place)
+  }
+}
+
+function unmoved(use: VolumeUse, outcome: CompactedVolume['outcome']): CompactedVolume {
+  return { ...use, outcome, movedNeedles: 0, movedBytes: 0, damagedNeedles: 0, lackingBytes: 0 }
+}
+
+/** Like Promise.all(), but nothing is still under way when it throws. */
+async function allSettled<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(promises)
+  return Promise.all(promises)
+}
+
+type PaceOptions = Pick<CompactOptions, 'bytesPerSecondMax' | 'onProgress' | 'signal'>
+
+class Pace {
+  readonly #options: PaceOptions
+  readonly #totalBytes: number
+  readonly #startedAtMs = performance.now()
+  #movedBytes = 0
+
+  constructor(options: PaceOptions, totalBytes: number) {
+    this.#options = options
+    this.#totalBytes = totalBytes
+  }
+
+  async moved(volumeId: number, bytes: number): Promise<void> {
+    const { bytesPerSecondMax, onProgress, signal } = this.#options
+    this.#movedBytes += bytes
+    onProgress?.({ volumeId, movedBytes: this.#movedBytes, totalBytes: this.#totalBytes })
+    if (bytesPerSecondMax === undefined) return
+    const dueMs = (this.#movedBytes / bytesPerSecondMax) * 1000 - (performance.now() - this.#startedAtMs)
+    if (dueMs > 0) await delay(dueMs, undefined, { signal }).catch(() => signal?.throwIfAborted())
+  }
+}

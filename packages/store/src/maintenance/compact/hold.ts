@@ -1,0 +1,73 @@
+// Somebody who copies the data directory can hold the store, so that no volume goes before it is copied. A small file says until when.
+// Another one says that the store is removing volumes. Each side writes its file before it looks for the other's, so one of them waits.
+import { privateFileMode } from '@backpack/protocol'
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import * as z from 'zod'
+import { DirectoryLock } from '../../engine/disk/directory-lock.js'
+import type { DiskFiles } from '../../engine/disk/disk-files.js'
+import { replaceFile } from '../../engine/disk/replace-file.js'
+
+/** If the copy ends without a release, the store goes on after this time at the latest. */
+export const holdMsMax = 7 * 24 * 3_600_000
+
+const holdSchema = z.object({ untilMs: z.number() })
+
+/** While this is true, no volume is removed. */
+export function isHeld(path: string): boolean {
+  const nowMs = Date.now()
+  const untilMs = readUntilMs(fileIn(path))
+  // Later than any hold may last: the clock was ahead when it began. Such a hold would never end.
+  return untilMs > nowMs && untilMs < nowMs + 2 * holdMsMax
+}
+
+/** In ms since 1970. Never throws. */
+function readUntilMs(file: string): number {
+  try {
+    return holdSchema.parse(JSON.parse(readFileSync(file, 'utf8'))).untilMs
+  } catch {
+    // Perhaps another user holds the store, whose file cannot be read. It still says when he began.
+    return begunMs(file) + holdMsMax
+  }
+}
+
+/** Long ago if nobody holds the store. If the disk does not tell, somebody may be holding it. */
+function begunMs(file: string): number {
+  try {
+    return statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Number.NEGATIVE_INFINITY
+  } catch {
+    return Date.now()
+  }
+}
+
+/** `path` is the data directory. When it resolves, no removal begins any more. See isRemoving() for one that has begun. */
+export async function hold(path: string, { files, untilMs }: { files: DiskFiles; untilMs: number }) {
+  await replaceFile(files, { directory: path, path: fileIn(path), text: `${JSON.stringify({ untilMs })}\n` })
+}
+
+export async function release(path: string, files: DiskFiles): Promise<void> {
+  await files.remove(fileIn(path))
+}
+
+/** Call it before isHeld() decides on a removal. Never rejects: a disk that is too full for this needs the removal most. */
+export async function beginRemoval(path: string): Promise<void> {
+  await writeFile(removalFileIn(path), '', { mode: privateFileMode }).catch(() => undefined)
+}
+
+/** Never rejects. */
+export async function endRemoval(path: string): Promise<void> {
+  await rm(removalFileIn(path), { force: true }).catch(() => undefined)
+}
+
+export function isRemoving(path: string): boolean {
+  return existsSync(removalFileIn(path)) && DirectoryLock.ownerOf(path) !== undefined
+}
+
+function removalFileIn(path: string): string {
+  return join(path, 'removal.tmp')
+}
+
+function fileIn(path: string): string {
+  return join(path, 'hold.json')
+}

@@ -1,0 +1,69 @@
+// Finds out how much of a volume is still needed.
+import {
+  type CurrentNeedlesParts,
+  indexedNeedles,
+  standsAt,
+} from '../../replication/digest/current-needles.js'
+import { hasEnded } from '../../engine/volume/blob-details.js'
+import type { IndexCursor } from '../../engine/volume/index-format.js'
+import type { NeedleLocation } from '../../engine/volume/needle-location.js'
+import type { Volume } from '../../engine/volume/volume.js'
+
+/** Of a blob that has ended, compaction keeps only a tombstone. */
+const tombstoneBytesMax = 64
+
+export interface VolumeUse {
+  readonly volumeId: number
+  /** All needles of the volume. */
+  readonly usedBytes: number
+  /** The newest needles of their names, with the tombstones. */
+  readonly liveBytes: number
+  /** Deleted and overwritten blobs that may still come back. */
+  readonly keptBytes: number
+  /** What speaks for compaction: all garbage, and also what is kept if the volume is older than that time. */
+  readonly dueBytes: number
+  readonly liveNeedles: number
+  readonly tombstones: number
+}
+
+export interface Needs {
+  /** Whether the newest needle of a name is needed. */
+  readonly isNeeded: (cursor: IndexCursor) => boolean
+  /** Whether a replaced needle is. `present` is where the newest one of its name is. */
+  isKept(cursor: IndexCursor, present: NeedleLocation | undefined): boolean
+  /** Such blobs go only when they have been moved to the bin once. */
+  belongsInBin(volume: Volume): boolean
+}
+
+const allCurrent: Needs = { isNeeded: () => true, isKept: () => false, belongsInBin: () => false }
+
+/** Reads the index log, some records at a time. Throws the errors of the key map. */
+export async function measureVolume(
+  parts: CurrentNeedlesParts,
+  volume: Volume,
+  needs: Needs = allCurrent,
+): Promise<VolumeUse> {
+  let liveBytes = 0
+  let keptBytes = 0
+  let liveNeedles = 0
+  let tombstones = 0
+  const replacedBytes = volume.replacedBytes
+  for await (const { cursor, places, present } of indexedNeedles(parts, volume, () => true)) {
+    for (const [at, place] of places.entries()) {
+      cursor.at = place
+      const entry = present[at]
+      if (entry !== undefined && standsAt(cursor, entry)) {
+        if (!needs.isNeeded(cursor) || parts.damaged.has(entry)) continue
+        liveBytes += hasEnded(cursor.endSeconds) ? tombstoneBytesMax : cursor.lengthBytes
+        liveNeedles++
+        if (cursor.tombstone) tombstones++
+      } else if (needs.isKept(cursor, entry)) keptBytes += cursor.lengthBytes
+    }
+  }
+  const { usedBytes } = volume
+  // What was replaced meanwhile may have been counted as live.
+  volume.tombstones = tombstones
+  const dueBytes = Math.max(0, usedBytes - liveBytes - (needs.belongsInBin(volume) ? 0 : keptBytes))
+  volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
+  return { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
+}

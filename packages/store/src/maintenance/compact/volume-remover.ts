@@ -1,0 +1,114 @@
+// Removes a volume when nothing in it is needed any more, and finds out whether that is so.
+import type { BlobFinder } from '../../engine/blob/blob-finder.js'
+import { holdsPresentBlob } from '../../engine/blob/present-in-damage.js'
+import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
+import {
+  type CurrentNeedles,
+  currentNeedles,
+  type CurrentNeedlesParts,
+} from '../../replication/digest/current-needles.js'
+import { StoreError } from '../../errors.js'
+import type { KeyMap } from '../../engine/key-map/key-map.js'
+import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
+import type { Volume } from '../../engine/volume/volume.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import { measureVolume } from './measure-volume.js'
+import type { Census } from './census.js'
+
+export interface VolumeRemoverParts {
+  readonly volumes: VolumeSet
+  readonly keyMap: KeyMap
+  readonly census: Census
+  readonly finder: BlobFinder
+  /** All that may be filling a volume. */
+  readonly writers: readonly VolumeWriter[]
+  /** Reads what it needs of a volume. Never rejects. */
+  readonly names: { release(volume: Volume): Promise<void> }
+}
+
+export class VolumeRemover {
+  readonly #parts: VolumeRemoverParts
+
+  constructor(parts: VolumeRemoverParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * Whether all that was in the volume is in other volumes, for good. Throws KEY_MAP_AWAY, the reason of the signal and the errors of
+   * sync().
+   */
+  async isEmptied(volume: Volume, signal?: AbortSignal): Promise<boolean> {
+    const { keyMap } = this.#parts
+    // A Redis that takes no writes may lack the newest needles of this volume.
+    keyMap.requireWritable?.()
+    if (!keyMap.ready()) throw new StoreError('KEY_MAP_AWAY', 'The key map waits for Redis')
+    const { liveNeedles } = await measureVolume(currentParts(keyMap, signal), volume, this.#parts.census)
+    if (liveNeedles > 0 || (await this.#hidesBlobs(volume)) || volume.index.isDamaged) return false
+    return this.#isReplacedForGood(volume)
+  }
+
+  /** A power cut leaves damage where photos were on their way that nobody was told of. This needs not stay. */
+  async #hidesBlobs(volume: Volume): Promise<boolean> {
+    if (volume.damagedRegions === 0) return false
+    if (!volume.file.acquire()) return true
+    try {
+      for await (const region of volume.index.records(({ damage }) => damage))
+        if (await holdsPresentBlob(volume.file, this.#parts.finder, region)) return true
+      return false
+    } catch {
+      // What the disk does not give back may be anything.
+      return true
+    } finally {
+      volume.file.release()
+    }
+  }
+
+  /** With durability 'os', a power cut could otherwise take both a needle and the one that it replaced. */
+  async #isReplacedForGood(volume: Volume): Promise<boolean> {
+    for (const writer of this.#parts.writers) await writer.sync()
+    // What a sealed volume did not sync is lost at the next start.
+    const isLosing = ({ file }: Volume) => file.sealed && file.syncedBytes < file.committedBytes
+    return !this.#parts.volumes.all().some((other) => other !== volume && isLosing(other))
+  }
+
+  /** Returns false if something in it is needed. Throws the errors of isEmptied() and of the disk. */
+  async remove(volume: Volume): Promise<boolean> {
+    if (!(await this.isEmptied(volume))) return false
+    const { keyMap, volumes } = this.#parts
+    await this.#parts.names.release(volume)
+    await keyMap.forgetVolume?.(volume.id)
+    // Whoever reads an index log can read it to its end, also after the volume was removed.
+    const tombstones = currentNeedles(currentParts(keyMap), volume, (cursor) => cursor.tombstone)
+    try {
+      const first = await tombstones.next()
+      await volumes.remove(volume)
+      // A name whose tombstone has no volume is unknown all the same. It only takes room, until the key map is made anew.
+      await forgetNames(keyMap, first, tombstones).catch(() => undefined)
+    } finally {
+      await tombstones.return()
+    }
+    return true
+  }
+}
+
+async function forgetNames(
+  keyMap: KeyMap,
+  first: IteratorResult<CurrentNeedles, void>,
+  others: AsyncGenerator<CurrentNeedles, void, undefined>,
+): Promise<void> {
+  for (let some = first; some.done !== true; some = await others.next()) {
+    const { cursor, places } = some.value
+    const forgotten = places.map(async (place) => {
+      cursor.at = place
+      const { bytes, nameStart, nameEnd, volumeId, offsetBytes, lengthBytes } = cursor
+      const name = Buffer.from(bytes.subarray(nameStart, nameEnd))
+      await keyMap.forget?.(name, { volumeId, offsetBytes, lengthBytes, tombstone: true })
+    })
+    await Promise.all(forgotten)
+  }
+}
+
+/** Damaged needles count: what they replaced must not come back. */
+export function currentParts(keyMap: KeyMap, signal?: AbortSignal): CurrentNeedlesParts {
+  return { keyMap, damaged: new DamagedNeedles(), throwIfStopped: () => signal?.throwIfAborted() }
+}

@@ -1,0 +1,54 @@
+// Decides when the bytes of a needle are overwritten. Pure.
+import { versionMs } from '../../engine/volume/blob-version.js'
+
+/** The most time between two passes. */
+const everyMsMax = 3_600_000
+const everyMsMin = 10
+
+export interface ErasureTimes {
+  /** Only needles that were replaced so long ago are overwritten. A backup that has begun before can still copy them. */
+  readonly ageMs: number
+  /** The same while a longer backup holds the store. */
+  readonly heldAgeMs: number
+  /** The same for volumes that compaction must move, because nothing can be overwritten there. */
+  readonly moveAgeMs: number
+  /** Such a volume must be removed so long after it was emptied. */
+  readonly emptiedMsMax: number
+  readonly everyMs: number
+}
+
+/** At least three passes come between the age of a needle and the promised time. The options are those of the store. */
+export function erasureTimes({
+  eraseAfterMs,
+  keepDeletedMs = 0,
+}: {
+  readonly eraseAfterMs: number
+  readonly keepDeletedMs?: number | undefined
+}): ErasureTimes {
+  const leftMs = eraseAfterMs - keepDeletedMs
+  const everyMs = Math.max(everyMsMin, Math.min(everyMsMax, leftMs / 8))
+  const ageMs = Math.max(eraseAfterMs / 2, keepDeletedMs)
+  return {
+    ageMs,
+    heldAgeMs: Math.max(ageMs, eraseAfterMs - 2 * everyMs),
+    moveAgeMs: keepDeletedMs + leftMs / 4,
+    emptiedMsMax: leftMs / 2,
+    everyMs,
+  }
+}
+
+interface Dying {
+  readonly version: bigint
+  readonly endSeconds: number
+}
+
+/**
+ * When a needle became garbage, in ms since 1970, as far as `present` tells: what the name has now. If a clock was ahead then, it counts as
+ * now.
+ */
+export function diedAtMs({ version, endSeconds }: Dying, present: { readonly version: bigint }): number {
+  const endedAtMs = endSeconds === 0 ? Number.POSITIVE_INFINITY : endSeconds * 1000
+  // The tombstone of a blob that has ended has its version.
+  const replacedAtMs = present.version === version ? Number.POSITIVE_INFINITY : versionMs(present.version)
+  return Math.min(endedAtMs, replacedAtMs, Date.now())
+}

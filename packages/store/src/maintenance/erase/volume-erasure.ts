@@ -1,0 +1,267 @@
+// Finds the needles of one volume that had to be forgotten, and overwrites them. It remembers what it has done, so that it reads the index
+// log again only when there is something to do.
+import { join } from 'node:path'
+import { isSamePlace, type PresentNeedle } from '../../engine/blob/blob-finder.js'
+import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
+import type { UpkeepParts } from '../upkeep-parts.js'
+import { hasEnded } from '../../engine/volume/blob-details.js'
+import { compareRank } from '../../engine/volume/blob-version.js'
+import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volume/index-format.js'
+import { needleKinds } from '../../engine/volume/needle-format.js'
+import type { Volume } from '../../engine/volume/volume.js'
+import { indexFileName } from '../../engine/volume/volume-file.js'
+import { DamageEraser } from './damage-eraser.js'
+import { diedAtMs, type ErasureTimes } from './erasure-times.js'
+import { NeedleOverwriter } from './needle-overwriter.js'
+import type { Pace } from './pace.js'
+
+/** The headers of so many needles are read at once. */
+const atOnce = 32
+/** So many needles share their syncs. */
+const togetherMax = 65_536
+/** A needle is counted as replaced before the key map says so. With Redis, there is some time in between. */
+const publishedWithinMs = 60_000
+/** The disk writes whole pages. */
+const pageBytes = 4096
+
+export interface ErasureParts extends UpkeepParts {
+  readonly pace: Pace
+  readonly signal: AbortSignal
+  readonly eraseAfterMs: number
+}
+
+export interface ErasureResult {
+  readonly needles: number
+  readonly bytes: number
+  /** Something has to go, and cannot be overwritten here. */
+  readonly mustMove: boolean
+}
+
+export class VolumeErasure {
+  readonly #volume: Volume
+  readonly #parts: ErasureParts
+  readonly #overwriter: NeedleOverwriter
+  #scannedAtMs = Number.NEGATIVE_INFINITY
+  #scannedBytes = 0
+  /** When there is something to do again even if nothing is replaced until then, as in performance.now(). */
+  #dueAtMs = Number.NEGATIVE_INFINITY
+  /** The offsets of needles that are erased, though the index log does not say so yet. */
+  readonly #done = new Set<number>()
+  #doneBytes = 0
+  #recordAtMs = Number.POSITIVE_INFINITY
+  #isCut = false
+
+  constructor(volume: Volume, parts: ErasureParts) {
+    this.#volume = volume
+    this.#parts = parts
+    this.#overwriter = new NeedleOverwriter(volume, { ...parts, files: parts.options.files })
+  }
+
+  get isDue(): boolean {
+    const { file, replacedAtMs } = this.#volume
+    const { exact } = this.#parts.keyMap
+    return (
+      this.#dueAtMs <= performance.now() ||
+      (file.sealed && !this.#isCut) ||
+      // There may be new blobs with an end, and what compaction has put into the bin.
+      file.committedBytes > this.#scannedBytes ||
+      replacedAtMs >= this.#scannedAtMs - (exact ? publishedWithinMs : 0)
+    )
+  }
+
+  /**
+   * Erases what has been garbage for `ageMs`, or asks for a move when it has been for `moveAgeMs`. Throws the errors of the key map and
+   * the disk, and the reason of the signal.
+   */
+  async run({ ageMs, moveAgeMs }: Pick<ErasureTimes, 'ageMs' | 'moveAgeMs'>): Promise<ErasureResult> {
+    const { file } = this.#volume
+    if (!file.acquire()) return { needles: 0, bytes: 0, mustMove: false }
+    this.#scannedAtMs = performance.now()
+    this.#scannedBytes = file.committedBytes
+    this.#dueAtMs = Number.NEGATIVE_INFINITY
+    const round = new Round(this.#overwriter.isPossible ? ageMs : moveAgeMs)
+    try {
+      await this.#eraseAll(round)
+      if (this.#overwriter.isWritable) await this.#eraseDamage(round)
+      await this.#cutRefused()
+      await this.#record()
+    } finally {
+      file.release()
+    }
+    if (this.#volume.index.isDamaged) throw new Error('The index log is damaged. The next start mends it')
+    const waitMs = Math.min(round.dueAtMs, this.#recordAtMs) - Date.now()
+    if (!round.mustMove) this.#dueAtMs = performance.now() + waitMs
+    return round
+  }
+
+  async #eraseAll(round: Round): Promise<void> {
+    const { keyMap, volumes, signal, deaths } = this.#parts
+    const parts = { keyMap, damaged: volumes.damaged, throwIfStopped: () => signal.throwIfAborted() }
+    let begun: IndexRecord[] = []
+    for await (const { cursor, places, present } of indexedNeedles(parts, this.#volume, (at) =>
+      this.#mayHold(at),
+    )) {
+      const found = places.flatMap((place, at) => {
+        cursor.at = place
+        const entry = present[at]
+        const isCurrent = entry !== undefined && standsAt(cursor, entry)
+        if (isCurrent) deaths.forget(cursor)
+        return round.isCandidate(cursor, { isCurrent, diedAtMs: deaths.get(cursor) }) ? [cursor.record()] : []
+      })
+      for (let at = 0; at < found.length && !round.mustMove; at += atOnce) {
+        const some = found.slice(at, at + atOnce)
+        const ends = await Promise.allSettled(some.map((needle) => this.#begin(needle, round)))
+        begun.push(...some.filter((_, index) => ends[index]?.status === 'fulfilled' && ends[index].value))
+        for (const end of ends) if (end.status === 'rejected') throw end.reason
+        await this.#parts.pace.wrote(some.length * pageBytes)
+      }
+      if (round.mustMove) break
+      if (begun.length >= togetherMax) {
+        await this.#finish(begun, round)
+        begun = []
+      }
+    }
+    await this.#finish(begun, round)
+  }
+
+  async #eraseDamage(round: Round): Promise<void> {
+    const { finder, options } = this.#parts
+    const damagedBytes = await new DamageEraser(this.#volume, finder, this.#overwriter).run()
+    const volumeId = this.#volume.id
+    if (damagedBytes === 0) return
+    options.log.warn({ volumeId, damagedBytes }, 'damage is not overwritten: it may be a present blob')
+    round.wait(Date.now())
+  }
+
+  /** What was written after the end of a sealed volume was refused, and is never read. */
+  async #cutRefused(): Promise<void> {
+    const { file, sealed, committedBytes, syncedBytes } = this.#volume.file
+    if (!sealed) return
+    const endBytes = Math.max(committedBytes, syncedBytes)
+    // A write may still be under way when this cuts. So the next pass looks again.
+    this.#isCut = (await file.size()) <= endBytes
+    if (this.#isCut) return
+    await file.truncate(endBytes)
+    await file.dataSync()
+  }
+
+  /** Whether a record may have something to erase. */
+  #mayHold(cursor: IndexCursor): boolean {
+    const isDone = isErased(cursor) && cursor.dataLength === 0
+    return !cursor.tombstone && !isDone && !this.#done.has(cursor.offsetBytes)
+  }
+
+  /** Returns whether the needle is an erased one now. */
+  async #begin(needle: IndexRecord, round: Round): Promise<boolean> {
+    const { finder, volumes, holding, deleteVersion, deaths } = this.#parts
+    const { name, offsetBytes, version } = needle
+    const place = { volumeId: this.#volume.id, offsetBytes }
+    if (hasEnded(needle.endSeconds)) {
+      const present = await finder.present(name)
+      // Its tombstone keeps older blobs from coming back.
+      if (present !== undefined && isSamePlace(present.entry, place)) await deleteVersion(name, version)
+    }
+    return holding(name.toString('utf8'), async () => {
+      const present = await finder.present(name)
+      if (!isErased(needle)) {
+        if (present === undefined || !isReplacedBy(needle, present)) return false
+        // A power cut would bring the older one back.
+        const syncedBytes = volumes.get(present.entry.volumeId)?.file.syncedBytes ?? 0
+        if (present.entry.offsetBytes >= syncedBytes) return round.wait(Date.now())
+        if (!round.isOld(deaths.note(place, diedAtMs(needle, present.rank)))) return false
+      }
+      if (!this.#overwriter.isPossible) return round.move()
+      await this.#overwriter.begin(needle)
+      return true
+    })
+  }
+
+  async #finish(needles: readonly IndexRecord[], round: Round): Promise<void> {
+    if (needles.length === 0) return
+    // A writer may have sealed the volume meanwhile.
+    if (!this.#overwriter.isPossible) {
+      round.move()
+      return
+    }
+    await this.#overwriter.finish(needles)
+    for (const { offsetBytes, lengthBytes } of needles) {
+      this.#done.add(offsetBytes)
+      this.#parts.deaths.forget({ volumeId: this.#volume.id, offsetBytes })
+      this.#doneBytes += lengthBytes
+      round.count(lengthBytes)
+    }
+    this.#recordAtMs = Math.min(this.#recordAtMs, Date.now() + this.#parts.eraseAfterMs)
+  }
+
+  /** Notes in the index log what is done, when that writes no more than the erasing did, or after some time. */
+  async #record(): Promise<void> {
+    const { index, id } = this.#volume
+    if (this.#done.size === 0) return
+    if (this.#doneBytes < index.sizeBytes && this.#recordAtMs > Date.now()) return
+    const { files, directory } = this.#parts.volumes
+    const change = (cursor: IndexCursor) =>
+      this.#done.has(cursor.offsetBytes) ? erasedRecord(cursor.record()) : undefined
+    if (!(await index.rewrite(files, join(directory, indexFileName(id)), change))) return
+    this.#done.clear()
+    this.#doneBytes = 0
+    this.#recordAtMs = Number.POSITIVE_INFINITY
+  }
+}
+
+/** What one run finds in its volume. */
+class Round implements ErasureResult {
+  readonly #ageMs: number
+  needles = 0
+  bytes = 0
+  mustMove = false
+  dueAtMs = Number.POSITIVE_INFINITY
+
+  constructor(ageMs: number) {
+    this.#ageMs = ageMs
+  }
+
+  /** `diedAtMs` is what is known of its death. */
+  isCandidate(
+    cursor: IndexCursor,
+    { isCurrent, diedAtMs }: { isCurrent: boolean; diedAtMs: number | undefined },
+  ): boolean {
+    const { endSeconds, versionMs } = cursor
+    if (isCurrent && endSeconds === 0) return false
+    if (hasEnded(endSeconds) || isErased(cursor)) return true
+    if (isCurrent) return this.wait(endSeconds * 1000)
+    if (diedAtMs !== undefined && diedAtMs <= Date.now()) return this.isOld(diedAtMs)
+    // It cannot have been replaced before it was stored.
+    return versionMs > Date.now() || this.isOld(versionMs)
+  }
+
+  /** Whether something that is garbage since then has to go now. */
+  isOld(sinceMs: number): boolean {
+    const dueAtMs = sinceMs + this.#ageMs
+    return dueAtMs <= Date.now() || this.wait(dueAtMs)
+  }
+
+  wait(untilMs: number): false {
+    this.dueAtMs = Math.min(this.dueAtMs, untilMs)
+    return false
+  }
+
+  move(): false {
+    this.mustMove = true
+    return false
+  }
+
+  count(lengthBytes: number): void {
+    this.needles++
+    this.bytes += lengthBytes
+  }
+}
+
+/** Whether the present needle would win against this one whenever the key map is filled again. */
+function isReplacedBy(needle: IndexRecord, { rank }: PresentNeedle): boolean {
+  return compareRank(rank, needle) > 0
+}
+
+function erasedRecord(record: IndexRecord): IndexRecord {
+  const nothing = { dataLength: 0, dataChecksum: 0, contentTypeLength: 0, endSeconds: 0, detailsChecksum: 0 }
+  return { ...record, ...nothing, kind: needleKinds.erased }
+}

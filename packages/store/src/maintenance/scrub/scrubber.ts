@@ -1,0 +1,176 @@
+// Reads every needle once in so many days, so that damage is found before a reader finds it. It reads a little at a time, in the order of
+// the volumes, and goes on where it was after a restart.
+import { setTimeout as delay } from 'node:timers/promises'
+import { measureVolume } from '../compact/measure-volume.js'
+import type { StateFile } from '../../engine/disk/state-file.js'
+import { StoreError } from '../../errors.js'
+import type { UpkeepParts } from '../upkeep-parts.js'
+import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
+import { superblockBytes } from '../../engine/volume/superblock.js'
+import type { Volume } from '../../engine/volume/volume.js'
+import { addRead, newSlice, pauseMs } from './plan-pause.js'
+import { leftIn, newPass, passFile, type ScrubPass } from './scrub-pass.js'
+import { type ScrubParts, scrubVolume } from './scrub-volume.js'
+
+const dayMs = 86_400_000
+/** A pause ends after this time at the latest, because there may be more to read than when it began. */
+const pauseMsMax = 60_000
+const saveEveryMs = 600_000
+/** For each ms in which a volume is measured, others have so many. */
+const restPerMs = 9
+
+export interface ScrubStats {
+  /** When this pass began, ms since 1970. */
+  readonly startedAtMs: number
+  /** The part of all volumes that it has passed, from 0 to 1. */
+  readonly progress: number
+  readonly readBytes: number
+  /** What did not verify in this pass, even if it was replaced since. */
+  readonly damagedNeedles: number
+  /** When the pass before this one ended. Undefined if there was none. */
+  readonly lastEndedAtMs: number | undefined
+}
+
+export class Scrubber {
+  readonly #parts: UpkeepParts
+  readonly #scrubParts: ScrubParts
+  readonly #passMs: number
+  readonly #closing = new AbortController()
+  readonly #running: Promise<void>
+  readonly #file: StateFile<ScrubPass>
+  #pass: ScrubPass
+  #slice = newSlice(performance.now())
+  #savedAtMs = Date.now()
+
+  constructor(parts: UpkeepParts, passDays: number) {
+    const { keyMap, finder, options } = parts
+    this.#parts = parts
+    this.#file = passFile(options)
+    this.#pass = this.#file.read() ?? newPass()
+    this.#passMs = passDays * dayMs
+    this.#scrubParts = {
+      keyMap,
+      finder,
+      log: options.log,
+      // What is known to be damaged is read, too. Perhaps the disk gives it back.
+      damaged: new DamagedNeedles(),
+      throwIfStopped: () => this.#closing.signal.throwIfAborted(),
+      onRead: (bytes) => this.#noteRead(bytes),
+    }
+    this.#running = this.#run()
+  }
+
+  get stats(): ScrubStats {
+    const { startedAtMs, readBytes, damagedNeedles, lastEndedAtMs } = this.#pass
+    const totalBytes = this.#parts.volumes.all().reduce((sum, { usedBytes }) => sum + usedBytes, 0)
+    const progress = totalBytes === 0 ? 1 : 1 - this.#left.bytes / totalBytes
+    return { startedAtMs, progress, readBytes, damagedNeedles, lastEndedAtMs }
+  }
+
+  /** When it resolves, nothing is read or written any more. */
+  async close(): Promise<void> {
+    this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
+    await this.#running
+  }
+
+  async #run(): Promise<void> {
+    const { volumes, options } = this.#parts
+    try {
+      await this.#measureAll()
+      while (true) {
+        const volume = volumes.all().find((one) => leftIn(one, this.#pass) > 0)
+        if (volume !== undefined) await this.#scrub(volume)
+        else if (this.#left.ms > 0) await this.#pause(this.#left.ms)
+        else await this.#beginAnew()
+      }
+    } catch (err) {
+      if (!this.#closing.signal.aborted) options.log.error({ err }, 'the scrub ended, until the next start')
+    }
+    await this.#save()
+  }
+
+  /** The pass comes to the last volumes after days. Statistics should know their garbage earlier. */
+  async #measureAll(): Promise<void> {
+    for (const volume of this.#parts.volumes.all()) {
+      if (volume.garbageBytes !== undefined) continue
+      const startMs = performance.now()
+      await this.#tried(volume, () => measureVolume(this.#scrubParts, volume))
+      await this.#pause((performance.now() - startMs) * restPerMs)
+    }
+  }
+
+  async #scrub(volume: Volume): Promise<void> {
+    const pass = this.#pass
+    const endBytes = volume.file.committedBytes
+    if (pass.volumeId !== volume.id) {
+      // What has ended since the volume was measured is garbage now.
+      await this.#tried(volume, () => measureVolume(this.#scrubParts, volume))
+      Object.assign(pass, { volumeId: volume.id, offsetBytes: superblockBytes })
+    }
+    const isDone = await this.#tried(volume, () => scrubVolume(this.#scrubParts, volume, pass))
+    if (isDone) pass.offsetBytes = Math.max(pass.offsetBytes, endBytes)
+  }
+
+  /**
+   * Returns false after a while if Redis is away: then the work must be tried again. Any other error is logged, because nobody knows what
+   * a volume has if its index log cannot be read.
+   */
+  async #tried(volume: Volume, work: () => Promise<unknown>): Promise<boolean> {
+    const { volumes, options } = this.#parts
+    const about = { volumeId: volume.id }
+    try {
+      await work()
+      if (volume.index.isDamaged)
+        options.log.warn(about, 'the index log is damaged, and is written anew at the next start')
+      return true
+    } catch (err) {
+      this.#closing.signal.throwIfAborted()
+      if (err instanceof StoreError && err.code === 'KEY_MAP_AWAY') {
+        await this.#pause(pauseMsMax)
+        return false
+      }
+      const isRemoved = volumes.get(volume.id) !== volume
+      if (!isRemoved) options.log.warn({ ...about, err }, 'the scrub leaves out the rest of a volume')
+      return true
+    }
+  }
+
+  async #beginAnew(): Promise<void> {
+    const { readBytes, damagedNeedles } = this.#pass
+    this.#parts.options.log.info({ readBytes, damagedNeedles }, 'the scrub has read every blob')
+    this.#pass = newPass(Date.now())
+    await this.#save()
+  }
+
+  /** What remains of this pass. */
+  get #left(): { bytes: number; ms: number } {
+    const bytes = this.#parts.volumes.all().reduce((sum, volume) => sum + leftIn(volume, this.#pass), 0)
+    const endMs = this.#pass.startedAtMs + this.#passMs
+    return { bytes, ms: Math.min(this.#passMs, Math.max(0, endMs - Date.now())) }
+  }
+
+  async #noteRead(bytes: number): Promise<void> {
+    this.#closing.signal.throwIfAborted()
+    this.#pass.readBytes += bytes
+    if (!addRead(this.#slice, bytes)) return
+    let waitMs = pauseMs(this.#slice, performance.now(), this.#left)
+    while (waitMs > 0) {
+      await this.#pause(waitMs)
+      waitMs = pauseMs(this.#slice, performance.now(), this.#left)
+    }
+    this.#slice = newSlice(performance.now())
+  }
+
+  /** Throws STORE_CLOSED. */
+  async #pause(waitMs: number): Promise<void> {
+    if (Date.now() - this.#savedAtMs > saveEveryMs) await this.#save()
+    const { signal } = this.#closing
+    const ended = delay(Math.min(waitMs, pauseMsMax), undefined, { signal, ref: false })
+    await ended.catch(() => signal.throwIfAborted())
+  }
+
+  async #save(): Promise<void> {
+    await this.#file.tryWrite(this.#pass, 'how far the scrub is will not be known after a restart')
+    this.#savedAtMs = Date.now()
+  }
+}

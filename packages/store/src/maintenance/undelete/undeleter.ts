@@ -1,0 +1,191 @@
+// Brings back blobs that were deleted or overwritten: an older needle of the name is written again, with a new version. So replicas,
+// caches and the next undelete see an ordinary upload.
+import type { SpaceGuard } from '@backpack/protocol'
+import type { BlobFinder, PresentNeedle } from '../../engine/blob/blob-finder.js'
+import { infoOfNeedle } from '../../engine/blob/blob-info.js'
+import type { BlobWriter, PutResult } from '../../engine/blob/blob-writer.js'
+import type { MemoryBudget } from '../../engine/blob/incoming/memory-budget.js'
+import {
+  checkPreconditions,
+  checkVersion,
+  type Preconditions,
+  refuseOlder,
+  versionMax,
+} from '../../engine/blob/put-rules.js'
+import { draftOf } from '../compact/move-needle.js'
+import { StoreError } from '../../errors.js'
+import { encodeName, encodeNewName } from '../../engine/volume/blob-name.js'
+import { compareRank, versionMs } from '../../engine/volume/blob-version.js'
+import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
+import { type DeletedVersions, describeEarlier, ListedVersions } from './deleted-versions.js'
+import { type EarlierVersion, earlierVersions } from './earlier-versions.js'
+import { openReplaced } from '../../engine/blob/open-replaced.js'
+import { VersionSearch, type VersionSearchParts } from './version-search.js'
+
+/** Meanwhile somebody may write under the name, or compaction may move what was found. Then it is searched again. */
+const searchesMax = 5
+const hourMs = 3_600_000
+
+export interface UndeleteOptions extends Preconditions {
+  /** Which blob to bring back, as deletedVersions() lists them. Default: the newest that is older than the present one. */
+  readonly version?: bigint | undefined
+  /**
+   * Only for replicas: the version that the blob gets. A second call with the same one changes nothing. If it is missing, this store
+   * assigns one.
+   */
+  readonly newVersion?: bigint | undefined
+  /** Who asks, such as an address. Clients share the memory for uploads. */
+  readonly client?: string | undefined
+}
+
+export interface UndeleterParts extends VersionSearchParts {
+  readonly finder: BlobFinder
+  readonly blobs: BlobWriter
+  readonly space: SpaceGuard
+  readonly budget: MemoryBudget
+  readonly keepDeletedMs: number | undefined
+  /** Throws if the store was closed or has failed meanwhile. */
+  readonly requireWritable: () => void
+}
+
+/** What was found for a name, and what it was then. */
+interface Candidates {
+  readonly present: PresentNeedle | undefined
+  /** The best first. */
+  readonly earlier: readonly EarlierVersion[]
+}
+
+export class Undeleter {
+  readonly #parts: UndeleterParts
+  readonly #search: VersionSearch
+
+  constructor(parts: UndeleterParts) {
+    this.#parts = parts
+    this.#search = new VersionSearch(parts)
+  }
+
+  /** Running searches end with STORE_CLOSED. */
+  close(): Promise<void> {
+    return this.#search.close()
+  }
+
+  async undelete(name: string, options: UndeleteOptions): Promise<PutResult> {
+    const nameBytes = encodeNewName(name)
+    checkVersion(options.newVersion)
+    const { finder, blobs, requireWritable } = this.#parts
+    for (let searches = 1; ; searches++) {
+      const present = await finder.present(nameBytes)
+      checkPreconditions(present, options)
+      if (isRepeated(present, options)) return this.#repeat(name, nameBytes)
+      if (searches > searchesMax) refuseOlder(present)
+      const { version } = options
+      const older = present === undefined ? undefined : present.rank.version - 1n
+      const earlier = await this.#find(
+        nameBytes,
+        version === undefined ? { to: older } : { from: version, to: version },
+      )
+      const candidates = { present, earlier }
+      const release = await this.#takeMemory(candidates, options.client)
+      try {
+        requireWritable()
+        const result = await blobs.holding(name, () =>
+          this.#bringBack(name, { ...candidates, nameBytes }, options),
+        )
+        if (result !== undefined) return result
+      } finally {
+        release()
+      }
+    }
+  }
+
+  async versions(name: string): Promise<DeletedVersions> {
+    const nameBytes = encodeName(name)
+    const { finder, volumes, keepDeletedMs } = this.#parts
+    for (let searches = 1; ; searches++) {
+      const present = (await finder.present(nameBytes))?.rank.version
+      const found = await this.#find(nameBytes, { to: present })
+      const versions = await describeEarlier(volumes, name, found)
+      if (versions !== 'moved') return new ListedVersions({ present, versions, keepDeletedMs })
+      if (searches > searchesMax)
+        throw new StoreError('STORE_BUSY', 'Compaction moves the blobs of this name')
+    }
+  }
+
+  /** Both versions are included. */
+  async #find(
+    name: Buffer,
+    { from = 0n, to = versionMax }: { from?: bigint | undefined; to?: bigint | undefined },
+  ): Promise<EarlierVersion[]> {
+    const records = await this.#search.find({ name, fromMs: versionMs(from), toMs: versionMs(to) })
+    return earlierVersions(records).filter(({ record }) => record.version >= from && record.version <= to)
+  }
+
+  /** Call it while the name is held. Undefined: what was found is out of date. */
+  async #bringBack(
+    name: string,
+    { nameBytes, present, earlier }: Candidates & { readonly nameBytes: Buffer },
+    options: UndeleteOptions,
+  ): Promise<PutResult | undefined> {
+    const { finder, volumes, blobs, space } = this.#parts
+    if (!isSame(await finder.present(nameBytes), present)) return undefined
+    for (const { record } of earlier) {
+      const opened = await openReplaced(volumes, record, { withData: true })
+      if (opened === 'moved') return undefined
+      if (opened === 'unsound') continue
+      try {
+        const draft = draftOf(opened.found)
+        await space.refresh()
+        // The writer claims the space of a blob in memory.
+        if (!Array.isArray(draft.data)) space.claim(draft.dataLength)
+        return await blobs.putHeld(name, {
+          about: draft,
+          body: { ...draft, release: () => undefined },
+          options: { ...options, version: options.newVersion },
+        })
+      } finally {
+        opened.release()
+      }
+    }
+    throw this.#gone(options.version)
+  }
+
+  /** The answer to the first call did not arrive. */
+  async #repeat(name: string, nameBytes: Buffer): Promise<PutResult> {
+    const found = await this.#parts.finder.find(nameBytes, { withData: false })
+    if (found === undefined) throw this.#gone()
+    return Object.assign(infoOfNeedle(name, found.needle, found.entry), { created: false })
+  }
+
+  /** A large blob is copied in parts. */
+  async #takeMemory({ earlier }: Candidates, client: string | undefined): Promise<() => void> {
+    const { budget } = this.#parts
+    const largestBytes = earlier.reduce((most, { record }) => Math.max(most, record.dataLength), 0)
+    const bytes = Math.min(largestBytes, wholeChecksumBytesMax)
+    await budget.take(bytes, client)
+    return () => budget.release(bytes, client)
+  }
+
+  #gone(version?: bigint): StoreError {
+    const { keepDeletedMs } = this.#parts
+    const what =
+      version === undefined
+        ? 'There is no earlier blob of this name'
+        : 'This version of the blob is not there'
+    const kept =
+      keepDeletedMs === undefined
+        ? 'Without keepDeletedMs (--keep-deleted), a store keeps deleted and overwritten blobs only until their space is needed'
+        : `This store keeps deleted and overwritten blobs for ${Number((keepDeletedMs / hourMs).toFixed(1))} h (--keep-deleted)`
+    return new StoreError('VERSION_GONE', `${what}. ${kept}`, { keepDeletedMs })
+  }
+}
+
+/** Throws VERSION_CONFLICT if something newer is there already. */
+function isRepeated(present: PresentNeedle | undefined, { newVersion }: UndeleteOptions): boolean {
+  if (present === undefined || newVersion === undefined || present.rank.version < newVersion) return false
+  return (present.rank.version === newVersion && present.live) || refuseOlder(present)
+}
+
+function isSame(one: PresentNeedle | undefined, other: PresentNeedle | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other
+  return compareRank(one.rank, other.rank) === 0
+}

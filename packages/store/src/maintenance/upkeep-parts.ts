@@ -1,0 +1,19 @@
+import type { SpaceGuard } from '@backpack/protocol'
+import type { BlobFinder } from '../engine/blob/blob-finder.js'
+import type { Compactor } from './compact/compactor.js'
+import type { DeathTimes } from '../engine/volume/death-times.js'
+import type { StoreParts } from '../open-parts.js'
+
+/** What the work needs that a store does by itself. */
+export interface UpkeepParts extends StoreParts {
+  readonly finder: BlobFinder
+  readonly compactor: Compactor
+  readonly deaths: DeathTimes
+  readonly space: SpaceGuard
+  /** Runs `work` while nobody else writes under the name. */
+  holding<T>(name: string, work: () => Promise<T>): Promise<T>
+  /** Writes the tombstone of a blob that has ended. It does nothing if the name has something newer. */
+  deleteVersion(name: Buffer, version: bigint): Promise<void>
+  /** Called if the store cannot go on. */
+  readonly onFatal: (error: Error) => void
+}

@@ -1,0 +1,221 @@
+// Makes digests of a store and lists the names behind them. The nodes of a shard compare these to find what a node lacks.
+import { StoreError } from '../../errors.js'
+import { formatChecksum } from '../../engine/volume/format-checksum.js'
+import type { IndexCursor } from '../../engine/volume/index-format.js'
+import type { KeyMap } from '../../engine/key-map/key-map.js'
+import type { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
+import type { Volume } from '../../engine/volume/volume.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import { type BucketNumber, hashOfName, hourOf, parseBucket, partOf, slotOf, toBucket } from './bucket.js'
+import { type CurrentNeedles, currentNeedles } from './current-needles.js'
+import { type DigestBucket, DigestSums, type DigestTotal } from './digest-sums.js'
+import { ScanTurn } from './scan-turn.js'
+import { VolumeHours } from './volume-hours.js'
+
+export interface DigestOptions {
+  /** Only versions from before this time are included, in ms since 1970. */
+  readonly beforeMs: number
+  /**
+   * Leaves out tombstones with versions before this time. So stores agree of which only some have dropped them. Default: 0, which
+   * leaves out none.
+   */
+  readonly tombstonesFromMs?: number | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface DigestListOptions extends Omit<DigestOptions, 'tombstonesFromMs'> {
+  /** `<hour since 1970>-<slot>` */
+  readonly bucket: string
+  /** The last bucket of a range. Without it, only `bucket` is listed. */
+  readonly to?: string | undefined
+  /** The names are spread over `parts` parts by their hash. Only this part is listed; the first one is 0. */
+  readonly part?: number | undefined
+  readonly parts?: number | undefined
+}
+
+/** The fields of a needle that replicas compare. */
+export interface DigestEntry {
+  readonly name: string
+  /** Sixteen hex digits. */
+  readonly version: string
+  /** CRC-32 of the data as eight hex digits, as in the ETag; 0 for a tombstone. */
+  readonly checksum: string
+  readonly tombstone: boolean
+  /** The checksum of its headers and its end. Missing if it has neither. */
+  readonly details?: string
+}
+
+export interface StoreDigestsParts {
+  readonly volumes: VolumeSet
+  readonly keyMap: KeyMap
+  readonly damaged: DamagedNeedles
+}
+
+/** A request that waits this long for another scan is refused, because its answer should begin within a second. */
+const waitMsMax = 500
+const keptMsMax = 60_000
+
+export class StoreDigests {
+  readonly hours = new VolumeHours()
+  readonly #parts: StoreDigestsParts
+  readonly #turn = new ScanTurn({ waitMsMax })
+  #kept: { readonly key: string; readonly sums: DigestSums; readonly timer: NodeJS.Timeout } | undefined
+  #closed = false
+
+  constructor(parts: StoreDigestsParts) {
+    this.#parts = parts
+  }
+
+  async *digest(options: DigestOptions): AsyncGenerator<DigestBucket, void, undefined> {
+    const kept = this.#kept
+    this.#forget()
+    const sums = kept?.key === keyOf(options) ? kept.sums : await this.#sums(options)
+    yield* sums.buckets()
+  }
+
+  /** If nodes differ in their totals, their digests are asked for next. So the sums are kept for the next digest. */
+  async total(options: DigestOptions): Promise<DigestTotal> {
+    this.#forget()
+    const sums = await this.#sums(options)
+    const timer = setTimeout(() => this.#forget(), keptMsMax).unref()
+    this.#kept = { key: keyOf(options), sums, timer }
+    return sums.total()
+  }
+
+  #forget(): void {
+    clearTimeout(this.#kept?.timer)
+    this.#kept = undefined
+  }
+
+  async #sums({ beforeMs, tombstonesFromMs = 0, signal }: DigestOptions): Promise<DigestSums> {
+    const sums = new DigestSums()
+    await this.#turn.take()
+    try {
+      const wanted = (cursor: IndexCursor) => cursor.versionMs < beforeMs
+      const isDeleted = deletedBefore(beforeMs)
+      for (const volume of this.#parts.volumes.living()) {
+        for await (const { cursor, places } of this.#scan(volume, wanted, signal)) {
+          for (const place of places) {
+            cursor.at = place
+            const { versionMs } = cursor
+            const deleted = isDeleted(cursor)
+            if (deleted && versionMs < tombstonesFromMs) continue
+            sums.add(cursor, { hour: hourOf(versionMs), slot: slotOf(hashUnder(cursor)), deleted })
+          }
+        }
+      }
+    } finally {
+      this.#turn.release()
+    }
+    return sums
+  }
+
+  async *list(options: DigestListOptions): AsyncGenerator<DigestEntry[], void, undefined> {
+    const { beforeMs, signal, part = 0, parts = 1 } = options
+    const from = bucketOf(options.bucket)
+    const to = bucketOf(options.to ?? options.bucket)
+    const wanted = (cursor: IndexCursor) => {
+      if (cursor.versionMs >= beforeMs) return false
+      const hour = hourOf(cursor.versionMs)
+      if (toBucket(hour + 1, 0) <= from || toBucket(hour, 0) > to) return false
+      const hash = hashUnder(cursor)
+      const bucket = toBucket(hour, slotOf(hash))
+      if (bucket < from || bucket > to) return false
+      return partOf(hash, parts) === part
+    }
+    await this.#turn.take()
+    let scanning = true
+    try {
+      for (const volume of this.#parts.volumes.living()) {
+        if (!this.hours.mayHold(volume, { from, to })) continue
+        for await (const needles of this.#scan(volume, wanted, signal)) {
+          const entries = entriesOf(needles, deletedBefore(beforeMs))
+          // The caller may take its time. Meanwhile others scan.
+          this.#turn.release()
+          scanning = false
+          yield entries
+          await this.#turn.takeAgain()
+          scanning = true
+        }
+      }
+    } finally {
+      if (scanning) this.#turn.release()
+    }
+  }
+
+  /** Ends running scans with STORE_CLOSED. */
+  close(): void {
+    this.#closed = true
+    this.#forget()
+  }
+
+  async *#scan(
+    volume: Volume,
+    wanted: (cursor: IndexCursor) => boolean,
+    signal: AbortSignal | undefined,
+  ): AsyncGenerator<CurrentNeedles, void, undefined> {
+    const hours = this.hours.watch(volume)
+    const seen = (cursor: IndexCursor) => {
+      hours.note(cursor.versionMs)
+      return wanted(cursor)
+    }
+    const throwIfStopped = () => {
+      if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
+      signal?.throwIfAborted()
+    }
+    try {
+      yield* currentNeedles({ ...this.#parts, throwIfStopped }, volume, seen)
+    } catch (error) {
+      // The file of the log may have been closed during the scan. Then STORE_CLOSED or the reason of the signal is the right
+      // error.
+      throwIfStopped()
+      throw error
+    }
+    hours.done()
+  }
+}
+
+/**
+ * Tells which needles count as deleted. A blob that has ended is compared like a tombstone, so that it replaces what a replica had
+ * before it. All replicas decide alike, because they are asked for the same time.
+ */
+function deletedBefore(beforeMs: number): (cursor: IndexCursor) => boolean {
+  const atMs = Math.min(beforeMs, Date.now())
+  return ({ tombstone, endSeconds }) => tombstone || (endSeconds !== 0 && endSeconds * 1000 <= atMs)
+}
+
+/** Throws INVALID_OPTIONS. */
+function bucketOf(text: string): BucketNumber {
+  const bucket = parseBucket(text)
+  if (bucket !== undefined) return bucket
+  throw new StoreError(
+    'INVALID_OPTIONS',
+    `${JSON.stringify(text)} is no bucket: <hour since 1970>-<slot 0 to 15>`,
+  )
+}
+
+function hashUnder(cursor: IndexCursor): number {
+  return hashOfName(cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd))
+}
+
+function entriesOf(
+  { cursor, places }: CurrentNeedles,
+  isDeleted: (cursor: IndexCursor) => boolean,
+): DigestEntry[] {
+  return places.map((place) => {
+    cursor.at = place
+    const tombstone = isDeleted(cursor)
+    const details = tombstone ? 0 : cursor.detailsChecksum
+    return {
+      name: cursor.bytes.toString('utf8', cursor.nameStart, cursor.nameEnd),
+      version: cursor.versionHex,
+      checksum: formatChecksum(tombstone ? 0 : cursor.dataChecksum),
+      tombstone,
+      ...(details !== 0 && { details: formatChecksum(details) }),
+    }
+  })
+}
+
+function keyOf({ beforeMs, tombstonesFromMs = 0 }: DigestOptions): string {
+  return `${beforeMs} ${tombstonesFromMs}`
+}

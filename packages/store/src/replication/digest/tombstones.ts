@@ -1,0 +1,73 @@
+// Knows which tombstones may go. A tombstone keeps a deleted blob from coming back from a replica that missed the deletion. A store
+// does not know its replicas. So it keeps all tombstones until a replicator has compared them, and gives it a time: every node of
+// the shard knows all deletions before it.
+import * as z from 'zod'
+import { writeError } from '../../engine/disk/disk-errors.js'
+import { StateFile, type StateFileParts } from '../../engine/disk/state-file.js'
+import { StoreError } from '../../errors.js'
+import { versionMs } from '../../engine/volume/blob-version.js'
+
+const fileSchema = z.object({ safeBeforeMs: z.int().min(0) })
+
+export interface TombstonesParts extends StateFileParts {
+  /** No other store has copies of the blobs. */
+  readonly standalone: boolean
+}
+
+export class Tombstones {
+  readonly #file: StateFile<z.infer<typeof fileSchema>>
+  readonly #standalone: boolean
+  #toldMs: number
+  #saving: Promise<void> = Promise.resolve()
+  #closed = false
+
+  /** If the file cannot be read, all tombstones stay until a replicator gives the time again. */
+  constructor(parts: TombstonesParts) {
+    this.#standalone = parts.standalone
+    this.#file = new StateFile(parts, 'tombstones.json', fileSchema)
+    this.#toldMs = this.#file.read()?.safeBeforeMs ?? 0
+  }
+
+  /**
+   * Tombstones with versions before this time need not be kept for other stores. 0: all must be kept. In ms since 1970; it never
+   * becomes less while the store is open.
+   */
+  get safeBeforeMs(): number {
+    return this.#standalone ? Math.max(this.#toldMs, Date.now()) : this.#toldMs
+  }
+
+  /** Whether a tombstone of this version would tell other stores nothing. */
+  isKnownToAll(version: bigint): boolean {
+    return versionMs(version) < this.#toldMs
+  }
+
+  /**
+   * When it resolves, the time is durable. An earlier time than the present one changes nothing. Throws INVALID_OPTIONS for a time
+   * in the future, STORE_CLOSED, DISK_FULL and WRITE_FAILED.
+   */
+  async raise(safeBeforeMs: number): Promise<void> {
+    if (!Number.isSafeInteger(safeBeforeMs) || safeBeforeMs < 0 || safeBeforeMs > Date.now()) {
+      throw new StoreError('INVALID_OPTIONS', `${safeBeforeMs} is no time in the past, in ms since 1970`)
+    }
+    const saved = this.#saving.then(() => this.#save(safeBeforeMs))
+    this.#saving = saved.catch(() => undefined)
+    return saved
+  }
+
+  /** When it resolves, the file is not touched any more. */
+  async close(): Promise<void> {
+    this.#closed = true
+    await this.#saving
+  }
+
+  async #save(safeBeforeMs: number): Promise<void> {
+    if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
+    if (safeBeforeMs <= this.#toldMs) return
+    try {
+      await this.#file.write({ safeBeforeMs })
+    } catch (cause) {
+      throw writeError(cause, `${this.#file.path} cannot be written`)
+    }
+    this.#toldMs = safeBeforeMs
+  }
+}

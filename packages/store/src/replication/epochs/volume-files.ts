@@ -1,0 +1,62 @@
+// What the file system knows of the volumes: when they were last changed, and since when each file exists.
+import { existsSync, type Stats } from 'node:fs'
+import { readdir, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Volume } from '../../engine/volume/volume.js'
+import { volumeFileName } from '../../engine/volume/volume-file.js'
+
+const volumeFile = /^\d{8}\.volume$/
+/** Between the time that a new volume notes and the creation of its file. */
+const creationMsMax = 1_000
+
+interface FileTimes {
+  readonly inode: number
+  /** Undefined if the file system does not know it. */
+  readonly existsSinceMs: number | undefined
+  readonly changedAtMs: number
+}
+
+/** By file name. The folder itself is there as well, as `.`: it has changed if a volume was removed. */
+export type VolumeFiles = ReadonlyMap<string, FileTimes>
+
+/** Recovery may change the volumes and their folder, so this comes before it. */
+export async function lookAtVolumeFiles(directory: string): Promise<VolumeFiles> {
+  const files = new Map<string, FileTimes>()
+  if (!existsSync(directory)) return files
+  const found: [string, Stats][] = []
+  for (const name of ['.', ...(await volumesIn(directory))])
+    found.push([name, await stat(join(directory, name))])
+  // Where the time of creation is unknown, Node gives 0 or the time of the last change. For one file, a quick copy gives the same.
+  const isKnown = found.some(([, { birthtimeMs, ctimeMs }]) => birthtimeMs !== ctimeMs)
+  for (const [name, { ino: inode, birthtimeMs, mtimeMs }] of found) {
+    const existsSinceMs = isKnown && birthtimeMs > 0 ? Math.floor(birthtimeMs) : undefined
+    files.set(name, { inode, existsSinceMs, changedAtMs: Math.floor(mtimeMs) })
+  }
+  return files
+}
+
+async function volumesIn(directory: string): Promise<string[]> {
+  return (await readdir(directory)).filter((each) => volumeFile.test(each))
+}
+
+/** The latest change of any volume, in ms since 1970. 0 if there are none. */
+export function lastChangeMs(files: VolumeFiles): number {
+  let latestMs = 0
+  for (const { changedAtMs } of files.values()) latestMs = Math.max(latestMs, changedAtMs)
+  return latestMs
+}
+
+/**
+ * The volumes whose file is younger than the volume: somebody copied them, perhaps from a backup. By file name, with a text that is
+ * another one for every copy.
+ */
+export function copiedVolumes(files: VolumeFiles, volumes: readonly Volume[]): Record<string, string> {
+  const copies: Record<string, string> = {}
+  for (const { id, file } of volumes) {
+    const name = volumeFileName(id)
+    const { inode, existsSinceMs = 0 } = files.get(name) ?? {}
+    if (existsSinceMs > file.superblock.createdAtMs + creationMsMax)
+      copies[name] = `${inode}-${existsSinceMs}`
+  }
+  return copies
+}

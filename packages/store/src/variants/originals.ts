@@ -1,0 +1,58 @@
+// Tells whether the original of a size is still there. The key map has no versions, so that takes a read. Therefore each size has a mark,
+// which says where its original stood: as long as the key map points there, nothing has to be read.
+import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
+import { StoreError } from '../errors.js'
+import type { KeyMap } from '../engine/key-map/key-map.js'
+import { hasEnded } from '../engine/volume/blob-details.js'
+import type { IndexRecord } from '../engine/volume/index-format.js'
+import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
+import type { Place } from '../engine/volume/needle-location.js'
+
+/** Marks that are no place. Those below 0 never become a place again. */
+export const marks = { unknown: 0, dead: -1, erased: -2 } as const
+
+export function markOf({ volumeId, offsetBytes }: Place): number {
+  return volumeId * 2 ** 32 + offsetBytes
+}
+
+/** Whether a needle could not be read, as opposed to a store that cannot answer now. */
+export function isUnreadable(error: unknown): boolean {
+  return error instanceof StoreError && (error.code === 'BLOB_DAMAGED' || error.code === 'READ_FAILED')
+}
+
+export function isLiveIn({ needle: { header } }: Pick<FoundNeedle, 'needle'>, version: bigint): boolean {
+  return !header.tombstone && !hasEnded(header.endSeconds) && headerVersion(header) === version
+}
+
+/** Returns the present marks of sizes that had the marks `before`. Throws KEY_MAP_AWAY, STORE_CLOSED and the reason of the signal. */
+export async function markAnew(
+  { keyMap, finder }: { readonly keyMap: KeyMap; readonly finder: BlobFinder },
+  { records, before }: { records: readonly IndexRecord[]; before: readonly number[] },
+  signal: AbortSignal,
+): Promise<number[]> {
+  // All at once for Redis, but then one read at a time, so that the disk stays free for others.
+  const entries = await Promise.all(
+    records.map(async ({ kind, endSeconds, name }, at) => {
+      const mayLive = (before[at] as number) >= 0 && kind === needleKinds.derived && !hasEnded(endSeconds)
+      return mayLive ? keyMap.find(name) : undefined
+    }),
+  )
+  const after: number[] = []
+  for (const [at, record] of records.entries()) {
+    signal.throwIfAborted()
+    const entry = entries[at]
+    if (entry === undefined || entry.tombstone) after.push(marks.dead)
+    else after.push(markOf(entry) === before[at] ? markOf(entry) : await readMark(finder, record))
+  }
+  return after
+}
+
+async function readMark(finder: BlobFinder, { name, version }: IndexRecord): Promise<number> {
+  try {
+    const found = await finder.find(name, { withData: false })
+    return found !== undefined && isLiveIn(found, version) ? markOf(found.entry) : marks.dead
+  } catch (error) {
+    if (isUnreadable(error)) return marks.dead
+    throw error
+  }
+}

@@ -1,0 +1,31 @@
+// Decides how much of a disk the sizes get. Pure.
+import { reserveOf } from '../engine/disk/space-guard.js'
+import type { ResolvedOptions } from '../engine/options.js'
+
+const gibibyte = 1024 ** 3
+/** When the sizes have reached their limit, one of so many parts of them goes. */
+const parts = 32
+
+export interface SizeLimits {
+  readonly bytesMax: number
+  readonly volumeBytesMax: number
+  /** Compaction makes volumes smaller, so there can be more than it takes to reach the limit. Each has two open files. */
+  readonly volumesMax: number
+  /** Sizes go when less than this is free. */
+  readonly freeBytesMin: number
+}
+
+export function sizeLimits(
+  totalBytes: number,
+  options: Pick<ResolvedOptions, 'sizesBytesMax' | 'reserveBytes' | 'volumeBytesMax'>,
+): SizeLimits {
+  const bytesMax = options.sizesBytesMax ?? Math.floor(Math.min(0.05 * totalBytes, 32 * gibibyte))
+  const volumeBytesMax = Math.max(1, Math.min(bytesMax / parts, 3 * gibibyte))
+  return {
+    bytesMax,
+    volumeBytesMax,
+    volumesMax: 4 * Math.ceil(bytesMax / volumeBytesMax),
+    // The store looks at the disk once a second. What is above the reserve is for the photos that come in between.
+    freeBytesMin: reserveOf(totalBytes, options) + Math.min(0.02 * totalBytes, gibibyte),
+  }
+}

@@ -1,0 +1,78 @@
+// What is done with the needle of a single size: it is described, copied and overwritten.
+import type { NeedleDraft } from '../engine/blob/write-needles.js'
+import { dataAsFile } from '../maintenance/compact/source-data.js'
+import { readFully, writeFully } from '../engine/disk/whole-io.js'
+import { StoreError } from '../errors.js'
+import { encodeErasedPrefix } from '../engine/volume/erased-needle.js'
+import { formatChecksum } from '../engine/volume/format-checksum.js'
+import type { IndexRecord } from '../engine/volume/index-format.js'
+import {
+  chunkBytes,
+  chunkChecksum,
+  chunkCount,
+  detailsIn,
+  headerVersion,
+  needleKinds,
+} from '../engine/volume/needle-format.js'
+import { contentTypeOf, readNeedle } from '../engine/volume/needle-reader.js'
+import { hasOldBytes, isOnlyZeros } from '../engine/volume/old-bytes.js'
+import type { VolumeFile } from '../engine/volume/volume-file.js'
+
+/** The checksum is there because a replica can replace a photo by another one of the same version. */
+export function sizeDetails(key: string, originalChecksum: number): Buffer {
+  return Buffer.from(`key: ${key}\r\noriginal: ${formatChecksum(originalChecksum)}\r\n`, 'latin1')
+}
+
+/** Throws STORE_CLOSED if the volume was removed. */
+export async function whileOpen<T>(volume: VolumeFile, work: () => Promise<T>): Promise<T> {
+  if (!volume.acquire()) throw new StoreError('STORE_CLOSED', 'This volume of sizes is gone')
+  try {
+    return await work()
+  } finally {
+    volume.release()
+  }
+}
+
+/** Undefined if the size is damaged. A large one is not verified, but keeps its checksums. */
+export async function draftOfCopy(
+  volume: VolumeFile,
+  { name, offsetBytes, lengthBytes }: IndexRecord,
+): Promise<(NeedleDraft & { name: Buffer }) | undefined> {
+  const entry = { volumeId: volume.id, offsetBytes, lengthBytes, tombstone: false }
+  const needle = await readNeedle(volume, entry, { name, withData: true })
+  if (typeof needle === 'string' || needle.header.kind !== needleKinds.derived) return undefined
+  const { bytes, header, dataVerified } = needle
+  const { prefixBytes, dataLength } = header
+  return {
+    ...header,
+    name,
+    version: headerVersion(header),
+    contentType: Buffer.from(contentTypeOf(needle), 'latin1'),
+    details: detailsIn(bytes, 0, header),
+    chunkChecksums: Array.from({ length: chunkCount(dataLength) }, (_, at) =>
+      chunkChecksum(bytes, 0, header, at),
+    ),
+    data: dataVerified
+      ? [bytes.subarray(prefixBytes, prefixBytes + dataLength)]
+      : dataAsFile(volume.file, offsetBytes + prefixBytes, dataLength),
+  }
+}
+
+/**
+ * Makes an erased needle of a size, and zeros of damage, unless that was done before. It needs no order and no sync in between, as a photo
+ * does: whatever a power cut leaves is still a size without an original, or damage, and is overwritten again.
+ */
+export async function overwriteSize({ file, seed }: VolumeFile, record: IndexRecord): Promise<void> {
+  const { offsetBytes, lengthBytes, damage } = record
+  const place = { seed, offsetBytes, endBytes: offsetBytes + lengthBytes }
+  const read = async (position: number, length: number) => {
+    const buffer = Buffer.allocUnsafe(length)
+    return buffer.subarray(0, await readFully(file, buffer, position))
+  }
+  if (damage ? await isOnlyZeros(place, read) : !(await hasOldBytes(record, place, read))) return
+  for (let at = 0; at < lengthBytes; at += chunkBytes) {
+    const bytes = Buffer.alloc(Math.min(chunkBytes, lengthBytes - at))
+    if (at === 0 && !damage) encodeErasedPrefix(record, place).copy(bytes)
+    await writeFully(file, [bytes], offsetBytes + at)
+  }
+}
