@@ -33,6 +33,9 @@ importers:
       '@backpack/store':
         specifier: workspace:*
         version: link:packages/store
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:packages/system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:test-cluster
@@ -102,6 +105,9 @@ importers:
       '@backpack/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -130,6 +136,9 @@ importers:
       '@backpack/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -230,6 +239,9 @@ importers:
       '@backpack/store-client':
         specifier: workspace:*
         version: link:../store-client
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -315,6 +327,9 @@ importers:
       '@backpack/store-client':
         specifier: workspace:*
         version: link:../store-client
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -357,6 +372,9 @@ importers:
       '@backpack/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -428,6 +446,9 @@ importers:
       '@backpack/store-client':
         specifier: workspace:*
         version: link:../store-client
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -502,6 +523,9 @@ importers:
       '@backpack/store-client':
         specifier: workspace:*
         version: link:../store-client
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -554,6 +578,9 @@ importers:
       '@backpack/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -570,6 +597,21 @@ importers:
         specifier: ^4.6.0
         version: 4.6.7
 
+  packages/system:
+    devDependencies:
+      '@backpack/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@backpack/test-cluster':
+        specifier: workspace:*
+        version: link:../../test-cluster
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      vitest:
+        specifier: ~4.1.0
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+
   packages/transfer:
     devDependencies:
       '@backpack/command-line':
@@ -581,6 +623,9 @@ importers:
       '@backpack/store-client':
         specifier: workspace:*
         version: link:../store-client
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
@@ -659,6 +704,9 @@ importers:
       '@backpack/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../packages/system
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../test-cluster

@@ -20,19 +20,29 @@ const npmLockfile = /(^|\/)package-lock\.json$/
 
 /** What each package may import of its siblings. The dependencies go one way. */
 const siblingsAllowed = new Map([
-  ['command-line', ['protocol']],
+  ['command-line', ['protocol', 'system']],
   ['protocol', []],
-  ['http-server', ['protocol']],
-  ['store-client', ['protocol']],
-  ['transfer', ['command-line', 'protocol', 'store-client']],
-  ['store', ['command-line', 'http-server', 'protocol', 'store-client', 'transfer']],
-  ['cluster-model', ['protocol']],
-  ['gateway', ['cluster-model', 'http-server', 'protocol', 'store-client']],
+  ['system', ['protocol']],
+  ['http-server', ['protocol', 'system']],
+  ['store-client', ['protocol', 'system']],
+  ['transfer', ['command-line', 'protocol', 'system', 'store-client']],
+  ['store', ['command-line', 'http-server', 'protocol', 'system', 'store-client', 'transfer']],
+  ['cluster-model', ['protocol', 'system']],
+  ['gateway', ['cluster-model', 'http-server', 'protocol', 'system', 'store-client']],
   [
     'coordinator',
-    ['cluster-model', 'command-line', 'gateway', 'http-server', 'protocol', 'store-client', 'transfer'],
+    [
+      'cluster-model',
+      'command-line',
+      'gateway',
+      'http-server',
+      'protocol',
+      'system',
+      'store-client',
+      'transfer',
+    ],
   ],
-  ['replicator', ['cluster-model', 'command-line', 'http-server', 'protocol', 'store-client']],
+  ['replicator', ['cluster-model', 'command-line', 'http-server', 'protocol', 'system', 'store-client']],
 ])
 
 /** @type {readonly Rule[]} */

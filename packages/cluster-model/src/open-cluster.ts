@@ -1,5 +1,5 @@
 // Opens what every daemon of a cluster needs first: the model and the queue.
-import type { DaemonLog, RedisAccess } from '@backpack/protocol'
+import type { DaemonLog, RedisAccess } from '@backpack/system'
 import * as z from 'zod'
 import { serveConfirmations } from './confirm-edits.js'
 import { LocalQueue } from './queue/local-queue.js'

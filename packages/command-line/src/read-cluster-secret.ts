@@ -1,6 +1,7 @@
 // Reads the secrets of a command. A secret comes from a file that an option names, or from the environment. It is never an
 // argument, because everybody on the machine can see arguments.
-import { readSecret, type Secret, SecretError, type SecretSource } from '@backpack/protocol'
+import type { Secret } from '@backpack/protocol'
+import { readSecret, SecretError, type SecretSource } from '@backpack/system'
 import { stat } from 'node:fs/promises'
 import { CliError } from './cli-error.js'
 import { printNote } from './output.js'

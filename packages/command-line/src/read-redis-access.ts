@@ -1,6 +1,6 @@
 // Reads how a command logs in at Redis: from its options, else from the environment. The commands of 2013 have no such options, so
 // they use the environment only.
-import { type RedisAccess, readRegularFile, reasonOfUnread } from '@backpack/protocol'
+import { type RedisAccess, readRegularFile, reasonOfUnread } from '@backpack/system'
 import * as z from 'zod'
 import { pathArgument } from './arguments.js'
 import { CliError, usageError } from './cli-error.js'

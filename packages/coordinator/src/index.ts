@@ -27,12 +27,8 @@ export {
   type TreeAddress,
 } from '@backpack/cluster-model'
 export { type NodeBlob } from '@backpack/store-client'
-export {
-  ClusterError,
-  clusterErrorCatalogue,
-  type ClusterErrorCode,
-  type DaemonLog as CoordinatorLog,
-} from '@backpack/protocol'
+export { ClusterError, clusterErrorCatalogue, type ClusterErrorCode } from '@backpack/protocol'
+export type { DaemonLog as CoordinatorLog } from '@backpack/system'
 export type { Alarm } from './core/alarms/alarm.js'
 export type { AlarmCode, Severity } from './core/alarms/alarm-kinds.js'
 export type { AlarmNews } from './core/alarms/alarm-news.js'

@@ -1,7 +1,8 @@
 // What the handlers of a gateway work with: its coordinator, and parts of its own.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import type { BodySender, ServerLimits } from '@backpack/http-server'
-import type { BlobAddress, BlobDetails, DaemonLog } from '@backpack/protocol'
+import type { BlobAddress, BlobDetails } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { HeadResult, ReadEnd, StoreRequests } from '@backpack/store-client'
 import type { IncomingMessage } from 'node:http'
 import type { ClientAddresses } from './client-addresses.js'

@@ -1,7 +1,8 @@
 // Answers a request with the error that was thrown, and records it for /proxy_stat.
 import { endUnread } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { logFailure, missingKept } from '@backpack/protocol'
+import { missingKept } from '@backpack/protocol'
+import { logFailure } from '@backpack/system'
 import { gatewayRefusalOf, plainText } from './gateway-answers.js'
 import type { GatewayParts } from './gateway-parts.js'
 

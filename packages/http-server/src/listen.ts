@@ -1,6 +1,7 @@
 // The HTTP server of every daemon. A connection passes the connection limit, then TLS or the fast path, then node:http and the
 // request rules. The handler gets only the requests that were admitted.
-import { type DaemonLog, urlOf } from '@backpack/protocol'
+import { urlOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { CountedListener, type ListenAddress } from './counted-listener.js'

@@ -8,7 +8,6 @@ export {
   storedNameBytesMax,
 } from './bucket-names.js'
 export { crc32 } from './crc32.js'
-export { findBuiltFile, forkWorker } from './built-file.js'
 export { combineChecksums } from './combine-checksums.js'
 export {
   addressOfTarget,
@@ -39,7 +38,6 @@ export {
 } from './blob-batch.js'
 export { type PassedOn, passOnBatch, statusesIn } from './pass-on-batch.js'
 export { nameOfPath, pathOfName } from './blob-path.js'
-export { decodeText, TextError } from './decode-text.js'
 export {
   ClusterError,
   clusterErrorCatalogue,
@@ -58,7 +56,6 @@ export {
   type LineageReport,
   type LineageVerdict,
 } from './lineage.js'
-export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
 export {
   announcedBytes,
   copiesHeader,
@@ -69,24 +66,10 @@ export {
   shardHeader,
   versionHeader,
 } from './request-headers.js'
-export { closedMode, closeToOthers, privateDirectoryMode, privateFileMode } from './private-files.js'
-export {
-  findProcessFiles,
-  isFlocked,
-  livingOwnerOf,
-  ProcessFile,
-  type FoundProcessFile,
-  type ProcessFilePlace,
-} from './process-file.js'
-export { ProcessLock, type ProcessLockOptions } from './process-lock.js'
 export { checksumOfBytes, checksumOfFile } from './checksum-of.js'
 export { formatChecksum } from './format-checksum.js'
 export { guessContentType } from './guess-content-type.js'
-export { importPackage } from './import-package.js'
-export { replacePrivateFile } from './replace-private-file.js'
-export { makeDirectory } from './make-directory.js'
 export { versionOfTime } from './version-of-time.js'
-export { problemsOf } from './problems-of.js'
 export { BodySeal, type ExpectedSeal, followsBody, sealBody, SealCheck, sealTagBytes } from './body-seal.js'
 export { derivedKey, type KeyPurpose } from './derived-key.js'
 export {
@@ -97,29 +80,8 @@ export {
   storeUuidPattern,
 } from './store-identity.js'
 export { isSignatureOf, signText } from './hmac.js'
-export {
-  parseSecret,
-  readSecret,
-  secretBytesMax,
-  secretBytesMin,
-  SecretError,
-  secretFileBytesMax,
-  secretLinesOf,
-  type SecretSource,
-  whyNoSecret,
-} from './read-secret.js'
 export { parseHttpDate } from './http-date.js'
-export { type DiskSpace, spaceOf } from './disk-space.js'
 export { documentPolicy, documentPolicyFor, documentPolicyHeader, safeTypes } from './document-policy.js'
-export {
-  explainRedisError,
-  type NoWrites,
-  type RedisAccess,
-  type RedisFailure,
-  redisLogin,
-} from './redis-access.js'
-export { evictionPolicyOf } from './redis-eviction.js'
-export { readRegularFile, reasonOfUnread } from './read-regular-file.js'
 export { retryAfterMs } from './retry-after.js'
 export { Secret, secretMask } from './secret.js'
 export {
@@ -150,7 +112,6 @@ export {
   expiresAtHeader,
   headersOfDetails,
 } from './blob-details.js'
-export { type GuardedDisk, SpaceGuard } from './space-guard.js'
 export { formEncode, signedText, type SignedParts } from './signed-text.js'
 export { keptSizeBytesMax, sizeKeyPattern, sizesTarget } from './size-target.js'
 export {
@@ -161,4 +122,3 @@ export {
   signDaemonRequest,
   daemonSignatureHeader,
 } from './daemon-signature.js'
-export { versionOf } from './version-of.js'

@@ -11,7 +11,7 @@ export {
 } from '@backpack/cluster-model'
 export { ClusterError, clusterErrorCatalogue, type ClusterErrorCode, pathOfName } from '@backpack/protocol'
 export { type ReplicatorLimits, replicatorLimits } from './limits.js'
-export type { DaemonLog as ReplicatorLog } from '@backpack/protocol'
+export type { DaemonLog as ReplicatorLog } from '@backpack/system'
 export type { ReplicatorOptions } from './options.js'
 export type { ReplicatorStats } from './counters.js'
 export { Replicator } from './replicator.js'

@@ -1,5 +1,6 @@
 // The options of a replicator. They are parsed once, frozen and passed down. Their names contain the units.
-import { ClusterError, type DaemonLog, problemsOf, silentLog } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
 import {
   clusterPlaceShape,
   clusterSecretSchema,

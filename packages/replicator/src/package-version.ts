@@ -1,4 +1,4 @@
-import { versionOf } from '@backpack/protocol'
+import { versionOf } from '@backpack/system'
 
 /** 'unknown' if this package was bundled into another one. */
 export function packageVersion(): string {

@@ -6,9 +6,9 @@ import {
   ClusterError,
   headersOfDetails,
   inDoubtHeader,
-  problemsOf,
   type Secret,
 } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import * as z from 'zod'
 import { gatheredBytesMax, recordOf } from './batch-record.js'

@@ -1,5 +1,6 @@
 // A store's copy of the model of a one-process server: its file, and how it is encrypted in transit. See docs/formats/model-copy.md.
-import { replacePrivateFile, type Secret, signText } from '@backpack/protocol'
+import { type Secret, signText } from '@backpack/protocol'
+import { replacePrivateFile } from '@backpack/system'
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'

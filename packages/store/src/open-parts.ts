@@ -1,5 +1,5 @@
 // Opens the parts of a store in order: the lock, the identity, the recovered volumes, the key map.
-import { privateDirectoryMode, type ProcessLock } from '@backpack/protocol'
+import { privateDirectoryMode, type ProcessLock } from '@backpack/system'
 import { Tombstones } from './replication/digest/tombstones.js'
 import { DirectoryLock } from './engine/disk/directory-lock.js'
 import { makeDirectory } from './engine/disk/make-directory.js'

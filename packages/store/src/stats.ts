@@ -1,6 +1,6 @@
 // Counts what a store did since it was opened. The daemon shows this in /stats and in its Prometheus metrics.
 
-import type { SpaceGuard } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import type { LastCompaction } from './maintenance/compact/counted-compactor.js'
 import type { KeyMapStats } from './engine/key-map/key-map.js'
 import type { NameIndexStats } from './names/name-index.js'

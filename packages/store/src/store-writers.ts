@@ -1,5 +1,5 @@
 // Everything that writes to the volumes of a store, and the order in which it ends.
-import type { SpaceGuard } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder } from './engine/blob/blob-finder.js'
 import { BatchReads } from './batch-reads.js'
 import { BatchWrites } from './engine/blob/batch-writes.js'

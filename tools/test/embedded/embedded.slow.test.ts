@@ -1,6 +1,6 @@
 // The cluster of `npm start` as a process: killed, started again, stopped by Ctrl-C, and started twice.
 import { openTree, readCluster, removeBucket, replaceServer, resizeShard } from '@backpack/cluster-model'
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { commonTemporaryDirectory, temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

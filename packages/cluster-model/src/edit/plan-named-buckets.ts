@@ -1,5 +1,6 @@
 // Plans the edits of buckets that have a name of their own. Pure, except for the time.
-import { bucketNameRule, isBucketName, problemsOf } from '@backpack/protocol'
+import { bucketNameRule, isBucketName } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import { describeFlags } from '../access-words.js'
 import { type AclEntry, aclFlags, type CorsRule } from '../cluster-snapshot.js'

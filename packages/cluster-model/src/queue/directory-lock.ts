@@ -2,7 +2,8 @@
 // describes its process in one line. So there is one beside the file of the lock.
 import fs from 'node:fs'
 import { join } from 'node:path'
-import { ClusterError, privateFileMode, ProcessLock } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { privateFileMode, ProcessLock } from '@backpack/system'
 
 const formerFile = /^lock-(\d+)-[0-9a-f]+$/
 

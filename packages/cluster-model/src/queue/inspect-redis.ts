@@ -1,5 +1,6 @@
 // Looks once at a Redis server of the queue, for somebody who asks whether it is set up well.
-import { explainRedisError, type HostAndPort, type RedisAccess, redisLogin } from '@backpack/protocol'
+import type { HostAndPort } from '@backpack/protocol'
+import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
 import { Redis } from 'ioredis'
 import { settingsToChange } from './redis-settings.js'
 

@@ -1,7 +1,8 @@
 // The queue of a single process. All tasks are in memory. Every lasting change is in a log. Leases, pauses and backoffs are not
 // lasting: after a restart all tasks are due.
 import fs from 'node:fs/promises'
-import { closeToOthers, ClusterError, privateDirectoryMode } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { closeToOthers, privateDirectoryMode } from '@backpack/system'
 import { backoffMs } from './backoff.js'
 import { DirectoryLock } from './directory-lock.js'
 import { LocalState } from './local-state.js'

@@ -1,5 +1,6 @@
 // Limits and times of a queue. Both kinds of queue have the same.
-import { ClusterError, problemsOf } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import type { ShapeOf } from '../schema/shape-of.js'
 

@@ -2,7 +2,8 @@
 // at once on one server and later on the others. Before a later server hands it out, the others are asked. docs/formats/queue.md
 // describes the keys.
 import { randomUUID } from 'node:crypto'
-import { ClusterError, type HostAndPort, type RedisAccess } from '@backpack/protocol'
+import { ClusterError, type HostAndPort } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 import { backoffMs } from './backoff.js'
 import {
   type QueueLimitOptions,

@@ -2,14 +2,8 @@
 // it fails within the command timeout. After a failure the server is skipped until it answers again.
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
-import {
-  ClusterError,
-  explainRedisError,
-  type HostAndPort,
-  type RedisAccess,
-  redisLogin,
-  showAddress,
-} from '@backpack/protocol'
+import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
+import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
 import type { QueueLog } from './queue-limits.js'
 import { RedisBell } from './redis-bell.js'
 import { type ScriptName, scriptText } from './redis-scripts.js'

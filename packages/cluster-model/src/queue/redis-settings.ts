@@ -1,5 +1,5 @@
 // Which settings of a Redis server can cost the queue tasks.
-import { evictionPolicyOf } from '@backpack/protocol'
+import { evictionPolicyOf } from '@backpack/system'
 
 /**
  * What to set instead, as in redis.conf. `info` is the answer to INFO, `appendfsync` that setting. What is unknown is taken to be

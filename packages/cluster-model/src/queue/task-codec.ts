@@ -1,6 +1,7 @@
 // Converts a task to its member and back. The member is the text that stands for the task on every server of the queue. Equal
 // tasks have equal members.
-import { ClusterError, problemsOf, versionPattern } from '@backpack/protocol'
+import { ClusterError, versionPattern } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import { idSchema } from '../schema/znode-schemas.js'
 import type { Task } from './replication-queue.js'

@@ -2,7 +2,8 @@
 // the present one is written. The file is written anew when most of it is about closed tasks.
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
-import { closeToOthers, ClusterError, privateFileMode } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { closeToOthers, privateFileMode } from '@backpack/system'
 import type { QueueLog } from './queue-limits.js'
 import { readTaskLog } from './read-task-log.js'
 import { encodeRecord, type LogRecord, logHeading } from './task-log-format.js'

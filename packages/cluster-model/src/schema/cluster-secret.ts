@@ -1,5 +1,6 @@
 // The cluster's secret as an option of a program: a string that is hidden from then on.
-import { parseSecret, type Secret, SecretError } from '@backpack/protocol'
+import type { Secret } from '@backpack/protocol'
+import { parseSecret, SecretError } from '@backpack/system'
 import * as z from 'zod'
 
 /** 16 to 4,096 bytes. No message shows them. */

@@ -1,5 +1,6 @@
 // How to log in at Redis, as an option of a program: its password is hidden from then on.
-import { type RedisAccess, Secret } from '@backpack/protocol'
+import { Secret } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 import * as z from 'zod'
 import type { ShapeOf } from './shape-of.js'
 

@@ -3,7 +3,8 @@
 // retreat. Anybody may remove the file of a dead process, because no name is used twice.
 import fs from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ClusterError, privateFileMode } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { privateFileMode } from '@backpack/system'
 import { identitiesBeside, pidOf } from './process-identity.js'
 import type { TreeProcesses } from './tree-processes.js'
 

@@ -3,7 +3,8 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { closeToOthers, ClusterError, isClusterError, privateDirectoryMode } from '@backpack/protocol'
+import { ClusterError, isClusterError } from '@backpack/protocol'
+import { closeToOthers, privateDirectoryMode } from '@backpack/system'
 import type { ClusterTree, TreeNode, TreeState } from './cluster-tree.js'
 import { takeFileLock } from './file-lock.js'
 import {

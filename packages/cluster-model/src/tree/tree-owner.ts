@@ -1,6 +1,6 @@
 // The owners of the ephemeral nodes in a tree's file. Each tree that has such nodes makes a file beside it. That file is touched
 // while the process lives, and close() removes it. When it is missing or its process is dead, the nodes are gone.
-import { privateFileMode } from '@backpack/protocol'
+import { privateFileMode } from '@backpack/system'
 import fs from 'node:fs'
 import { identitiesBeside } from './process-identity.js'
 import type { TreeProcesses } from './tree-processes.js'

@@ -1,7 +1,8 @@
 // The processes that write to a tree's file. Each open tree that writes has a file of the kind that guards stores and local queues:
 // `<file>.writer-<pid>-<random>`. Earlier releases look only at the names of locks and owners. So these names end with the same
 // random part, and tell this release whose they are.
-import { ClusterError, findProcessFiles, isFlocked, livingOwnerOf, ProcessFile } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { findProcessFiles, isFlocked, livingOwnerOf, ProcessFile } from '@backpack/system'
 import fs from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { identitiesBeside, lifeOf, newIdentity, pidOf } from './process-identity.js'

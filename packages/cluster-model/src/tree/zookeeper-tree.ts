@@ -1,5 +1,6 @@
 // The model of a cluster in ZooKeeper, below its own root.
-import { ClusterError, codeOf, problemsOf } from '@backpack/protocol'
+import { ClusterError, codeOf } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import { addressListSchema } from '../schema/addresses.js'
 import type { ShapeOf } from '../schema/shape-of.js'

@@ -1,7 +1,8 @@
 // Queues on Redis servers that ask for a password or speak TLS. Whatever is wrong with that is said, once, and without the password.
 // @module-tag openssl
 // @module-tag redis
-import { type RedisAccess, Secret } from '@backpack/protocol'
+import { Secret } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 import { type GuardedRedis, startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'

@@ -1,14 +1,14 @@
 // Reads a file that a command is given, or standard input for `-`. Secrets are given this way, never as arguments.
 import { CliError } from '@backpack/command-line'
+import { Secret } from '@backpack/protocol'
 import {
   decodeText,
   TextError,
-  Secret,
   secretBytesMax,
   secretFileBytesMax,
   secretLinesOf,
   whyNoSecret,
-} from '@backpack/protocol'
+} from '@backpack/system'
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 

@@ -1,5 +1,6 @@
 import { type ClusterWatch, openQueue, type QueueAddresses } from '@backpack/cluster-model'
-import { type RedisAccess, showAddress } from '@backpack/protocol'
+import { showAddress } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 
 /** Longer than in the daemons: nobody waits behind an admin's command, and a busy machine may take long to connect. */
 const commandTimeoutMs = 5_000

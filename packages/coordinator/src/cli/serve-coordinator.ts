@@ -11,7 +11,8 @@ import {
   untilCluster,
   uploadLimitsOf,
 } from '@backpack/command-line'
-import { isReachable, codeOf, type RedisAccess, type Secret } from '@backpack/protocol'
+import { isReachable, codeOf, type Secret } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 import { pino } from 'pino'
 import { Coordinator } from '../coordinator.js'
 import type { Listening, ListenOptions } from '../api/common/open-port.js'

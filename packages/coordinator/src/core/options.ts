@@ -1,5 +1,6 @@
 // Options of a coordinator: parsed once, frozen, passed down. Units are in the names.
-import { ClusterError, type DaemonLog, problemsOf, silentLog } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
 import {
   clusterPlaceShape,
   clusterSecretSchema,

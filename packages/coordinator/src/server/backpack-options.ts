@@ -1,5 +1,5 @@
 // The options and the result of startBackpack().
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { ImageOptions } from '../core/image-options.js'
 
 /** The options of Store.open() that apply to every store of a server. The defaults are those of `backpack serve`. */

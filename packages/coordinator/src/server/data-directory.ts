@@ -1,13 +1,12 @@
 // The files of a server's data directory, apart from its stores. docs/server.md lists them.
+import { ClusterError, Secret } from '@backpack/protocol'
 import {
-  ClusterError,
   closeToOthers,
   makeDirectory,
   privateDirectoryMode,
   readSecret,
   replacePrivateFile,
-  Secret,
-} from '@backpack/protocol'
+} from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'

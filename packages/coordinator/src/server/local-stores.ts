@@ -8,15 +8,8 @@ import {
   setLocalStores,
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
-import {
-  type DaemonLog,
-  importPackage,
-  makeDirectory,
-  messageOf,
-  privateDirectoryMode,
-  type Secret,
-  spaceOf,
-} from '@backpack/protocol'
+import { messageOf, type Secret } from '@backpack/protocol'
+import { type DaemonLog, importPackage, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'

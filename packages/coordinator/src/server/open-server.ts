@@ -11,7 +11,8 @@ import {
   treePaths,
   watchCluster,
 } from '@backpack/cluster-model'
-import { codeOf, type DaemonLog, detailOf, importPackage, type Secret } from '@backpack/protocol'
+import { codeOf, detailOf, type Secret } from '@backpack/protocol'
+import { type DaemonLog, importPackage } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
 import { Coordinator } from '../coordinator.js'

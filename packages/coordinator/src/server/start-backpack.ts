@@ -1,5 +1,6 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
-import { ClusterError, type DaemonLog, problemsOf, Secret, silentLog } from '@backpack/protocol'
+import { ClusterError, Secret } from '@backpack/protocol'
+import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
 import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
-import { type DaemonLog, logFailure } from '@backpack/protocol'
+import { type DaemonLog, logFailure } from '@backpack/system'
 import { aclLine, linkOf, smallGateway } from './small-gateway.js'
 
 interface Line {

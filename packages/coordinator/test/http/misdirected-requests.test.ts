@@ -1,7 +1,7 @@
 // Requests that would lose data if they got a 2xx: a body on a route that does not read it, and an S3 client at another listener.
 import { send } from '@backpack/test-cluster/http-request'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { startStatusServer } from '../../../replicator/src/http/status-server.js'
 import { smallGateway } from '../gateway/small-gateway.js'

@@ -1,6 +1,6 @@
 // Disks and replicas of a server. A disk is unmounted here by putting an empty directory in its place.
 import { openTree, readCluster, replaceServer } from '@backpack/cluster-model'
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

@@ -1,6 +1,7 @@
 // Checks what callers give to the client, before anything is signed or sent. It rejects what the gateway would refuse, and
 // what would lead to another blob than the one that is meant.
-import { checkName, problemsOf } from '@backpack/protocol'
+import { checkName } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import { idTextSchema } from '@backpack/cluster-model'
 import * as z from 'zod'
 import { expiresAtSecondsMax } from './sign-link.js'

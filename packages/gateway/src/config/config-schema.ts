@@ -1,6 +1,7 @@
 // What the configuration file may contain. The names are Backrunner's, except for redirect-token-file, upload-idle-timeout,
 // trusted-proxies, and the value `node` of redirect-port.
-import { Secret, secretBytesMax, secretBytesMin, trimHeaderValue } from '@backpack/protocol'
+import { Secret, trimHeaderValue } from '@backpack/protocol'
+import { secretBytesMax, secretBytesMin } from '@backpack/system'
 import { validateHeaderName, validateHeaderValue } from 'node:http'
 import { isIP } from 'node:net'
 import * as z from 'zod'

@@ -4,7 +4,7 @@
 import { stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { FileWatch } from '@backpack/http-server'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { changedAddresses, configProblems, type GatewayConfig } from './gateway-config.js'
 import { pathsIn } from './named-files.js'
 import { readConfig, readConfigFile } from './read-config-file.js'

@@ -1,7 +1,8 @@
 // Reads the files that a configuration names. They are checked even if the rest of it is wrong, so that all problems are
 // reported at once.
 import { type CertificateFiles, readCertificate, readPem } from '@backpack/http-server'
-import { readSecret, type Secret } from '@backpack/protocol'
+import type { Secret } from '@backpack/protocol'
+import { readSecret } from '@backpack/system'
 import { resolve } from 'node:path'
 import { isBlank, proxyOf } from './section.js'
 

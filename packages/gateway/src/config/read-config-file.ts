@@ -1,6 +1,6 @@
 // Reads a configuration in YAML, which includes JSON. Also reads the files that it names, so that whatever is accepted
 // works.
-import { decodeText, readRegularFile, reasonOfUnread, TextError } from '@backpack/protocol'
+import { decodeText, readRegularFile, reasonOfUnread, TextError } from '@backpack/system'
 import { dirname } from 'node:path'
 import { Lexer, LineCounter, parseDocument, type YAMLError } from 'yaml'
 import {

@@ -1,6 +1,7 @@
 // POST and PUT /bulk_delete/BUCKET with {"keys":[…]}. The answer has the keys that failed, each with its reason.
 import { type Shard } from '@backpack/cluster-model'
-import { ClusterError, isExpected, logFailure } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { isExpected, logFailure } from '@backpack/system'
 import { FairShares } from '@backpack/http-server'
 import type { FastifyPluginCallback, FastifyReply } from 'fastify'
 import * as z from 'zod'

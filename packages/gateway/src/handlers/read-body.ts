@@ -1,5 +1,6 @@
 // Reads a whole body into memory. It has a size limit and the minimum speed of an upload.
-import { announcedBytes, ClusterError, decodeText } from '@backpack/protocol'
+import { announcedBytes, ClusterError } from '@backpack/protocol'
+import { decodeText } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { GatewayParts } from '../gateway-parts.js'
 import { senderOf } from '../sender-of.js'

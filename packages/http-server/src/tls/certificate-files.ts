@@ -1,5 +1,5 @@
 // Reads a certificate and its key together, and checks them before they are used.
-import { readRegularFile, reasonOfUnread } from '@backpack/protocol'
+import { readRegularFile, reasonOfUnread } from '@backpack/system'
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 

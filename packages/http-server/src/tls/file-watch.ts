@@ -2,7 +2,7 @@
 // editor renames the file or a mount replaces a link. Changes can be missed, so callers also need a timer or a signal.
 import { type FSWatcher, watch } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { SettledChange } from './settled-change.js'
 
 /** Writing a file takes several steps, and a copy over a network may pause between two of them. */

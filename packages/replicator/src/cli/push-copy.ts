@@ -1,5 +1,6 @@
 import { RedisQueue } from '@backpack/cluster-model'
-import type { HostAndPort, RedisAccess } from '@backpack/protocol'
+import type { HostAndPort } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 
 export interface CopyRequest {
   readonly redisServers: readonly HostAndPort[]

@@ -8,7 +8,8 @@ import {
   runDaemon,
   untilCluster,
 } from '@backpack/command-line'
-import { isReachable, type DaemonLog, type RedisAccess, type Secret } from '@backpack/protocol'
+import { isReachable, type Secret } from '@backpack/protocol'
+import type { DaemonLog, RedisAccess } from '@backpack/system'
 import { pino } from 'pino'
 import { Replicator } from '../replicator.js'
 import type { ServeArguments } from './serve-arguments.js'

@@ -3,7 +3,7 @@ import type { NodeClient, PhotoBatches } from '@backpack/store-client'
 import type { CircuitBreakers } from '../circuit-breakers.js'
 import type { BandwidthLimit } from './bandwidth-limit.js'
 import type { ReplicatorLimits } from '../limits.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { PresentModel } from '../present-model.js'
 
 export interface CopyParts {

@@ -1,6 +1,7 @@
 // Serves the metrics and the health of a replicator over HTTP.
 import { listen, type ServerLimits } from '@backpack/http-server'
-import { type DaemonLog, messageOf } from '@backpack/protocol'
+import { messageOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 
 const limits: ServerLimits = {

@@ -1,7 +1,8 @@
 // Replaces photos that a store knows to be damaged by copies from the other nodes. The store names some of them. If there are more, its
 // whole shard is compared, because digests leave out damaged photos.
 import type { ServerNode, Task } from '@backpack/cluster-model'
-import { type DaemonLog, pathOfName } from '@backpack/protocol'
+import { pathOfName } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import * as z from 'zod'
 

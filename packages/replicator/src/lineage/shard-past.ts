@@ -1,7 +1,8 @@
 // Watches the nodes of a shard that this process leads. A node that is not what it was is in need: it must be compared with the others.
 // Until then one that came back from a backup is told not to serve it, as long as others can answer.
 import type { NodePast, ServerNode, Shard } from '@backpack/cluster-model'
-import { type DaemonLog, type LineageReport, lineageTarget, type LineageVerdict } from '@backpack/protocol'
+import { type LineageReport, lineageTarget, type LineageVerdict } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { healDamage, type HealerParts } from './heal-damage.js'
 import { judgePast, type PastProblem } from './judge-past.js'

@@ -7,7 +7,8 @@ import {
   setStoreUuid,
   type Shard,
 } from '@backpack/cluster-model'
-import { codeOf, type DaemonLog } from '@backpack/protocol'
+import { codeOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { setTimeout as delay } from 'node:timers/promises'
 

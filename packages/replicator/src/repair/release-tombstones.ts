@@ -1,6 +1,6 @@
 // After a comparison that found the nodes of a shard equal, they may drop old tombstones.
 import type { ClusterWatch, Shard } from '@backpack/cluster-model'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { compareAcross } from './compare-across.js'
 import { differenceIn, type RepairReport } from './repair-report.js'

@@ -7,7 +7,8 @@ import {
   type RepairResult,
   treePaths,
 } from '@backpack/cluster-model'
-import { codeOf, type DaemonLog, messageOf } from '@backpack/protocol'
+import { codeOf, messageOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 /** Whoever asked reads the result sooner, unless he is gone. */
 const answeredMsMax = 60_000

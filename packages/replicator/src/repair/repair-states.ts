@@ -8,7 +8,7 @@ import {
   treePaths,
   writeNode,
 } from '@backpack/cluster-model'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { hostname } from 'node:os'
 import type { RepairProgress } from './repair-progress.js'
 

@@ -7,7 +7,8 @@ import type {
   Shard,
   Task,
 } from '@backpack/cluster-model'
-import { type DaemonLog, messageOf } from '@backpack/protocol'
+import { messageOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { versionMsEnd } from './digest-lines.js'
 import { type Compared, releaseTombstones } from './release-tombstones.js'

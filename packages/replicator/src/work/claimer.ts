@@ -1,6 +1,7 @@
 // Claims tasks from the queue. Logs once when the queue is away, and once when it is back.
 import type { Claim, ClaimOptions, ReplicationQueue } from '@backpack/cluster-model'
-import { codeOf, type DaemonLog } from '@backpack/protocol'
+import { codeOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { ReplicatorLimits } from '../limits.js'
 
 /** From one second to five takes about a minute. */

@@ -2,7 +2,7 @@
 import type { Claim, ReplicationQueue } from '@backpack/cluster-model'
 import type { TaskResult } from '../copy/task-result.js'
 import type { ReplicatorCounters } from '../counters.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { Acknowledger } from './acknowledger.js'
 import type { TargetNotes } from './target-notes.js'
 

@@ -2,7 +2,7 @@
 // other, so that the end of a pause never overtakes its beginning. Failures are only logged, because these notes only save work.
 import type { ReplicationQueue } from '@backpack/cluster-model'
 import type { AwayListener } from '../circuit-breakers.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 export class TargetNotes implements AwayListener {
   readonly #queue: ReplicationQueue

@@ -3,7 +3,7 @@
 import { send } from '@backpack/test-cluster/http-request'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { expect, onTestFinished, test } from 'vitest'
 import { startStatusServer } from '../../src/http/status-server.js'
 

@@ -1,5 +1,6 @@
 import type { NodePast } from '@backpack/cluster-model'
-import { ClusterError, silentLog } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
 import { ShardPast } from '../../src/lineage/shard-past.js'

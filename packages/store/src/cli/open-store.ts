@@ -2,7 +2,7 @@
 import { printNote, Progress } from '@backpack/command-line'
 import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 /** Prints the warnings and errors of the store for the user. */
 export const noteLog: DaemonLog = {

@@ -1,5 +1,5 @@
 import type { Work } from '@backpack/command-line'
-import { importPackage } from '@backpack/protocol'
+import { importPackage } from '@backpack/system'
 
 interface ServerModule {
   loadCommand(name: string): Promise<Work>

@@ -1,5 +1,6 @@
 // The options of a store. They are parsed once, frozen and passed down. The units are in the names.
-import { type DaemonLog, problemsOf, Secret, silentLog } from '@backpack/protocol'
+import { Secret } from '@backpack/protocol'
+import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
 import * as z from 'zod'
 import type { DiskFiles } from './disk/disk-files.js'
 import { nodeDiskFiles } from './disk/disk-files.js'

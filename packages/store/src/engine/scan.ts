@@ -11,7 +11,7 @@ import { hasEnded } from './volume/blob-details.js'
 import { superblockBytes } from './volume/superblock.js'
 import type { Volume } from './volume/volume.js'
 import type { VolumeSet } from './volume/volume-set.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 export interface ScanOptions {
   /** The cursor of the last entry that was seen. Without it, the scan starts at the beginning. */

@@ -1,6 +1,7 @@
 // Puts the routes of the daemon together. It does not listen.
 import { type BodyReader, endUnread, type ListenerRules, makeApp } from '@backpack/http-server'
-import { type DaemonLog, inDoubtHeader, sizesTarget, uncached } from '@backpack/protocol'
+import { inDoubtHeader, sizesTarget, uncached } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { modelCopyTarget } from '@backpack/store-client'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Server } from 'node:http'

@@ -1,4 +1,4 @@
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 export type RequestLog = (details: object, message: string) => void
 

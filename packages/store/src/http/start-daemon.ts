@@ -1,6 +1,7 @@
 // Starts the daemon. A net server accepts the connections, the fast lane comes second, and node:http with fastify last.
 import { type BodyErrors, BodyReader, listen } from '@backpack/http-server'
-import { type DaemonLog, isReachable } from '@backpack/protocol'
+import { isReachable } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { buildApp, storeRules } from './build-app.js'

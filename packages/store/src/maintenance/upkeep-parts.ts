@@ -1,4 +1,4 @@
-import type { SpaceGuard } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import type { Compactor } from './compact/compactor.js'
 import type { DeathTimes } from '../engine/volume/death-times.js'

@@ -1,5 +1,6 @@
 // What a listing may ask for, in the library and over HTTP.
-import { problemsOf, storedNameBytesMax } from '@backpack/protocol'
+import { storedNameBytesMax } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
 import { StoreError } from '../errors.js'

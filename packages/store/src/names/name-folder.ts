@@ -1,6 +1,6 @@
 // Opens the name index of a store, or makes an empty one if what is there does not fit the volumes: they were restored from a copy, an
 // earlier release has removed some, or the index is damaged.
-import { privateDirectoryMode } from '@backpack/protocol'
+import { privateDirectoryMode } from '@backpack/system'
 import type { ClassicLevel } from 'classic-level'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'

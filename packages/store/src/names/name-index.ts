@@ -1,6 +1,7 @@
 // The ordered index of a store's names, as the store sees it. The work is done by a worker, from the index logs. See
 // docs/formats/names.md.
-import { findBuiltFile, messageOf, type SpaceGuard } from '@backpack/protocol'
+import { messageOf } from '@backpack/protocol'
+import { findBuiltFile, type SpaceGuard } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'

@@ -1,5 +1,5 @@
 // The worker of the name index, as the store sees it.
-import { forkWorker } from '@backpack/protocol'
+import { forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { NamesAnswer, NamesNote, NamesRequest, WorkerOrders } from './messages.js'

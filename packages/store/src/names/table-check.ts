@@ -1,6 +1,6 @@
 // Verifies the table files that LevelDB had when it was opened. A compaction copies what it can read of a damaged table into a new one
 // with valid checksums, and removes the evidence. So each table has a hard link in `unchecked/` until it is verified, also across a kill.
-import { privateDirectoryMode } from '@backpack/protocol'
+import { privateDirectoryMode } from '@backpack/system'
 import fs from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { NameIndexDamaged } from './name-entry.js'

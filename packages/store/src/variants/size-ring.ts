@@ -1,6 +1,6 @@
 // The volumes of sizes in the order in which they were begun. New sizes go to the last one, and the first one goes when room is needed.
 // Every size can be made again, so a volume that makes any trouble is removed.
-import { privateDirectoryMode, silentLog } from '@backpack/protocol'
+import { privateDirectoryMode, silentLog } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'

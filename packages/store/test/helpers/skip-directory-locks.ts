@@ -1,4 +1,4 @@
-import type { ProcessLock } from '@backpack/protocol'
+import type { ProcessLock } from '@backpack/system'
 import { afterAll, beforeAll } from 'vitest'
 import { DirectoryLock } from '../../src/engine/disk/directory-lock.js'
 

@@ -2,7 +2,7 @@
 // than it is made, and ends later than that, so that calls overtake each other. Syncs do nothing.
 import fs from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
-import { privateFileMode } from '@backpack/protocol'
+import { privateFileMode } from '@backpack/system'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import type { DiskFiles } from '../../src/engine/disk/disk-files.js'
 import { unsyncedFiles } from './unsynced-files.js'

@@ -1,5 +1,5 @@
 // The sizes of a store as an image server sees them.
-import { parseSecret } from '@backpack/protocol'
+import { parseSecret } from '@backpack/system'
 import { KeptSizes, StoreRequests } from '@backpack/store-client'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'

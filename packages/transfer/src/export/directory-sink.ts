@@ -1,6 +1,7 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
 // or that the disk does not take, gets another path, and links that are already in the target are not followed.
-import { checksumOfFile, formatChecksum, makeDirectory } from '@backpack/protocol'
+import { checksumOfFile, formatChecksum } from '@backpack/protocol'
+import { makeDirectory } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import type { BigIntStats } from 'node:fs'
 import fs from 'node:fs/promises'

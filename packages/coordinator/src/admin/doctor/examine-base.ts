@@ -6,7 +6,8 @@ import {
   type RedisInspection,
 } from '@backpack/cluster-model'
 import { countOf, type Finding } from '@backpack/command-line'
-import { type HostAndPort, messageOf, type RedisAccess, showAddress } from '@backpack/protocol'
+import { type HostAndPort, messageOf, showAddress } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 import { askZooKeeper, type ZooKeeperState } from './ask-zookeeper.js'
 
 const check = 'zookeeper'

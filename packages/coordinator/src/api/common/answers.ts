@@ -2,7 +2,8 @@
 import { endUnread, faultStatuses } from '@backpack/http-server'
 import type { ServerResponse } from 'node:http'
 import { withoutSignature } from '@backpack/gateway'
-import { type DaemonLog, logFailure, missingKept, refusalOf } from '@backpack/protocol'
+import { missingKept, refusalOf } from '@backpack/protocol'
+import { type DaemonLog, logFailure } from '@backpack/system'
 
 /** The codes and statuses of the coordinator's own refusals. The errors of the cluster are not in this list. */
 export const answerCatalogue = {

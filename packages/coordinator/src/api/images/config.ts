@@ -1,6 +1,7 @@
 // Reads the options for images, from a file too, and reports all problems at once.
 import { parseConfigText, readConfigText } from '@backpack/gateway'
-import { ClusterError, messageOf, problemsOf, readSecret, type Secret } from '@backpack/protocol'
+import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
+import { problemsOf, readSecret } from '@backpack/system'
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'

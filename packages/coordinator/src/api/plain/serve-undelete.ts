@@ -5,12 +5,11 @@ import { expectsContinue, sendLateJson, withinHeartbeat } from '@backpack/http-s
 import {
   addressOfTarget,
   decodeTarget,
-  logFailure,
-  problemsOf,
   refusalOf,
   refuseConditions,
   versionPattern,
 } from '@backpack/protocol'
+import { logFailure, problemsOf } from '@backpack/system'
 import { checkPlainAccess } from '@backpack/gateway'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'

@@ -1,5 +1,6 @@
 // The way of every request: target → signature → operation → right → answer. Errors become documents here.
-import { codeOf, detailOf, logFailure, meaningOf, missingKept, uncached } from '@backpack/protocol'
+import { codeOf, detailOf, meaningOf, missingKept, uncached } from '@backpack/protocol'
+import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import type { CoordinatorParts } from '../../core/parts.js'
 import { addCorsHeaders, answerPreflight, refuseForeignPage } from './access/cors.js'

@@ -1,5 +1,5 @@
 // `GET /-/explain` says where an upload would go and why, without an upload. It ignores who may write where.
-import { problemsOf } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Server } from 'node:http'
 import * as z from 'zod'

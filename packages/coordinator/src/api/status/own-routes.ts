@@ -1,6 +1,7 @@
 // What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/.
 import { makeApp } from '@backpack/http-server'
-import { problemsOf, refusalOf, uncached } from '@backpack/protocol'
+import { refusalOf, uncached } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import { checkPlainAccess, withoutSignature } from '@backpack/gateway'
 import type { FastifyInstance } from 'fastify'
 import type { IncomingMessage, Server } from 'node:http'

@@ -1,6 +1,7 @@
 // Lists the names of a bucket in order. A node lists no tombstones, so those that have not listed a name are asked whether they know better.
 import type { ServerNode } from '@backpack/cluster-model'
-import { ClusterError, codeOf, namespaceOf, problemsOf } from '@backpack/protocol'
+import { ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import { bucketOf, type BucketScope } from './bucket-scope.js'
 import type { PageOptions, PhotoPage } from './bucket.js'

@@ -1,6 +1,6 @@
 // Compares the clock of this coordinator with those of the stores. It gives the versions of uploads. While it is ahead, a photo
 // that another coordinator stores later gets an older version, and both need a second try to overwrite what it wrote.
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { NodeFigures } from './measurements.js'
 
 /**

@@ -1,7 +1,8 @@
 // Deletes what an upload left on a shard before it moved on to another one. Otherwise readers of that shard would find this copy
 // for ever, because nobody knows that it is there.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { codeOf, type DaemonLog, detailOf } from '@backpack/protocol'
+import { codeOf, detailOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { shareTick } from '@backpack/http-server'
 import type { NodeClient } from '@backpack/store-client'
 import { askNode } from './ask-node.js'

@@ -10,7 +10,7 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import type { NodeFigures } from './measurements.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 /** While a size changes all the time, it is published when it differs by this part. Each edit stays in ZooKeeper's log for good. */
 const noticeableRatio = 0.01

@@ -1,7 +1,7 @@
 // Keeps the UUIDs of the stores in the model, so that daemons and gateways can sign for one store alone. One coordinator, the
 // leader, writes them. A store with a new disk has a new UUID, and proves with the cluster secret that it belongs here.
 import { type ClusterTree, type ClusterWatch, type ServerNode, setStoreUuid } from '@backpack/cluster-model'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import type { NodeFigures } from './measurements.js'
 

@@ -1,6 +1,7 @@
 // The queue as the coordinator uses it. Remembers for a while that the queue is away, and caches its figures.
 import type { QueueFigures, ReplicationQueue, Task } from '@backpack/cluster-model'
-import { codeOf, type DaemonLog } from '@backpack/protocol'
+import { codeOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
 import { TaskBatches } from './task-batches.js'
 

@@ -1,7 +1,8 @@
 // Notes what a read found out: a node lacks a photo that another one has, or its copy is damaged. The queue then gets a task for a new
 // copy. A replicator compares the nodes before it copies, so a task too many does no harm.
 import type { ServerNode, Task } from '@backpack/cluster-model'
-import { codeOf, type DaemonLog, pathOfName } from '@backpack/protocol'
+import { codeOf, pathOfName } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { QueueLink } from './queue-link.js'
 
 /** How many copies are remembered. Beyond this, the next read or the next repair finds them. */

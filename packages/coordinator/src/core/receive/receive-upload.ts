@@ -2,7 +2,8 @@
 // memory as one Buffer. Larger ones go to a spool file, and so do all while memory is short.
 import type { ResendableBody } from '@backpack/store-client'
 import { type BodyErrors, type BodyReader, type BodySender, FairShares } from '@backpack/http-server'
-import { ClusterError, crc32, type SpaceGuard } from '@backpack/protocol'
+import { ClusterError, crc32 } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import type { IncomingMessage } from 'node:http'
 import type { CoordinatorLimits } from '../limits.js'
 import { fileOfForm, isForm } from './form-file.js'

@@ -1,13 +1,8 @@
 // Keeps a body that is too large for memory in a file without a name. The name is removed as soon as the file is open, so
 // that nothing stays behind however the process ends. The file is never synced: the blob does not exist until a store has
 // it.
-import {
-  ClusterError,
-  makeDirectory,
-  privateDirectoryMode,
-  privateFileMode,
-  type SpaceGuard,
-} from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { makeDirectory, privateDirectoryMode, privateFileMode, type SpaceGuard } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { type FileHandle, open, readdir, unlink } from 'node:fs/promises'
 import { join } from 'node:path'

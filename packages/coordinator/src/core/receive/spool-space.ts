@@ -1,5 +1,6 @@
 // The reserve of the spool's disk. Uploads that fit one by one may not fit together, and other programs use the disk too.
-import { ClusterError, spaceOf, SpaceGuard } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { spaceOf, SpaceGuard } from '@backpack/system'
 
 const reserveRatio = 0.02
 const reserveBytesMax = 2 ** 30

@@ -1,5 +1,5 @@
 import { CliError } from '@backpack/command-line'
-import { importPackage } from '@backpack/protocol'
+import { importPackage } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 
 /** The code of @backpack/store that reads and writes volumes. */

@@ -1,5 +1,5 @@
 // The directory that a backup or a restore writes to.
-import { closeToOthers, privateDirectoryMode, ProcessLock } from '@backpack/protocol'
+import { closeToOthers, privateDirectoryMode, ProcessLock } from '@backpack/system'
 import { existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { basename, dirname, join, resolve, sep } from 'node:path'

@@ -1,5 +1,5 @@
 // `backup.json`, which lists everything in a backup. docs/formats/backup.md is the specification.
-import { replacePrivateFile } from '@backpack/protocol'
+import { replacePrivateFile } from '@backpack/system'
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,6 +1,7 @@
 // Copies every change of buckets and keys to all stores of a server, so that any of them can take over. At rest it sends nothing.
 import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
-import { type DaemonLog, detailOf, messageOf, type Secret } from '@backpack/protocol'
+import { detailOf, messageOf, type Secret } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'

@@ -1,6 +1,7 @@
 // Keeps a server that was replaced by a takeover away from the stores of its successor.
 import { type ClusterTree, readCluster } from '@backpack/cluster-model'
-import { ClusterError, detailOf, messageOf, replacePrivateFile, type Secret } from '@backpack/protocol'
+import { ClusterError, detailOf, messageOf, type Secret } from '@backpack/protocol'
+import { replacePrivateFile } from '@backpack/system'
 import {
   compareVersions,
   isRetiredSecret,

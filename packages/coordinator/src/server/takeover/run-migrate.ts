@@ -30,7 +30,8 @@ import {
   readRedisAccess,
   redisAccessArguments,
 } from '@backpack/command-line'
-import { codeOf, detailOf, messageOf, replacePrivateFile, showAddress } from '@backpack/protocol'
+import { codeOf, detailOf, messageOf, showAddress } from '@backpack/protocol'
+import { replacePrivateFile } from '@backpack/system'
 import { ModelCopyClient, writeModelCopy } from '@backpack/store-client'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'

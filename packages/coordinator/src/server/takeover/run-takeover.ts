@@ -9,7 +9,8 @@ import {
   printNote,
   Progress,
 } from '@backpack/command-line'
-import { detailOf, importPackage, Secret } from '@backpack/protocol'
+import { detailOf, Secret } from '@backpack/protocol'
+import { importPackage } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 import { type ModelCopy, modelCopyFile, readModelCopy, writeModelCopy } from '@backpack/store-client'
 import { randomBytes, randomUUID } from 'node:crypto'

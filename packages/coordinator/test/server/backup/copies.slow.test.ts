@@ -1,5 +1,5 @@
 // Which of a shard's copies a backup takes.
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

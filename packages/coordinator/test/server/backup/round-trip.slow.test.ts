@@ -1,6 +1,6 @@
 // Backups of a running server, and the servers that are restored from them.
 import { addShard, FileTree, readCluster, revokeKey, setLocalStores } from '@backpack/cluster-model'
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { Store } from '@backpack/store'
 import { otherModes } from '@backpack/test-cluster/modes-below'
 import { readBlocks, runAsTyped } from '@backpack/test-cluster/page-commands'

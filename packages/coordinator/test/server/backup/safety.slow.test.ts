@@ -1,5 +1,5 @@
 // Nothing damages the previous backup, and a restore never makes a partial server.
-import { ProcessLock } from '@backpack/protocol'
+import { ProcessLock } from '@backpack/system'
 import { Store } from '@backpack/store'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

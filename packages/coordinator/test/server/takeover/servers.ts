@@ -1,6 +1,6 @@
 // Servers and replicas in this process, which end with the test.
 import { type ClusterTree, FileTree } from '@backpack/cluster-model'
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { startDaemon, Store, type StoreOptions } from '@backpack/store'
 import { type ModelCopy, readModelCopy } from '@backpack/store-client'
 import { freePort } from '@backpack/test-cluster/servers/free-port'

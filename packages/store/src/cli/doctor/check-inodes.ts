@@ -1,6 +1,6 @@
 // Whether the file system can make the files of all volumes that fit on the disk.
 import { formatCount } from '@backpack/command-line'
-import { spaceOf } from '@backpack/protocol'
+import { spaceOf } from '@backpack/system'
 import { statfs } from 'node:fs/promises'
 import type { Finding } from './finding.js'
 import type { Place } from './look-at-place.js'

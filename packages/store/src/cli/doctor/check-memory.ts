@@ -1,6 +1,6 @@
 // Whether the locations of all photos fit into memory, today and when the disk is full.
 import { countOf, formatBytes } from '@backpack/command-line'
-import { spaceOf } from '@backpack/protocol'
+import { spaceOf } from '@backpack/system'
 import { freeMemoryBytes, memoryLimitBytes } from '../../engine/disk/free-memory.js'
 import type { ResolvedOptions } from '../../engine/options.js'
 import type { Finding } from './finding.js'

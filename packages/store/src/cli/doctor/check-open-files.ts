@@ -1,6 +1,6 @@
 // Whether a store may open all its volumes and answer all its connections at the same time.
 import { formatCount } from '@backpack/command-line'
-import { spaceOf } from '@backpack/protocol'
+import { spaceOf } from '@backpack/system'
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'

@@ -1,5 +1,5 @@
 // Whether a Redis keeps the locations of the photos: when its memory is full, and when it starts again.
-import { evictionPolicyOf } from '@backpack/protocol'
+import { evictionPolicyOf } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import { RedisConnection } from '../../engine/key-map/redis-connection.js'
 import type { RedisOptions } from '../../engine/options.js'

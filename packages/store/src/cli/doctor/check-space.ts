@@ -1,6 +1,6 @@
 // Whether the disk has room for photos above the reserve that a store keeps free.
 import { formatBytes } from '@backpack/command-line'
-import { spaceOf } from '@backpack/protocol'
+import { spaceOf } from '@backpack/system'
 import { reserveOf } from '../../engine/disk/space-guard.js'
 import type { Finding } from './finding.js'
 import type { Place } from './look-at-place.js'

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { privateFileMode } from '@backpack/protocol'
+import { privateFileMode } from '@backpack/system'
 import type { Finding } from './finding.js'
 import type { Place } from './look-at-place.js'
 

@@ -1,6 +1,6 @@
 // Writes a blob or a tombstone under its name. For each name, one caller at a time looks at the present needle, decides, and
 // appends. Every replica decides in the same way about versions, preconditions and the needle that wins.
-import type { SpaceGuard } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import { type BlobInfo, type Location, toBlobInfo } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import type { ReceivedBody } from './incoming/receive-body.js'

@@ -1,5 +1,5 @@
 // Syncs volumes, and decides what becomes of one after a failed write or sync.
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { isDiskFull } from '../disk/disk-errors.js'
 import { StoreError } from '../../errors.js'
 import type { Volume } from '../volume/volume.js'

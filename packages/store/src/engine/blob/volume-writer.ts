@@ -12,7 +12,7 @@ import { noteInIndex } from './note-in-index.js'
 import type { VolumeSyncer } from './volume-syncer.js'
 import { DataInPlace, type Draft, NeedleWriter } from './write-needles.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { setTimeout as delay } from 'node:timers/promises'
 
 const batchBytesMax = 8 * 1024 * 1024

@@ -1,5 +1,5 @@
 // Refuses a second writer on a data directory.
-import { ProcessLock } from '@backpack/protocol'
+import { ProcessLock } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 
 /** Earlier releases look for files of this name, too. */

@@ -1,6 +1,6 @@
 // The interface to the file system. The engine accesses data files only through it. So tests can use a file system that loses
 // what was not synced, runs out of space or fails a sync.
-import { privateFileMode, spaceOf } from '@backpack/protocol'
+import { privateFileMode, spaceOf } from '@backpack/system'
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 

@@ -1,5 +1,5 @@
 // The reserve of a store's disk, so that recovery, index logs and compaction always have room to work.
-import { type DaemonLog, SpaceGuard } from '@backpack/protocol'
+import { type DaemonLog, SpaceGuard } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { DiskFiles } from './disk-files.js'
 

@@ -1,5 +1,5 @@
 // A small JSON file in the data directory, by which a store remembers something over a restart. None of them is needed to find a blob.
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { DiskFiles } from './disk-files.js'

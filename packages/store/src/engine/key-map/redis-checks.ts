@@ -1,5 +1,5 @@
 // Checks whether a Redis may be used at all.
-import { evictionPolicyOf } from '@backpack/protocol'
+import { evictionPolicyOf } from '@backpack/system'
 import type { RedisCodec } from './redis-codec.js'
 import type { RedisConnection } from './redis-connection.js'
 

@@ -2,7 +2,8 @@
 // the command timeout. The connection never repeats a command by itself.
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
-import { explainRedisError, type NoWrites, redisLogin, showAddress } from '@backpack/protocol'
+import { showAddress } from '@backpack/protocol'
+import { explainRedisError, type NoWrites, redisLogin } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { RedisOptions } from '../options.js'
 import { type ScriptName, scripts } from './redis-scripts.js'

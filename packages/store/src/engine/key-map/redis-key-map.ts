@@ -10,7 +10,7 @@ import { noWritesOf, RedisConnection } from './redis-connection.js'
 import { RedisLedger } from './redis-ledger.js'
 import { findMissing, type MissingKeys, type ReplayParts, synchronise } from './redis-replay.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 const retryMs = 100
 /** A Redis that refuses writes seldom changes its mind soon. */

@@ -8,7 +8,7 @@ import type { RedisConnection } from './redis-connection.js'
 import { type Binding, type FoundKey, keysPerCommandMax, type RedisLedger } from './redis-ledger.js'
 import { lastNeedleOf, type Marker, planReplay, type VolumeMarker } from './redis-marker.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 /** A Redis that refuses writes lacks a few at most, unless it was restored. Each takes about 200 bytes of memory. */
 const missingMax = 10_000

@@ -1,5 +1,5 @@
 // Finds what is in a data directory and opens its volumes. docs/architecture.md lists the files.
-import { closeToOthers, privateDirectoryMode } from '@backpack/protocol'
+import { closeToOthers, privateDirectoryMode } from '@backpack/system'
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import fs from 'node:fs/promises'

@@ -13,7 +13,7 @@ import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
 import { planRecovery, type RecoveryPlan } from './plan-recovery.js'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 
 /** More than a process ever leaves unsynced in a volume: the longest needle, and what durability 'os' lets wait. */
 const unsyncedBytesMax = 1_200 * 1024 * 1024

@@ -7,13 +7,12 @@ import {
   detailsToSign,
   type ExpectedSeal,
   followsBody,
-  parseSecret,
   proveIdentity,
   type Secret,
-  SecretError,
   type SignatureCheck,
   daemonSignatureHeader,
 } from '@backpack/protocol'
+import { parseSecret, SecretError } from '@backpack/system'
 import type { IncomingHttpHeaders } from 'node:http'
 import { StoreError } from '../../errors.js'
 import { undeleteTarget } from '../blob-target.js'

@@ -1,5 +1,6 @@
 // Answers POST /-/blobs/head: what the answers to a HEAD of each name would say.
-import { type BatchRecord, type DaemonLog, encodeBatch, type ReceivedRecord } from '@backpack/protocol'
+import { type BatchRecord, encodeBatch, type ReceivedRecord } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { encodeDetails } from '../../engine/volume/blob-details.js'
 import { formatChecksum } from '../../engine/volume/format-checksum.js'

@@ -3,11 +3,11 @@ import {
   type ReusedBuffers,
   batchBlobBytesMax,
   type BatchRecord,
-  type DaemonLog,
   encodeBatch,
   encodeHeads,
   type ReceivedRecord,
 } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { BatchRead, ReadBatch } from '../../batch-reads.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'

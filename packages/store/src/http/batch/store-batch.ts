@@ -2,11 +2,11 @@
 import {
   batchBlobBytesMax,
   type BatchRecord,
-  type DaemonLog,
   encodeBatch,
   onlyNewStatus,
   type ReceivedRecord,
 } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { PutListener } from '../../engine/blob/blob-writer.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { StoreError } from '../../errors.js'

@@ -7,8 +7,8 @@ import {
   batchHeadTarget,
   batchReadTarget,
   batchTarget,
-  type DaemonLog,
 } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { refusalOf } from '../answer-codes.js'
 import { headTogether } from '../batch/head-together.js'

@@ -4,7 +4,7 @@
 import { type BodyReader, type LaneConnection, LaneConnections } from '@backpack/http-server'
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'

@@ -1,7 +1,7 @@
 // Answers a GET of a large blob on the socket, chunk by chunk. Each chunk is read to the same memory, verified, and sent when the
 // kernel has taken the one before.
 import type { LaneConnection } from '@backpack/http-server'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { BlobHandle } from '../../engine/blob/blob-handle.js'
 import { isPlain } from '../../engine/blob/plain-needle.js'
 import type { Store } from '../../store.js'

@@ -7,7 +7,8 @@ import {
   LaneBody,
   type LaneConnection,
 } from '@backpack/http-server'
-import { type DaemonLog, ReusedBuffers, SealCheck } from '@backpack/protocol'
+import { ReusedBuffers, SealCheck } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import type { PutListener, Stored } from '../../engine/blob/blob-writer.js'
 import { BodySums } from '../../engine/blob/incoming/body-sums.js'

@@ -2,7 +2,6 @@
 import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/http-server'
 import {
   detailsOfUpload,
-  type DaemonLog,
   followsBody,
   inDoubtHeader,
   missingKept,
@@ -10,6 +9,7 @@ import {
   photoKept,
   sealTagBytes,
 } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { OutgoingHttpHeaders } from 'node:http'
 import { StoreError } from '../../errors.js'

@@ -1,7 +1,7 @@
 // POST /-/compact gives back the space of deleted and overwritten blobs, and says in lines of JSON how far it is. It ends when its
 // client goes away.
 import type { BodyReader } from '@backpack/http-server'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { CompactedVolume, CompactProgress } from '../../maintenance/compact/compactor.js'

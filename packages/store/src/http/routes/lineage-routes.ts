@@ -1,6 +1,7 @@
 // A replicator learns here whether the store is what it was, and says what came out.
 import { endUnread } from '@backpack/http-server'
-import { type DaemonLog, lineageTarget, type LineageVerdict, lineageVerdicts } from '@backpack/protocol'
+import { lineageTarget, type LineageVerdict, lineageVerdicts } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'

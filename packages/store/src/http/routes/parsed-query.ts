@@ -1,4 +1,4 @@
-import { problemsOf } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import type { FastifyRequest } from 'fastify'
 import type * as z from 'zod'
 import { StoreError } from '../../errors.js'

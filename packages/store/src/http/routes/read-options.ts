@@ -1,6 +1,6 @@
 // Reads the options of a POST: a small JSON object that may be signed.
 import { type BodyReader, expectsContinue } from '@backpack/http-server'
-import { problemsOf } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { crc32 } from 'node:zlib'
 import type * as z from 'zod'

@@ -1,6 +1,7 @@
 // PUT and GET of /-/sizes/<key>/<name>: the pictures that image servers have made of a photo. See docs/formats/sizes.md.
 import { type BodyReader, clientOfAddress, endUnread } from '@backpack/http-server'
-import { type DaemonLog, sizesTarget, uncached } from '@backpack/protocol'
+import { sizesTarget, uncached } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { StoreError } from '../../errors.js'
 import type { SizeAddress } from '../../variants/sizes.js'

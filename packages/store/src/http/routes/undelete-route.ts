@@ -1,7 +1,7 @@
 // POST /-/undelete/<name> brings back a deleted or overwritten blob. GET says what there is. Both may have to read all index logs, and
 // a large blob takes a while to copy, so their answers may come late.
 import { type BodyReader, clientOfAddress, sendLateJson, withinHeartbeat } from '@backpack/http-server'
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import type { Store } from '../../store.js'

@@ -1,5 +1,5 @@
 // Makes a new store from volumes in a backup. It has a new identity and no lineage, so it serves everything at once.
-import { privateDirectoryMode, silentLog } from '@backpack/protocol'
+import { privateDirectoryMode, silentLog } from '@backpack/system'
 import { join } from 'node:path'
 import { nodeDiskFiles as files } from '../../engine/disk/disk-files.js'
 import { makeDirectory } from '../../engine/disk/make-directory.js'

@@ -1,5 +1,5 @@
 // The segment files of a backup. Each is named after the SHA-256 of its bytes, so writing one never changes what a manifest refers to.
-import { privateDirectoryMode } from '@backpack/protocol'
+import { privateDirectoryMode } from '@backpack/system'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,6 +1,6 @@
 // Compacts volumes by itself when they have enough garbage. Their garbage is counted as it arises, so that nothing has to be measured as
 // long as there is little. A compaction takes new volumes, and a store has only so many in its life. So it does not come often.
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { CompactedVolume, Compactor } from './compactor.js'
 

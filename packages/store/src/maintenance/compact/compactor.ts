@@ -1,6 +1,6 @@
 // Gives back the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
 // removed. Reads and writes go on. One volume is moved at a time, so the disk needs room for the rest of one.
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { currentNeedles, replacedNeedles } from '../../replication/digest/current-needles.js'

@@ -1,6 +1,6 @@
 // Somebody who copies the data directory can hold the store, so that no volume goes before it is copied. A small file says until when.
 // Another one says that the store is removing volumes. Each side writes its file before it looks for the other's, so one of them waits.
-import { privateFileMode } from '@backpack/protocol'
+import { privateFileMode } from '@backpack/system'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

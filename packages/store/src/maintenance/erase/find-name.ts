@@ -2,7 +2,7 @@
 // needles. It opens all files only for reading.
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
-import { silentLog } from '@backpack/protocol'
+import { silentLog } from '@backpack/system'
 import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { replacesNeedle } from '../../engine/key-map/newest-needle.js'

@@ -1,5 +1,5 @@
 // Reads the needles of one volume that are still needed, and notes which of them are damaged.
-import type { DaemonLog } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { type BlobFinder, isSamePlace } from '../../engine/blob/blob-finder.js'
 import { currentNeedles, type CurrentNeedlesParts } from '../../replication/digest/current-needles.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'

@@ -1,6 +1,6 @@
 // Brings back blobs that were deleted or overwritten: an older needle of the name is written again, with a new version. So replicas,
 // caches and the next undelete see an ordinary upload.
-import type { SpaceGuard } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder, PresentNeedle } from '../../engine/blob/blob-finder.js'
 import { infoOfNeedle } from '../../engine/blob/blob-info.js'
 import type { BlobWriter, PutResult } from '../../engine/blob/blob-writer.js'

@@ -1,13 +1,6 @@
 // The way of a request for a picture: who may read it → which size → find the original → find or make the size → answer.
-import {
-  ClusterError,
-  codeOf,
-  detailOf,
-  logFailure,
-  missingKept,
-  refusalOf,
-  uncached,
-} from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf, missingKept, refusalOf, uncached } from '@backpack/protocol'
+import { logFailure } from '@backpack/system'
 import type { CoordinatorParts } from '../../../core/parts.js'
 import { addCorsHeaders, answerPreflight } from '../../s3/access/cors.js'
 import type { AnswerHeaders, S3Answer, S3Request } from '../../s3/wire/messages.js'

@@ -1,5 +1,6 @@
 // One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
-import { ClusterError, findBuiltFile, forkWorker } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { findBuiltFile, forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import type { ImageFacts } from '../../../core/image-options.js'
 import type { Job, JobEnd, Picture } from './jobs.js'

@@ -1,5 +1,6 @@
 // DeleteObject and DeleteObjects. To delete what does not exist is a success.
-import { logFailure, meaningOf } from '@backpack/protocol'
+import { meaningOf } from '@backpack/protocol'
+import { logFailure } from '@backpack/system'
 import type { WriteConditions } from '../../../core/bucket/bucket.js'
 import type { S3Answer } from '../wire/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'

@@ -1,5 +1,5 @@
 // Writes a body to its place while it arrives, a chunk at a time, and computes its checksums on the way.
-import type { SpaceGuard } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import { writeError } from '../../disk/disk-errors.js'
 import { StoreError } from '../../../errors.js'
 import { chunkBytes } from '../../volume/needle-format.js'

@@ -1,5 +1,5 @@
 // Receives the bodies of all uploads of a store. They share its memory and the space on its disk.
-import type { SpaceGuard } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import type { DiskFiles } from '../../disk/disk-files.js'
 import { incomingDirectory } from '../../recovery/open-directory.js'
 import type { PutOptions } from '../put-rules.js'

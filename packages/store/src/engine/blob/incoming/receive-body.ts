@@ -1,6 +1,7 @@
 // Receives a complete body. Up to 1 MiB it is kept in memory, and up to 16 MiB too if it comes quickly and there is plenty of memory. A few
 // larger ones at a time go straight to the end of a volume. All these are written only once. Others go to a file in `incoming/` first.
-import { crc32, type SpaceGuard } from '@backpack/protocol'
+import { crc32 } from '@backpack/protocol'
+import type { SpaceGuard } from '@backpack/system'
 import { setImmediate } from 'node:timers/promises'
 import type { DiskFiles } from '../../disk/disk-files.js'
 import { StoreError } from '../../../errors.js'

@@ -1,5 +1,6 @@
 // Reads the index of a 2013 store from its Redis. It never writes there.
-import { explainRedisError, type RedisAccess, redisLogin, showAddress } from '@backpack/protocol'
+import { showAddress } from '@backpack/protocol'
+import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
 import { Redis } from 'ioredis'
 import { StoreError } from '../../../errors.js'
 import type { Blob2013 } from './finding-2013.js'

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { explainRedisError, redisLogin, Secret, secretMask } from '../src/index.js'
+import { Secret, secretMask } from '@backpack/protocol'
+import { explainRedisError, redisLogin } from '../src/index.js'
 
 test('a login has only what was given', () => {
   expect(redisLogin({})).toEqual({})

@@ -5,7 +5,8 @@ import { closeSync, constants, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { format, inspect } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { readSecret, Secret, SecretError } from '../src/index.js'
+import { Secret } from '@backpack/protocol'
+import { readSecret, SecretError } from '../src/index.js'
 
 const text = 'correct horse battery'
 

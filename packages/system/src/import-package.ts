@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { ClusterError } from './errors.js'
+import { ClusterError } from '@backpack/protocol'
 
 type PackageName = 'store' | 'coordinator' | 'replicator'
 

@@ -2,7 +2,7 @@
 // see.
 import { decodeText } from './decode-text.js'
 import { readRegularFile, reasonOfUnread } from './read-regular-file.js'
-import { Secret } from './secret.js'
+import { Secret } from '@backpack/protocol'
 
 /** These limits apply to every secret between daemons. */
 export const secretBytesMin = 16

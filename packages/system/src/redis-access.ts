@@ -1,6 +1,6 @@
 // How a program logs in at a Redis server, and what it says when that fails. This file does not import the Redis client, so that
 // every package can use it.
-import { type Secret, secretMask } from './secret.js'
+import { type Secret, secretMask } from '@backpack/protocol'
 
 export interface RedisAccess {
   /** An ACL user. Undefined: Redis takes the password for its default user. */

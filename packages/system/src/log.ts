@@ -1,6 +1,6 @@
 // Logs requests that fail with 5xx. Anybody can cause the refusals that are part of the service, so they get one line
 // without a stack. Any other error is a fault to be investigated.
-import { type ClusterErrorCode, codeOf } from './errors.js'
+import { type ClusterErrorCode, codeOf } from '@backpack/protocol'
 
 /** Receives what a daemon reports about itself. A pino logger fits. */
 export interface DaemonLog {
