@@ -6,12 +6,12 @@ import { writeNode } from './tree/write-node.js'
 import { repairRequestCodec } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
-export interface AskOptions {
+export interface RequestOptions {
   /** Whether the result of the same request by somebody else will do, although it may have begun before. Default: true. */
   readonly mayJoin?: boolean
 }
 
-export interface AskedRepair {
+export interface RequestedRepair {
   readonly path: string
   /** False for the request of somebody else, who removes it. */
   readonly isOwn: boolean
@@ -21,11 +21,11 @@ export interface AskedRepair {
  * The replicator writes the result into the request. Whoever asked removes it then. If he does not, a replicator does it later. Throws
  * TREE_AWAY, TREE_CLOSED.
  */
-export async function askRepair(
+export async function requestRepair(
   tree: ClusterTree,
   { shard, node, dryRun }: Pick<RepairRequest, 'shard' | 'node' | 'dryRun'>,
-  { mayJoin = true }: AskOptions = {},
-): Promise<AskedRepair> {
+  { mayJoin = true }: RequestOptions = {},
+): Promise<RequestedRepair> {
   const names = mayJoin ? ((await tree.children(treePaths.repairRequests)) ?? []) : []
   for (const name of names) {
     if (!name.startsWith(`${shard}.`)) continue

@@ -20,7 +20,7 @@ import {
   type ShardsMap,
 } from './schema/znode-schemas.js'
 
-export interface ModelParts {
+export interface ModelContent {
   readonly servers: ServersMap
   readonly shards: ShardsMap
   /** By shard id. No entry: the size is unknown. */
@@ -35,7 +35,7 @@ export interface ModelParts {
   readonly problems: readonly string[]
 }
 
-export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
+export function buildSnapshot(parts: ModelContent): ClusterSnapshot {
   const servers = new Map(
     [...parts.servers].map(([id, address]): [string, ServerNode] => {
       const { host, port, tls, store_uuid: storeUuid } = address
@@ -83,7 +83,7 @@ export function buildSnapshot(parts: ModelParts): ClusterSnapshot {
 
 interface KeyParts {
   readonly servers: ServersMap | undefined
-  readonly adminAcl?: ModelParts['adminAcl']
+  readonly adminAcl?: ModelContent['adminAcl']
 }
 
 /** An admin list that cannot be parsed may have had the flag, so it counts for a one-process server. */
@@ -97,7 +97,7 @@ export function hasLocalStores({ servers }: KeyParts): boolean {
 }
 
 /** Who may use a shard without a list. Earlier releases add such shards even to a model that requires keys. */
-function unlistedAccessOf({ adminAcl }: ModelParts): ShardAccess {
+function unlistedAccessOf({ adminAcl }: ModelContent): ShardAccess {
   if (typeof adminAcl !== 'object' || adminAcl.requires_keys !== true) return 'open'
   return accessOf({ acl: adminAcl.acl.filter(({ user }) => user === reservedUser) }, 'closed')
 }
@@ -132,7 +132,7 @@ export function findContradictions({
   servers,
   shards,
   buckets,
-}: Pick<ModelParts, 'servers' | 'shards' | 'buckets'>): string[] {
+}: Pick<ModelContent, 'servers' | 'shards' | 'buckets'>): string[] {
   const problems: string[] = []
   const shardOf = new Map<string, string>()
   for (const [id, { nodes }] of shards) {

@@ -1,5 +1,5 @@
 export { setStoreUuid } from './store-uuid.js'
-export { askRepair, type AskedRepair } from './ask-repair.js'
+export { requestRepair, type RequestedRepair } from './ask-repair.js'
 export { confirmEdits } from './confirm-edits.js'
 export { describeAdminFlags, describeFlags } from './access-words.js'
 export {
@@ -89,7 +89,7 @@ export type {
   RepairResult,
   RepairState,
 } from './schema/repair-schemas.js'
-export { type DaemonRegistration, idTextSchema, localHost, type NodePast } from './schema/znode-schemas.js'
+export { type DaemonRegistration, idTextSchema, localHost, type EpochRecord } from './schema/znode-schemas.js'
 export { type ClientChoice, chooseZooKeeperClient } from './tree/choose-zookeeper-client.js'
 export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file-tree.js'
@@ -101,4 +101,4 @@ export { ZooKeeperTree } from './tree/zookeeper-tree.js'
 export { type ClusterWatch, watchCluster } from './watch-cluster.js'
 export { WatchedFolder } from './watched-folder.js'
 export { treePaths } from './znode-paths.js'
-export { nodePastCodec, repairRequestCodec, repairStateCodec, shardSizeCodec } from './znode-codec.js'
+export { epochRecordCodec, repairRequestCodec, repairStateCodec, shardSizeCodec } from './znode-codec.js'

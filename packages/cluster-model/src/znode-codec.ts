@@ -14,8 +14,8 @@ import {
   type Address,
   type DaemonRegistration,
   daemonSchema,
-  type NodePast,
-  nodePastSchema,
+  type EpochRecord,
+  epochRecordSchema,
   type QueueConfig,
   queueSchema,
   type ServersMap,
@@ -70,8 +70,8 @@ export const daemonCodec: ZnodeCodec<DaemonRegistration> = {
   encode,
 }
 
-export const nodePastCodec: ZnodeCodec<NodePast> = {
-  decode: (path, data) => decode(nodePastSchema, path, data),
+export const epochRecordCodec: ZnodeCodec<EpochRecord> = {
+  decode: (path, data) => decode(epochRecordSchema, path, data),
   encode,
 }
 

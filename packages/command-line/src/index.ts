@@ -37,7 +37,7 @@ export {
 } from './output.js'
 export { exitCodeOf, type Finding, hasFailed, printFindings } from './findings.js'
 export { durationArgument } from './duration-argument.js'
-export { type AskedAddress, listenError } from './listen-error.js'
+export { type RequestedAddress, listenError } from './listen-error.js'
 export { Progress, type ProgressOptions } from './progress.js'
 export { reportError, runCommand } from './run-command.js'
 export { type DaemonLife, runDaemon } from './run-daemon.js'

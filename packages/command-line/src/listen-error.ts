@@ -1,7 +1,7 @@
 // Explains to the user who chose an address why a program could not listen on it.
 import { CliError } from './cli-error.js'
 
-export interface AskedAddress {
+export interface RequestedAddress {
   /** Used if the error does not name the address. */
   readonly host: string
   readonly port: number
@@ -10,7 +10,7 @@ export interface AskedAddress {
 }
 
 /** Returns a CliError for the common errors of listening. Returns any other error unchanged. */
-export function listenError(cause: unknown, asked: AskedAddress): unknown {
+export function listenError(cause: unknown, asked: RequestedAddress): unknown {
   const {
     code,
     address,

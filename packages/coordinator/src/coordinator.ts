@@ -8,7 +8,7 @@ import {
   type ReplicationQueue,
 } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
-import { ClusterError, detailsOfOptions, isReachable } from '@backpack/protocol'
+import { ClusterError, metadataOfOptions, isReachable } from '@backpack/protocol'
 import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import type { AlarmNews } from './core/alarms/alarm-news.js'
@@ -28,10 +28,10 @@ import {
 import type { ShardVersions } from './core/undelete/merge-versions.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from '@backpack/gateway'
-import type { CoordinatorParts } from './core/parts.js'
+import type { CoordinatorContext } from './core/parts.js'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
-import type { ImageParts } from './api/images/image-parts.js'
-import { makeParts } from './core/make-parts.js'
+import type { ImageContext } from './api/images/image-parts.js'
+import { makeContext } from './core/make-parts.js'
 import { type CoordinatorOptions, resolveOptions } from './core/options.js'
 import { prepareSpool } from './core/receive/spool-file.js'
 import { ShardSizes } from './core/nodes/shard-sizes.js'
@@ -39,7 +39,7 @@ import { ShardSizes } from './core/nodes/shard-sizes.js'
 export class Coordinator implements AsyncDisposable {
   readonly tree: ClusterTree
   readonly queue: ReplicationQueue
-  readonly #parts: CoordinatorParts
+  readonly #parts: CoordinatorContext
   readonly #gateway: GatewaySettings
   readonly #closers: Closer[]
   /** Whether requests to stores are signed with the cluster secret. */
@@ -50,11 +50,11 @@ export class Coordinator implements AsyncDisposable {
   readonly #readiness: Readiness
   readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
-  #images: Promise<ImageParts> | undefined
+  #images: Promise<ImageContext> | undefined
 
   private constructor(
     tree: ClusterTree,
-    parts: CoordinatorParts,
+    parts: CoordinatorContext,
     { gateway, closers, signs }: { gateway: GatewaySettings; closers: Closer[]; signs: boolean },
   ) {
     this.tree = tree
@@ -80,7 +80,7 @@ export class Coordinator implements AsyncDisposable {
       const { log } = resolved
       const sizes = new ShardSizes({ tree, watch, log }, `${hostname()}:${process.pid}`)
       closers.push(() => sizes.close())
-      const parts = makeParts(resolved, { tree, watch, queue, sizes }, closers)
+      const parts = makeContext(resolved, { tree, watch, queue, sizes }, closers)
       const signs = resolved.clusterSecret !== undefined
       const coordinator = new Coordinator(tree, parts, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
@@ -128,7 +128,7 @@ export class Coordinator implements AsyncDisposable {
     if (copies !== undefined && (!Number.isInteger(copies) || copies < 1)) {
       throw new ClusterError('COPIES_INVALID', 'copies must be a whole number from 1 on')
     }
-    const details = detailsOfOptions(options)
+    const details = metadataOfOptions(options)
     const receive = () => this.#parts.receiver.receiveFrom(body, sizeBytes)
     return this.#track(handlePut(this.#parts, { name, receive, contentType, details, shardId, copies }))
   }
@@ -243,7 +243,7 @@ export class Coordinator implements AsyncDisposable {
     )
   }
 
-  #openImages(options: ImageOptions): Promise<ImageParts> {
+  #openImages(options: ImageOptions): Promise<ImageContext> {
     this.#images ??= import('./api/images/open-images.js').then(({ openImages }) =>
       openImages(this.#parts, options, this.#closers),
     )

@@ -4,7 +4,7 @@ import { ClusterError, refuseConditions, uncached } from '@backpack/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { checkAccess, type Credentials, isPersonal } from './access/check-access.js'
 import { readCredentials } from './access/read-credentials.js'
-import type { GatewayParts } from './gateway-parts.js'
+import type { GatewayContext } from './gateway-parts.js'
 import { type GatewayTarget, parseGatewayTarget } from './gateway-request.js'
 
 /**
@@ -25,7 +25,7 @@ declare module 'fastify' {
   }
 }
 
-export function registerAccess(app: FastifyInstance, parts: GatewayParts): void {
+export function registerAccess(app: FastifyInstance, parts: GatewayContext): void {
   app.decorateRequest('target')
   app.decorateRequest('credentials')
   app.decorateRequest('shard', undefined)
@@ -40,7 +40,7 @@ export function registerAccess(app: FastifyInstance, parts: GatewayParts): void 
   })
 }
 
-function authorize(parts: GatewayParts, request: FastifyRequest, { raw }: FastifyReply): void {
+function authorize(parts: GatewayContext, request: FastifyRequest, { raw }: FastifyReply): void {
   request.target = parseGatewayTarget(request.originalUrl)
   const credentials = readCredentials(request.raw, request.target)
   request.credentials = credentials
@@ -76,7 +76,7 @@ function authorize(parts: GatewayParts, request: FastifyRequest, { raw }: Fastif
  * Undefined if there is no such bucket, but others have an ACL. Then the answer must be that of a bucket which the user may not
  * use, or he could find out which ones exist.
  */
-function shardOf({ snapshot }: GatewayParts, { handler, rest }: GatewayTarget): Shard | undefined {
+function shardOf({ snapshot }: GatewayContext, { handler, rest }: GatewayTarget): Shard | undefined {
   const slash = rest.indexOf('/')
   const id = slash < 0 ? rest : rest.slice(0, slash)
   if (id === '') throw new ClusterError('REQUEST_INVALID', `The address is /${handler}/<bucket>/…`)

@@ -6,14 +6,14 @@ import type { FastifyInstance, FastifyPluginCallback, FastifyReply, FastifyReque
 import { registerAccess } from './authorize.js'
 import { bulkDelete } from './handlers/bulk-delete.js'
 import { deleteBlob } from './handlers/delete.js'
-import type { GatewayParts } from './gateway-parts.js'
+import type { GatewayContext } from './gateway-parts.js'
 import { handlerOf } from './gateway-request.js'
 import type { HandlerName } from './handler-names.js'
 import { getBlob } from './handlers/get.js'
 import { lookup } from './handlers/lookup.js'
 import { nobucketUpload } from './handlers/nobucket-upload.js'
 import { ping } from './handlers/ping.js'
-import { preflightAnswer } from './preflight.js'
+import { preflightResponse } from './preflight.js'
 import { proxyStat } from './handlers/proxy-stat.js'
 import { redirect } from './handlers/redirect.js'
 import { refuse } from './refuse.js'
@@ -35,14 +35,14 @@ const handlers = {
   proxy_stat: proxyStat,
   ping,
   update_local_config: updateLocalConfig,
-} as const satisfies Record<HandlerName, FastifyPluginCallback<GatewayParts>>
+} as const satisfies Record<HandlerName, FastifyPluginCallback<GatewayContext>>
 
 /** The route for all paths without a handler. No handler can have this name, because none has a slash. */
 const staticRoute = '/static/'
 
 const routes: ReadonlyMap<string, string> = new Map(Object.keys(handlers).map((name) => [name, `/${name}`]))
 
-export async function buildGateway(parts: GatewayParts): Promise<FastifyInstance> {
+export async function buildGateway(parts: GatewayContext): Promise<FastifyInstance> {
   const app = makeApp({
     rewriteUrl: ({ url = '/' }) => routeOf(url),
     frameworkErrors: (error, request, reply) => {
@@ -66,13 +66,13 @@ function routeOf(target: string): string {
 /** Answers 400, as Backrunner did, and not 405. A browser's preflight request gets its answer here, too. */
 function answerWrongMethod(
   app: FastifyInstance,
-  parts: GatewayParts,
+  parts: GatewayContext,
   request: FastifyRequest,
   reply: FastifyReply,
 ): FastifyReply {
   const url = routeOf(request.originalUrl)
   const allowedMethods = ['GET', 'HEAD', 'POST', 'PUT'].filter((method) => app.hasRoute({ method, url }))
-  const preflight = preflightAnswer(request.raw, { allowedMethods, config: parts.config() })
+  const preflight = preflightResponse(request.raw, { allowedMethods, config: parts.config() })
   if (preflight !== undefined) {
     endUnread(request.raw, reply.raw)
     return reply.code(204).headers(preflight).send()

@@ -4,8 +4,8 @@ import {
   type ClusterErrorCode,
   codeOf,
   detailOf,
-  type Refusal,
-  refusalOf,
+  type ErrorResponse,
+  errorResponseOf,
 } from '@backpack/protocol'
 
 /** Backrunner's statuses that differ from those of the 2013 API. */
@@ -22,8 +22,8 @@ function isFaultOfRequest(thrown: unknown): boolean {
 }
 
 /** If an error has `details.headers`, the answer gets them. */
-export function gatewayRefusalOf(thrown: unknown): Refusal {
-  const refusal = refusalOf(thrown)
+export function gatewayErrorResponseOf(thrown: unknown): ErrorResponse {
+  const refusal = errorResponseOf(thrown)
   const code = codeOf(thrown)
   if (code === undefined) return isFaultOfRequest(thrown) ? { ...refusal, ...badRequest } : refusal
   const status = gatewayStatus[code] ?? refusal.status

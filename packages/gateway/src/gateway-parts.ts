@@ -1,7 +1,7 @@
 // What the handlers of a gateway work with: its coordinator, and parts of its own.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import type { BodySender, ServerLimits } from '@backpack/http-server'
-import type { BlobAddress, BlobDetails } from '@backpack/protocol'
+import type { BlobAddress, BlobMetadata } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { HeadResult, ReadEnd, StoreRequests } from '@backpack/store-client'
 import type { IncomingMessage } from 'node:http'
@@ -71,7 +71,7 @@ export interface GatewayUpload extends GatewayBody {
   readonly mayUse: (shard: Shard) => boolean
   readonly contentType: string | undefined
   /** Headers that the blob keeps, and its end. */
-  readonly details: BlobDetails | undefined
+  readonly details: BlobMetadata | undefined
   /** How many copies to wait for. Default: as the coordinator is set. */
   readonly copies: number | undefined
   /** Called when the upload was admitted and its body is about to be read. */
@@ -92,7 +92,7 @@ export interface StoredUpload {
   readonly sizeBytes: number
 }
 
-export interface GatewayParts extends GatewayCoordinator {
+export interface GatewayContext extends GatewayCoordinator {
   /** The current configuration. It may change between two requests. */
   readonly config: () => GatewayConfig
   readonly liveConfig: LiveConfig

@@ -15,7 +15,7 @@ const originHeader = 'access-control-allow-origin'
  * The headers of the 204. If a header is also configured, the configured one is sent. Undefined if this is not a preflight
  * request or no Access-Control-Allow-Origin is configured.
  */
-export function preflightAnswer(
+export function preflightResponse(
   { method, headers }: PreflightRequest,
   { allowedMethods, config }: { readonly allowedMethods: readonly string[]; readonly config: GatewayConfig },
 ): Record<string, string> | undefined {

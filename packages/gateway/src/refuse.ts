@@ -1,20 +1,20 @@
 // Answers a request with the error that was thrown, and records it for /proxy_stat.
 import { endUnread } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { missingKept } from '@backpack/protocol'
+import { missingCacheControl } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
-import { gatewayRefusalOf, plainText } from './gateway-answers.js'
-import type { GatewayParts } from './gateway-parts.js'
+import { gatewayErrorResponseOf, plainText } from './gateway-answers.js'
+import type { GatewayContext } from './gateway-parts.js'
 
 /** Sends one line of text. With `fields` it sends JSON: the error, its code and these fields. */
 export function refuse(
-  { recentErrors, clients, log }: GatewayParts,
+  { recentErrors, clients, log }: GatewayContext,
   { request, reply }: { readonly request: FastifyRequest; readonly reply: FastifyReply },
   thrown: unknown,
   fields?: object,
 ): FastifyReply {
   const { raw, originalUrl } = request
-  const { status, code, error, headers } = gatewayRefusalOf(thrown)
+  const { status, code, error, headers } = gatewayErrorResponseOf(thrown)
   const method = raw.method ?? ''
   recentErrors.add({
     method,
@@ -26,7 +26,8 @@ export function refuse(
   if (status >= 500) logFailure(log, thrown, { method, status }, 'request failed')
   endUnread(raw, reply.raw)
   reply.code(status).headers(headers)
-  if (status === 404 && !reply.raw.hasHeader('cache-control')) reply.header('Cache-Control', missingKept)
+  if (status === 404 && !reply.raw.hasHeader('cache-control'))
+    reply.header('Cache-Control', missingCacheControl)
   if (fields !== undefined) return reply.send({ error, code, ...fields })
   return reply.type(plainText).send(`${error}\n`)
 }

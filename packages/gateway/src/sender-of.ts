@@ -1,8 +1,8 @@
 import type { BodySender } from '@backpack/http-server'
 import type { IncomingMessage } from 'node:http'
-import type { GatewayParts } from './gateway-parts.js'
+import type { GatewayContext } from './gateway-parts.js'
 
 /** Who sends the body of a request, and how long it may be silent. */
-export function senderOf({ clients, config }: GatewayParts, request: IncomingMessage): BodySender {
+export function senderOf({ clients, config }: GatewayContext, request: IncomingMessage): BodySender {
   return { client: clients.clientOf(request), silenceMs: config().uploadIdleTimeoutMs }
 }

@@ -1,5 +1,5 @@
 /** Counts the answers since the start by method and status, for a metric. */
-export class AnswerCounts {
+export class ResponseCounts {
   readonly #counts = new Map<string, Map<number, number>>()
 
   add(method: string, status: number): void {

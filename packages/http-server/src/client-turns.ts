@@ -8,7 +8,7 @@ const waitingMax = 256
 /** Returns the client of a request. */
 type ClientOf = () => string
 
-export class ClientTurns {
+export class ClientScheduler {
   readonly #begunMax: number
   readonly #rounds = new AcceptedFirst()
   /** The clients of the requests that began in this turn. Their addresses are needed only if there are many. */

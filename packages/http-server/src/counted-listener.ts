@@ -6,7 +6,7 @@ import { noteAccepted } from './accepted-first.js'
 import { OpenConnections } from './open-connections.js'
 import type { ServerLog } from './server-limits.js'
 import { alignTick, shareTick } from './share-tick.js'
-import { SideDoor, type SideDoorParts, type SideDoorRules } from './side-door.js'
+import { OverloadHandler, type OverloadContext, type OverloadRules } from './side-door.js'
 
 const sweepEveryMs = 100
 const backlog = 2_048
@@ -26,26 +26,26 @@ export interface ListenAddress {
   readonly allowHalfOpen?: boolean
 }
 
-export interface ListenerParts extends SideDoorParts {
+export interface ListenerContext extends OverloadContext {
   readonly log: ServerLog
   readonly rules: ListenerRules
 }
 
 /** What the listener needs of RequestRules. */
-export interface ListenerRules extends SideDoorRules {
+export interface ListenerRules extends OverloadRules {
   /** Whether no request is under way on a connection. Such a connection may be ended for a new one. */
   readonly isIdle: (socket: Socket) => boolean
 }
 
 export class CountedListener {
   readonly #http: HttpServer
-  readonly #parts: ListenerParts
+  readonly #parts: ListenerContext
   readonly #servers: Server[] = []
   readonly #connections: OpenConnections
-  readonly #sideDoor: SideDoor
+  readonly #sideDoor: OverloadHandler
   readonly #stopSweeps: () => void
 
-  constructor(http: HttpServer, parts: ListenerParts) {
+  constructor(http: HttpServer, parts: ListenerContext) {
     const { limits, rules } = parts
     this.#http = http
     this.#parts = parts
@@ -53,7 +53,7 @@ export class CountedListener {
       { max: limits.connectionsMax, spareRatio: limits.spareRatio },
       (socket) => rules.isIdle(socket),
     )
-    this.#sideDoor = new SideDoor(http, parts)
+    this.#sideDoor = new OverloadHandler(http, parts)
     this.#stopSweeps = shareTick(limits.checkEveryMs, () => this.#connections.sweep())
     // The HTTP server never listens; it is given its connections. But node:http watches its timeouts only after this event.
     http.emit('listening')

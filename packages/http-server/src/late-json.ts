@@ -18,15 +18,15 @@ export async function withinHeartbeat<T>(promise: Promise<T>): Promise<T | undef
 }
 
 /**
- * For work that withinHeartbeat() did not see end. The status is 200, whatever comes. So an error is in the body, as `refusalOf` says it.
+ * For work that withinHeartbeat() did not see end. The status is 200, whatever comes. So an error is in the body, as `errorResponseOf` says it.
  * Resolves when everything was written, or the client is gone. Never rejects.
  */
 export async function sendLateJson(
   response: ServerResponse,
   work: Promise<object>,
-  refusalOf: (thrown: unknown) => object,
+  errorResponseOf: (thrown: unknown) => object,
 ): Promise<void> {
-  const ended = work.catch(refusalOf)
+  const ended = work.catch(errorResponseOf)
   response.writeHead(200, { 'Content-Type': 'application/json; charset=utf-8' })
   let result: object | undefined
   while (result === undefined && !response.destroyed) {

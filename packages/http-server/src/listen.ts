@@ -5,11 +5,11 @@ import type { DaemonLog } from '@backpack/system'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { CountedListener, type ListenAddress } from './counted-listener.js'
-import type { LaneConnections } from './lane/lane-connections.js'
+import type { FastPathConnections } from './lane/lane-connections.js'
 import { makeServer, type RequestHandler } from './make-server.js'
 import { type ListenerRules, RequestRules } from './request-rules.js'
 import type { ServerLimits } from './server-limits.js'
-import type { SideDoorParts } from './side-door.js'
+import type { OverloadContext } from './side-door.js'
 import type { TlsListener, TlsOptions } from './tls/tls-listener.js'
 
 /** If it rejects, the error is logged and the connection is closed. */
@@ -23,9 +23,9 @@ export interface Endpoint extends Pick<ListenAddress, 'host' | 'port'> {
   readonly tls?: TlsOptions | undefined
 }
 
-export type FastPath = Pick<LaneConnections, 'accept' | 'isIdle' | 'drain' | 'close'>
+export type FastPath = Pick<FastPathConnections, 'accept' | 'isIdle' | 'drain' | 'close'>
 
-export interface ListenerOptions extends Pick<SideDoorParts, 'onRefused' | 'isHealthCheck'> {
+export interface ListenerOptions extends Pick<OverloadContext, 'onRefused' | 'isHealthCheck'> {
   /** At least one. They share the connection limit. */
   readonly endpoints: readonly Endpoint[]
   readonly limits: ServerLimits

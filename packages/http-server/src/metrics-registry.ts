@@ -1,6 +1,6 @@
 // Prometheus metrics of a daemon. The counts are kept elsewhere and copied here at each scrape.
 import { collectDefaultMetrics, Counter, Gauge, type Metric, Registry } from 'prom-client'
-import type { AnswerCounts } from './answer-counts.js'
+import type { ResponseCounts } from './answer-counts.js'
 import { measureEventLoopLag, neverMs } from './event-loop-lag.js'
 
 let processRegistry: Registry | undefined
@@ -26,7 +26,7 @@ export class MetricsRegistry {
     return this.registry.metrics()
   }
 
-  setRequests(answers: AnswerCounts): void {
+  setRequests(answers: ResponseCounts): void {
     this.#requests ??= new Counter({
       name: `${this.#prefix}requests_total`,
       help: 'Requests answered, by method and status',

@@ -2,7 +2,7 @@
 export const uncached = 'no-store'
 
 /** The headers of every reply, as a refusal has them. */
-export function refusalHeaders(
+export function errorResponseHeaders(
   everywhere: readonly (readonly [string, string])[],
 ): readonly (readonly [string, string])[] {
   const others = everywhere.filter(([name]) => name.toLowerCase() !== 'cache-control')

@@ -2,14 +2,14 @@
 // changes by pages of other sites, no ignored bodies, and an answer to what is no request at all.
 import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
-import { ClientTurns } from './client-turns.js'
+import { ClientScheduler } from './client-turns.js'
 import { endUnread } from './end-unread.js'
 import { isForeignWrite } from './foreign-write.js'
-import { refusalHeaders, uncached } from './refusal-headers.js'
+import { errorResponseHeaders, uncached } from './refusal-headers.js'
 import { type Fault, type FaultCode, faultOfError, faultOfRequest, faultStatuses } from './request-fault.js'
 import { isS3Request, notS3Endpoint, s3ErrorDocument } from './s3-request.js'
 import type { ServerLimits } from './server-limits.js'
-import { RequestTurns } from './request-turns.js'
+import { RequestSequencer } from './request-turns.js'
 import { announcesBody, checkUnexpectedBody } from './unexpected-body.js'
 import { faultOfWrite } from './write-headers.js'
 import { SlowConnections } from './slow-connections.js'
@@ -55,14 +55,14 @@ const jsonForm: ListenerRules = {
 export class RequestRules {
   readonly #limits: ServerLimits
   readonly #form: ListenerRules
-  readonly #turns = new WeakMap<Socket, RequestTurns>()
-  readonly #clients: ClientTurns
+  readonly #turns = new WeakMap<Socket, RequestSequencer>()
+  readonly #clients: ClientScheduler
   readonly #slow: SlowConnections
 
   constructor(limits: ServerLimits, rules: Partial<ListenerRules> = {}) {
     this.#limits = limits
     this.#form = { ...jsonForm, ...rules }
-    this.#clients = new ClientTurns(limits.begunTogetherMax)
+    this.#clients = new ClientScheduler(limits.begunTogetherMax)
     this.#slow = new SlowConnections(limits, (socket) => this.#turns.get(socket)?.served)
   }
 
@@ -70,7 +70,7 @@ export class RequestRules {
   watch(server: Server): void {
     this.#slow.watch(server)
     server.on('connection', (socket: Socket) => {
-      this.#turns.set(socket, new RequestTurns(socket, this.#clients, this.#limits.pipelinedMax))
+      this.#turns.set(socket, new RequestSequencer(socket, this.#clients, this.#limits.pipelinedMax))
     })
     server.on('clientError', (error, socket) => this.#onClientError(error, socket as Socket))
     server.on('timeout', (socket: Socket) => {
@@ -193,7 +193,7 @@ export class RequestRules {
     const status = refusalStatuses[code]
     const body = this.#form.render(code, error)
     const headers = [
-      ...refusalHeaders(this.#form.headers()),
+      ...errorResponseHeaders(this.#form.headers()),
       ['Content-Type', this.#form.contentType],
       ['Content-Length', String(Buffer.byteLength(body))],
       ['Connection', 'close'],

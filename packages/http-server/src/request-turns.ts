@@ -3,18 +3,18 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { clientOfAddress } from './client-of-address.js'
-import type { ClientTurns } from './client-turns.js'
+import type { ClientScheduler } from './client-turns.js'
 
 const headEnd = Buffer.from('\r\n\r\n')
 const lengthPattern = /\r\ncontent-length:[ \t]*(\d{1,15})[ \t]*\r\n/i
 
-export class RequestTurns {
+export class RequestSequencer {
   /** The newest response. */
   latest: ServerResponse | undefined
   /** The response that is served now, or was last. */
   served: ServerResponse | undefined
   readonly #socket: Socket
-  readonly #clients: ClientTurns
+  readonly #clients: ClientScheduler
   readonly #waitingMax: number
   readonly #parse: (bytes: Buffer) => void
   readonly #client = () => clientOfAddress(this.#socket.remoteAddress)
@@ -25,7 +25,7 @@ export class RequestTurns {
   #isOver = false
 
   /** Call this when node:http has just got the connection. */
-  constructor(socket: Socket, clients: ClientTurns, waitingMax: number) {
+  constructor(socket: Socket, clients: ClientScheduler, waitingMax: number) {
     this.#socket = socket
     this.#clients = clients
     this.#waitingMax = waitingMax

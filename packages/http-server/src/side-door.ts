@@ -4,7 +4,7 @@ import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { endConnection } from './end-unread.js'
 import { makeServer } from './make-server.js'
-import { refusalHeaders } from './refusal-headers.js'
+import { errorResponseHeaders } from './refusal-headers.js'
 import type { ServerLimits } from './server-limits.js'
 
 const connectionsMax = 64
@@ -15,14 +15,14 @@ const refusedMs = 1_000
 const refusal =
   'HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Length: 0\r\nConnection: close\r\n'
 
-export interface SideDoorRules {
+export interface OverloadRules {
   /** Gets the server of the side door. Its health checks are admitted like all requests. */
   readonly watch: (server: Server) => void
 }
 
-export interface SideDoorParts {
+export interface OverloadContext {
   readonly limits: ServerLimits
-  readonly rules: SideDoorRules
+  readonly rules: OverloadRules
   /** Called for each connection that is refused here. */
   readonly onRefused?: () => void
   /** Headers of the refusal. Default: none. */
@@ -31,8 +31,8 @@ export interface SideDoorParts {
   readonly isHealthCheck?: (path: string) => boolean
 }
 
-export class SideDoor {
-  readonly #parts: SideDoorParts
+export class OverloadHandler {
+  readonly #parts: OverloadContext
   readonly #server: Server
   readonly #visitors = new Set<Socket>()
   /** Those that have not said what they want, the oldest first, each with the function that refuses it. */
@@ -41,7 +41,7 @@ export class SideDoor {
   readonly #onHeard = new WeakMap<Socket, () => void>()
 
   /** `http` answers the health checks. */
-  constructor(http: Server, parts: SideDoorParts) {
+  constructor(http: Server, parts: OverloadContext) {
     const { limits, rules, isHealthCheck = isOwn } = parts
     this.#parts = parts
     this.#server = makeServer((request, response) => {
@@ -91,7 +91,7 @@ export class SideDoor {
   #answer(response: ServerResponse): void {
     const { onRefused, headers = () => [] } = this.#parts
     onRefused?.()
-    for (const [name, value] of refusalHeaders(headers())) response.setHeader(name, value)
+    for (const [name, value] of errorResponseHeaders(headers())) response.setHeader(name, value)
     response.writeHead(503, { 'Retry-After': '1', 'Content-Length': 0 }).end()
   }
 
@@ -99,7 +99,7 @@ export class SideDoor {
   #refuse(socket: Socket): void {
     const { onRefused, headers = () => [] } = this.#parts
     onRefused?.()
-    const lines = refusalHeaders(headers()).map(([name, value]) => `${name}: ${value}\r\n`)
+    const lines = errorResponseHeaders(headers()).map(([name, value]) => `${name}: ${value}\r\n`)
     socket.end(`${refusal}${lines.join('')}\r\n`, 'latin1')
     const timer = setTimeout(() => socket.destroy(), refusedMs)
     socket.once('close', () => clearTimeout(timer))

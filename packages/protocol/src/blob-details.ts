@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { ClusterError } from './errors.js'
 import { parseHttpDate } from './http-date.js'
-import { type BlobHeaders, headersToKeep, isKeptHeader } from './kept-headers.js'
+import { type BlobHeaders, headersToStore, isStoredHeader } from './kept-headers.js'
 import { trimHeaderValue } from './trim-header-value.js'
 
 /** Only in a PUT: `30s`, `10m`, `24h` or `7d`. The first daemon that takes the upload makes a time of it. */
@@ -10,9 +10,9 @@ export const expireAfterHeader = 'X-Backpack-Expire-After'
 /** A date of HTTP, in a PUT and in every answer about a blob that ends. */
 export const expiresAtHeader = 'X-Backpack-Expires-At'
 /** In a store's answers: the checksum of the details. Missing if there are none, and in the answers of earlier releases. */
-export const detailsHeader = 'X-Backpack-Details'
+export const metadataHeader = 'X-Backpack-Details'
 
-export interface BlobDetails {
+export interface BlobMetadata {
   readonly headers: BlobHeaders | undefined
   /** In whole seconds. Undefined if the blob does not end. */
   readonly expiresAtMs: number | undefined
@@ -28,12 +28,12 @@ const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d:
  * Reads the headers of a PUT. Undefined if they say nothing that a blob keeps, as in most uploads. A copy may come after the end of
  * its blob: it still replaces what was there before. Throws HEADERS_INVALID.
  */
-export function detailsOfUpload(
+export function metadataOfUpload(
   headers: IncomingHttpHeaders,
   { isCopy = false, nowMs = Date.now() }: { isCopy?: boolean; nowMs?: number } = {},
-): BlobDetails | undefined {
+): BlobMetadata | undefined {
   let found: Record<string, string> | undefined
-  for (const name in headers) if (isKeptHeader(name)) (found ??= {})[name] = String(headers[name])
+  for (const name in headers) if (isStoredHeader(name)) (found ??= {})[name] = String(headers[name])
   const after = headers['x-backpack-expire-after']
   const at = headers['x-backpack-expires-at']
   if (found === undefined && after === undefined && at === undefined) return undefined
@@ -41,7 +41,7 @@ export function detailsOfUpload(
   if (!isCopy && found?.['cache-control'] === 'no-cache' && headers.pragma === 'no-cache') {
     delete found['cache-control']
   }
-  const kept = found === undefined ? undefined : headersToKeep(found)
+  const kept = found === undefined ? undefined : headersToStore(found)
   const expiresAtMs = endOf({ after, at }, nowMs)
   if (expiresAtMs !== undefined && expiresAtMs <= nowMs && !isCopy) {
     throw invalid(`The time in ${after === undefined ? expiresAtHeader : expireAfterHeader} has passed`)
@@ -50,17 +50,17 @@ export function detailsOfUpload(
 }
 
 /** The same for a library whose options say it. Throws HEADERS_INVALID. */
-export function detailsOfOptions({
+export function metadataOfOptions({
   headers,
   expiresAtMs,
 }: {
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
-}): BlobDetails | undefined {
-  const kept = headers === undefined ? undefined : headersToKeep(headers)
+}): BlobMetadata | undefined {
+  const kept = headers === undefined ? undefined : headersToStore(headers)
   if (expiresAtMs === undefined) return kept === undefined ? undefined : { headers: kept, expiresAtMs }
   const at = new Date(Math.ceil(expiresAtMs / 1000) * 1000).toUTCString()
-  return { headers: kept, expiresAtMs: detailsOfUpload({ 'x-backpack-expires-at': at })?.expiresAtMs }
+  return { headers: kept, expiresAtMs: metadataOfUpload({ 'x-backpack-expires-at': at })?.expiresAtMs }
 }
 
 function endOf(
@@ -89,7 +89,7 @@ function durationMs(text: string): number {
 }
 
 /** The headers with which a daemon passes the details on, to a store or another daemon. */
-export function headersOfDetails(details: BlobDetails | undefined): Readonly<Record<string, string>> {
+export function headersOfMetadata(details: BlobMetadata | undefined): Readonly<Record<string, string>> {
   if (details?.expiresAtMs === undefined) return details?.headers ?? {}
   return { ...details.headers, [expiresAtHeader]: new Date(details.expiresAtMs).toUTCString() }
 }
@@ -98,11 +98,11 @@ export function headersOfDetails(details: BlobDetails | undefined): Readonly<Rec
  * What the signature of a PUT covers of these headers: each one that says something about the details, as it is sent. Undefined if
  * there is none.
  */
-export function detailsToSign(headers: Readonly<Record<string, unknown>>): string | undefined {
+export function metadataToSign(headers: Readonly<Record<string, unknown>>): string | undefined {
   let lines: string[] | undefined
   for (const given in headers) {
     const name = given.toLowerCase()
-    if (!isKeptHeader(name) && !ends.has(name)) continue
+    if (!isStoredHeader(name) && !ends.has(name)) continue
     lines ??= []
     lines.push(`${name}:${trimHeaderValue(String(headers[given]))}`)
   }

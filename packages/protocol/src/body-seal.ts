@@ -14,7 +14,7 @@ import type { Secret } from './secret.js'
 
 const nonceBytes = 12
 /** The last digits of a seal, which may follow the body. */
-export const sealTagBytes = 32
+export const macTagBytes = 32
 const keyHexDigits = 64
 const keys = new WeakMap<Secret, KeyObject>()
 /** Getting random bytes takes as long for a few as for thousands. */
@@ -22,7 +22,7 @@ const randomStock = Buffer.alloc(nonceBytes * 256)
 let usedBytes = randomStock.length
 
 /** Add the parts of the body in order, then call finish() once. */
-export class BodySeal {
+export class BodyMac {
   readonly #nonce: Buffer
   readonly #cipher: CipherGCM
 
@@ -47,14 +47,14 @@ export class BodySeal {
   }
 }
 
-export function sealBody(secret: Secret, bytes: Buffer): string {
-  const seal = new BodySeal(secret)
+export function macOfBody(secret: Secret, bytes: Buffer): string {
+  const seal = new BodyMac(secret)
   seal.add(bytes)
   return seal.finish()
 }
 
 /** The seal that a signed request promises, and the secret that it was made with. */
-export interface ExpectedSeal {
+export interface ExpectedMac {
   readonly secret: Secret
   readonly text: string
 }
@@ -65,13 +65,13 @@ export function followsBody(seal: string | undefined): boolean {
 }
 
 /** Compares a body that arrives in parts with its seal. */
-export class SealCheck {
+export class MacCheck {
   readonly #expected: Buffer
-  readonly #seal: BodySeal
+  readonly #seal: BodyMac
 
-  constructor({ secret, text }: ExpectedSeal) {
+  constructor({ secret, text }: ExpectedMac) {
     this.#expected = Buffer.from(text, 'latin1')
-    this.#seal = new BodySeal(secret, Buffer.from(text.slice(0, 2 * nonceBytes), 'hex'))
+    this.#seal = new BodyMac(secret, Buffer.from(text.slice(0, 2 * nonceBytes), 'hex'))
   }
 
   add(bytes: Buffer): void {

@@ -8,16 +8,16 @@ import { parseHttpDate } from './http-date.js'
  */
 export const uncached = 'private, no-store'
 
-export const photoKeptSeconds = 300
+export const photoMaxAgeSeconds = 300
 
 /** For a photo, or the news that it was deleted. After this time browsers and caches ask whether it has changed. */
-export const photoKept = `max-age=${photoKeptSeconds}`
+export const photoCacheControl = `max-age=${photoMaxAgeSeconds}`
 
 /** For a photo that does not exist. It may be uploaded right now. */
-export const missingKept = 'max-age=5'
+export const missingCacheControl = 'max-age=5'
 
 /** For an address with the version of the photo: another version has another address. */
-export const versionKept = 'max-age=31536000, immutable'
+export const versionCacheControl = 'max-age=31536000, immutable'
 
 export interface PhotoLifetime {
   /** The version in the address. */
@@ -66,8 +66,8 @@ export function cacheControlOf(
 ): string | undefined {
   if (status >= 400 && status !== 410) return uncached
   if (version !== undefined && etag?.startsWith(`"${version}-`) === true)
-    return ownControlOf(photo, versionKept)
-  return ownControlOf(photo, maxAgeSeconds === undefined ? photoKept : `max-age=${maxAgeSeconds}`)
+    return ownControlOf(photo, versionCacheControl)
+  return ownControlOf(photo, maxAgeSeconds === undefined ? photoCacheControl : `max-age=${maxAgeSeconds}`)
 }
 
 /**
@@ -79,17 +79,21 @@ export function ownControlOf(
   otherwise: string,
   nowMs = Date.now(),
 ): string | undefined {
-  if (own !== undefined || ownExpires === undefined) return keptUntil(own ?? otherwise, expiresAtMs, nowMs)
+  if (own !== undefined || ownExpires === undefined) return cachedUntil(own ?? otherwise, expiresAtMs, nowMs)
   if (expiresAtMs === undefined) return undefined
   // What is no date means that the photo is stale already (RFC 9111, 5.3).
-  return keptUntil('', Math.min(expiresAtMs, parseHttpDate(ownExpires, nowMs) ?? 0), nowMs)
+  return cachedUntil('', Math.min(expiresAtMs, parseHttpDate(ownExpires, nowMs) ?? 0), nowMs)
 }
 
 /** Matches one directive with its seconds. */
 const directive = /((?:^|,)[ \t]*(max-age|s-maxage|stale-while-revalidate|stale-if-error)=)"?(\d+)"?/gi
 
 /** Changes a Cache-Control so that no cache keeps the photo beyond its end. Without an end it stays as it is. */
-export function keptUntil(cacheControl: string, expiresAtMs: number | undefined, nowMs = Date.now()): string {
+export function cachedUntil(
+  cacheControl: string,
+  expiresAtMs: number | undefined,
+  nowMs = Date.now(),
+): string {
   if (expiresAtMs === undefined || /(?:^|,)[ \t]*no-store[ \t]*(?:,|$)/i.test(cacheControl))
     return cacheControl
   const leftSeconds = Math.max(0, Math.floor((expiresAtMs - nowMs) / 1000))
@@ -105,7 +109,7 @@ export function keptUntil(cacheControl: string, expiresAtMs: number | undefined,
 }
 
 /**
- * The X-Accel-Expires for an answer with this Cache-Control, which keptUntil() has limited. nginx would keep even what is private for
+ * The X-Accel-Expires for an answer with this Cache-Control, which cachedUntil() has limited. nginx would keep even what is private for
  * the seconds in it.
  */
 export function accelExpiresOf(cacheControl: string): string {
@@ -113,5 +117,5 @@ export function accelExpiresOf(cacheControl: string): string {
   const ages = new Map<string, number>()
   for (const [, , name = '', seconds] of cacheControl.matchAll(directive))
     ages.set(name.toLowerCase(), Number(seconds))
-  return String(Math.min(photoKeptSeconds, ages.get('s-maxage') ?? ages.get('max-age') ?? 0))
+  return String(Math.min(photoMaxAgeSeconds, ages.get('s-maxage') ?? ages.get('max-age') ?? 0))
 }

@@ -3,7 +3,7 @@
 // what the request does, and which store it is for. So a request cannot be replayed for another store, blob, version or body.
 // A store that has no UUID gets the first form, `<unix ms>:<checksum>:<128 hex digits>`, without store and seal. The
 // functions are pure except for the clock.
-import { type ExpectedSeal, followsBody } from './body-seal.js'
+import { type ExpectedMac, followsBody } from './body-seal.js'
 import { derivedKey } from './derived-key.js'
 import { isSignatureOf, signText } from './hmac.js'
 import type { Secret } from './secret.js'
@@ -23,13 +23,13 @@ export interface DaemonRequest {
   readonly sizeBytes: number
   /** The CRC-32 of the body as eight hex digits; undefined if there is no body, or its seal follows it. */
   readonly checksum: string | undefined
-  /** See BodySeal. Undefined if there is no body, or no `storeUuid`. */
+  /** See BodyMac. Undefined if there is no body, or no `storeUuid`. */
   readonly seal?: string | undefined
   /** X-Backpack-Version; undefined when it is not sent. */
   readonly version: string | undefined
   /** Content-Type; undefined when it is not sent. */
   readonly contentType: string | undefined
-  /** See detailsToSign(). Undefined if the request says nothing of that kind, as those of earlier releases. */
+  /** See metadataToSign(). Undefined if the request says nothing of that kind, as those of earlier releases. */
   readonly details?: string | undefined
   /** Undefined: the store has none. */
   readonly storeUuid?: string | undefined
@@ -50,7 +50,7 @@ export type SignatureCheck =
       readonly valid: true
       readonly checksum: string | undefined
       /** Always there for a body in the second form. */
-      readonly seal: ExpectedSeal | undefined
+      readonly seal: ExpectedMac | undefined
     }
   | { readonly valid: false; readonly reason: 'missing' | 'malformed' | 'wrong' | 'too old or too new' }
 

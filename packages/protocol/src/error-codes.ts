@@ -71,14 +71,14 @@ function publicMessageOf(thrown: unknown, code: ClusterErrorCode, status: number
 }
 
 /** What a client learns about an error. Its message names no address, host or file. */
-export interface Refusal {
+export interface ErrorResponse {
   readonly status: number
   readonly code: string
   readonly error: string
   readonly headers: Readonly<Record<string, string>>
 }
 
-export function refusalOf(thrown: unknown): Refusal {
+export function errorResponseOf(thrown: unknown): ErrorResponse {
   const code = codeOf(thrown)
   const { status, retryAfterSeconds } = meaningOf(thrown)
   // Others may get the blob. That there is none is the same for all who may ask.

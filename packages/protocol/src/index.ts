@@ -47,7 +47,7 @@ export {
   isClusterError,
   messageOf,
 } from './errors.js'
-export { blamesRequest, meaningOf, type Refusal, refusalOf } from './error-codes.js'
+export { blamesRequest, meaningOf, type ErrorResponse, errorResponseOf } from './error-codes.js'
 export { reasonFields, recordChoice } from './explain-answer.js'
 export { type BlobTag, formatVersion, msOfVersion, parseEtag, versionBefore, versionPattern } from './etag.js'
 export {
@@ -61,7 +61,7 @@ export {
   copiesHeader,
   copiesWanted,
   forwardedHeaders,
-  inDoubtHeader,
+  unverifiedHeader,
   refuseConditions,
   shardHeader,
   versionHeader,
@@ -70,7 +70,7 @@ export { checksumOfBytes, checksumOfFile } from './checksum-of.js'
 export { formatChecksum } from './format-checksum.js'
 export { guessContentType } from './guess-content-type.js'
 export { versionOfTime } from './version-of-time.js'
-export { BodySeal, type ExpectedSeal, followsBody, sealBody, SealCheck, sealTagBytes } from './body-seal.js'
+export { BodyMac, type ExpectedMac, followsBody, macOfBody, MacCheck, macTagBytes } from './body-seal.js'
 export { derivedKey, type KeyPurpose } from './derived-key.js'
 export {
   challengePattern,
@@ -88,32 +88,38 @@ export {
   accelExpiresHeader,
   accelExpiresOf,
   cacheControlOf,
-  keptUntil,
-  missingKept,
+  cachedUntil,
+  missingCacheControl,
   ownCacheControlHeader,
   ownControlOf,
   type PhotoCaching,
   photoCachingOf,
-  photoKept,
-  photoKeptSeconds,
+  photoCacheControl,
+  photoMaxAgeSeconds,
   type PhotoLifetime,
   uncached,
 } from './cache-control.js'
-export { type BlobHeaders, headerLines, headersInLines, headersToKeep, isKeptHeader } from './kept-headers.js'
+export {
+  type BlobHeaders,
+  headerLines,
+  headersInLines,
+  headersToStore,
+  isStoredHeader,
+} from './kept-headers.js'
 export { trimHeaderValue } from './trim-header-value.js'
 export {
-  type BlobDetails,
-  detailsHeader,
-  detailsOfOptions,
-  detailsOfUpload,
-  detailsToSign,
+  type BlobMetadata,
+  metadataHeader,
+  metadataOfOptions,
+  metadataOfUpload,
+  metadataToSign,
   endSecondsMax,
   expireAfterHeader,
   expiresAtHeader,
-  headersOfDetails,
+  headersOfMetadata,
 } from './blob-details.js'
 export { formEncode, signedText, type SignedParts } from './signed-text.js'
-export { keptSizeBytesMax, sizeKeyPattern, sizesTarget } from './size-target.js'
+export { storedVariantBytesMax, variantKeyPattern, variantsTarget } from './size-target.js'
 export {
   checkDaemonSignature,
   type DaemonRequest,

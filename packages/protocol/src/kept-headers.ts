@@ -18,7 +18,7 @@ const namePattern = /^[\w!#$%&'*+.^`|~-]+$/
 const valuePattern = /^[\t\u0020-\u007e\u0080-\u00ff]*$/
 
 /** Whether a photo keeps this header of an upload. `name` is in lower case. */
-export function isKeptHeader(name: string): boolean {
+export function isStoredHeader(name: string): boolean {
   return names.has(name) || name.startsWith(ownPrefix)
 }
 
@@ -26,12 +26,12 @@ export function isKeptHeader(name: string): boolean {
  * Returns the headers as every store keeps them, so that all copies are the same: names in lower case, and without those that say
  * nothing. Undefined if none are left. Throws HEADERS_INVALID.
  */
-export function headersToKeep(headers: BlobHeaders): BlobHeaders | undefined {
+export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
   const result: Record<string, string> = {}
   let [count, allBytes, ownBytes] = [0, 0, 0]
   for (const given in headers) {
     const name = given.toLowerCase()
-    if (!isKeptHeader(name) || !namePattern.test(name)) {
+    if (!isStoredHeader(name) || !namePattern.test(name)) {
       throw invalid(
         `A blob cannot keep the header ${JSON.stringify(given)}. It keeps ${kept.join(', ')} and ${ownPrefix}…`,
       )
@@ -54,7 +54,7 @@ export function headersToKeep(headers: BlobHeaders): BlobHeaders | undefined {
   return count === 0 ? undefined : result
 }
 
-/** The form in which a store keeps them: `name: value`, CR and LF for each, sorted. Takes what headersToKeep() returns. */
+/** The form in which a store keeps them: `name: value`, CR and LF for each, sorted. Takes what headersToStore() returns. */
 export function headerLines(kept: BlobHeaders): Buffer {
   const lines = Object.entries(kept).map(([name, value]) => `${name}: ${value}\r\n`)
   return Buffer.from(lines.sort().join(''), 'latin1')

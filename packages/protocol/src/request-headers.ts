@@ -53,4 +53,4 @@ export function forwardedHeaders(headers: IncomingHttpHeaders): Record<string, s
 }
 
 /** Asks a store for what it has, also if others may know better. Replicators send it. */
-export const inDoubtHeader = 'x-backpack-in-doubt'
+export const unverifiedHeader = 'x-backpack-in-doubt'

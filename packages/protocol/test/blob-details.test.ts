@@ -1,16 +1,16 @@
 // What an upload says about its photo: headers that the photo keeps, and its end.
 import { expect, it } from 'vitest'
-import { detailsOfUpload, headersOfDetails, headersToKeep } from '../src/index.js'
+import { metadataOfUpload, headersOfMetadata, headersToStore } from '../src/index.js'
 
 const nowMs = Date.parse('2030-01-01T00:00:00.400Z')
-const detailsOf = (headers: Record<string, string>, isCopy = false) =>
-  detailsOfUpload(headers, { nowMs, isCopy })
+const metadataOf = (headers: Record<string, string>, isCopy = false) =>
+  metadataOfUpload(headers, { nowMs, isCopy })
 const invalid = expect.objectContaining({ code: 'HEADERS_INVALID' }) as unknown
 
 it('finds nothing in an ordinary upload', () => {
-  expect(detailsOf({ host: 'x', 'content-type': 'image/jpeg', 'content-length': '5' })).toBeUndefined()
-  expect(detailsOf({ 'content-encoding': 'identity', 'cache-control': ' ' })).toBeUndefined()
-  expect(headersOfDetails(undefined)).toEqual({})
+  expect(metadataOf({ host: 'x', 'content-type': 'image/jpeg', 'content-length': '5' })).toBeUndefined()
+  expect(metadataOf({ 'content-encoding': 'identity', 'cache-control': ' ' })).toBeUndefined()
+  expect(headersOfMetadata(undefined)).toEqual({})
 })
 
 it.each([
@@ -22,20 +22,20 @@ it.each([
   ['expires', '0'],
   ['x-amz-meta-by', ''],
 ])('keeps %s: %s as it is', (name, value) => {
-  expect(detailsOf({ host: 'x', [name]: value })).toEqual({
+  expect(metadataOf({ host: 'x', [name]: value })).toEqual({
     headers: { [name]: value },
     expiresAtMs: undefined,
   })
 })
 
 it('keeps the same of what means the same', () => {
-  expect(headersToKeep({ 'Cache-Control': '\t no-cache ' })).toEqual({ 'cache-control': 'no-cache' })
-  expect(headersToKeep({ 'content-encoding': 'gzip, Identity,' })).toEqual({ 'content-encoding': 'gzip' })
+  expect(headersToStore({ 'Cache-Control': '\t no-cache ' })).toEqual({ 'cache-control': 'no-cache' })
+  expect(headersToStore({ 'content-encoding': 'gzip, Identity,' })).toEqual({ 'content-encoding': 'gzip' })
 })
 
 it('takes no-cache with Pragma for a wish about the request, as fetch() sends it', () => {
-  expect(detailsOf({ pragma: 'no-cache', 'cache-control': 'no-cache' })).toBeUndefined()
-  expect(detailsOf({ 'cache-control': 'no-cache' })?.headers).toEqual({ 'cache-control': 'no-cache' })
+  expect(metadataOf({ pragma: 'no-cache', 'cache-control': 'no-cache' })).toBeUndefined()
+  expect(metadataOf({ 'cache-control': 'no-cache' })?.headers).toEqual({ 'cache-control': 'no-cache' })
 })
 
 it.each([
@@ -44,11 +44,11 @@ it.each([
   ['24h', '2030-01-02T00:00:01Z'],
   ['7d', '2030-01-08T00:00:01Z'],
 ])('makes a time of %s, which is passed on', (after, time) => {
-  const details = detailsOf({ 'x-backpack-expire-after': after })
+  const details = metadataOf({ 'x-backpack-expire-after': after })
   expect(details).toEqual({ headers: undefined, expiresAtMs: Date.parse(time) })
-  const passedOn = headersOfDetails(details)
+  const passedOn = headersOfMetadata(details)
   expect(passedOn).toEqual({ 'X-Backpack-Expires-At': new Date(time).toUTCString() })
-  expect(detailsOf({ 'x-backpack-expires-at': passedOn['X-Backpack-Expires-At']! })).toEqual(details)
+  expect(metadataOf({ 'x-backpack-expires-at': passedOn['X-Backpack-Expires-At']! })).toEqual(details)
 })
 
 it.each([
@@ -66,18 +66,18 @@ it.each([
   [{ 'x-backpack-expires-at': 'Sun, 06 Nov 1994 08:49:37 GMT' }],
   [{ 'x-backpack-expires-at': '' }],
 ])('refuses what cannot be kept: %j', (headers) => {
-  expect(() => detailsOf(headers as Record<string, string>)).toThrow(invalid)
+  expect(() => metadataOf(headers as Record<string, string>)).toThrow(invalid)
 })
 
 it('takes a copy that comes after the end of its photo', () => {
   const at = 'Sun, 06 Nov 1994 08:49:37 GMT'
-  expect(detailsOf({ 'x-backpack-expires-at': at }, true)?.expiresAtMs).toBe(Date.parse(at))
+  expect(metadataOf({ 'x-backpack-expires-at': at }, true)?.expiresAtMs).toBe(Date.parse(at))
 })
 
 it('refuses what a library may give', () => {
-  expect(() => headersToKeep({ 'x-other': 'a' })).toThrow(invalid)
-  expect(() => headersToKeep({ Expires: 'a', expires: 'b' })).toThrow(invalid)
-  expect(() => headersToKeep({ 'content-disposition': 'attachment; filename="€"' })).toThrow(invalid)
-  expect(() => headersToKeep({ 'cache-control': 'a\r\nx: y' })).toThrow(invalid)
-  expect(() => headersToKeep({ 'x-amz-meta-a': 5 as unknown as string })).toThrow(invalid)
+  expect(() => headersToStore({ 'x-other': 'a' })).toThrow(invalid)
+  expect(() => headersToStore({ Expires: 'a', expires: 'b' })).toThrow(invalid)
+  expect(() => headersToStore({ 'content-disposition': 'attachment; filename="€"' })).toThrow(invalid)
+  expect(() => headersToStore({ 'cache-control': 'a\r\nx: y' })).toThrow(invalid)
+  expect(() => headersToStore({ 'x-amz-meta-a': 5 as unknown as string })).toThrow(invalid)
 })

@@ -1,6 +1,6 @@
 // How long caches may keep a photo: it may say so itself, and no cache keeps it beyond its end.
 import { describe, expect, it } from 'vitest'
-import { accelExpiresOf, cacheControlOf, keptUntil, ownControlOf, photoCachingOf } from '../src/index.js'
+import { accelExpiresOf, cacheControlOf, cachedUntil, ownControlOf, photoCachingOf } from '../src/index.js'
 
 const etag = '"0123456789abcdef-01234567"'
 const version = '0123456789abcdef'
@@ -62,7 +62,7 @@ it.each([
   ['private, no-store', 100, 'private, no-store', '0'],
   ['max-age=300', -5, 'max-age=0', '0'],
 ])('no cache keeps a photo beyond its end: %s, %i s left', (given, left, expected, accelerated) => {
-  expect(keptUntil(given, inSeconds(left), nowMs)).toBe(expected)
+  expect(cachedUntil(given, inSeconds(left), nowMs)).toBe(expected)
   expect(accelExpiresOf(expected)).toBe(accelerated)
-  expect(keptUntil(given, undefined, nowMs)).toBe(given)
+  expect(cachedUntil(given, undefined, nowMs)).toBe(given)
 })

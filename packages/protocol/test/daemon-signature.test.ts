@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import {
   checkDaemonSignature,
-  detailsToSign,
+  metadataToSign,
   Secret,
   signatureWindowMs,
   signDaemonRequest,
@@ -68,10 +68,10 @@ it('refuses another checksum, time or secret, no header, and nonsense', () => {
 
 it('covers what a request says of headers and end, and signs one without as ever', () => {
   const sent = { 'Cache-Control': ' max-age=60 ', 'X-Backpack-Expires-At': 'Sun, 06 Nov 2044 08:49:37 GMT' }
-  const details = detailsToSign({ Host: 'a', ...sent })
+  const details = metadataToSign({ Host: 'a', ...sent })
   const received = Object.entries(sent).map(([name, value]) => [name.toLowerCase(), value.trim()] as const)
-  expect(detailsToSign(Object.fromEntries([...received.reverse(), ['host', 'b']]))).toBe(details)
-  expect(detailsToSign({ Host: 'a', 'Content-Type': 'image/png' })).toBeUndefined()
+  expect(metadataToSign(Object.fromEntries([...received.reverse(), ['host', 'b']]))).toBe(details)
+  expect(metadataToSign({ Host: 'a', 'Content-Type': 'image/png' })).toBeUndefined()
   const signed = signDaemonRequest(secret, { ...request, details }, nowMs)
   const validWith = (other: string | undefined, text = signed) =>
     checkDaemonSignature(secret, { ...request, details: other }, { header: text, nowMs }).valid
@@ -81,7 +81,7 @@ it('covers what a request says of headers and end, and signs one without as ever
     { Expires: '0' },
     { 'X-Backpack-Expire-After': '1s' },
   ])
-    expect(validWith(detailsToSign({ ...sent, ...change }))).toBe(false)
+    expect(validWith(metadataToSign({ ...sent, ...change }))).toBe(false)
   expect(validWith(undefined)).toBe(false)
   expect(validWith(details, header)).toBe(false)
   expect(validWith(undefined, header)).toBe(true)

@@ -10,7 +10,7 @@ import type { ReplicatorLimits } from './limits.js'
 const lineageSchema = z.object({ node: z.string().optional() })
 
 /** Tells the rest of the cluster. */
-export interface AwayListener {
+export interface UnreachableListener {
   /** Leave the node alone for this long. Called again while the node is still away. */
   away(nodeId: string, pauseMs: number, reason: string): void
   back(nodeId: string): void
@@ -31,7 +31,7 @@ type Limits = Pick<ReplicatorLimits, 'hiccupsMax' | 'pauseMsMin' | 'pauseMsMax' 
 export class CircuitBreakers {
   readonly #nodes: Pick<NodeClient, 'getJson'>
   readonly #limits: Limits
-  readonly #listener: AwayListener
+  readonly #listener: UnreachableListener
   /** The node's present address in the model. */
   readonly #addressOf: (nodeId: string) => ServerNode | undefined
   readonly #areTogether: (oneId: string, otherId: string) => boolean
@@ -51,7 +51,7 @@ export class CircuitBreakers {
       /** False if both are in shards, but not in the same one. */
       areTogether: (oneId: string, otherId: string) => boolean
     },
-    listener: AwayListener,
+    listener: UnreachableListener,
   ) {
     this.#nodes = nodes
     this.#limits = limits

@@ -11,14 +11,14 @@ import {
 } from '@backpack/cluster-model'
 import { HttpNodeClient } from '@backpack/store-client'
 import { CircuitBreakers } from './circuit-breakers.js'
-import { copyTogether } from './copy/copy-together.js'
+import { copyBatch } from './copy/copy-together.js'
 import { BandwidthLimit } from './copy/bandwidth-limit.js'
 import { runTask } from './copy/run-task.js'
 import { ReplicatorCounters, type ReplicatorStats } from './counters.js'
 import type { StatusServer } from './http/status-server.js'
 import { type ReplicatorOptions, resolveOptions, type ResolvedOptions } from './options.js'
 import { packageVersion } from './package-version.js'
-import type { CopyParts } from './copy/copy-parts.js'
+import type { CopyContext } from './copy/copy-parts.js'
 import { areInOneShard } from './copy/place-task.js'
 import { PresentModel } from './present-model.js'
 import { learnUuids } from './repair/learn-uuids.js'
@@ -100,7 +100,7 @@ export class Replicator implements AsyncDisposable {
 
 interface RunningParts {
   readonly queue: ReplicationQueue
-  readonly copy: CopyParts
+  readonly copy: CopyContext
   readonly counters: ReplicatorCounters
   readonly loop: WorkLoop
   /** Undefined when repairs are turned off. */
@@ -128,7 +128,7 @@ function startParts(
     await notes.idle()
   })
   const bandwidth = new BandwidthLimit(bandwidthBytesPerSecond)
-  const copy: CopyParts = { model, nodes, batches: nodes.batches, breakers, bandwidth, limits, log }
+  const copy: CopyContext = { model, nodes, batches: nodes.batches, breakers, bandwidth, limits, log }
   const counters = new ReplicatorCounters()
   const acknowledger = new Acknowledger(queue)
   const loop = new WorkLoop({ copy, queue, acknowledger, notes, counters, log, concurrency, leaseMs })
@@ -147,7 +147,7 @@ function startRepairs(
   const repairs = new RepairLoop({
     ...{ tree, watch, queue, nodes: copy.nodes, repairEveryMs, keepTombstonesMs, log, limits: repairLimits },
     copyTask: (task, signal) => copyTask(copy, task, signal),
-    copyTogether: (tasks, signal, onCopied) => copyTogether(copy, tasks, signal, onCopied),
+    copyBatch: (tasks, signal, onCopied) => copyBatch(copy, tasks, signal, onCopied),
     keepsDetails: (node) => copy.nodes.keepsDetails(node),
     prepare: async (given, signal) => {
       const shard = await learnUuids({ tree, watch, nodes: copy.nodes, log }, given, signal)
@@ -164,7 +164,7 @@ function startRepairs(
 }
 
 /** Runs a repair's task like one of the queue, but without the queue. Rejects with the signal's reason. */
-async function copyTask(copy: CopyParts, task: Task, signal: AbortSignal): Promise<'done' | 'failed'> {
+async function copyTask(copy: CopyContext, task: Task, signal: AbortSignal): Promise<'done' | 'failed'> {
   const result = await runTask(copy, { task, queuedAtMs: undefined, isHint: false }, signal)
   if (result.outcome === 'done') return 'done'
   copy.log.warn({ path: task.path, to: task.to, reason: result.reason }, 'a repair could not copy a blob')

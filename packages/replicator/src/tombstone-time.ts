@@ -28,7 +28,7 @@ export interface TombstoneTime {
 }
 
 /** Throws NODE_AWAY, NODE_REFUSED and the signal's reason. */
-export async function askTombstoneTime(
+export async function queryTombstoneTime(
   nodes: Pick<NodeClient, 'getJson'>,
   node: ServerNode,
   signal: AbortSignal,

@@ -1,5 +1,5 @@
 // A replicator before stores that ask for the cluster secret.
-import { askRepair, setStoreUuid } from '@backpack/cluster-model'
+import { requestRepair, setStoreUuid } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
@@ -84,7 +84,7 @@ describe('a store with a new disk, while the model has the UUID of the old one',
 
   test('is repaired when somebody asks for it', async () => {
     const { cluster, isRepaired } = await startWithOldUuid()
-    await askRepair(cluster.tree, { shard: '1', node: '2', dryRun: false })
+    await requestRepair(cluster.tree, { shard: '1', node: '2', dryRun: false })
     await isRepaired()
     expect(await cluster.read('2', 'missed')).toMatchObject({ version: '0196f0a1b2c30001' })
   })

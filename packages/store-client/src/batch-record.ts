@@ -1,17 +1,17 @@
 // Makes the record of a photo for a batch. Whatever is unusual goes as a PUT, so that it gets the same answers as ever.
 import {
   type BatchRecord,
-  type BlobDetails,
+  type BlobMetadata,
   crc32,
   headerLines,
-  headersToKeep,
+  headersToStore,
   nameOfPath,
   versionPattern,
 } from '@backpack/protocol'
 import type { PutNodeOptions } from './node-client.js'
 
 /** With larger ones, a request of their own hardly costs anything. */
-export const gatheredBytesMax = 256 * 1024
+export const batchedBytesMax = 256 * 1024
 
 /** No name of a store's own, and no character that a request target cannot have. */
 const pathPattern = /^\/(?!-\/(?![bup]\/)|stats)[!"$-~]{1,3072}$/
@@ -29,7 +29,7 @@ export function recordOf(
   const isKnown = version === undefined || (versionPattern.test(version) && version !== '0000000000000000')
   if (!isPlain || !isKnown || (checksum !== undefined && !checksumPattern.test(checksum))) return undefined
   const name = path.includes('%') ? nameOfPath(path) : path.slice(1)
-  const encoded = details === undefined ? noDetails : encodeDetails(details)
+  const encoded = details === undefined ? noMetadata : encodeMetadata(details)
   if (name === undefined || encoded === undefined) return undefined
   return {
     name,
@@ -47,11 +47,11 @@ interface EncodedDetails {
   readonly endSeconds: number
 }
 
-const noDetails: EncodedDetails = { lines: nothing, endSeconds: 0 }
+const noMetadata: EncodedDetails = { lines: nothing, endSeconds: 0 }
 
-function encodeDetails({ headers, expiresAtMs = 0 }: BlobDetails): EncodedDetails | undefined {
+function encodeMetadata({ headers, expiresAtMs = 0 }: BlobMetadata): EncodedDetails | undefined {
   try {
-    const kept = headers === undefined ? undefined : headersToKeep(headers)
+    const kept = headers === undefined ? undefined : headersToStore(headers)
     return {
       lines: kept === undefined ? nothing : headerLines(kept),
       // A date of HTTP has whole seconds.

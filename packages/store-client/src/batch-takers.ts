@@ -11,7 +11,7 @@ interface Known {
   readonly saidMs: number
 }
 
-export class BatchTakers {
+export class BatchSupport {
   readonly #askStats: (node: StoreNode) => Promise<unknown>
   /** By address. */
   readonly #known = new Map<string, Known>()

@@ -2,7 +2,7 @@
 import {
   accelExpiresOf,
   cacheControlOf,
-  keptUntil,
+  cachedUntil,
   type PhotoCaching,
   type PhotoLifetime,
 } from '@backpack/protocol'
@@ -11,7 +11,7 @@ import type { ServerResponse } from 'node:http'
 /** The headers that every answer has. */
 export type SetHeaders = Pick<ServerResponse, 'getHeader'>
 
-export interface CachedAnswer {
+export interface CachedResponse {
   readonly status: number
   readonly lifetime: PhotoLifetime
   readonly caching: PhotoCaching
@@ -24,7 +24,7 @@ export interface CachedAnswer {
 export function addCacheHeaders(
   response: SetHeaders,
   headers: Record<string, string>,
-  { status, lifetime, caching }: CachedAnswer,
+  { status, lifetime, caching }: CachedResponse,
 ): void {
   // That a photo has ended stays true. It may be kept like the news that one was deleted.
   const expiresAtMs = status === 410 ? undefined : caching.expiresAtMs
@@ -34,7 +34,7 @@ export function addCacheHeaders(
     if (said !== undefined) headers['cache-control'] = said
   }
   if (expiresAtMs === undefined) return
-  const said = headers['cache-control'] ?? keptUntil(String(present), expiresAtMs)
+  const said = headers['cache-control'] ?? cachedUntil(String(present), expiresAtMs)
   headers['cache-control'] = said
   headers['x-accel-expires'] = accelExpiresOf(said)
 }

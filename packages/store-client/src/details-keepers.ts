@@ -11,7 +11,7 @@ const dropsDetails = 'keeps no headers and no ends of photos'
 
 type AskStats = (node: StoreNode) => Promise<unknown>
 
-export class DetailsKeepers {
+export class MetadataSupport {
   readonly #askStats: AskStats
   /** By address. A store that keeps details always will, because an earlier release cannot open its volumes. */
   readonly #keepers = new Set<string>()

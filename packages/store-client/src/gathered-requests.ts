@@ -1,7 +1,7 @@
 // Gathers requests about small photos for a store while others are on their way to it, and sends them as one. A request to an idle store
 // leaves at once. So nobody waits to make a batch larger, and a busy store gets few requests about many photos each.
 import { type BatchRecord, batchRecordBytes, batchRecordsMax } from '@backpack/protocol'
-import type { BatchTakers } from './batch-takers.js'
+import type { BatchSupport } from './batch-takers.js'
 import type { StoreNode } from './node-client.js'
 
 /** While the store works on one request, the next one is on its way. */
@@ -11,7 +11,7 @@ const patienceMs = 250
 /** So much keeps neither side busy for long. */
 const bytesMax = 2 * 1024 * 1024
 
-export interface GatheredRequest<Result> {
+export interface BatchedRequest<Result> {
   /** Undefined if the photo must go alone. */
   readonly recordOf: () => BatchRecord | undefined
   /** Sends the request by itself. */
@@ -25,10 +25,10 @@ export type SendBatch<Result> = (
   records: readonly BatchRecord[],
 ) => Promise<readonly (Result | Error)[] | undefined>
 
-type Takers = Pick<BatchTakers, 'has' | 'refused'>
+type Takers = Pick<BatchSupport, 'has' | 'refused'>
 
 interface Waiting<Result> {
-  readonly photo: GatheredRequest<Result>
+  readonly photo: BatchedRequest<Result>
   readonly record: BatchRecord
   readonly resolve: (result: Result | Promise<Result>) => void
   readonly reject: (error: unknown) => void
@@ -53,7 +53,7 @@ interface Gate<Result> {
   patience: NodeJS.Timeout | undefined
 }
 
-export class GatheredRequests<Result> {
+export class BatchedRequests<Result> {
   readonly #takers: Takers
   readonly #send: SendBatch<Result>
   readonly #patience: Patience
@@ -66,7 +66,7 @@ export class GatheredRequests<Result> {
     this.#patience = patience
   }
 
-  ask(node: StoreNode, photo: GatheredRequest<Result>): Promise<Result> {
+  ask(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
     const gate = this.#gateOf(node)
     const isIdle = this.#patience.together === 1 && gate.underWay === 0 && gate.waiting.length === 0
     if (isIdle || photo.signal?.aborted === true || !this.#takers.has(node)) {
@@ -78,7 +78,7 @@ export class GatheredRequests<Result> {
     return this.#gather(gate, photo, record)
   }
 
-  async #gather(gate: Gate<Result>, photo: GatheredRequest<Result>, record: BatchRecord): Promise<Result> {
+  async #gather(gate: Gate<Result>, photo: BatchedRequest<Result>, record: BatchRecord): Promise<Result> {
     const { signal } = photo
     let onAbort: (() => void) | undefined
     try {

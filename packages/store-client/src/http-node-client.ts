@@ -4,18 +4,18 @@ import {
   bucketOfPath,
   checksumOfBytes,
   ClusterError,
-  headersOfDetails,
-  inDoubtHeader,
+  headersOfMetadata,
+  unverifiedHeader,
   type Secret,
 } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import * as z from 'zod'
-import { gatheredBytesMax, recordOf } from './batch-record.js'
-import { BatchTakers } from './batch-takers.js'
-import { DetailsKeepers, ofEarlierRelease } from './details-keepers.js'
-import { hasDetails } from './details-of-answer.js'
-import { GatheredRequests } from './gathered-requests.js'
+import { batchedBytesMax, recordOf } from './batch-record.js'
+import { BatchSupport } from './batch-takers.js'
+import { MetadataSupport, ofEarlierRelease } from './details-keepers.js'
+import { hasMetadata } from './details-of-answer.js'
+import { BatchedRequests } from './gathered-requests.js'
 import { identifyStore } from './identify-store.js'
 import { NameLookups } from './name-lookups.js'
 import {
@@ -24,9 +24,9 @@ import {
   notAStore,
   presentVersion,
   readText,
-  refusalBytesMax,
-  refusalIn,
-  refusalOf,
+  errorResponseBytesMax,
+  errorIn,
+  errorResponseOf,
   versionOf,
 } from './node-answers.js'
 import type {
@@ -43,7 +43,7 @@ import type {
   UndeleteNodeOptions,
   UndeleteNodeResult,
 } from './node-client.js'
-import type { NodeAnswer } from './node-exchange.js'
+import type { NodeResponse } from './node-exchange.js'
 import { PhotoBatches } from './photo-batches.js'
 import { sendBatch } from './send-batch.js'
 import { SentBody } from './sent-body.js'
@@ -74,16 +74,16 @@ export class HttpNodeClient implements NodeClient {
   readonly #clusterSecret: Secret | undefined
   readonly #readHeaders: Readonly<Record<string, string>>
   readonly #batches: StoreRequests
-  readonly #detailsKeepers = new DetailsKeepers((node) => this.getJson(node, '/-/stats'))
-  readonly #gathered: GatheredRequests<PutNodeResult>
-  readonly #takers = new BatchTakers((node) => this.getJson(node, '/-/stats'))
+  readonly #detailsKeepers = new MetadataSupport((node) => this.getJson(node, '/-/stats'))
+  readonly #gathered: BatchedRequests<PutNodeResult>
+  readonly #takers = new BatchSupport((node) => this.getJson(node, '/-/stats'))
   readonly #lookups: NameLookups
   /** For whoever knows in advance what goes from one store to another. */
   readonly batches: PhotoBatches
 
   /** Throws INVALID_OPTIONS. */
   constructor({ clusterSecret, readsInDoubt = false, ...options }: HttpNodeClientOptions = {}) {
-    this.#readHeaders = readsInDoubt ? { [inDoubtHeader]: 'show' } : {}
+    this.#readHeaders = readsInDoubt ? { [unverifiedHeader]: 'show' } : {}
     const parsed = optionsSchema.safeParse(options)
     if (!parsed.success)
       throw new ClusterError('INVALID_OPTIONS', problemsOf(parsed.error, 'options').join('; '))
@@ -93,7 +93,7 @@ export class HttpNodeClient implements NodeClient {
     const batches = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
     this.#batches = batches
     this.batches = new PhotoBatches(batches, this.#takers)
-    this.#gathered = new GatheredRequests(this.#takers, (node, records) => sendBatch(batches, node, records))
+    this.#gathered = new BatchedRequests(this.#takers, (node, records) => sendBatch(batches, node, records))
     this.#lookups = new NameLookups(batches, this)
     this.#clusterSecret = clusterSecret
   }
@@ -143,7 +143,7 @@ export class HttpNodeClient implements NodeClient {
         options = { ...options, isArriving: false, checksum: await checksumOfBytes(body()) }
     }
     const alone = () => this.#putAlone(node, path, body, options)
-    if (!Buffer.isBuffer(body) || body.length > gatheredBytesMax) return alone()
+    if (!Buffer.isBuffer(body) || body.length > batchedBytesMax) return alone()
     return this.#gathered.ask(node, { recordOf: () => recordOf(path, body, options), alone, signal })
   }
 
@@ -159,22 +159,22 @@ export class HttpNodeClient implements NodeClient {
       ...(contentType === undefined ? {} : { 'Content-Type': contentType }),
       ...versionHeader(version),
     }
-    const headers = details === undefined ? plain : { ...plain, ...headersOfDetails(details) }
+    const headers = details === undefined ? plain : { ...plain, ...headersOfMetadata(details) }
     const request = { method: 'PUT', path, headers, body: sent, checksum, isArriving, signal } as const
-    const answer = await this.#requestsFor(request).askWhole(node, request, {
-      answerBytesMax: refusalBytesMax,
+    const answer = await this.#requestsFor(request).requestWhole(node, request, {
+      answerBytesMax: errorResponseBytesMax,
     })
     const { status } = answer
     const text = answer.body.toString('utf8')
     answer.release()
     if (status !== 201 && status !== 204 && status !== 409) {
-      const refusal = refusalIn(node, status, text)
+      const refusal = errorIn(node, status, text)
       throw status === 411 && sent.sizeBytes === 0 && version !== undefined
         ? ofEarlierRelease(node, 'takes no empty photos')
         : refusal
     }
     if (status === 409) return { outcome: 'older', version: presentVersion(answer.headers) }
-    if (details !== undefined && !hasDetails(answer.headers)) throw this.#detailsKeepers.dropped(node)
+    if (details !== undefined && !hasMetadata(answer.headers)) throw this.#detailsKeepers.dropped(node)
     return { outcome: 'stored', created: status === 201, ...versionOf(node, status, answer.headers) }
   }
 
@@ -195,7 +195,7 @@ export class HttpNodeClient implements NodeClient {
     const headers = versionHeader(version)
     const answer = await this.#ask(node, { method: 'DELETE', path, headers, signal })
     const { status } = answer
-    if (status !== 204 && status !== 404 && status !== 409) throw await refusalOf(node, answer)
+    if (status !== 204 && status !== 404 && status !== 409) throw await errorResponseOf(node, answer)
     await drain(answer)
     const present = presentVersion(answer.headers)
     if (status === 404) return { outcome: 'missing' }
@@ -258,7 +258,7 @@ export class HttpNodeClient implements NodeClient {
 
   async #openOwn(node: StoreNode, request: Omit<StoreRequest, 'headers'>): Promise<Readable> {
     const answer = await this.#ask(node, { ...request, headers: {} })
-    if (answer.status !== 200) throw await refusalOf(node, answer)
+    if (answer.status !== 200) throw await errorResponseOf(node, answer)
     return answer.body
   }
 
@@ -271,7 +271,7 @@ export class HttpNodeClient implements NodeClient {
     }
   }
 
-  #ask(node: StoreNode, request: StoreRequest): Promise<NodeAnswer> {
+  #ask(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
     return this.#requestsFor(request).ask(node, request)
   }
 
@@ -282,8 +282,8 @@ export class HttpNodeClient implements NodeClient {
     return method === 'DELETE' || isOwn ? this.#others : this.#requests
   }
 
-  async #absent(node: StoreNode, answer: NodeAnswer): Promise<Absence> {
-    if (answer.status !== 404 && answer.status !== 410) throw await refusalOf(node, answer)
+  async #absent(node: StoreNode, answer: NodeResponse): Promise<Absence> {
+    if (answer.status !== 404 && answer.status !== 410) throw await errorResponseOf(node, answer)
     await drain(answer)
     if (answer.status === 404) return { outcome: 'missing' }
     const version = presentVersion(answer.headers)

@@ -1,10 +1,10 @@
 export { recordOf } from './batch-record.js'
-export { BatchTakers } from './batch-takers.js'
+export { BatchSupport } from './batch-takers.js'
 export { addCacheHeaders } from './cache-headers.js'
-export { detailsOfAnswer } from './details-of-answer.js'
+export { metadataOfResponse } from './details-of-answer.js'
 export { needsUpgrade } from './details-keepers.js'
 export { exactBody } from './exact-body.js'
-export { GatheredRequests } from './gathered-requests.js'
+export { BatchedRequests } from './gathered-requests.js'
 export { HttpNodeClient, type HttpNodeClientOptions } from './http-node-client.js'
 export {
   blobOf,
@@ -13,10 +13,10 @@ export {
   readBytes,
   readLate,
   readText,
-  refusalOf,
+  errorResponseOf,
 } from './node-answers.js'
 export { identifyStore } from './identify-store.js'
-export { type KeptSize, KeptSizes, type SizeAddress } from './kept-sizes.js'
+export { type StoredVariant, StoredVariants, type SizeAddress } from './kept-sizes.js'
 export {
   compareVersions,
   decryptMessage,
@@ -48,19 +48,19 @@ export type {
   StoreNode,
   UndeleteNodeResult,
 } from './node-client.js'
-export type { AnswerHeaders, NodeAnswer } from './node-exchange.js'
+export type { ResponseHeaders, NodeResponse } from './node-exchange.js'
 export type { FetchedPhotos, PhotoBatches, WantedPhoto } from './photo-batches.js'
 export { KnownHeads } from './plain/known-heads.js'
 export { type PlainClient, readPlainly } from './plain-read.js'
 export {
-  type AnswerShape,
+  type ResponseShape,
   headersToPassOn,
   proxyRead,
   type ReadEnd,
   type UndecidedHeaders,
-  unwantedAnswer,
+  unwantedResponse,
 } from './proxy-read.js'
-export { askTogether } from './send-batch.js'
+export { requestBatched } from './send-batch.js'
 export { SentBody } from './sent-body.js'
 export { type StoreRequest, StoreRequests } from './store-requests.js'
 export { WholeBody } from './plain/opened-answer.js'

@@ -1,8 +1,8 @@
 // Leaves the sizes that were made of a photo with a node that has it, and fetches them again. A node may drop a size at any time.
-import { crc32, keptSizeBytesMax, pathOfName, sizesTarget } from '@backpack/protocol'
-import { blobOf, checksumOfEtag, drain, readBytes, refusalOf } from './node-answers.js'
+import { crc32, storedVariantBytesMax, pathOfName, variantsTarget } from '@backpack/protocol'
+import { blobOf, checksumOfEtag, drain, readBytes, errorResponseOf } from './node-answers.js'
 import type { StoreNode } from './node-client.js'
-import type { NodeAnswer } from './node-exchange.js'
+import type { NodeResponse } from './node-exchange.js'
 import { SentBody } from './sent-body.js'
 import type { StoreRequests } from './store-requests.js'
 
@@ -11,11 +11,11 @@ export interface SizeAddress {
   readonly name: string
   /** Of the original: 16 hex digits. */
   readonly version: string
-  /** Tells the sizes of one photo apart. See sizeKeyPattern. */
+  /** Tells the sizes of one photo apart. See variantKeyPattern. */
   readonly key: string
 }
 
-export interface KeptSize {
+export interface StoredVariant {
   readonly contentType: string
   readonly data: Buffer
 }
@@ -31,7 +31,7 @@ const notKeptCodes: ReadonlySet<unknown> = new Set([
   'WRITE_FAILED',
 ])
 
-export class KeptSizes {
+export class StoredVariants {
   readonly #requests: StoreRequests
 
   constructor(requests: StoreRequests) {
@@ -39,20 +39,20 @@ export class KeptSizes {
   }
 
   /** Undefined unless the node has the whole size, and serves its original in this version. Throws NODE_AWAY and NODE_REFUSED. */
-  async get(node: StoreNode, address: SizeAddress): Promise<KeptSize | undefined> {
+  async get(node: StoreNode, address: SizeAddress): Promise<StoredVariant | undefined> {
     if (!address.name.isWellFormed()) return undefined
     const headers = { 'X-Backpack-Version': address.version }
     const answer = await this.#requests.ask(node, { method: 'GET', path: pathOf(address), headers })
     if (answer.status !== 200) return requireNotKept(node, answer)
     // A node ends the answer early if it drops the size meanwhile.
-    const data = await readBytes(answer.body, keptSizeBytesMax).catch(() => undefined)
+    const data = await readBytes(answer.body, storedVariantBytesMax).catch(() => undefined)
     const { etag, contentType } = blobOf(node, answer)
     return data !== undefined && checksumOf(data) === checksumOfEtag(etag) ? { contentType, data } : undefined
   }
 
   /** Returns whether the node has kept it, in place of one with the same address. Throws NODE_AWAY and NODE_REFUSED. */
-  async put(node: StoreNode, address: SizeAddress, { contentType, data }: KeptSize): Promise<boolean> {
-    if (!address.name.isWellFormed() || data.length > keptSizeBytesMax) return false
+  async put(node: StoreNode, address: SizeAddress, { contentType, data }: StoredVariant): Promise<boolean> {
+    if (!address.name.isWellFormed() || data.length > storedVariantBytesMax) return false
     const answer = await this.#requests.ask(node, {
       method: 'PUT',
       path: pathOf(address),
@@ -71,14 +71,14 @@ export class KeptSizes {
 }
 
 function pathOf({ name, key }: SizeAddress): string {
-  return sizesTarget + encodeURIComponent(key.toWellFormed()) + pathOfName(name)
+  return variantsTarget + encodeURIComponent(key.toWellFormed()) + pathOfName(name)
 }
 
 function checksumOf(data: Buffer): string {
   return crc32(data).toString(16).padStart(8, '0')
 }
 
-async function requireNotKept(node: StoreNode, answer: NodeAnswer): Promise<undefined> {
-  const refusal = await refusalOf(node, answer)
+async function requireNotKept(node: StoreNode, answer: NodeResponse): Promise<undefined> {
+  const refusal = await errorResponseOf(node, answer)
   if (!notKeptCodes.has(refusal.details['code'])) throw refusal
 }

@@ -9,7 +9,7 @@ import {
   type ModelVersion,
   modelVersionSchema,
 } from './model-copy.js'
-import { drain, readBytes, refusalOf, showNode } from './node-answers.js'
+import { drain, readBytes, errorResponseOf, showNode } from './node-answers.js'
 import type { StoreNode } from './node-client.js'
 import { SentBody } from './sent-body.js'
 import { StoreRequests } from './store-requests.js'
@@ -40,7 +40,7 @@ export class ModelCopyClient implements AsyncDisposable {
     const path = `${modelCopyTarget}?challenge=${challenge}`
     const signal = AbortSignal.timeout(requestMsMax)
     const response = await this.#requests.ask(node, { method: 'GET', path, headers: {}, signal })
-    if (response.status !== 200) throw await refusalOf(node, response)
+    if (response.status !== 200) throw await errorResponseOf(node, response)
     const message = await readBytes(response.body, responseBytesMax)
     const text = decryptMessage(this.#secret, { storeUuid: node.storeUuid, challenge }, message)
     if (text === undefined)
@@ -61,7 +61,7 @@ export class ModelCopyClient implements AsyncDisposable {
       checksum: formatChecksum(crc32(data)),
       signal: AbortSignal.timeout(requestMsMax),
     })
-    if (response.status !== 204) throw await refusalOf(node, response)
+    if (response.status !== 204) throw await errorResponseOf(node, response)
     await drain(response)
   }
 

@@ -7,10 +7,10 @@ import {
   pathOfName,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import { GatheredRequests } from './gathered-requests.js'
-import { refusalIn } from './node-answers.js'
+import { BatchedRequests } from './gathered-requests.js'
+import { errorIn } from './node-answers.js'
 import type { HeadResult, NodeClient, StoreNode } from './node-client.js'
-import { askTogether } from './send-batch.js'
+import { requestBatched } from './send-batch.js'
 import type { StoreRequests } from './store-requests.js'
 
 const missing: HeadResult = { outcome: 'missing' }
@@ -20,7 +20,7 @@ const everyStore = { has: () => true, refused: () => undefined }
 export class NameLookups {
   readonly #requests: StoreRequests
   readonly #client: Pick<NodeClient, 'head'>
-  readonly #gathered = new GatheredRequests(everyStore, (node, records) => this.#send(node, records))
+  readonly #gathered = new BatchedRequests(everyStore, (node, records) => this.#send(node, records))
 
   constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>) {
     this.#requests = requests
@@ -39,7 +39,7 @@ export class NameLookups {
   }
 
   async #send(node: StoreNode, records: readonly BatchRecord[]): Promise<(HeadResult | Error)[] | undefined> {
-    const said = await askTogether(this.#requests, node, { target: batchHeadTarget, records })
+    const said = await requestBatched(this.#requests, node, { target: batchHeadTarget, records })
     return said?.map((record) => resultOf(node, record))
   }
 }
@@ -49,7 +49,7 @@ function resultOf(node: StoreNode, record: ReceivedRecord): HeadResult | Error {
   if (status === 404) return missing
   const version = formatVersion(record.version)
   if (status === 410) return { outcome: 'deleted', version }
-  if (status !== 200) return refusalIn(node, status, data.toString('utf8'))
+  if (status !== 200) return errorIn(node, status, data.toString('utf8'))
   const { sizeBytes, checksum } = JSON.parse(data.toString('utf8')) as { sizeBytes: number; checksum: string }
   const blob = {
     version,

@@ -2,12 +2,12 @@
 import { ClusterError, parseEtag, versionPattern } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import * as z from 'zod'
-import { detailsOfAnswer, hasDetails } from './details-of-answer.js'
+import { metadataOfResponse, hasMetadata } from './details-of-answer.js'
 import type { StoreNode } from './node-client.js'
 import type { NodeBlob } from './node-client.js'
-import type { AnswerHeaders, NodeAnswer } from './node-exchange.js'
+import type { ResponseHeaders, NodeResponse } from './node-exchange.js'
 
-export const refusalBytesMax = 64 * 1024
+export const errorResponseBytesMax = 64 * 1024
 const lateBytesMax = 64 * 1024 * 1024
 const refusalSchema = z.object({
   error: z.string().optional(),
@@ -23,7 +23,7 @@ export function showNode({ id, url }: StoreNode): string {
 }
 
 /** The blob that the headers of a 200 describe. Throws NODE_REFUSED when they are not those of a store. */
-export function blobOf(node: StoreNode, { status, headers }: NodeAnswer): NodeBlob {
+export function blobOf(node: StoreNode, { status, headers }: NodeResponse): NodeBlob {
   const { version, etag } = versionOf(node, status, headers)
   const sizeBytes = Number(textOf(headers, 'content-length') ?? Number.NaN)
   if (!Number.isSafeInteger(sizeBytes)) throw notAStore(node, status, 'no Content-Length')
@@ -33,8 +33,8 @@ export function blobOf(node: StoreNode, { status, headers }: NodeAnswer): NodeBl
     sizeBytes,
     contentType: textOf(headers, 'content-type') ?? 'application/octet-stream',
     lastModified: textOf(headers, 'last-modified'),
-    ...(hasDetails(headers) && {
-      ...detailsOfAnswer(headers),
+    ...(hasMetadata(headers) && {
+      ...metadataOfResponse(headers),
       detailsChecksum: textOf(headers, 'x-backpack-details'),
     }),
   }
@@ -44,7 +44,7 @@ export function blobOf(node: StoreNode, { status, headers }: NodeAnswer): NodeBl
 export function versionOf(
   node: StoreNode,
   status: number,
-  headers: AnswerHeaders,
+  headers: ResponseHeaders,
 ): { version: string; etag: string } {
   const etag = textOf(headers, 'etag') ?? ''
   const version = parseEtag(etag)?.version
@@ -58,19 +58,22 @@ export function checksumOfEtag(etag: string): string | undefined {
 }
 
 /** X-Backpack-Version: the version of a tombstone, or of a newer blob. */
-export function presentVersion(headers: AnswerHeaders): string | undefined {
+export function presentVersion(headers: ResponseHeaders): string | undefined {
   const text = textOf(headers, 'x-backpack-version')
   return text !== undefined && versionPattern.test(text) ? text : undefined
 }
 
 /** For an unexpected status. Reads the body, and returns NODE_AWAY for a 503, else NODE_REFUSED. */
-export async function refusalOf(node: StoreNode, { status, body }: NodeAnswer): Promise<ClusterError> {
-  return refusalIn(node, status, await readText(body, refusalBytesMax))
+export async function errorResponseOf(
+  node: StoreNode,
+  { status, body }: NodeResponse,
+): Promise<ClusterError> {
+  return errorIn(node, status, await readText(body, errorResponseBytesMax))
 }
 
-/** Like refusalOf(), for a body that was read. */
-export function refusalIn(node: StoreNode, status: number, text: string): ClusterError {
-  const { error, code } = parseRefusal(text)
+/** Like errorResponseOf(), for a body that was read. */
+export function errorIn(node: StoreNode, status: number, text: string): ClusterError {
+  const { error, code } = parseErrorResponse(text)
   const said = error ?? text.trim().slice(0, 200)
   if (status === 503) {
     const away = `Store ${showNode(node)} is away: 503 ${said}`
@@ -84,17 +87,17 @@ export function refusalIn(node: StoreNode, status: number, text: string): Cluste
 /**
  * Reads JSON that the store may have needed long to make. Then the status was sent before it, and the status of an error is in the body.
  */
-export async function readLate({ status, body }: NodeAnswer): Promise<{ status: number; text: string }> {
+export async function readLate({ status, body }: NodeResponse): Promise<{ status: number; text: string }> {
   const text = await readText(body, lateBytesMax)
-  const late = status === 200 ? parseRefusal(text).status : undefined
+  const late = status === 200 ? parseErrorResponse(text).status : undefined
   return { status: late ?? status, text }
 }
 
 /** Reads a body that does not matter, so that the connection can be used again. */
-export async function drain({ headers, body }: NodeAnswer): Promise<void> {
+export async function drain({ headers, body }: NodeResponse): Promise<void> {
   // The connection is free already. To read the end of a stream costs as much as many a request.
   if (headers['content-length'] === '0') return
-  await readText(body, refusalBytesMax)
+  await readText(body, errorResponseBytesMax)
 }
 
 /** Reads a short body. Of a longer one it returns the beginning, and the connection ends. */
@@ -116,7 +119,7 @@ export async function readBytes(body: Readable, bytesMax: number): Promise<Buffe
     : Buffer.concat(parts).subarray(0, bytesMax)
 }
 
-export function parseRefusal(text: string): z.output<typeof refusalSchema> {
+export function parseErrorResponse(text: string): z.output<typeof refusalSchema> {
   try {
     return refusalSchema.parse(JSON.parse(text))
   } catch {
@@ -130,7 +133,7 @@ export function notAStore(node: StoreNode, status: number, what: string): Cluste
   return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code: undefined })
 }
 
-function textOf(headers: AnswerHeaders, name: string): string | undefined {
+function textOf(headers: ResponseHeaders, name: string): string | undefined {
   const value = headers[name]
   return typeof value === 'string' ? value : undefined
 }

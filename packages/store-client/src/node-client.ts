@@ -1,5 +1,5 @@
 // The interface to store nodes over HTTP, for coordinator and replicator. nodes/http-node-client.ts implements it.
-import type { BlobDetails, BlobHeaders } from '@backpack/protocol'
+import type { BlobMetadata, BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 
 export interface StoreNode {
@@ -106,7 +106,7 @@ export interface PutNodeOptions {
   /** The body is a stream whose end has not come yet, so `checksum` does not count. */
   readonly isArriving?: boolean | undefined
   /** Undefined for most blobs. Only stores that keep them get the blob then. */
-  readonly details?: BlobDetails | undefined
+  readonly details?: BlobMetadata | undefined
   readonly signal?: AbortSignal | undefined
 }
 

@@ -7,7 +7,7 @@ import type { SentBody } from './sent-body.js'
 
 const readAheadBytes = 64 * 1024
 
-export type AnswerHeaders = Readonly<Record<string, string | string[] | undefined>>
+export type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
 
 export interface NodeRequest {
   readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE'
@@ -18,9 +18,9 @@ export interface NodeRequest {
   readonly signal?: AbortSignal | undefined
 }
 
-export interface NodeAnswer {
+export interface NodeResponse {
   readonly status: number
-  readonly headers: AnswerHeaders
+  readonly headers: ResponseHeaders
   /** Read it to its end or destroy it: until then it holds a connection. It fails with the errors of exchange(). */
   readonly body: Readable
 }
@@ -37,12 +37,12 @@ export interface ExchangePlace {
  * Resolves with the head of the answer. Throws NODE_AWAY, NODE_REFUSED (a header that cannot be sent), the signal's reason when
  * it is aborted, or the error of the body's source.
  */
-export function exchange(place: ExchangePlace, request: NodeRequest): Promise<NodeAnswer> {
+export function exchange(place: ExchangePlace, request: NodeRequest): Promise<NodeResponse> {
   return new Promise((resolve, reject) => new Exchange(place, request, { resolve, reject }).start())
 }
 
 interface Settle {
-  resolve(answer: NodeAnswer): void
+  resolve(answer: NodeResponse): void
   reject(error: unknown): void
 }
 
@@ -89,7 +89,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (this.#request.body !== undefined) this.#nodesTurn(true)
   }
 
-  onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: AnswerHeaders): void {
+  onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: ResponseHeaders): void {
     if (status < 200 || this.#failure !== undefined) return
     this.#answer = new Readable({
       highWaterMark: readAheadBytes,
@@ -126,7 +126,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
   #explain(cause: Error): ClusterError {
     if ((cause as NodeJS.ErrnoException).code !== 'UND_ERR_INVALID_ARG') {
-      return nodeAway(this.#place, cause.message, cause)
+      return nodeUnreachable(this.#place, cause.message, cause)
     }
     const { nodeId, nodeText } = this.#place
     const message = `This cannot be sent to store ${nodeText}: ${cause.message}`
@@ -167,12 +167,12 @@ class Exchange implements Dispatcher.DispatchHandler {
   #onSilence(): void {
     this.#timer = undefined
     this.#overdue = setImmediate(() => {
-      this.#fail(nodeAway(this.#place, `it said nothing for ${this.#place.silenceMsMax} ms`))
+      this.#fail(nodeUnreachable(this.#place, `it said nothing for ${this.#place.silenceMsMax} ms`))
     })
   }
 }
 
-export function nodeAway(
+export function nodeUnreachable(
   { nodeText, nodeId }: Pick<ExchangePlace, 'nodeText' | 'nodeId'>,
   reason: string,
   cause?: unknown,

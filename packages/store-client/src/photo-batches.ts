@@ -9,10 +9,10 @@ import {
   passOnBatch,
   statusesIn,
 } from '@backpack/protocol'
-import type { BatchTakers } from './batch-takers.js'
+import type { BatchSupport } from './batch-takers.js'
 import type { StoreNode } from './node-client.js'
 import { batchBuffers } from './plain/whole-answer.js'
-import { askBatch, damaged } from './send-batch.js'
+import { requestBatch, damaged } from './send-batch.js'
 import type { StoreRequests } from './store-requests.js'
 
 /** For a store that was not asked before. */
@@ -33,11 +33,11 @@ export interface FetchedPhotos extends PassedOn {
 
 export class PhotoBatches {
   readonly #requests: StoreRequests
-  readonly #takers: BatchTakers
+  readonly #takers: BatchSupport
   /** By address: how many photos are asked for, so that most of them fit into the answer. */
   readonly #askedMax = new Map<string, number>()
 
-  constructor(requests: StoreRequests, takers: BatchTakers) {
+  constructor(requests: StoreRequests, takers: BatchSupport) {
     this.#requests = requests
     this.#takers = takers
   }
@@ -59,7 +59,7 @@ export class PhotoBatches {
       version: version === undefined ? 0n : BigInt(`0x${version}`),
     }))
     const heads = encodeHeads(records, { buffers: batchBuffers })
-    const answer = await askBatch(this.#requests, {
+    const answer = await requestBatch(this.#requests, {
       node,
       target: batchReadTarget,
       heads,
@@ -86,7 +86,7 @@ export class PhotoBatches {
     { heads, data, places }: FetchedPhotos,
     signal?: AbortSignal,
   ): Promise<readonly number[] | undefined> {
-    const answer = await askBatch(this.#requests, {
+    const answer = await requestBatch(this.#requests, {
       node,
       target: batchTarget,
       heads,

@@ -4,16 +4,16 @@ import { type PhotoCaching, photoCachingOf, type PhotoLifetime } from '@backpack
 import { endsTurn } from './answer-turns.js'
 import { addCacheHeaders } from './cache-headers.js'
 import type { StoreNode } from './node-client.js'
-import type { AnswerHead } from './plain/answer-head.js'
+import type { ResponseHead } from './plain/answer-head.js'
 import type { KnownHead, KnownHeads } from './plain/known-heads.js'
-import type { AnswerPart, AnswerTaker, NodeLine } from './plain/node-line.js'
+import type { ResponseChunk, ResponseHandler, NodeConnection } from './plain/node-line.js'
 import {
   addDocumentPolicy,
   explanationBytesMax,
   headersToPassOn,
   type ReadEnd,
   saysDamaged,
-  unwantedAnswer,
+  unwantedResponse,
 } from './proxy-read.js'
 import type { StoreRequests } from './store-requests.js'
 
@@ -56,7 +56,7 @@ interface AttemptParts {
   readonly resolve: (end: ReadEnd | undefined) => void
 }
 
-class PlainAttempt implements AnswerTaker {
+class PlainAttempt implements ResponseHandler {
   readonly #client: PlainClient
   readonly #maxAgeSeconds: number | undefined
   readonly #heads: KnownHeads
@@ -68,7 +68,7 @@ class PlainAttempt implements AnswerTaker {
   /** How the attempt ends if the answer is not for the client. */
   #unwanted: ReadEnd | undefined
   #explanation: Buffer = Buffer.alloc(0)
-  #line: NodeLine | undefined
+  #line: NodeConnection | undefined
   /** What the store waits for. */
   #awaited: 'client' | 'turn' | undefined
 
@@ -79,7 +79,7 @@ class PlainAttempt implements AnswerTaker {
     this.#resolve = resolve
   }
 
-  onKnownHead({ memory, start, end }: AnswerPart): KnownHead | undefined {
+  onKnownHead({ memory, start, end }: ResponseChunk): KnownHead | undefined {
     const known = this.#heads.find(memory, { start, end }, this.#maxAgeSeconds)
     if (known === undefined) return undefined
     this.#status = 200
@@ -88,10 +88,10 @@ class PlainAttempt implements AnswerTaker {
     return known
   }
 
-  onHead(head: AnswerHead): undefined {
+  onHead(head: ResponseHead): undefined {
     const { status, headers: given } = head
     this.#status = status
-    this.#unwanted = unwantedAnswer(status)
+    this.#unwanted = unwantedResponse(status)
     if (this.#unwanted !== undefined) return
     const headers = headersToPassOn(given)
     const caching: PhotoCaching = photoCachingOf(given)
@@ -108,7 +108,7 @@ class PlainAttempt implements AnswerTaker {
       this.#heads.note(head, Buffer.from(this.#head), this.#maxAgeSeconds)
   }
 
-  onPart({ memory, start, end }: AnswerPart, line: NodeLine): boolean {
+  onPart({ memory, start, end }: ResponseChunk, line: NodeConnection): boolean {
     if (this.#unwanted !== undefined) {
       if (this.#explanation.length < explanationBytesMax)
         this.#explanation = Buffer.concat([this.#explanation, memory.subarray(start, end)])

@@ -12,7 +12,7 @@ import type { IncomingHttpHeaders } from 'undici/types/header.js'
 import type { Dispatcher } from 'undici'
 import { endsTurn } from './answer-turns.js'
 import { addCacheHeaders, type SetHeaders } from './cache-headers.js'
-import { hasDetails, keptHeadersIn } from './details-of-answer.js'
+import { hasMetadata, storedHeadersIn } from './details-of-answer.js'
 import type { StoreNode } from './node-client.js'
 import type { PassedOnRequest, StoreRequests } from './store-requests.js'
 
@@ -20,7 +20,7 @@ export interface ReadRequest extends PassedOnRequest {
   readonly stores: StoreRequests
   readonly node: StoreNode
   /** If absent, the client gets the node's answer unchanged. */
-  readonly shape?: AnswerShape
+  readonly shape?: ResponseShape
   /** The node waits while the client has not taken this much. */
   readonly bufferBytesMax: number
   readonly lifetime: PhotoLifetime
@@ -30,12 +30,12 @@ export interface ReadRequest extends PassedOnRequest {
  * Changes or refuses an answer before the client sees any of it. Called only for answers that another node would not
  * improve. If it returns a 'refused' end, nobody gets the body.
  */
-export type AnswerShape = (
+export type ResponseShape = (
   status: number,
   headers: Record<string, string>,
-) => ShapedAnswer | Extract<ReadEnd, { outcome: 'refused' }>
+) => ShapedResponse | Extract<ReadEnd, { outcome: 'refused' }>
 
-export interface ShapedAnswer {
+export interface ShapedResponse {
   readonly headers: Record<string, string>
   readonly undecided?: UndecidedHeaders
 }
@@ -98,7 +98,7 @@ export function proxyRead(
 interface AttemptParts {
   readonly response: ServerResponse
   readonly bufferBytesMax: number
-  readonly shape: AnswerShape | undefined
+  readonly shape: ResponseShape | undefined
   readonly lifetime: PhotoLifetime
   readonly resolve: (end: ReadEnd) => void
 }
@@ -106,7 +106,7 @@ interface AttemptParts {
 class ReadAttempt implements Dispatcher.DispatchHandler {
   readonly #response: ServerResponse
   readonly #bufferBytesMax: number
-  readonly #shape: AnswerShape | undefined
+  readonly #shape: ResponseShape | undefined
   readonly #lifetime: PhotoLifetime
   readonly #resolve: (end: ReadEnd) => void
   readonly #onClose = () => this.#clientIsGone()
@@ -143,14 +143,14 @@ class ReadAttempt implements Dispatcher.DispatchHandler {
     headers: IncomingHttpHeaders,
   ): void {
     if (status < 200) return
-    this.#unwanted = unwantedAnswer(status)
+    this.#unwanted = unwantedResponse(status)
     this.#status = status
     this.#headers = headersToPassOn(headers)
     this.#caching = photoCachingOf(headers)
     if (this.#shape !== undefined && this.#unwanted === undefined) this.#reshape(this.#shape, controller)
   }
 
-  #reshape(shape: AnswerShape, controller: Dispatcher.DispatchController): void {
+  #reshape(shape: ResponseShape, controller: Dispatcher.DispatchController): void {
     const shaped = shape(this.#status, this.#headers)
     if (!('outcome' in shaped)) {
       this.#headers = shaped.headers
@@ -270,13 +270,13 @@ export function addDocumentPolicy(response: SetHeaders, headers: Record<string, 
 
 /** The headers of a node that clients may see, without those about caches. */
 export function headersToPassOn(headers: IncomingHttpHeaders): Record<string, string> {
-  const chosen = hasDetails(headers) ? keptHeadersIn(headers) : {}
+  const chosen = hasMetadata(headers) ? storedHeadersIn(headers) : {}
   for (const name in headers) if (passedOn.has(name)) chosen[name] = headers[name] as string
   return chosen
 }
 
 /** Undefined if the answer is for the client: found, unchanged, out of range, deleted, or an error in its request. */
-export function unwantedAnswer(status: number): ReadEnd | undefined {
+export function unwantedResponse(status: number): ReadEnd | undefined {
   if (status === 404) return { outcome: 'missing' }
   // A 403 means that the store does not accept this coordinator's signature. Stores never redirect.
   const elsewhere = status >= 300 && status < 400 && status !== 304

@@ -10,10 +10,10 @@ import {
   readBatch,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import { refusalBytesMax, refusalIn, showNode } from './node-answers.js'
+import { errorResponseBytesMax, errorIn, showNode } from './node-answers.js'
 import type { PutNodeResult, StoreNode } from './node-client.js'
-import { nodeAway } from './node-exchange.js'
-import { batchBuffers, type WholeAnswer } from './plain/whole-answer.js'
+import { nodeUnreachable } from './node-exchange.js'
+import { batchBuffers, type WholeResponse } from './plain/whole-answer.js'
 import { SentBody } from './sent-body.js'
 import type { StoreRequests } from './store-requests.js'
 
@@ -29,17 +29,17 @@ export async function sendBatch(
   node: StoreNode,
   records: readonly BatchRecord[],
 ): Promise<(PutNodeResult | Error)[] | undefined> {
-  const said = await askTogether(requests, node, { target: batchTarget, records })
+  const said = await requestBatched(requests, node, { target: batchTarget, records })
   return said?.map((each, place) => resultOf(node, each, records[place]?.checksum ?? 0))
 }
 
 /** Sends a batch. Returns what the store says about each record, in their order. Undefined and errors as in sendBatch(). */
-export async function askTogether(
+export async function requestBatched(
   requests: StoreRequests,
   node: StoreNode,
   { target, records }: { readonly target: string; readonly records: readonly BatchRecord[] },
 ): Promise<ReceivedRecord[] | undefined> {
-  const answer = await askBatch(requests, { node, target, heads: encodeBatch(records, batchBuffers) })
+  const answer = await requestBatch(requests, { node, target, heads: encodeBatch(records, batchBuffers) })
   if (answer === undefined) return undefined
   // It is short, and the records keep parts of it.
   const batch = readBatch(Buffer.from(answer.body))
@@ -66,10 +66,10 @@ interface BatchRequest {
  * Sends a batch, and returns the answer. Undefined and errors as in sendBatch(). The memory of the heads goes back to `batchBuffers`. If
  * undici sends the data, it may still read it after an error.
  */
-export async function askBatch(
+export async function requestBatch(
   requests: StoreRequests,
   { node, target, heads, data, mayRepeat, signal }: BatchRequest,
-): Promise<WholeAnswer | undefined> {
+): Promise<WholeResponse | undefined> {
   const body = new SentBody(data === undefined ? heads.bytes : [heads.bytes, data])
   const request = {
     method: 'POST',
@@ -79,16 +79,16 @@ export async function askBatch(
     checksum: heads.checksum.toString(16).padStart(8, '0'),
     signal,
   } as const
-  const answer = await requests.askWhole(node, request, { answerBytesMax, mayRepeat })
+  const answer = await requests.requestWhole(node, request, { answerBytesMax, mayRepeat })
   if (answer.status === 200) {
     // The store has read all of it. Otherwise the socket may still need the memory.
     batchBuffers.giveBack(heads.memory)
     return answer
   }
-  const text = answer.body.toString('utf8', 0, refusalBytesMax)
+  const text = answer.body.toString('utf8', 0, errorResponseBytesMax)
   answer.release()
   // Only a store that is away would refuse each photo alone, too. A proxy before it may take no POST, or no body of this size.
-  if (answer.status === 503) throw refusalIn(node, answer.status, text)
+  if (answer.status === 503) throw errorIn(node, answer.status, text)
   return undefined
 }
 
@@ -97,11 +97,14 @@ function resultOf(node: StoreNode, said: ReceivedRecord, checksum: number): PutN
   const version = said.version === 0n ? undefined : formatVersion(said.version)
   if (status === 409) return { outcome: 'older', version }
   if ((status !== 201 && status !== 204) || version === undefined)
-    return refusalIn(node, status, data.toString('utf8'))
+    return errorIn(node, status, data.toString('utf8'))
   const etag = `"${version}-${checksum.toString(16).padStart(8, '0')}"`
   return { outcome: 'stored', created: status === 201, version, etag }
 }
 
 export function damaged(node: StoreNode): Error {
-  return nodeAway({ nodeText: showNode(node), nodeId: node.id }, 'its answer about many photos is damaged')
+  return nodeUnreachable(
+    { nodeText: showNode(node), nodeId: node.id },
+    'its answer about many photos is damaged',
+  )
 }

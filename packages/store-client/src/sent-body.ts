@@ -1,7 +1,7 @@
 // The body of a request on its way to a node. It tells who is silent: the node that does not take the next piece, or the source
 // that does not deliver it. The source has its own deadlines.
 import { Readable } from 'node:stream'
-import { BodySeal, sealTagBytes, type Secret } from '@backpack/protocol'
+import { BodyMac, macTagBytes, type Secret } from '@backpack/protocol'
 import { exactBody } from './exact-body.js'
 import type { ResendableBody } from './node-client.js'
 
@@ -20,7 +20,7 @@ export class SentBody {
   failure: unknown
   readonly #open: () => Readable
   #source: Readable | undefined
-  #sealBehind: BodySeal | undefined
+  #sealBehind: BodyMac | undefined
   #destroyed = false
 
   /** The size is needed only for a stream. */
@@ -35,15 +35,15 @@ export class SentBody {
   /** Call it before the body is sent. A stream is opened and read one more time for this. */
   seal(secret: Secret): string | Promise<string> {
     if (this.pieces === undefined) return this.#sealStream(secret)
-    const seal = new BodySeal(secret)
+    const seal = new BodyMac(secret)
     for (const piece of this.pieces) seal.add(piece)
     return seal.finish()
   }
 
   /** For a stream that cannot be read beforehand: its seal follows it. Returns what the signature must say. */
   sealBehind(secret: Secret): { seal: string; sizeBytes: number } {
-    this.#sealBehind = new BodySeal(secret)
-    return { seal: this.#sealBehind.nonce, sizeBytes: this.sizeBytes + sealTagBytes }
+    this.#sealBehind = new BodyMac(secret)
+    return { seal: this.#sealBehind.nonce, sizeBytes: this.sizeBytes + macTagBytes }
   }
 
   /** What undici sends: the bytes, or pieces at the node's pace. */
@@ -59,7 +59,7 @@ export class SentBody {
   }
 
   async #sealStream(secret: Secret): Promise<string> {
-    const seal = new BodySeal(secret)
+    const seal = new BodyMac(secret)
     for await (const piece of this.#read()) seal.add(piece)
     return seal.finish()
   }
@@ -80,7 +80,7 @@ export class SentBody {
     }
     nodesTurn(true)
     if (this.#sealBehind !== undefined)
-      yield Buffer.from(this.#sealBehind.finish().slice(-sealTagBytes), 'latin1')
+      yield Buffer.from(this.#sealBehind.finish().slice(-macTagBytes), 'latin1')
   }
 
   #read(): AsyncIterable<Buffer> {

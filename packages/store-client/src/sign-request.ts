@@ -3,7 +3,7 @@ import {
   type Secret,
   signDaemonRequest,
   daemonSignatureHeader,
-  detailsToSign,
+  metadataToSign,
   trimHeaderValue,
 } from '@backpack/protocol'
 
@@ -40,7 +40,7 @@ export function signRequest(
     storeUuid,
     version: headers['X-Backpack-Version'],
     contentType: headers['Content-Type'] && trimHeaderValue(headers['Content-Type']),
-    details: method === 'PUT' ? detailsToSign(headers) : undefined,
+    details: method === 'PUT' ? metadataToSign(headers) : undefined,
   })
   return { ...headers, [daemonSignatureHeader]: signature }
 }

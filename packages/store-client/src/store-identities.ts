@@ -2,7 +2,7 @@
 // UUID is valid at every store and has no seal, so only a store that reports having no UUID gets one.
 import { storeUuidPattern } from '@backpack/protocol'
 import * as z from 'zod'
-import { readText, refusalIn, showNode } from './node-answers.js'
+import { readText, errorIn, showNode } from './node-answers.js'
 import type { StoreNode } from './node-client.js'
 import { exchange } from './node-exchange.js'
 import { NodePools } from './node-pools.js'
@@ -66,7 +66,7 @@ export class StoreIdentities {
       { method: 'GET', path: '/-/stats', headers: {} },
     )
     const text = await readText(body, statsBytesMax)
-    if (status >= 500) throw refusalIn(node, status, text)
+    if (status >= 500) throw errorIn(node, status, text)
     const storeUuid = status === 200 ? uuidIn(text) : nilUuid
     const identity = { storeUuid, expiresAtMs: performance.now() + cacheMs }
     this.#cache.set(node.url, identity)

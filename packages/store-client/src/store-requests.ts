@@ -3,12 +3,12 @@ import { ClusterError, identityTarget, type Secret } from '@backpack/protocol'
 import type { Dispatcher } from 'undici'
 import { readBytes, showNode } from './node-answers.js'
 import type { StoreNode } from './node-client.js'
-import { exchange, type NodeAnswer, nodeAway, type NodeRequest } from './node-exchange.js'
+import { exchange, type NodeResponse, nodeUnreachable, type NodeRequest } from './node-exchange.js'
 import { NodePools, type NodePoolsOptions } from './node-pools.js'
-import { NodeLines } from './plain/node-lines.js'
-import type { AnswerTaker } from './plain/node-line.js'
-import { AnswerOpener } from './plain/opened-answer.js'
-import { askWhole, type WholeAnswer } from './plain/whole-answer.js'
+import { NodeConnections } from './plain/node-lines.js'
+import type { ResponseHandler } from './plain/node-line.js'
+import { ResponseOpener } from './plain/opened-answer.js'
+import { requestWhole, type WholeResponse } from './plain/whole-answer.js'
 import { signRequest } from './sign-request.js'
 import { StoreIdentities, type StoreIdentity } from './store-identities.js'
 
@@ -59,7 +59,7 @@ export interface PassOnHandler extends Dispatcher.DispatchHandler {
 
 export class StoreRequests {
   readonly #pools: NodePools
-  readonly #lines: NodeLines
+  readonly #lines: NodeConnections
   readonly #identities: StoreIdentities
   readonly #linesMax: number
   /** The addresses of those that have said how long an answer is. */
@@ -70,7 +70,7 @@ export class StoreRequests {
 
   constructor({ silenceMsMax, clusterSecret, ...pools }: StoreRequestsOptions) {
     this.#pools = new NodePools(pools)
-    this.#lines = new NodeLines({ connectMs: pools.connectMs, silenceMsMax })
+    this.#lines = new NodeConnections({ connectMs: pools.connectMs, silenceMsMax })
     this.#identities = new StoreIdentities({ connectMs: pools.connectMs, silenceMsMax })
     this.#linesMax = pools.connectionsPerNodeMax
     this.#silenceMsMax = silenceMsMax
@@ -78,17 +78,18 @@ export class StoreRequests {
   }
 
   /** Resolves with the head of the answer. Throws like exchange(). */
-  async ask(node: StoreNode, request: StoreRequest): Promise<NodeAnswer> {
+  async ask(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
     return this.#exchange(node, request, await this.#sign(node, request))
   }
 
   /** Like ask() for a GET without headers, at less cost. A small body is a WholeBody. */
-  async get(node: StoreNode, path: string): Promise<NodeAnswer> {
+  async get(node: StoreNode, path: string): Promise<NodeResponse> {
     const request = { method: 'GET', path, headers: noHeaders } as const
     const errorOf = (cause: Error | undefined) =>
-      nodeAway(placeOf(node), cause?.message ?? 'it broke off', cause)
-    const plain = await new Promise<NodeAnswer | undefined>((resolve, reject) => {
-      if (!this.askPlainly(node, request, new AnswerOpener({ resolve, reject, errorOf }))) resolve(undefined)
+      nodeUnreachable(placeOf(node), cause?.message ?? 'it broke off', cause)
+    const plain = await new Promise<NodeResponse | undefined>((resolve, reject) => {
+      if (!this.askPlainly(node, request, new ResponseOpener({ resolve, reject, errorOf })))
+        resolve(undefined)
     })
     return plain ?? this.ask(node, request)
   }
@@ -97,11 +98,11 @@ export class StoreRequests {
    * Resolves with the answer and its body. Throws like exchange(). A body in memory goes where it costs less than with undici. If the
    * connection was closed meanwhile, it is sent once more.
    */
-  async askWhole(
+  async requestWhole(
     node: StoreNode,
     request: StoreRequest,
     { answerBytesMax, mayRepeat = false }: WholeOptions,
-  ): Promise<WholeAnswer> {
+  ): Promise<WholeResponse> {
     const headers = await this.#sign(node, request)
     const isPlain = mayRepeat || this.#plainNodes.has(node.url)
     const plain = isPlain
@@ -120,16 +121,16 @@ export class StoreRequests {
     node: StoreNode,
     { method, path, headers, body, signal }: StoreRequest,
     answerBytesMax: number,
-  ): Promise<WholeAnswer | undefined> {
+  ): Promise<WholeResponse | undefined> {
     const request = body?.pieces && linesOf(method, path, headers)
     if (request === undefined) return undefined
     const { url } = node
     const asked = { url, request, body: body?.pieces, linesMax: this.#linesMax, answerBytesMax, signal }
     try {
-      return await askWhole(this.#lines, asked)
+      return await requestWhole(this.#lines, asked)
     } catch (error) {
       if (signal?.aborted === true) throw signal.reason
-      throw nodeAway(placeOf(node), (error as Error).message, error)
+      throw nodeUnreachable(placeOf(node), (error as Error).message, error)
     }
   }
 
@@ -172,14 +173,14 @@ export class StoreRequests {
   }
 
   #requireOpen(node: StoreNode): void {
-    if (this.#closed) throw nodeAway(placeOf(node), 'the client to it is closed')
+    if (this.#closed) throw nodeUnreachable(placeOf(node), 'the client to it is closed')
   }
 
   #exchange(
     node: StoreNode,
     { method, path, body, signal }: StoreRequest,
     headers: Readonly<Record<string, string>>,
-  ): Promise<NodeAnswer> {
+  ): Promise<NodeResponse> {
     const { nodeText, nodeId } = placeOf(node)
     return exchange(
       { pool: this.#pools.get(node.url), nodeText, nodeId, silenceMsMax: this.#silenceMsMax },
@@ -218,7 +219,7 @@ export class StoreRequests {
   askPlainly(
     node: StoreNode,
     { method, path }: Pick<PassedOnRequest, 'method' | 'path'>,
-    taker: AnswerTaker,
+    taker: ResponseHandler,
   ): boolean {
     if (this.#closed || !targetPattern.test(path)) return false
     const identity = this.#identityFor(node, path)

@@ -2,9 +2,9 @@
 import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { ofEarlierRelease } from './details-keepers.js'
-import { notAStore, parseRefusal, presentVersion, readLate, refusalIn } from './node-answers.js'
+import { notAStore, parseErrorResponse, presentVersion, readLate, errorIn } from './node-answers.js'
 import type { NodeVersions, StoreNode, UndeleteNodeResult } from './node-client.js'
-import type { NodeAnswer } from './node-exchange.js'
+import type { NodeResponse } from './node-exchange.js'
 
 /** How stores answer that do not know the request. */
 const unknownCodes: ReadonlySet<unknown> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
@@ -37,24 +37,24 @@ export function undeletePath(path: string): string {
 }
 
 /** Throws NODE_REFUSED and NODE_AWAY. */
-export async function versionsIn(node: StoreNode, answer: NodeAnswer): Promise<NodeVersions> {
+export async function versionsIn(node: StoreNode, answer: NodeResponse): Promise<NodeVersions> {
   const { status, text } = await readLate(answer)
   if (status !== 200) throw refusal(node, status, text)
   return parsed(versionsSchema, node, text)
 }
 
 /** Throws NODE_REFUSED and NODE_AWAY. */
-export async function undeletedIn(node: StoreNode, answer: NodeAnswer): Promise<UndeleteNodeResult> {
+export async function undeletedIn(node: StoreNode, answer: NodeResponse): Promise<UndeleteNodeResult> {
   const { status, text } = await readLate(answer)
   if (status === 200) return { outcome: 'stored', ...parsed(undeletedSchema, node, text) }
-  const { code, version } = parseRefusal(text)
+  const { code, version } = parseErrorResponse(text)
   if (status === 409) return { outcome: 'older', version: presentVersion(answer.headers) ?? version }
   if (code === 'VERSION_GONE') return { outcome: 'missing' }
   throw refusal(node, status, text)
 }
 
 function refusal(node: StoreNode, status: number, text: string): ClusterError {
-  const error = refusalIn(node, status, text)
+  const error = errorIn(node, status, text)
   return unknownCodes.has(detailOf(error, 'code'))
     ? ofEarlierRelease(node, 'cannot bring photos back')
     : error

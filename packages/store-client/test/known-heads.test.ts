@@ -1,6 +1,6 @@
 // Heads for clients that are used again are the same as those that are made for each answer.
 import { expect, test } from 'vitest'
-import { readAnswerHead } from '../src/plain/answer-head.js'
+import { readResponseHead } from '../src/plain/answer-head.js'
 import { KnownHeads } from '../src/plain/known-heads.js'
 
 interface Photo {
@@ -28,8 +28,8 @@ let second = 0
 const dateNow = () => `${1000 + second}`
 
 /** What a client gets. */
-function answerTo(text: string): string {
-  const headers = readAnswerHead(Buffer.from(text))?.headers ?? {}
+function responseTo(text: string): string {
+  const headers = readResponseHead(Buffer.from(text))?.headers ?? {}
   const lines = Object.entries(headers).filter(([name]) => name !== 'date')
   return `HTTP/1.1 200 OK\r\n${lines.map(([name, value]) => `${name}: ${value}\r\n`).join('')}Date: ${dateNow()}\r\n\r\n`
 }
@@ -45,8 +45,8 @@ function found(heads: KnownHeads, text: string, maxAgeSeconds?: number): string 
 }
 
 function note(heads: KnownHeads, text: string, maxAgeSeconds?: number): void {
-  const head = readAnswerHead(Buffer.from(text))
-  if (head !== undefined) heads.note(head, Buffer.from(answerTo(text)), maxAgeSeconds)
+  const head = readResponseHead(Buffer.from(text))
+  if (head !== undefined) heads.note(head, Buffer.from(responseTo(text)), maxAgeSeconds)
 }
 
 test('an answer like an earlier one gets its head with the new values', () => {
@@ -60,7 +60,7 @@ test('an answer like an earlier one gets its head with the new values', () => {
     for (const kind of [...kinds, ...kinds.toReversed()]) {
       const sizeText = kind.sizeText === undefined ? `3${second}` : `30${second}`
       const text = headOf({ ...kind, etag: `"0${second}-cd"`, modified: `${second}`, sizeText })
-      expect(found(heads, text)).toBe(answerTo(text))
+      expect(found(heads, text)).toBe(responseTo(text))
     }
   }
 })

@@ -21,7 +21,7 @@ import type { RecoveryReport } from './engine/recovery/recover-volume.js'
 import { DamagedNeedles } from './engine/volume/damaged-needles.js'
 import { VolumeSet } from './engine/volume/volume-set.js'
 
-export interface StoreParts {
+export interface StoreContext {
   readonly options: ResolvedOptions
   readonly storeId: number
   readonly uuid: string | undefined
@@ -34,7 +34,7 @@ export interface StoreParts {
 }
 
 /** Throws the errors of Store.open(). After an error, everything that was opened is closed again. */
-export async function openParts(given: StoreOptions): Promise<StoreParts> {
+export async function openContext(given: StoreOptions): Promise<StoreContext> {
   const options = resolveOptions(given)
   const { path, files, log } = options
   const writable = !options.readOnly

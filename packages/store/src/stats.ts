@@ -4,7 +4,7 @@ import type { SpaceGuard } from '@backpack/system'
 import type { LastCompaction } from './maintenance/compact/counted-compactor.js'
 import type { KeyMapStats } from './engine/key-map/key-map.js'
 import type { NameIndexStats } from './names/name-index.js'
-import type { StoreParts } from './open-parts.js'
+import type { StoreContext } from './open-parts.js'
 import type { DamagedBlobs } from './maintenance/scrub/damage-report.js'
 import type { ScrubStats } from './maintenance/scrub/scrubber.js'
 import type { SizesStats } from './variants/sizes.js'
@@ -109,7 +109,7 @@ interface StatsOfStore {
 }
 
 export async function collectStats(
-  { options, storeId, uuid, volumes, keyMap, tombstones }: StoreParts,
+  { options, storeId, uuid, volumes, keyMap, tombstones }: StoreContext,
   counted: {
     store: StatsOfStore
     space: SpaceGuard

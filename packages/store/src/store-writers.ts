@@ -16,21 +16,21 @@ import { Census } from './maintenance/compact/census.js'
 import { VolumeRemover } from './maintenance/compact/volume-remover.js'
 import type { VolumeHours } from './replication/digest/volume-hours.js'
 import { isShortOf } from './engine/disk/space-guard.js'
-import { DeathTimes } from './engine/volume/death-times.js'
+import { DeletionTimes } from './engine/volume/death-times.js'
 import { erasureTimes } from './maintenance/erase/erasure-times.js'
 import type { KeyMap } from './engine/key-map/key-map.js'
 import { NameIndex } from './names/name-index.js'
-import type { StoreParts } from './open-parts.js'
-import type { StoreSizes } from './variants/store-sizes.js'
+import type { StoreContext } from './open-parts.js'
+import type { StoreVariants } from './variants/store-sizes.js'
 import { Undeleter } from './maintenance/undelete/undeleter.js'
 import { Upkeep } from './maintenance/upkeep.js'
-import type { UpkeepParts } from './maintenance/upkeep-parts.js'
+import type { MaintenanceContext } from './maintenance/upkeep-parts.js'
 
-export interface StoreWritersParts extends StoreParts {
+export interface StoreWritersContext extends StoreContext {
   readonly finder: BlobFinder
   readonly space: SpaceGuard
   readonly budget: MemoryBudget
-  readonly sizes: StoreSizes
+  readonly sizes: StoreVariants
   readonly hours: VolumeHours
   /** Counts the photos that come in batches. */
   readonly puts: { add(bytes: number, tookMs: number): void }
@@ -53,12 +53,12 @@ export class StoreWriters {
   readonly undeleter: Undeleter
   readonly names: NameIndex
   readonly all: readonly VolumeWriter[]
-  readonly #log: StoreParts['options']['log']
+  readonly #log: StoreContext['options']['log']
   readonly upkeep: Upkeep
-  readonly #sizes: StoreSizes
+  readonly #sizes: StoreVariants
   readonly #retired: RetiredVolumes
 
-  constructor(parts: StoreWritersParts) {
+  constructor(parts: StoreWritersContext) {
     const { options, volumes, keyMap, tombstones, storeId, finder, space, onFatal } = parts
     const { files, path, durability, batchBlobsMax, flushIntervalMs, log } = options
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
@@ -88,10 +88,10 @@ export class StoreWriters {
       writes: new BatchWrites({ ...parts, blobs }),
       reads: new BatchReads({ finder, keyMap, volumes }),
     }
-    const holding: UpkeepParts['holding'] = (name, work) => blobs.holding(name, work)
+    const holding: MaintenanceContext['holding'] = (name, work) => blobs.holding(name, work)
     const { keepDeletedMs } = options
     const census = new Census({ volumes, tombstones: parts.tombstones, keepDeletedMs })
-    const deaths = new DeathTimes({ files, path, log })
+    const deaths = new DeletionTimes({ files, path, log })
     const { all: writers, names } = this
     const remover = new VolumeRemover({ volumes, keyMap, census, finder, writers, names })
     const { eraseAfterMs = Number.POSITIVE_INFINITY } = options

@@ -16,14 +16,14 @@ import { TableKeyMap } from './engine/key-map/table-key-map.js'
 import type { Lineage } from './replication/epochs/lineage.js'
 import { encodeName } from './engine/volume/blob-name.js'
 import type { ListEntry, ListOptions, NameLists } from './names/list-options.js'
-import { openParts, type StoreParts } from './open-parts.js'
+import { openContext, type StoreContext } from './open-parts.js'
 import type { StoreOptions } from './engine/options.js'
 import type { DeleteOptions, PutOptions } from './engine/blob/put-rules.js'
 import { checkChecksum, checkVersion, encodePut } from './engine/blob/put-rules.js'
 import type { RecoveryReport } from './engine/recovery/recover-volume.js'
 import { type ScanEntry, type ScanOptions, scanStore } from './engine/scan.js'
 import type { Sizes } from './variants/sizes.js'
-import { StoreSizes } from './variants/store-sizes.js'
+import { StoreVariants } from './variants/store-sizes.js'
 import { collectStats, OperationStats, type StoreStats } from './stats.js'
 import { StoreState } from './store-state.js'
 import { BlobFinder } from './engine/blob/blob-finder.js'
@@ -52,14 +52,14 @@ export class Store implements AsyncDisposable {
   /** @internal The directory, unless the store was opened for reading. */
   readonly writablePath: string | undefined
   deletes = 0
-  readonly #parts: StoreParts
+  readonly #parts: StoreContext
   readonly #finder: BlobFinder
   readonly #space: SpaceGuard
   readonly #writers: StoreWriters
   readonly #state: StoreState
   #closing: Promise<void> | undefined
 
-  private constructor(parts: StoreParts) {
+  private constructor(parts: StoreContext) {
     const { options, volumes, keyMap } = parts
     this.#parts = parts
     this.#state = new StoreState(options)
@@ -78,7 +78,7 @@ export class Store implements AsyncDisposable {
     this.downloads = new DownloadMemory(options.downloadMemoryBytesMax)
     this.#space = guardSpace({ space: () => this.sizes.space() }, options.path, options)
     this.bodies = new BodyReceiver(options, this.#space)
-    const sizes = new StoreSizes({ ...parts, finder: this.#finder, state: this.#state, store: this })
+    const sizes = new StoreVariants({ ...parts, finder: this.#finder, state: this.#state, store: this })
     this.sizes = sizes
     const requireWritable = () => this.#state.requireWritable()
     const [{ budget }, { hours }] = [this.bodies, this.digests]
@@ -94,7 +94,7 @@ export class Store implements AsyncDisposable {
    * KEY_MAP_AWAY and KEY_MAP_REFUSED.
    */
   static async open(options: StoreOptions): Promise<Store> {
-    return new Store(await openParts(options))
+    return new Store(await openContext(options))
   }
 
   /**

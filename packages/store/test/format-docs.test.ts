@@ -2,12 +2,12 @@
 import { encodeBatch } from '@backpack/protocol'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { encodeDetails } from '../src/engine/volume/blob-details.js'
+import { encodeMetadata } from '../src/engine/volume/blob-details.js'
 import { encodeErasedPrefix, readAnyHeader } from '../src/engine/volume/erased-needle.js'
 import { encodeBlock, encodeIndexHeader, encodeRecord } from '../src/engine/volume/index-format.js'
 import {
   detailsChecksum,
-  detailsIn,
+  metadataIn,
   readNeedleHeader,
   volumeSeed,
 } from '../src/engine/volume/needle-format.js'
@@ -25,7 +25,7 @@ const data = Buffer.from('hello')
 const needle = needleFields(data, {
   name: Buffer.from('hi.txt'),
   contentType: Buffer.from('text/plain'),
-  details: encodeDetails({ 'Cache-Control': 'max-age=3600' }),
+  details: encodeMetadata({ 'Cache-Control': 'max-age=3600' }),
   endSeconds: Date.UTC(2026, 1, 1) / 1000,
   version: (BigInt(superblock.createdAtMs + 1000) << 16n) | 7n,
 })
@@ -65,7 +65,7 @@ test('the second volume in docs/formats/volume.md has format 1 and is read', () 
   if (typeof header === 'string') throw new Error(header)
   const { dataLength, dataChecksum } = needle
   expect(header).toMatchObject({ dataLength, dataChecksum, endSeconds: 0, lengthBytes: 56 })
-  expect(detailsIn(bytes, superblockBytes, header)).toHaveLength(0)
+  expect(metadataIn(bytes, superblockBytes, header)).toHaveLength(0)
   const nameAt = superblockBytes + header.nameAt
   expect(bytes.toString('utf8', nameAt, nameAt + header.nameLength)).toBe('hi.txt')
   expect(bytes).toHaveLength(superblockBytes + header.lengthBytes)

@@ -68,7 +68,7 @@ const plainAdvice = 'use its TLS port, or do not ask for TLS'
 
 export function explainRedisError(error: unknown, access: RedisAccess): RedisFailure {
   const cause = withoutPassword(error, access.password)
-  const refusal = cause === undefined ? undefined : refusalOf(cause, access)
+  const refusal = cause === undefined ? undefined : errorResponseOf(cause, access)
   if (refusal !== undefined) return { why: refusal, isRefusal: true, noWrites: undefined, cause }
   const noWrites = noWritesOf[noWritesPattern.exec(cause?.message ?? '')?.[1] ?? '']
   if (noWrites !== undefined) return { why: noWritesWhy[noWrites], isRefusal: false, noWrites, cause }
@@ -77,7 +77,10 @@ export function explainRedisError(error: unknown, access: RedisAccess): RedisFai
   return { why, isRefusal: false, noWrites: undefined, cause }
 }
 
-function refusalOf({ code = '', message }: NodeJS.ErrnoException, { user }: RedisAccess): string | undefined {
+function errorResponseOf(
+  { code = '', message }: NodeJS.ErrnoException,
+  { user }: RedisAccess,
+): string | undefined {
   const [word] = message.split(' ', 1)
   if (word === 'NOAUTH') return `asks for a password: ${passwordAdvice}`
   if (word === 'WRONGPASS') {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { DiskPace } from '../src/client/disk-pace.js'
+import { DiskThrottle } from '../src/client/disk-pace.js'
 
 test('most calls block while the disk is quick, and few while it is slow', () => {
   let nowMs = 0
-  const pace = new DiskPace(() => nowMs)
+  const pace = new DiskThrottle(() => nowMs)
   const blockingOf650 = (eachMs: number) =>
     Array.from({ length: 650 }, () => pace.ifQuick(() => (nowMs += eachMs))).filter(Boolean).length
   expect([0.01, 10, 0.01].map(blockingOf650)).toEqual([640, 10, 640])

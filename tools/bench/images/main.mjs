@@ -51,7 +51,7 @@ async function startSystem({ work, say }, scope) {
   await waitUntilReady(ours, 'image server', async () => (await fetch(`${url}/-/ready`)).ok, 60_000)
   const nginx = await scope.use(NginxProcess.start((place) => nginxText({ ...place, work })))
   const upload = (/** @type {string} */ name) =>
-    answerOf(`http://127.0.0.1:${port}/${name}`, { method: 'PUT', body: photo })
+    responseOf(`http://127.0.0.1:${port}/${name}`, { method: 'PUT', body: photo })
   return { ours: { url, pid: ours.pid }, nginx, upload }
 }
 
@@ -67,7 +67,7 @@ function nginxText({ directory, port, work }) {
 }
 
 /** @param {string} url @param {RequestInit} [options] */
-async function answerOf(url, options) {
+async function responseOf(url, options) {
   const answer = await fetch(url, options)
   if (!answer.ok) throw new Error(`${url}: ${answer.status} ${await answer.text()}`)
   return Buffer.from(await answer.arrayBuffer())
@@ -77,7 +77,7 @@ async function answerOf(url, options) {
 async function askAll({ url, pid }, targets, width) {
   const [startedMs, before] = [performance.now(), readCpu([pid]).totalUs]
   let last = Buffer.alloc(0)
-  await inParallel(atOnce, targets.toReversed(), async (target) => (last = await answerOf(url + target)))
+  await inParallel(atOnce, targets.toReversed(), async (target) => (last = await responseOf(url + target)))
   const perSecond = (targets.length * 1000) / (performance.now() - startedMs)
   const cpuMs = (readCpu([pid]).totalUs - before) / 1000 / targets.length
   if ((await sharp(last).metadata()).width !== width) throw new Error(`${url} gives another size`)

@@ -30,7 +30,7 @@ const onlyOnce = [
 /** The identity of a one-process server. It is never saved, so a restored model belongs to another server. */
 export const serverIdentityPath = '/server-identity'
 
-export interface KeptModel {
+export interface SavedModel {
   readonly servers: number
   readonly shards: number
 }
@@ -44,7 +44,7 @@ export interface RestoreOptions extends EditOptions {
  * Replaces the file as a whole, but never with a model that cannot be restored, and not with an empty one if the file has servers or
  * shards. Throws MODEL_MISSING, MODEL_INVALID, EDIT_REFUSED, TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE.
  */
-export async function saveModel(tree: ClusterTree, filePath: string): Promise<KeptModel> {
+export async function saveModel(tree: ClusterTree, filePath: string): Promise<SavedModel> {
   const content = contentOf(await readModelNodes(tree))
   for (const path of [treePaths.serversMap, treePaths.shardsMap]) {
     if (!content.nodes.has(path))

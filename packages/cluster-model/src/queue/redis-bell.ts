@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 const waitSeconds = 20
 const retryMs = 5_000
 
-export class RedisBell {
+export class RedisWakeUp {
   readonly #redis: Redis
   readonly #closed = new AbortController()
 

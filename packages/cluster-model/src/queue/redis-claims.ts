@@ -100,7 +100,7 @@ async function giveBack(
   )
   const returned = new Map<Claim, number>()
   for (const [at, { claim }] of asked.entries()) {
-    const turns = servers.turnsOf(claim.id)
+    const turns = servers.fairOrderOf(claim.id)
     const own = turns[server] as number
     const isHeld = elsewhere.some((found, other) => {
       return found[at] === '2' || (found[at] === '1' && (turns[other] as number) < own)

@@ -36,7 +36,7 @@ export async function retryParked(
   const wanted = ids ?? (await listParked(servers, 2 * parkedMax)).map(({ id }) => id)
   const members = [...new Set(wanted)].flatMap((id) => {
     const task = decodeTask(id)
-    return isTask(task) ? [{ id, to: task.to, turns: servers.turnsOf(id) }] : []
+    return isTask(task) ? [{ id, to: task.to, turns: servers.fairOrderOf(id) }] : []
   })
   const retried = new Set<string>()
   for (let from = 0; from < members.length; from += tasksPerScriptMax) {

@@ -231,7 +231,7 @@ export class RedisQueue implements ReplicationQueue {
     const servers = this.#servers
     const members = ids.flatMap((id) => {
       const task = decodeTask(id)
-      return isTask(task) ? [{ id, to: task.to, turns: servers.turnsOf(id) }] : []
+      return isTask(task) ? [{ id, to: task.to, turns: servers.fairOrderOf(id) }] : []
     })
     for (let from = 0; from < members.length; from += tasksPerScriptMax) {
       const part = members.slice(from, from + tasksPerScriptMax)

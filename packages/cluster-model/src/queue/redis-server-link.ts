@@ -5,7 +5,7 @@ import { Redis, ReplyError } from 'ioredis'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
 import type { QueueLog } from './queue-limits.js'
-import { RedisBell } from './redis-bell.js'
+import { RedisWakeUp } from './redis-bell.js'
 import { type ScriptName, scriptText } from './redis-scripts.js'
 import { settingsToChange } from './redis-settings.js'
 
@@ -45,7 +45,7 @@ export class RedisServerLink {
   #isFull = false
   /** The settings that were logged. */
   #saidSettings = ''
-  #bell: RedisBell | undefined
+  #bell: RedisWakeUp | undefined
 
   /** Connects by itself, and again after every failure. */
   constructor(address: HostAndPort, options: RedisServerLinkOptions) {
@@ -112,7 +112,7 @@ export class RedisServerLink {
   /** Idempotent. */
   listen(): void {
     const { key, onTask } = this.#options
-    this.#bell ??= new RedisBell(this.#redis, key, onTask)
+    this.#bell ??= new RedisWakeUp(this.#redis, key, onTask)
   }
 
   /** Idempotent. Commands under way fail. */

@@ -2,7 +2,7 @@
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import type { ScriptName } from './redis-scripts.js'
 import { RedisServerLink, type RedisServerLinkOptions, type ScriptArgument } from './redis-server-link.js'
-import { turnsOf } from './task-turns.js'
+import { fairOrderOf } from './task-turns.js'
 
 export interface Answer {
   readonly server: number
@@ -39,13 +39,13 @@ export class RedisServers {
   }
 
   /** The turn of each server with this member, in the order of `links`. 0 is the first. */
-  turnsOf(member: string): number[] {
-    return turnsOf(member, this.#names)
+  fairOrderOf(member: string): number[] {
+    return fairOrderOf(member, this.#names)
   }
 
-  /** As turnsOf(), for a new task. Silent servers come last, so that the task does not wait for one of them. */
+  /** As fairOrderOf(), for a new task. Silent servers come last, so that the task does not wait for one of them. */
   turnsNow(member: string): number[] {
-    const turns = this.turnsOf(member)
+    const turns = this.fairOrderOf(member)
     const usable = this.links.map(({ isUsable }) => isUsable)
     if (!usable.includes(false)) return turns
     return turns.map((own, at) => {

@@ -2,7 +2,7 @@
 // the same order. A server that comes or goes changes only its own turns.
 
 /** The turn of each server with this member; 0 is the first. Only the names of `servers` matter, not their order. */
-export function turnsOf(member: string, servers: readonly string[]): number[] {
+export function fairOrderOf(member: string, servers: readonly string[]): number[] {
   const weights = servers.map((server) => hash(`${server} ${member}`))
   return servers.map((server, at) => {
     const own = weights[at] as number

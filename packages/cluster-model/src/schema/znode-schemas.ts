@@ -91,7 +91,7 @@ export const queueSchema = z.looseObject({
 })
 
 /** A child of `/lineage`. */
-export const nodePastSchema = z.looseObject({
+export const epochRecordSchema = z.looseObject({
   /** The last sound run of the store, and its last change by then in ms since 1970. Missing before the first comparison. */
   run: z.string().optional(),
   changedAtMs: z.number().optional(),
@@ -101,7 +101,7 @@ export const nodePastSchema = z.looseObject({
   sinceMs: z.number().optional(),
 })
 
-export type NodePast = z.output<typeof nodePastSchema>
+export type EpochRecord = z.output<typeof epochRecordSchema>
 
 /** A child of `/daemons`. */
 export const daemonSchema = z.looseObject({

@@ -49,7 +49,7 @@ export function keepNode(
   return keeper
 }
 
-interface KeeperParts {
+interface KeeperContext {
   readonly tree: ClusterTree
   readonly path: string
   readonly leaveToOthersMs: () => number
@@ -75,7 +75,7 @@ class NodeKeeper implements KeptNode {
   #hasLooked = false
   readonly #releasing = new AbortController()
 
-  constructor({ tree, path, leaveToOthersMs, onTakenOver }: KeeperParts, data: Buffer) {
+  constructor({ tree, path, leaveToOthersMs, onTakenOver }: KeeperContext, data: Buffer) {
     this.#tree = tree
     this.#path = path
     this.#data = data

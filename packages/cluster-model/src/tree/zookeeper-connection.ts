@@ -3,7 +3,7 @@
 import { connect, type Socket } from 'node:net'
 import type { HostAndPort } from '@backpack/protocol'
 import type { ChangeEvent } from './zookeeper-client.js'
-import { type Answer, answerOf } from './zookeeper-errors.js'
+import { type Answer, responseOf } from './zookeeper-errors.js'
 import { encodeFrame, type Field, type FrameReader, opcodes, readFrames } from './zookeeper-wire.js'
 
 export const connectionLoss = -4
@@ -71,13 +71,13 @@ export class ZooKeeperConnection {
     fields: readonly Field[],
     decode: (frame: FrameReader) => Value,
   ): Promise<Answer<Value>> {
-    if (!this.#isEstablished || this.#socket.destroyed) return Promise.resolve(answerOf(connectionLoss))
+    if (!this.#isEstablished || this.#socket.destroyed) return Promise.resolve(responseOf(connectionLoss))
     const xid = (this.#lastXid % xidMax) + 1
     this.#socket.write(encodeFrame([xid, opcode, ...fields]))
     this.#lastXid = xid
     return new Promise((resolve) => {
       this.#pending.set(xid, {
-        settle: (code, frame) => resolve(answerOf(code, code === 0 && frame ? decode(frame) : undefined)),
+        settle: (code, frame) => resolve(responseOf(code, code === 0 && frame ? decode(frame) : undefined)),
       })
     })
   }

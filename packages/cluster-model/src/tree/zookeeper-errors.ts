@@ -38,7 +38,7 @@ export interface Answer<Value> {
 }
 
 /** Drops the value unless the request is done: the client then gives null or parts of it. */
-export function answerOf<Value>(code: number, value?: Value): Answer<Value> {
+export function responseOf<Value>(code: number, value?: Value): Answer<Value> {
   const outcome = outcomeByCode.get(code) ?? 'refused'
   return { outcome, code, value: outcome === 'done' ? value : undefined }
 }

@@ -12,7 +12,7 @@ import type {
   ZooKeeperStat,
 } from './zookeeper-client.js'
 import { connectionLoss, type Session, ZooKeeperConnection } from './zookeeper-connection.js'
-import { type Answer, answerOf } from './zookeeper-errors.js'
+import { type Answer, responseOf } from './zookeeper-errors.js'
 import { type Field, type FrameReader, opcodes } from './zookeeper-wire.js'
 
 const sessionExpired = -112
@@ -97,7 +97,7 @@ export class JavaScriptZooKeeperClient implements ZooKeeperClient {
     fields: readonly Field[],
     decode: (frame: FrameReader) => Value,
   ): Promise<Answer<Value>> {
-    if (this.#closing.signal.aborted || this.#connection === undefined) return answerOf(connectionLoss)
+    if (this.#closing.signal.aborted || this.#connection === undefined) return responseOf(connectionLoss)
     return this.#connection.request(opcode, fields, decode)
   }
 

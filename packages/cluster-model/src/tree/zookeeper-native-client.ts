@@ -11,7 +11,7 @@ import type {
   ZooKeeperNode,
   ZooKeeperStat,
 } from './zookeeper-client.js'
-import { type Answer, answerOf } from './zookeeper-errors.js'
+import { type Answer, responseOf } from './zookeeper-errors.js'
 
 const ephemeralFlag = 1
 const anyVersion = -1
@@ -152,12 +152,12 @@ class NativeZooKeeperClient implements ZooKeeperClient {
     const invalidState = -9
     return new Promise((resolve) => {
       if (this.#closed) {
-        resolve(answerOf(invalidState))
+        resolve(responseOf(invalidState))
         return
       }
-      const code = request((answerCode, value) => resolve(answerOf(answerCode, value)))
+      const code = request((answerCode, value) => resolve(responseOf(answerCode, value)))
       // In this case the client never calls back.
-      if (code < 0) resolve(answerOf(code))
+      if (code < 0) resolve(responseOf(code))
       // A request that meets a broken connection closes it, and the client does not report that.
       if (this.#native.state !== connectedState) this.#lost()
     })

@@ -1,7 +1,7 @@
 import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
 import { WatchedFolder } from '../../src/watched-folder.js'
-import { nodePastCodec } from '../../src/znode-codec.js'
+import { epochRecordCodec } from '../../src/znode-codec.js'
 import type { TreeHome } from '../tree-homes.js'
 
 export function describeWatchedFolders(home: TreeHome): void {
@@ -9,15 +9,15 @@ export function describeWatchedFolders(home: TreeHome): void {
     test('follows children that come, change and go, and leaves out what it cannot read', async () => {
       const tree = await home.open()
       const other = await home.open()
-      const folder = new WatchedFolder(tree, '/lineage', nodePastCodec)
+      const folder = new WatchedFolder(tree, '/lineage', epochRecordCodec)
       const runs = async () => [...(await folder.read())].map(([name, { run }]) => `${name}=${run}`).join(' ')
       expect(await runs()).toBe('')
       await other.create('/lineage', Buffer.alloc(0))
-      await other.create('/lineage/1', nodePastCodec.encode({ run: 'a' }))
+      await other.create('/lineage/1', epochRecordCodec.encode({ run: 'a' }))
       await other.create('/lineage/2', Buffer.from('{'))
       await until(async () => (await runs()) === '1=a', 'the child is there')
-      await other.set('/lineage/1', nodePastCodec.encode({ run: 'b' }), 0)
-      await other.set('/lineage/2', nodePastCodec.encode({ run: 'c' }), 0)
+      await other.set('/lineage/1', epochRecordCodec.encode({ run: 'b' }), 0)
+      await other.set('/lineage/2', epochRecordCodec.encode({ run: 'c' }), 0)
       await until(async () => (await runs()) === '1=b 2=c', 'both are read again')
       await other.remove('/lineage/1')
       await until(async () => (await runs()) === '2=c', 'one has gone')

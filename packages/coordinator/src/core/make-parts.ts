@@ -9,8 +9,8 @@ import { HttpNodeClient, StoreRequests } from '@backpack/store-client'
 import { BodyReader } from '@backpack/http-server'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { PartListCache } from './nodes/part-list-cache.js'
-import { PartsUpkeep } from './bucket/parts-upkeep.js'
-import type { CoordinatorParts } from './parts.js'
+import { PartsMaintenance } from './bucket/parts-upkeep.js'
+import type { CoordinatorContext } from './parts.js'
 import { InFlight } from './receive/in-flight.js'
 import { ClockCheck } from './nodes/clock-check.js'
 import { NodeStats } from './nodes/node-stats.js'
@@ -18,7 +18,7 @@ import { WriteMeasurements } from './nodes/write-measurements.js'
 import { SharedDraw } from './nodes/shared-draw.js'
 import { NodeHealth } from './nodes/node-health.js'
 import { KnownPlaces } from './nodes/known-places.js'
-import { LateNodes } from './nodes/late-nodes.js'
+import { Stragglers } from './nodes/late-nodes.js'
 import { NodeProbe } from './nodes/node-probe.js'
 import type { ResolvedOptions } from './options.js'
 import { QueueLink } from './queue/queue-link.js'
@@ -29,11 +29,11 @@ import { guardSpool } from './receive/spool-space.js'
 import type { ShardSizes } from './nodes/shard-sizes.js'
 import { StoreUuids } from './nodes/store-uuids.js'
 import { StatsdReporter } from './statsd.js'
-import { GivenUpCopies } from './nodes/given-up-copies.js'
+import { OrphanCopies } from './nodes/given-up-copies.js'
 import { UploadCounters } from './receive/upload-counters.js'
 
 /** What was opened before. */
-export interface OpenedParts {
+export interface OpenedResources {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly queue: ReplicationQueue
@@ -41,11 +41,11 @@ export interface OpenedParts {
 }
 
 /** Adds a function to `closers` for everything that it starts. */
-export function makeParts(
+export function makeContext(
   options: ResolvedOptions,
-  { tree, watch, queue, sizes }: OpenedParts,
+  { tree, watch, queue, sizes }: OpenedResources,
   closers: Closer[],
-): CoordinatorParts {
+): CoordinatorContext {
   const {
     limits,
     log,
@@ -75,9 +75,9 @@ export function makeParts(
   const nodeStats = startNodeStats(options, { watch, nodes, health, writes, sizes, uuids, onRound })
   const queueLink = new QueueLink(queue, { limits, log })
   const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits })
-  const givenUp = new GivenUpCopies({ nodes, health, limits, log })
+  const givenUp = new OrphanCopies({ nodes, health, limits, log })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
-  const parts: CoordinatorParts = {
+  const parts: CoordinatorContext = {
     tree,
     watch,
     nodes,
@@ -87,7 +87,7 @@ export function makeParts(
     places: new KnownPlaces(limits),
     partLists: new PartListCache(),
     releaseParts: (owner) => upkeep.release(owner),
-    lateNodes: new LateNodes(limits.lateNodeTriedEveryMs),
+    lateNodes: new Stragglers(limits.lateNodeTriedEveryMs),
     isUp: ({ id }) => health.isUp(id),
     queue: queueLink,
     readRepair,
@@ -108,7 +108,7 @@ export function makeParts(
     freeSpaceLimits,
   }
   const probe = new NodeProbe(parts)
-  const upkeep = new PartsUpkeep(parts, () => sizes.held)
+  const upkeep = new PartsMaintenance(parts, () => sizes.held)
   closers.push(
     () => nodes.close(),
     () => reads.close(),

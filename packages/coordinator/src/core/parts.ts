@@ -13,14 +13,14 @@ import type { WriteMeasurements } from './nodes/write-measurements.js'
 import type { SharedDraw } from './nodes/shared-draw.js'
 import type { NodeHealth } from './nodes/node-health.js'
 import type { KnownPlaces } from './nodes/known-places.js'
-import type { LateNodes } from './nodes/late-nodes.js'
-import type { BlobDetails } from '@backpack/protocol'
+import type { Stragglers } from './nodes/late-nodes.js'
+import type { BlobMetadata } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { QueueLink } from './queue/queue-link.js'
 import type { ReadRepair } from './queue/read-repair.js'
 import type { ServedCounts } from './served-counts.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
-import type { GivenUpCopies } from './nodes/given-up-copies.js'
+import type { OrphanCopies } from './nodes/given-up-copies.js'
 import type { UploadCounters } from './receive/upload-counters.js'
 
 /** An upload in parts. */
@@ -34,17 +34,17 @@ export interface UploadedImage {
   readonly body: Buffer | (() => Readable | Promise<Readable>)
   readonly sizeBytes: number
   readonly contentType: string | undefined
-  readonly details: BlobDetails | undefined
+  readonly details: BlobMetadata | undefined
 }
 
 export interface UploadWatcher {
   /** The details have the facts added. Undefined if it is no picture, or was not measured. Never rejects. */
-  describe(upload: UploadedImage): Promise<{ image: ImageFacts; details: BlobDetails } | undefined>
+  describe(upload: UploadedImage): Promise<{ image: ImageFacts; details: BlobMetadata } | undefined>
   /** With the name that stores have. */
   stored(address: { readonly name: string; readonly shardId: string }, image: ImageFacts | undefined): void
 }
 
-export interface CoordinatorParts {
+export interface CoordinatorContext {
   /** There is a watcher if the options want something of uploaded pictures. */
   readonly images: { watcher?: UploadWatcher }
   readonly tree: ClusterTree
@@ -57,7 +57,7 @@ export interface CoordinatorParts {
   readonly partLists: PartListCache
   /** Has the parts of an upload removed some time later, except those that its photo has then. */
   readonly releaseParts: (owner: PartsOwner) => void
-  readonly lateNodes: LateNodes
+  readonly lateNodes: Stragglers
   readonly queue: QueueLink
   readonly readRepair: ReadRepair
   readonly alarms: AlarmWatch
@@ -68,7 +68,7 @@ export interface CoordinatorParts {
   readonly inFlight: InFlight
   readonly sharedDraw: SharedDraw
   readonly uploads: UploadCounters
-  readonly givenUp: GivenUpCopies
+  readonly givenUp: OrphanCopies
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
   /** How many nodes get an upload before its answer if it does not say. Undefined: all that are up. */

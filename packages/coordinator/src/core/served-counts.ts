@@ -1,8 +1,8 @@
 // What the plain listener and the one for S3 have served together, for the metrics.
-import { AnswerCounts } from '@backpack/http-server'
+import { ResponseCounts } from '@backpack/http-server'
 
 export class ServedCounts {
-  readonly answers = new AnswerCounts()
+  readonly answers = new ResponseCounts()
   readonly listeners = new Set<{ readonly connections: number }>()
   connectionsRefused = 0
   /** Photos, or ranges of them, that were sent since the start. */

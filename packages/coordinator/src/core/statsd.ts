@@ -2,7 +2,7 @@
 import { StatsD } from 'hot-shots'
 import { hostname } from 'node:os'
 import { sizesOf } from './cluster-stats.js'
-import type { CoordinatorParts } from './parts.js'
+import type { CoordinatorContext } from './parts.js'
 
 /** Metrics are collected into datagrams of this size, which every network delivers in one piece. */
 const datagramBytesMax = 1_400
@@ -14,13 +14,13 @@ export interface StatsdAddress {
 }
 
 export class StatsdReporter {
-  readonly #parts: CoordinatorParts
+  readonly #parts: CoordinatorContext
   readonly #client: StatsD
   readonly #timer: NodeJS.Timeout
   /** Only the first failure is a warning. */
   #isMissed = false
 
-  constructor(parts: CoordinatorParts, { host, port }: StatsdAddress) {
+  constructor(parts: CoordinatorContext, { host, port }: StatsdAddress) {
     this.#parts = parts
     // Without `cacheDns`: that takes an IPv6 address for a name that has both, and its socket can send only to IPv4.
     this.#client = new StatsD({

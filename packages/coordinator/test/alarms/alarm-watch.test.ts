@@ -1,5 +1,5 @@
 // The alarms of a coordinator with real stores, in its JSON and its metrics.
-import { nodePastCodec, registerDaemon } from '@backpack/cluster-model'
+import { epochRecordCodec, registerDaemon } from '@backpack/cluster-model'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
@@ -72,7 +72,7 @@ test('a node that goes down has an alarm, and all photos of its shard have too f
 test('what replicators write about a node is shown', async () => {
   const cluster = await wellCluster()
   await cluster.tree.create('/lineage', Buffer.alloc(0))
-  await cluster.tree.create('/lineage/11', nodePastCodec.encode({ problem: 'misplaced', sinceMs: 7 }))
+  await cluster.tree.create('/lineage/11', epochRecordCodec.encode({ problem: 'misplaced', sinceMs: 7 }))
   await expect
     .poll(() => show(cluster))
     .toMatchObject({ alarms: [{ code: 'NODE_MISPLACED', node: '11', sinceMs: 7 }] })

@@ -1,9 +1,9 @@
 // What `why` says of limits that nobody can hold.
 import { expect, test } from 'vitest'
-import type { CoordinatorAnswer, ShardExplanation } from '../../src/admin/why/ask-coordinators.js'
+import type { CoordinatorResponse, ShardExplanation } from '../../src/admin/why/ask-coordinators.js'
 import { renderShard } from '../../src/admin/why/render-why.js'
 
-function answerWith(blobsOfNodes: Readonly<Record<string, number | null>>): CoordinatorAnswer {
+function answerWith(blobsOfNodes: Readonly<Record<string, number | null>>): CoordinatorResponse {
   const nodes = Object.entries(blobsOfNodes).map(([node, blobs]) => {
     return { node, up: true, usPerByte: null, confidence: 0, usedBytes: 1, availableBytes: null, blobs }
   })

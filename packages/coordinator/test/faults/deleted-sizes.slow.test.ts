@@ -1,12 +1,12 @@
 // Photos are deleted while their sizes are asked for.
 // @module-tag nginx
 import { signLink } from '@backpack/gateway'
-import { KeptSizes, StoreRequests } from '@backpack/store-client'
+import { StoredVariants, StoreRequests } from '@backpack/store-client'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { send } from '@backpack/test-cluster/http-request'
 import { setTimeout } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { keyOf, parseSizeText } from '../../src/api/images/size.js'
+import { keyOf, parseVariantText } from '../../src/api/images/size.js'
 import { startTier } from '../cluster-cli/nginx/start-tier.js'
 import { jpegOf, smallImages } from '../images/small-images.js'
 
@@ -24,7 +24,7 @@ test('no node or tier serves a size of a deleted photo, except the cache for its
   const cached = (target: string) => send(cache.port, 'GET', target)
   const requests = new StoreRequests({ connectionsPerNodeMax: 8, connectMs: 30_000, silenceMsMax: 30_000 })
   onTestFinished(() => requests.close())
-  const kept = new KeptSizes(requests)
+  const kept = new StoredVariants(requests)
   const photo = await jpegOf(120, 80)
   const paths: string[] = []
   const live = async (number: number) => {
@@ -36,7 +36,7 @@ test('no node or tier serves a size of a deleted photo, except the cache for its
     const link = signLink({ method: 'GET', path, user: 'any', token: 'any', expiresAtSeconds: 2 ** 32 })
     const { version } = await (inBucket ? photos : coordinator).put(key, photo)
     const holders = async (size: string) => {
-      const address = { name, version, key: keyOf(parseSizeText(size)) }
+      const address = { name, version, key: keyOf(parseVariantText(size)) }
       return (await Promise.all([...nodes.values()].map((node) => kept.get(node, address)))).filter(Boolean)
         .length
     }

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { send } from '@backpack/test-cluster/http-request'
 import { buildGateway } from '../../../gateway/src/build-gateway.js'
-import type { GatewayParts } from '../../../gateway/src/gateway-parts.js'
-import { type AppParts, buildApp } from '../../src/api/status/own-routes.js'
+import type { GatewayContext } from '../../../gateway/src/gateway-parts.js'
+import { type AppContext, buildApp } from '../../src/api/status/own-routes.js'
 import { coordinatorLimits } from '../../src/core/limits.js'
 import type { SmallGateway } from './small-gateway.js'
 
@@ -75,8 +75,8 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
 
 /** What the listeners serve, as the table writes it: `gateway GET /get`. */
 export async function servedRoutes(gateway: SmallGateway): Promise<string[]> {
-  const app = await buildGateway({ limits: coordinatorLimits } as unknown as GatewayParts)
-  const plain = buildApp({ limits: coordinatorLimits } as unknown as AppParts)
+  const app = await buildGateway({ limits: coordinatorLimits } as unknown as GatewayContext)
+  const plain = buildApp({ limits: coordinatorLimits } as unknown as AppContext)
   await plain.ready()
   const methodsAt = async (target: string) =>
     ((await send(gateway.port, 'PATCH', target)).headers.allow ?? '').split(', ')

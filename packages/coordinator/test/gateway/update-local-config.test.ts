@@ -14,7 +14,7 @@ const sharedGateway = sharedFixture(() =>
   smallGateway({ nodesPerShard: [1], admins: [aclLine('root', 'admin')] }),
 )
 
-async function answerTo(proxy: object): Promise<string> {
+async function responseTo(proxy: object): Promise<string> {
   const gateway = await sharedGateway()
   const body = JSON.stringify({ proxy })
   const answer = await send(gateway.gatewayPort, 'POST', path, { headers: { Authorization }, body })
@@ -32,7 +32,7 @@ test.each([
     `${inUse}in 120 s\nproxy.address: is ignored; addresses come from the file, at a start\n`,
   ],
 ])('%j', async (proxy, text) => {
-  expect(await answerTo(proxy)).toBe(text)
+  expect(await responseTo(proxy)).toBe(text)
 })
 
 test('static files stay when the configuration that comes over HTTP names no folder', async () => {

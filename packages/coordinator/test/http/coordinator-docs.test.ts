@@ -2,7 +2,7 @@
 import { clusterErrorCatalogue } from '@backpack/protocol'
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { answerCatalogue } from '../../src/api/common/answers.js'
+import { responseCatalogue } from '../../src/api/common/answers.js'
 
 /** The coordinator, and the private packages that throw for it. */
 const sources = ['coordinator', 'gateway', 'protocol'].map(
@@ -39,7 +39,7 @@ test('every code that is thrown here is documented with its status, and no other
 })
 
 test('the coordinator’s own answers are documented with their statuses', () => {
-  for (const [code, status] of Object.entries(answerCatalogue))
+  for (const [code, status] of Object.entries(responseCatalogue))
     expect(docs).toContain(`\`${code}\` (${status})`)
 })
 

@@ -1,5 +1,5 @@
 // One corpus of raw requests to one coordinator, through its fast lane and through node:http: the same answers.
-import { LaneConnections } from '@backpack/http-server'
+import { FastPathConnections } from '@backpack/http-server'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { headerOf, RawConnection, type RawResponse } from '@backpack/test-cluster/raw-http'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
@@ -59,8 +59,8 @@ async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promis
   const ports = await bothLanes(cluster)
   /** By port, because the stores have lanes, too. */
   const handedOver = new Set<number | undefined>()
-  const { handOver } = LaneConnections.prototype
-  const spy = vi.spyOn(LaneConnections.prototype, 'handOver').mockImplementation(function (
+  const { handOver } = FastPathConnections.prototype
+  const spy = vi.spyOn(FastPathConnections.prototype, 'handOver').mockImplementation(function (
     this: unknown,
     ...args
   ) {

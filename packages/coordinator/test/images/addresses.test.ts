@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
 import { readImageConfig } from '../../src/api/images/config.js'
-import { keyOf, parseSize, sizeParameters } from '../../src/api/images/size.js'
+import { keyOf, parseVariant, variantParameters } from '../../src/api/images/size.js'
 import { copyrightIn } from '../../src/api/images/work/copyright.js'
 import { jpegOf, shown, smallImages, takesWebp } from './small-images.js'
 
@@ -134,10 +134,10 @@ test('any query is refused, or gives a key that stores take', () => {
     fc.nat(120).map(String),
     fc.constantFrom('crop', 'avif', 'format', '0.1'),
   )
-  const queries = fc.array(fc.tuple(fc.constantFrom(...sizeParameters), value), { maxLength: 3 })
+  const queries = fc.array(fc.tuple(fc.constantFrom(...variantParameters), value), { maxLength: 3 })
   const keyOrCode = (pairs: [string, string][]) => {
     try {
-      const size = parseSize(new Map(pairs))
+      const size = parseVariant(new Map(pairs))
       return size === undefined ? 'original' : keyOf(size)
     } catch (error) {
       return (error as { code: string }).code

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { LateNodes } from '../../src/core/nodes/late-nodes.js'
+import { Stragglers } from '../../src/core/nodes/late-nodes.js'
 
 test('a late node is tried by one upload per period, and by all once it was in time', () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   onTestFinished(() => void vi.useRealTimers())
-  const nodes = new LateNodes(1_000)
+  const nodes = new Stragglers(1_000)
   const tryTwice = (id: string) => [nodes.mayTry(id), nodes.mayTry(id)]
   nodes.noteLate('late')
   expect(tryTwice('other')).toEqual([true, true])

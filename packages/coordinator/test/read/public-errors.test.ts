@@ -1,5 +1,5 @@
 // No listener tells its clients where stores, ZooKeeper or files are.
-import { gatewayRefusalOf } from '../../../gateway/src/gateway-answers.js'
+import { gatewayErrorResponseOf } from '../../../gateway/src/gateway-answers.js'
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { refusal } from '../../src/api/images/serve/answer-image.js'
@@ -24,7 +24,7 @@ test.each([
 ] as const)('S3, the image server and the gateway replace the message of %s', (code) => {
   const error = new ClusterError(code, internal, { nodeId: '4' })
   const request = { target: '/photos/a', headers: new Map() } as unknown as S3Request
-  const shown = [asS3Error(error).message, refusal(error, request).body, gatewayRefusalOf(error).error]
+  const shown = [asS3Error(error).message, refusal(error, request).body, gatewayErrorResponseOf(error).error]
   for (const text of shown) expect((text as Buffer | string).toString()).not.toMatch(/store\.internal|\/var/)
 })
 

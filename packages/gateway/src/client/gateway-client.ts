@@ -3,8 +3,8 @@ import {
   type BlobHeaders,
   ClusterError,
   codeOf,
-  detailsOfOptions,
-  headersOfDetails,
+  metadataOfOptions,
+  headersOfMetadata,
   pathOfName,
   Secret,
   signedText,
@@ -76,7 +76,7 @@ export interface LinkOptions {
 const defaultValidSeconds = 60
 const defaultSilenceMs = 30_000
 const replySchema = z.object({ bucket: z.string(), key: z.string() })
-const refusalBytesMax = 64 * 1024
+const errorResponseBytesMax = 64 * 1024
 const connectionsMax = 128
 
 export class GatewayClient implements AsyncDisposable {
@@ -121,7 +121,7 @@ export class GatewayClient implements AsyncDisposable {
     const headers = {
       'content-length': String(sizeBytes),
       ...(contentType === undefined ? {} : { 'content-type': contentType }),
-      ...headersOfDetails(detailsOfOptions(options)),
+      ...headersOfMetadata(metadataOfOptions(options)),
     }
     const sent = body instanceof Uint8Array ? body : exactBody(iterable(body), sizeBytes)
     const asked = this.#ask('PUT', path, { headers, body: sent })
@@ -129,7 +129,7 @@ export class GatewayClient implements AsyncDisposable {
       if (!(body instanceof Uint8Array)) body.destroy()
       throw error
     })
-    if (answer.status !== 200) throw await refusalOf(answer)
+    if (answer.status !== 200) throw await errorResponseOf(answer)
     const reply = await this.#parseReply(answer)
     const copies = Number(answer.headers['x-backpack-copies'] ?? 1)
     return { bucket: reply.bucket, key: reply.key, etag: answer.headers.etag ?? '', copies }
@@ -145,7 +145,7 @@ export class GatewayClient implements AsyncDisposable {
     const headers = range === undefined ? {} : { range }
     const answer = await this.#ask('GET', `/get/${bucket}/${key}`, { headers })
     if (answer.status === 200 || answer.status === 206) return answer
-    const refusal = await refusalOf(answer)
+    const refusal = await errorResponseOf(answer)
     if (answer.status === 404) return undefined
     throw refusal
   }
@@ -158,7 +158,7 @@ export class GatewayClient implements AsyncDisposable {
       await textOf(answer.body)
       return true
     }
-    const refusal = await refusalOf(answer)
+    const refusal = await errorResponseOf(answer)
     if (answer.status === 404) return false
     throw refusal
   }
@@ -252,7 +252,7 @@ function isStream(body: unknown): boolean {
   return typeof (body as Partial<Readable> | null | undefined)?.pipe === 'function'
 }
 
-async function refusalOf({ status, body }: Fetched): Promise<ClusterError> {
+async function errorResponseOf({ status, body }: Fetched): Promise<ClusterError> {
   const said = (await textOf(body)).trim()
   return new ClusterError('REQUEST_REFUSED', `The gateway answered ${status}: ${said}`, { status })
 }
@@ -264,7 +264,7 @@ async function textOf(body: Readable): Promise<string> {
     for await (const part of body as AsyncIterable<Buffer>) {
       parts.push(part)
       bytes += part.length
-      if (bytes > refusalBytesMax) break
+      if (bytes > errorResponseBytesMax) break
     }
   } catch (cause) {
     throw new ClusterError('GATEWAY_AWAY', `The gateway's answer broke off: ${(cause as Error).message}`, {

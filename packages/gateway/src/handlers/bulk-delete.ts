@@ -6,8 +6,8 @@ import { FairShares } from '@backpack/http-server'
 import type { FastifyPluginCallback, FastifyReply } from 'fastify'
 import * as z from 'zod'
 import { requireShard } from '../authorize.js'
-import { gatewayRefusalOf } from '../gateway-answers.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import { gatewayErrorResponseOf } from '../gateway-answers.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { senderOf } from '../sender-of.js'
 import { isSmallList } from './is-small-list.js'
 import { parseJson, readBody, textOf } from './read-body.js'
@@ -22,7 +22,7 @@ const reasonsLoggedMax = 3
 
 const bodySchema = z.object({ keys: z.array(z.string()).min(1).max(keysMax) })
 
-export const bulkDelete: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   const underWay = new FairShares({ max: requestsMax, spareRatio: parts.limits.spareRatio })
   app.route({
     method: ['POST', 'PUT'],
@@ -63,7 +63,7 @@ function parseKeys(body: Buffer): ReadonlySet<string> {
 
 /** Returns the keys that were not deleted, with reasons. */
 async function deleteAll(
-  parts: GatewayParts,
+  parts: GatewayContext,
   { id: shardId }: Shard,
   { keys, gone }: { keys: ReadonlySet<string>; gone: AbortSignal },
 ): Promise<Record<string, string>> {
@@ -77,7 +77,7 @@ async function deleteAll(
         const version = await parts.delete({ shardId, name })
         if (version === undefined) failed.set(name, 'There is no blob of this key')
       } catch (error) {
-        const refusal = gatewayRefusalOf(error)
+        const refusal = gatewayErrorResponseOf(error)
         if (refusal.status >= 500) failures.push(error)
         failed.set(name, refusal.error)
       }
@@ -89,9 +89,9 @@ async function deleteAll(
 }
 
 /** Logs one line for the whole list. An unexpected error takes precedence over known ones. */
-function logFailures({ log }: GatewayParts, failures: readonly unknown[], list: object): void {
+function logFailures({ log }: GatewayContext, failures: readonly unknown[], list: object): void {
   const first = failures.find((failure) => !isExpected(failure)) ?? failures[0]
-  const reasons = [...new Set(failures.map((failure) => gatewayRefusalOf(failure).error))]
+  const reasons = [...new Set(failures.map((failure) => gatewayErrorResponseOf(failure).error))]
   logFailure(
     log,
     first,

@@ -2,10 +2,10 @@
 import type { FastifyPluginCallback } from 'fastify'
 import { versionHeader } from '@backpack/protocol'
 import { blobMissing, plainText } from '../gateway-answers.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { shardAndKey } from '../gateway-request.js'
 
-export const deleteBlob: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const deleteBlob: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['POST', 'PUT'],
     url: '/delete',

@@ -2,11 +2,11 @@
 import type { FastifyPluginCallback } from 'fastify'
 import { checkName } from '@backpack/protocol'
 import { requireShard } from '../authorize.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { shardAndKey } from '../gateway-request.js'
 import { serveRead } from '../read/serve-read.js'
 
-export const getBlob: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const getBlob: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/get',

@@ -5,11 +5,11 @@ import type { FastifyPluginCallback } from 'fastify'
 import { isSignedByUser } from '../access/check-access.js'
 import { requireShard } from '../authorize.js'
 import { blobMissing } from '../gateway-answers.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { shardAndKey } from '../gateway-request.js'
 import { lookupResultOf, type NodeFinding } from '../read/lookup-result.js'
 
-export const lookup: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const lookup: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/lookup',
@@ -38,12 +38,12 @@ interface Answer {
 }
 
 /** Asks all nodes at once. The answers are in the order of the shard. */
-function askAll(parts: GatewayParts, { nodes }: Shard, key: string): Promise<Answer[]> {
+function askAll(parts: GatewayContext, { nodes }: Shard, key: string): Promise<Answer[]> {
   const path = pathOfName(key)
   return Promise.all(nodes.map((node) => askOne(parts, node, path)))
 }
 
-async function askOne(parts: GatewayParts, node: ServerNode, path: string): Promise<Answer> {
+async function askOne(parts: GatewayContext, node: ServerNode, path: string): Promise<Answer> {
   try {
     const result = await parts.headAt(node, path)
     if (result.outcome === 'found') {

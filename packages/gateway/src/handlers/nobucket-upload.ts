@@ -2,10 +2,10 @@
 import { ClusterError } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
 import { mayWriteWith } from '../access/check-access.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { storeUpload } from './store-upload.js'
 
-export const nobucketUpload: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const nobucketUpload: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['POST', 'PUT'],
     url: '/nobucket_upload',

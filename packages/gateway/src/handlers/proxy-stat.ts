@@ -2,9 +2,9 @@
 import type { FastifyPluginCallback } from 'fastify'
 import { hostname } from 'node:os'
 import { describeConfig } from '../config/gateway-config.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 
-export const proxyStat: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const proxyStat: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   const startedAtMs = Date.now()
   app.route({
     method: ['GET', 'HEAD'],
@@ -20,7 +20,7 @@ export const proxyStat: FastifyPluginCallback<GatewayParts> = (app, parts, done)
 }
 
 function describeGateway(
-  { version, snapshot, config, liveConfig, statsAskedAtMs }: GatewayParts,
+  { version, snapshot, config, liveConfig, statsAskedAtMs }: GatewayContext,
   startedAtMs: number,
 ): object {
   const current = config()

@@ -2,7 +2,7 @@
 import { announcedBytes, ClusterError } from '@backpack/protocol'
 import { decodeText } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { senderOf } from '../sender-of.js'
 
 interface Exchange {
@@ -12,7 +12,7 @@ interface Exchange {
 
 /** Throws REQUEST_INVALID if Content-Length is missing or too large, and what an upload throws for its body. */
 export async function readBody(
-  parts: GatewayParts,
+  parts: GatewayContext,
   { request, response }: Exchange,
   sizeBytesMax: number,
 ): Promise<Buffer> {

@@ -5,12 +5,12 @@ import { checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
 import type { FastifyPluginCallback, FastifyRequest } from 'fastify'
 import { requireShard } from '../authorize.js'
 import { blobMissing } from '../gateway-answers.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { shardAndKey } from '../gateway-request.js'
 import { parseRangeHeader, placeRanges, sliceOfQuery } from '../read/byte-ranges.js'
 import { redirectHeaders } from '../read/redirect-link.js'
 
-export const redirect: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const redirect: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/redirect',
@@ -78,7 +78,7 @@ interface Holder {
  * A random node that has the blob; nodes that are up are asked first. If a node knows that the blob was deleted, older
  * copies on other nodes do not count, but newer uploads do. Throws BLOB_MISSING or NODES_AWAY.
  */
-async function findHolder(parts: GatewayParts, shard: Shard, key: string): Promise<Holder> {
+async function findHolder(parts: GatewayContext, shard: Shard, key: string): Promise<Holder> {
   const path = pathOfName(key)
   const lacking: ServerNode[] = []
   let cause: unknown
@@ -109,7 +109,7 @@ function newerOf(one = '', other = ''): string {
   return one > other ? one : other
 }
 
-function shuffled(nodes: readonly ServerNode[], { random, isUp }: GatewayParts): ServerNode[] {
+function shuffled(nodes: readonly ServerNode[], { random, isUp }: GatewayContext): ServerNode[] {
   return nodes
     .map((node) => ({ node, up: isUp(node), rank: random() }))
     .sort((one, other) => Number(other.up) - Number(one.up) || one.rank - other.rank)

@@ -2,12 +2,12 @@
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError, showAddress } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { groupOf } from '../read/lookup-result.js'
 
 const nodesAskedAtOnce = 16
 
-export const stat: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const stat: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/stat',
@@ -23,7 +23,7 @@ export const stat: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
 }
 
 /** Accepts `b1,b2`, with or without brackets. An empty text means all buckets. Throws SHARD_UNKNOWN. */
-function chosenShards({ snapshot }: GatewayParts, rest: string): Shard[] {
+function chosenShards({ snapshot }: GatewayContext, rest: string): Shard[] {
   const { shards } = snapshot()
   const ids = rest
     .replace(/^\[(.*)\]\/?$/, '$1')
@@ -40,7 +40,7 @@ function chosenShards({ snapshot }: GatewayParts, rest: string): Shard[] {
 }
 
 /** The statistics of each node, or why it did not answer. */
-async function askAll(parts: GatewayParts, nodes: readonly ServerNode[]): Promise<Map<string, unknown>> {
+async function askAll(parts: GatewayContext, nodes: readonly ServerNode[]): Promise<Map<string, unknown>> {
   const answers = new Map<string, unknown>()
   const waiting = nodes.values()
   const askSome = async () => {

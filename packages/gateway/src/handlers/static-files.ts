@@ -5,10 +5,10 @@ import send from '@fastify/send'
 import type { FastifyPluginCallback } from 'fastify'
 import { access, constants, lstat, realpath } from 'node:fs/promises'
 import { join, relative, sep } from 'node:path'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { staticPathOf } from '../read/static-path.js'
 
-export const staticFiles: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const staticFiles: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/static/',
@@ -28,7 +28,7 @@ export const staticFiles: FastifyPluginCallback<GatewayParts> = (app, parts, don
       const { statusCode, headers, stream } = answer
       if (answer.type !== 'file' && statusCode !== 304) {
         stream.destroy()
-        throw refusalOf(statusCode, headers)
+        throw errorResponseOf(statusCode, headers)
       }
       reply.header('X-Content-Type-Options', 'nosniff')
       return reply.code(statusCode).headers(headers).send(stream)
@@ -66,7 +66,7 @@ function encodePath(path: string): string {
   return `/${path.split(sep).map(encodeURIComponent).join('/')}`
 }
 
-function refusalOf(status: number, headers: Record<string, string>): ClusterError {
+function errorResponseOf(status: number, headers: Record<string, string>): ClusterError {
   if (status === 412)
     return new ClusterError('PRECONDITION_FAILED', 'The file is not the one that was expected')
   if (status !== 416) return noFile()

@@ -5,7 +5,7 @@ import {
   ClusterError,
   copiesHeader,
   copiesWanted,
-  detailsOfUpload,
+  metadataOfUpload,
   reasonFields,
   recordChoice,
   shardHeader,
@@ -14,7 +14,7 @@ import {
 import { expectsContinue } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
-import type { GatewayParts, StoredUpload } from '../gateway-parts.js'
+import type { GatewayContext, StoredUpload } from '../gateway-parts.js'
 import { isSignedByUser } from '../access/check-access.js'
 import { firstOf } from '../access/read-credentials.js'
 import { refuse } from '../refuse.js'
@@ -30,7 +30,7 @@ export interface UploadPlace {
 
 /** Answers 200 `{bucket,key,reply}` when the blob is safe, as the coordinator defines it. Throws like the coordinator. */
 export async function storeUpload(
-  parts: GatewayParts,
+  parts: GatewayContext,
   { request, reply }: { request: FastifyRequest; reply: FastifyReply },
   { key, shardId, mayUse }: UploadPlace,
 ): Promise<FastifyReply> {
@@ -41,7 +41,7 @@ export async function storeUpload(
   if (sizeBytes === undefined || headers['content-length'] === undefined)
     throw new ClusterError('REQUEST_INVALID', 'An upload needs a Content-Length')
   const copies = copiesWanted(headers)
-  const details = detailsOfUpload(isForm(raw) ? aboutFile(headers) : headers)
+  const details = metadataOfUpload(isForm(raw) ? aboutFile(headers) : headers)
   const choice = recordChoice(headers)
   let stored: StoredUpload
   try {

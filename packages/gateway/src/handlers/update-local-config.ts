@@ -2,10 +2,10 @@
 import type { FastifyPluginCallback } from 'fastify'
 import { configBytesMax } from '../config/read-config-file.js'
 import { plainText } from '../gateway-answers.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { parseJson, readBody, textOf } from './read-body.js'
 
-export const updateLocalConfig: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const updateLocalConfig: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['POST', 'PUT'],
     url: '/update_local_config',

@@ -1,11 +1,11 @@
 // POST and PUT /upload/BUCKET/KEY store a blob in the named bucket.
 import type { FastifyPluginCallback } from 'fastify'
 import { mayWriteWith } from '../access/check-access.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import { shardAndKey } from '../gateway-request.js'
 import { storeUpload } from './store-upload.js'
 
-export const upload: FastifyPluginCallback<GatewayParts> = (app, parts, done) => {
+export const upload: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   app.route({
     method: ['POST', 'PUT'],
     url: '/upload',

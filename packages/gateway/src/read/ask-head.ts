@@ -1,8 +1,14 @@
 // Sends a HEAD request to the first node that has a blob, with the client's conditions. Keeps the node's headers unchanged.
 import { pathOfName, type PhotoCaching, photoCachingOf } from '@backpack/protocol'
-import { drain, headersToPassOn, type ReadEnd, type StoreNode, unwantedAnswer } from '@backpack/store-client'
-import type { GatewayParts } from '../gateway-parts.js'
-import { type BlobRead, refusalOfRead } from './blob-read.js'
+import {
+  drain,
+  headersToPassOn,
+  type ReadEnd,
+  type StoreNode,
+  unwantedResponse,
+} from '@backpack/store-client'
+import type { GatewayContext } from '../gateway-parts.js'
+import { type BlobRead, errorResponseOfRead } from './blob-read.js'
 
 export interface BlobHead {
   /** 200 or 304. */
@@ -18,7 +24,7 @@ export interface BlobHead {
 }
 
 /** Throws like serveRead(). */
-export async function askHead(parts: GatewayParts, read: BlobRead): Promise<BlobHead> {
+export async function requestHead(parts: GatewayContext, read: BlobRead): Promise<BlobHead> {
   let head: BlobHead | undefined
   const end = await parts.readFromNodes(read, async (node): Promise<ReadEnd> => {
     try {
@@ -26,7 +32,7 @@ export async function askHead(parts: GatewayParts, read: BlobRead): Promise<Blob
       const answer = await parts.reads.ask(node, { method: 'HEAD', path, headers: read.conditions })
       await drain(answer)
       const { status, headers } = answer
-      const unwanted = unwantedAnswer(status)
+      const unwanted = unwantedResponse(status)
       if (unwanted !== undefined) return unwanted
       const passedOn = headersToPassOn(headers)
       if (status !== 200 && status !== 304) return { outcome: 'refused', status, headers: passedOn }
@@ -41,7 +47,7 @@ export async function askHead(parts: GatewayParts, read: BlobRead): Promise<Blob
       return { outcome: 'failed', status: undefined, cause }
     }
   })
-  if (end.outcome === 'missing' || end.outcome === 'refused') throw refusalOfRead(end)
+  if (end.outcome === 'missing' || end.outcome === 'refused') throw errorResponseOfRead(end)
   if (head === undefined) throw new Error('A node that was asked left nothing')
   return head
 }

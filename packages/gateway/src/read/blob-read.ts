@@ -3,7 +3,7 @@ import { blobMissing } from '../gateway-answers.js'
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError, type PhotoLifetime } from '@backpack/protocol'
 import {
-  type AnswerShape,
+  type ResponseShape,
   drain,
   type ReadEnd,
   type StoreNode,
@@ -11,7 +11,7 @@ import {
   type UndecidedHeaders,
 } from '@backpack/store-client'
 import { buffer } from 'node:stream/consumers'
-import { type AskedSlice, parseContentRange, placeSlice } from './byte-ranges.js'
+import { type RequestedSlice, parseContentRange, placeSlice } from './byte-ranges.js'
 import { namedType, sampleBytesMax, sniffedType, type TypedSuffix, unknownType } from './content-type.js'
 
 export interface BlobRead {
@@ -32,7 +32,7 @@ export interface NodePlace {
 }
 
 /** Sets the content type of the blob. Refuses an answer that has no blob, or not the whole slice. */
-export function shapeFor(read: BlobRead, place: NodePlace, slice: AskedSlice | undefined): AnswerShape {
+export function shapeFor(read: BlobRead, place: NodePlace, slice: RequestedSlice | undefined): ResponseShape {
   return (status, headers) => {
     if (status === 304) return { headers }
     if (status !== 200 && status !== 206) return { outcome: 'refused', status, headers }
@@ -73,11 +73,14 @@ function byFirstBytes(
   if (method === 'GET' && hasBeginning) {
     return { sampleBytes, decide: async (sample) => ({ 'content-type': await sniffedType(sample) }) }
   }
-  return { sampleBytes: 0, decide: async () => ({ 'content-type': await askedType(place, headers['etag']) }) }
+  return {
+    sampleBytes: 0,
+    decide: async () => ({ 'content-type': await requestedType(place, headers['etag']) }),
+  }
 }
 
 /** Reads the first bytes to find the type. Returns `unknownType` if that fails. */
-export async function askedType(
+export async function requestedType(
   { stores, node, path }: NodePlace,
   etag: string | undefined,
 ): Promise<string> {
@@ -96,7 +99,7 @@ export async function askedType(
 }
 
 /** The error for a client that does not get the blob, because it is missing or a node refused the read. */
-export function refusalOfRead(end: Extract<ReadEnd, { outcome: 'refused' | 'missing' }>): ClusterError {
+export function errorResponseOfRead(end: Extract<ReadEnd, { outcome: 'refused' | 'missing' }>): ClusterError {
   if (end.outcome === 'missing') return blobMissing()
   const { status, headers } = end
   switch (status) {

@@ -9,7 +9,7 @@ export interface ByteRange {
 }
 
 /** A requested range. Without `first` it means the last `last` bytes, without `last` everything from `first` on. */
-export type AskedRange =
+export type RequestedRange =
   | { readonly first: number; readonly last: number | undefined }
   | { readonly first: undefined; readonly last: number }
 
@@ -26,10 +26,10 @@ const numberPattern = /^\d{1,15}$/
  */
 export function parseRangeHeader(
   header: string | undefined,
-): readonly AskedRange[] | 'malformed' | undefined {
+): readonly RequestedRange[] | 'malformed' | undefined {
   if (header === undefined) return undefined
   if (!unitPattern.test(header)) return /^[\w!#$%&'*+.^`|~-]+=/.test(header) ? undefined : 'malformed'
-  const asked: AskedRange[] = []
+  const asked: RequestedRange[] = []
   for (const element of header.slice('bytes='.length).split(',')) {
     const text = trimHeaderValue(element)
     // A list may have empty elements (RFC 9110, 5.6.1.2).
@@ -43,7 +43,7 @@ export function parseRangeHeader(
   return asked.length === 0 ? 'malformed' : asked
 }
 
-function parseOne(text: string): AskedRange | undefined {
+function parseOne(text: string): RequestedRange | undefined {
   const [, firstText, lastText] = rangePattern.exec(text) ?? []
   if (firstText === undefined || lastText === undefined || (firstText === '' && lastText === ''))
     return undefined
@@ -60,7 +60,7 @@ function placeOf(digits: string): number {
 }
 
 /** The Range header for one range. */
-export function rangeHeaderOf({ first, last }: AskedRange): string {
+export function rangeHeaderOf({ first, last }: RequestedRange): string {
   return `bytes=${first ?? ''}-${last ?? ''}`
 }
 
@@ -69,7 +69,7 @@ export function rangeHeaderOf({ first, last }: AskedRange): string {
  * 14.2), 'unsatisfiable' if all lie outside.
  */
 export function placeRanges(
-  asked: readonly AskedRange[],
+  asked: readonly RequestedRange[],
   sizeBytes: number,
 ): readonly ByteRange[] | 'whole' | 'unsatisfiable' {
   if (asked.length > rangesMax) return 'whole'
@@ -80,7 +80,7 @@ export function placeRanges(
   return overlap ? 'whole' : placed
 }
 
-function placeOne({ first, last }: AskedRange, sizeBytes: number): ByteRange | undefined {
+function placeOne({ first, last }: RequestedRange, sizeBytes: number): ByteRange | undefined {
   if (first === undefined) {
     return last === 0 || sizeBytes === 0
       ? undefined
@@ -91,7 +91,7 @@ function placeOne({ first, last }: AskedRange, sizeBytes: number): ByteRange | u
 }
 
 /** The bytes that `offset` and `size` in a query ask for. */
-export interface AskedSlice {
+export interface RequestedSlice {
   readonly offset: number
   /** Undefined: to the end of the blob. */
   readonly size: number | undefined
@@ -100,7 +100,7 @@ export interface AskedSlice {
 /** Undefined if the query has neither. A `size` of 0 means the rest of the blob. Throws REQUEST_INVALID. */
 export function sliceOfQuery(
   query: readonly (readonly [string, string])[] | undefined,
-): AskedSlice | undefined {
+): RequestedSlice | undefined {
   const offset = numberOf(query, 'offset')
   const size = numberOf(query, 'size')
   if (offset === undefined && size === undefined) return undefined
@@ -119,12 +119,12 @@ function numberOf(
 }
 
 /** Undefined if a part of the slice lies outside of the blob. */
-export function placeSlice({ offset, size }: AskedSlice, sizeBytes: number): ByteRange | undefined {
+export function placeSlice({ offset, size }: RequestedSlice, sizeBytes: number): ByteRange | undefined {
   const end = size === undefined ? sizeBytes : offset + size
   return offset < sizeBytes && end <= sizeBytes ? { start: offset, end: end - 1 } : undefined
 }
 
-export function rangeOfSlice({ offset, size }: AskedSlice): AskedRange {
+export function rangeOfSlice({ offset, size }: RequestedSlice): RequestedRange {
   return { first: offset, last: size === undefined ? undefined : offset + size - 1 }
 }
 

@@ -2,8 +2,8 @@
 import { pathOfName } from '@backpack/protocol'
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
-import { drain, type ReadEnd, unwantedAnswer } from '@backpack/store-client'
-import type { GatewayParts } from '../gateway-parts.js'
+import { drain, type ReadEnd, unwantedResponse } from '@backpack/store-client'
+import type { GatewayContext } from '../gateway-parts.js'
 import type { BlobRead } from './blob-read.js'
 import { type ByteRange, parseContentRange, rangeHeaderOf } from './byte-ranges.js'
 
@@ -23,7 +23,7 @@ export interface PartBody {
 
 /** Undefined if no node has this version any more. Throws NODES_AWAY. */
 export async function openPart(
-  parts: GatewayParts,
+  parts: GatewayContext,
   read: BlobRead,
   { range, etag, sizeBytes }: PartOrder,
 ): Promise<PartBody | undefined> {
@@ -47,7 +47,7 @@ export async function openPart(
         // A node that does not know If-Match sends an unwanted blob. This is not read.
         if (status < 300) body.destroy()
         else await drain(answer)
-        return unwantedAnswer(status) ?? { outcome: 'missing' }
+        return unwantedResponse(status) ?? { outcome: 'missing' }
       }
       const rest = body[Symbol.asyncIterator]() as AsyncIterator<Buffer>
       const first = await rest.next()

@@ -4,12 +4,12 @@ import { ClusterError, codeOf, detailOf, forwardedHeaders, pathOfName } from '@b
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { proxyRead } from '@backpack/store-client'
 import { firstOf } from '../access/read-credentials.js'
-import type { GatewayParts } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-parts.js'
 import type { GatewayTarget } from '../gateway-request.js'
-import { type BlobRead, refusalOfRead, shapeFor } from './blob-read.js'
+import { type BlobRead, errorResponseOfRead, shapeFor } from './blob-read.js'
 import {
-  type AskedRange,
-  type AskedSlice,
+  type RequestedRange,
+  type RequestedSlice,
   parseRangeHeader,
   rangeHeaderOf,
   rangeOfSlice,
@@ -29,7 +29,7 @@ export interface ReadOrder {
  * RANGE_INVALID, PRECONDITION_FAILED, NODE_REFUSED or NODES_AWAY.
  */
 export async function serveRead(
-  parts: GatewayParts,
+  parts: GatewayContext,
   { shard, name, query }: ReadOrder,
   { request, response }: { request: IncomingMessage; response: ServerResponse },
 ): Promise<void> {
@@ -52,16 +52,16 @@ export async function serveRead(
 
 /** Ignores If-Range: a client that asks for a slice has no earlier part of the blob to compare. */
 function serveSlice(
-  parts: GatewayParts,
+  parts: GatewayContext,
   read: BlobRead,
-  { slice, response }: { slice: AskedSlice; response: ServerResponse },
+  { slice, response }: { slice: RequestedSlice; response: ServerResponse },
 ): Promise<void> {
   const { 'if-range': _, ...conditions } = read.conditions
   return serveOne(parts, { ...read, conditions }, { range: rangeOfSlice(slice), slice, response })
 }
 
 async function serveRanges(
-  parts: GatewayParts,
+  parts: GatewayContext,
   read: BlobRead,
   { asked, response }: { asked: ReturnType<typeof parseRangeHeader>; response: ServerResponse },
 ): Promise<void> {
@@ -79,13 +79,13 @@ async function serveRanges(
 
 interface OneAnswer {
   /** Undefined: the whole blob. */
-  readonly range?: AskedRange | undefined
-  readonly slice?: AskedSlice
+  readonly range?: RequestedRange | undefined
+  readonly slice?: RequestedSlice
   readonly response: ServerResponse
 }
 
 async function serveOne(
-  parts: GatewayParts,
+  parts: GatewayContext,
   read: BlobRead,
   { range, slice, response }: OneAnswer,
 ): Promise<void> {
@@ -98,5 +98,5 @@ async function serveOne(
     const shape = shapeFor(read, { stores, node, path }, slice)
     return proxyRead({ stores, node, method, path, headers, shape, bufferBytesMax, lifetime }, response)
   })
-  if (end.outcome === 'missing' || end.outcome === 'refused') throw refusalOfRead(end)
+  if (end.outcome === 'missing' || end.outcome === 'refused') throw errorResponseOfRead(end)
 }

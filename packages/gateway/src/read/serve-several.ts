@@ -3,10 +3,10 @@
 import { ClusterError, pathOfName } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ServerResponse } from 'node:http'
-import type { GatewayParts } from '../gateway-parts.js'
-import { askHead, type BlobHead } from './ask-head.js'
-import { askedType, type BlobRead, knownType, rangeInvalid } from './blob-read.js'
-import { type AskedRange, type ByteRange, placeRanges } from './byte-ranges.js'
+import type { GatewayContext } from '../gateway-parts.js'
+import { requestHead, type BlobHead } from './ask-head.js'
+import { requestedType, type BlobRead, knownType, rangeInvalid } from './blob-read.js'
+import { type RequestedRange, type ByteRange, placeRanges } from './byte-ranges.js'
 import { frameMultipart, type MultipartFrame, newBoundary } from './multipart-body.js'
 import { closePart, openPart, type PartOrder, sendPart } from './open-part.js'
 
@@ -14,16 +14,16 @@ import { closePart, openPart, type PartOrder, sendPart } from './open-part.js'
 const startsMax = 3
 
 /** 'answered', or what the caller must send instead: the whole blob, or the only range that lies in it. */
-export type SeveralEnd = 'answered' | 'whole' | AskedRange
+export type SeveralEnd = 'answered' | 'whole' | RequestedRange
 
 /** Throws like serveRead(), before anything is sent. */
 export async function serveSeveral(
-  parts: GatewayParts,
+  parts: GatewayContext,
   read: BlobRead,
-  { asked, response }: { asked: readonly AskedRange[]; response: ServerResponse },
+  { asked, response }: { asked: readonly RequestedRange[]; response: ServerResponse },
 ): Promise<SeveralEnd> {
   for (let start = 0; start < startsMax; start++) {
-    const head = await askHead(parts, read)
+    const head = await requestHead(parts, read)
     if (response.destroyed) return 'answered'
     if (head.status === 304) {
       response.writeHead(304, headersFor(response, read, head))
@@ -54,14 +54,14 @@ interface RangesOrder {
 
 /** False if no node has this version any more and nothing was sent. If that happens later, the connection is closed. */
 async function sendRanges(
-  parts: GatewayParts,
+  parts: GatewayContext,
   read: BlobRead,
   { head, ranges, response }: RangesOrder,
 ): Promise<boolean> {
   const { etag, sizeBytes, headers } = head
   const contentType =
     knownType(read, headers) ??
-    (await askedType({ stores: parts.reads, node: head.node, path: pathOfName(read.name) }, etag))
+    (await requestedType({ stores: parts.reads, node: head.node, path: pathOfName(read.name) }, etag))
   const frame = frameMultipart(ranges, { sizeBytes, contentType, boundary: newBoundary() })
   for (const { range, head: partHead } of frame.parts) {
     const order: PartOrder = { etag, sizeBytes, range, response }
@@ -86,7 +86,7 @@ async function sendRanges(
 }
 
 /** Once the answer has begun, the client cannot be told that nodes are away. */
-async function openOrNot(parts: GatewayParts, read: BlobRead, order: PartOrder) {
+async function openOrNot(parts: GatewayContext, read: BlobRead, order: PartOrder) {
   try {
     return await openPart(parts, read, order)
   } catch (error) {

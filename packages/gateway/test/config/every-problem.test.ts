@@ -9,13 +9,13 @@ import { parseConfigText } from '../../src/config/read-config-file.js'
 
 const log = { info() {}, warn() {}, error() {} }
 
-interface Refusal {
+interface ErrorResponse {
   readonly code: string
   readonly details: { readonly problems: string[] }
 }
 
 async function problemsOf(work: () => Promise<unknown>): Promise<string[]> {
-  const { code, details } = (await thrownBy(work)) as unknown as Refusal
+  const { code, details } = (await thrownBy(work)) as unknown as ErrorResponse
   expect(code).toBe('INVALID_OPTIONS')
   return details.problems
 }

@@ -1,7 +1,7 @@
 import { assert as check, array, constantFrom, integer, nat, oneof, property, string } from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
-  type AskedRange,
+  type RequestedRange,
   parseContentRange,
   parseRangeHeader,
   placeRanges,
@@ -13,7 +13,7 @@ import {
 import { frameMultipart, newBoundary } from '../../src/read/multipart-body.js'
 
 describe('a Range header', () => {
-  const cases: [string, readonly AskedRange[] | 'malformed' | undefined][] = [
+  const cases: [string, readonly RequestedRange[] | 'malformed' | undefined][] = [
     ['bytes=0-0', [{ first: 0, last: 0 }]],
     ['BYTES=5-', [{ first: 5, last: undefined }]],
     ['bytes=-5', [{ first: undefined, last: 5 }]],
@@ -47,7 +47,7 @@ describe('a Range header', () => {
 
   it('is said again as it was understood', () => {
     for (const header of ['bytes=0-0', 'bytes=5-', 'bytes=-5', 'bytes=0-9007199254740991']) {
-      const [range] = parseRangeHeader(header) as readonly AskedRange[]
+      const [range] = parseRangeHeader(header) as readonly RequestedRange[]
       expect(rangeHeaderOf(range!)).toBe(header)
     }
   })
@@ -55,7 +55,7 @@ describe('a Range header', () => {
 
 describe('ranges of a blob', () => {
   const place = (header: string, sizeBytes = 12) =>
-    placeRanges(parseRangeHeader(header) as readonly AskedRange[], sizeBytes)
+    placeRanges(parseRangeHeader(header) as readonly RequestedRange[], sizeBytes)
 
   it('are cut at its end, and keep the order in which they were asked for', () => {
     expect(place('bytes=8-20,0-1,-2')).toBe('whole')

@@ -2,7 +2,7 @@
 // head of the request, so nothing is copied together.
 import type { BodyReader, BodyWatch } from '../body-reader.js'
 
-export interface LaneBodyParts {
+export interface FastPathBodyContext {
   readonly readInto: (place: Buffer | undefined) => void
   readonly bodies: BodyReader
   /** Room for the whole request. */
@@ -18,16 +18,16 @@ export interface LaneBodyParts {
 /** More would keep other clients waiting. */
 const readBytesMax = 512 * 1024
 
-export class LaneBody {
+export class FastPathBody {
   /** Resolves when everything is there. Rejects if the body is too slow, or was given up. */
   readonly whole: Promise<void>
-  readonly #parts: LaneBodyParts
+  readonly #parts: FastPathBodyContext
   readonly #watch: BodyWatch
   #receivedBytes: number
   #isOver = false
   #settle: (error?: Error) => void = () => undefined
 
-  constructor(parts: LaneBodyParts) {
+  constructor(parts: FastPathBodyContext) {
     this.#parts = parts
     this.#receivedBytes = parts.receivedBytes
     this.#watch = parts.bodies.watch((error) => this.stop(error))

@@ -1,10 +1,10 @@
 // A connection of a fast lane, and how long it may stay.
 import type { Socket } from 'node:net'
 import type { ServerLimits } from '../server-limits.js'
-import type { LaneBody } from './lane-body.js'
+import type { FastPathBody } from './lane-body.js'
 import type { SharedRead } from './shared-read.js'
 
-export interface LaneConnection {
+export interface FastPathConnection {
   readonly socket: Socket
   readonly reading: SharedRead
   readonly onEnd: () => void
@@ -14,11 +14,11 @@ export interface LaneConnection {
   /** A request is under way. Nothing is read meanwhile, except its body. */
   busy: boolean
   /** Takes everything that comes. */
-  body: LaneBody | undefined
+  body: FastPathBody | undefined
 }
 
 /** Call this often. Returns true if the client has not sent a request in time, or takes its answer too slowly. */
-export function isOverdue(connection: LaneConnection, nowMs: number, limits: ServerLimits): boolean {
+export function isOverdue(connection: FastPathConnection, nowMs: number, limits: ServerLimits): boolean {
   const { socket, requests, busy } = connection
   const waitingBytes = socket.writableLength
   if (waitingBytes > 0) {

@@ -3,27 +3,27 @@ import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { ServerLimits } from '../server-limits.js'
 import { shareTick } from '../share-tick.js'
-import { isOverdue, type LaneConnection } from './lane-connection.js'
+import { isOverdue, type FastPathConnection } from './lane-connection.js'
 import { readShared } from './shared-read.js'
 
-export interface LaneConnectionsParts {
+export interface FastPathConnectionsContext {
   /** Gets the connections that bring something unusual. */
   readonly server: Server
   readonly limits: ServerLimits
   /** Gets what comes, except the rest of a body. The next read overwrites it, so everything that is needed later must be copied. */
-  readonly onBytes: (connection: LaneConnection, bytes: Buffer) => void
+  readonly onBytes: (connection: FastPathConnection, bytes: Buffer) => void
   /** The error of a body that does not come here any more: its client has gone, or it moved to node:http. */
   readonly errorOf: (why: 'gone' | 'moved') => Error
 }
 
-export class LaneConnections {
-  readonly #parts: LaneConnectionsParts
-  readonly #connections = new Map<Socket, LaneConnection>()
+export class FastPathConnections {
+  readonly #parts: FastPathConnectionsContext
+  readonly #connections = new Map<Socket, FastPathConnection>()
   readonly #stopSweeps: () => void
   #nowMs = Date.now()
   #draining = false
 
-  constructor(parts: LaneConnectionsParts) {
+  constructor(parts: FastPathConnectionsContext) {
     this.#parts = parts
     this.#stopSweeps = shareTick(parts.limits.checkEveryMs, () => this.#closeOverdue())
   }
@@ -58,7 +58,7 @@ export class LaneConnections {
       onEnding: () => this.#handOverPart(connection),
     })
     const { socket } = reading
-    const connection: LaneConnection = {
+    const connection: FastPathConnection = {
       socket,
       reading,
       onEnd: () => socket.end(),
@@ -79,7 +79,7 @@ export class LaneConnections {
   }
 
   /** Writes an answer. `onTaken` is called when the kernel has it, or the client is gone. */
-  write(connection: LaneConnection, answer: Buffer, onTaken?: () => void): void {
+  write(connection: FastPathConnection, answer: Buffer, onTaken?: () => void): void {
     const { socket } = connection
     connection.sinceMs = this.#nowMs
     connection.requests++
@@ -89,13 +89,13 @@ export class LaneConnections {
   }
 
   /** What the client sends now waits until finish(), even that it has ended its side. node:http could not be given the request after that. */
-  begin(connection: LaneConnection): void {
+  begin(connection: FastPathConnection): void {
     connection.busy = true
     connection.reading.hold()
   }
 
   /** Continues after an answer. An `unanswered` request goes to node:http. */
-  finish(connection: LaneConnection, unanswered: Buffer | undefined): void {
+  finish(connection: FastPathConnection, unanswered: Buffer | undefined): void {
     const { socket } = connection
     connection.busy = false
     if (socket.destroyed) return
@@ -105,7 +105,7 @@ export class LaneConnections {
   }
 
   /** Gives the connection and its bytes to node:http. It does not come back. */
-  handOver(connection: LaneConnection, bytes: Buffer): void {
+  handOver(connection: FastPathConnection, bytes: Buffer): void {
     const { socket } = connection
     this.#connections.delete(socket)
     socket.off('error', destroyQuietly)
@@ -119,7 +119,7 @@ export class LaneConnections {
   }
 
   /** Gives a body that is still coming to node:http. */
-  #handOverPart(connection: LaneConnection): void {
+  #handOverPart(connection: FastPathConnection): void {
     const { body } = connection
     if (body === undefined || body.isOver) return
     connection.body = undefined

@@ -47,7 +47,7 @@ export interface OwnHeaders<Own> {
   readonly read: (values: ReadonlyMap<string, string>) => Own | undefined
 }
 
-export interface LaneHeaders<Own> {
+export interface FastPathHeaders<Own> {
   /** 0 without a body. */
   readonly bodyBytes: number
   /** As the client sent it; '' if it sent none. */
@@ -65,11 +65,11 @@ export interface HeaderLines {
  * Reads the header lines in `bytes[start..end)`, each with its line end. Returns undefined if the fast lane does not accept one
  * of them. A body must be announced if `withBody` is set, and must not be announced otherwise.
  */
-export function readLaneHeaders<Own>(
+export function readFastPathHeaders<Own>(
   bytes: Buffer,
   { start, end, withBody }: HeaderLines,
   own: OwnHeaders<Own>,
-): LaneHeaders<Own> | undefined {
+): FastPathHeaders<Own> | undefined {
   const body = new Map<string, string>()
   let hosts = 0
   let at = start

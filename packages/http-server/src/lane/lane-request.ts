@@ -3,7 +3,7 @@
 // answer.
 import { isUtf8 } from 'node:buffer'
 import { isPresignedTarget } from '../s3-request.js'
-import { type LaneHeaders, type OwnHeaders, readLaneHeaders } from './lane-headers.js'
+import { type FastPathHeaders, type OwnHeaders, readFastPathHeaders } from './lane-headers.js'
 
 const space = 0x20
 const percent = 0x25
@@ -18,15 +18,15 @@ const methods = {
   PUT: { word: 0x2054_5550, targetStart: 4 },
 } as const
 
-export type LaneMethod = keyof typeof methods
+export type FastPathMethod = keyof typeof methods
 
 /** Headers that were accepted before. Most clients send the same headers every time. */
-interface KnownHeaders<Own> extends LaneHeaders<Own> {
+interface KnownHeaders<Own> extends FastPathHeaders<Own> {
   readonly bytes: Buffer
 }
 
-export class LaneRequest<Own> {
-  method: LaneMethod = 'GET'
+export class FastPathRequest<Own> {
+  method: FastPathMethod = 'GET'
   /** The buffer that contains the decoded name. */
   name: Buffer = Buffer.alloc(0)
   nameStart = 0
@@ -87,7 +87,7 @@ export class LaneRequest<Own> {
     if (known !== undefined && standsAt(chunk, start, known.bytes)) return known
     const linesEnd = chunk.subarray(0, headBytesMax).indexOf(headEnd, start) + 2
     if (linesEnd < start) return undefined
-    const read = readLaneHeaders(chunk, { start, end: linesEnd, withBody }, this.#ownHeaders)
+    const read = readFastPathHeaders(chunk, { start, end: linesEnd, withBody }, this.#ownHeaders)
     if (read === undefined) return undefined
     const headers = { ...read, bytes: Buffer.from(chunk.subarray(start, linesEnd + 2)) }
     if (withBody) this.#knownWithBody = headers
@@ -158,7 +158,7 @@ function standsAt(chunk: Buffer, start: number, bytes: Buffer): boolean {
   return end <= chunk.length && chunk.compare(bytes, 0, bytes.length, start, end) === 0
 }
 
-function methodOf(chunk: Buffer): LaneMethod | undefined {
+function methodOf(chunk: Buffer): FastPathMethod | undefined {
   if (chunk.length < 18) return undefined
   const word = chunk.readUInt32LE(0)
   if (word === methods.GET.word) return 'GET'

@@ -19,7 +19,7 @@ export interface TlsOptions {
   readonly watchesFiles: boolean
 }
 
-export interface TlsListenerParts extends TlsOptions {
+export interface TlsListenerContext extends TlsOptions {
   readonly limits: ServerLimits
   readonly log: DaemonLog
 }
@@ -31,7 +31,7 @@ interface Handshake {
 }
 
 export class TlsListener {
-  readonly #parts: TlsListenerParts
+  readonly #parts: TlsListenerContext
   readonly #server: Server
   /** Those under way, by their connection. */
   readonly #handshakes = new Map<string, Handshake>()
@@ -41,7 +41,7 @@ export class TlsListener {
   #last: Promise<void> = Promise.resolve()
   #closed = false
 
-  private constructor(parts: TlsListenerParts, certificate: Certificate) {
+  private constructor(parts: TlsListenerContext, certificate: Certificate) {
     this.#parts = parts
     this.#certificate = certificate
     this.#watch = parts.watchesFiles ? new FileWatch(() => void this.reread(), parts.log) : undefined
@@ -59,7 +59,7 @@ export class TlsListener {
   }
 
   /** Throws INVALID_OPTIONS if there is no valid certificate with its key. */
-  static async open(parts: TlsListenerParts): Promise<TlsListener> {
+  static async open(parts: TlsListenerContext): Promise<TlsListener> {
     const certificate = await readCertificate(parts.files()).catch((cause: unknown) => {
       throw new ClusterError('INVALID_OPTIONS', messageOf(cause), { cause })
     })

@@ -5,12 +5,12 @@ import { until } from '@backpack/test-cluster/until'
 import { createServer } from 'node:http'
 import { createServer as createPlainServer, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { LaneConnection } from '../../src/lane/lane-connection.js'
-import { LaneConnections } from '../../src/lane/lane-connections.js'
+import type { FastPathConnection } from '../../src/lane/lane-connection.js'
+import { FastPathConnections } from '../../src/lane/lane-connections.js'
 import { serverLimits } from '../server-limits.js'
 
 interface Begun {
-  readonly connection: LaneConnection
+  readonly connection: FastPathConnection
   readonly request: Buffer
 }
 
@@ -18,7 +18,7 @@ interface Begun {
 async function run() {
   const begun: Begun[] = []
   const server = createServer((request, response) => response.end(`slow ${request.url}`))
-  const connections = new LaneConnections({
+  const connections = new FastPathConnections({
     ...{ server, limits: serverLimits },
     onBytes: (connection, bytes) => {
       begun.push({ connection, request: Buffer.from(bytes) })

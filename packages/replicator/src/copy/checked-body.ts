@@ -19,7 +19,7 @@ export async function readWhole(body: Readable, blob: NodeBlob): Promise<Buffer>
   return Buffer.concat(parts)
 }
 
-export interface PassingBodyParts {
+export interface PassingBodyContext {
   readonly body: Readable
   readonly blob: NodeBlob
   /** Gets the same body again. A body that must be signed is read once for that, and once to be sent. */
@@ -39,7 +39,7 @@ export class PassingBody {
   /** The error of reading the body, also COPY_DAMAGED. Then the target is not to blame. */
   failure: { readonly error: unknown } | undefined
 
-  constructor({ body, blob, again, bandwidth, signal }: PassingBodyParts) {
+  constructor({ body, blob, again, bandwidth, signal }: PassingBodyContext) {
     this.#body = body
     this.#again = again
     this.#blob = blob

@@ -9,11 +9,11 @@ import {
 } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import { ClusterError } from '@backpack/protocol'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { PassingBody, readWhole } from './checked-body.js'
 import { chooseSources } from './choose-sources.js'
 import { deleteBlob } from './delete-blob.js'
-import { isAsGood, lookAround, newestOf } from './look-around.js'
+import { isAsGood, probeReplicas, newestOf } from './look-around.js'
 import { isSettled } from './is-settled.js'
 import { failedAtAll, type Miss, sourceFailure } from './source-failure.js'
 import type { TaskPlace } from './place-task.js'
@@ -38,7 +38,7 @@ interface CopyRequest {
  * target's store promises. Rejects with the signal's reason.
  */
 export async function copyBlob(
-  parts: CopyParts,
+  parts: CopyContext,
   { task, place, isHint }: { task: Task; place: TaskPlace; isHint: boolean },
   signal: AbortSignal,
 ): Promise<TaskResult> {
@@ -50,7 +50,7 @@ export async function copyBlob(
   const [source, ...others] = sources
   // The first source is asked for the blob itself, which is one request less.
   const around =
-    hopeless || !isHint ? {} : await lookAround(parts, { path, version, target, source, others, signal })
+    hopeless || !isHint ? {} : await probeReplicas(parts, { path, version, target, source, others, signal })
   if ('result' in around) return around.result
   const { there, newest, details } = around
   const wanted = newestOf([version, newest])
@@ -69,7 +69,7 @@ export async function copyBlob(
 }
 
 async function copyFromAny(
-  parts: CopyParts,
+  parts: CopyContext,
   sources: readonly ServerNode[],
   request: CopyRequest,
 ): Promise<{ result: TaskResult } | { misses: readonly Miss[] }> {
@@ -86,7 +86,7 @@ async function copyFromAny(
 
 /** Asks one source. After a miss the caller asks the next one. */
 async function copyFrom(
-  parts: CopyParts,
+  parts: CopyContext,
   source: ServerNode,
   request: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {
@@ -129,7 +129,7 @@ async function copyFrom(
 }
 
 async function passOn(
-  parts: CopyParts,
+  parts: CopyContext,
   { source, blob, body }: { source: ServerNode; blob: NodeBlob; body: Readable },
   { task, target, signal }: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {

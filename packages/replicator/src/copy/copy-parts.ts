@@ -6,7 +6,7 @@ import type { ReplicatorLimits } from '../limits.js'
 import type { DaemonLog } from '@backpack/system'
 import type { PresentModel } from '../present-model.js'
 
-export interface CopyParts {
+export interface CopyContext {
   readonly model: PresentModel
   readonly nodes: NodeClient
   readonly batches: Pick<PhotoBatches, 'knows' | 'fetch' | 'store'>

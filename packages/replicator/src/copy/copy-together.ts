@@ -3,13 +3,13 @@
 import type { Task } from '@backpack/cluster-model'
 import { codeOf, storedNameOfTarget } from '@backpack/protocol'
 import type { FetchedPhotos, StoreNode } from '@backpack/store-client'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { placeTask } from './place-task.js'
 
-type TogetherParts = Pick<CopyParts, 'model' | 'breakers' | 'bandwidth' | 'batches'>
+type TogetherParts = Pick<CopyContext, 'model' | 'breakers' | 'bandwidth' | 'batches'>
 
 /** The tasks must have the same target and the same first source. Returns those that are not done. Never rejects because of a node. */
-export async function copyTogether(
+export async function copyBatch(
   parts: TogetherParts,
   tasks: readonly Task[],
   signal: AbortSignal,

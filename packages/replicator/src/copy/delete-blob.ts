@@ -1,12 +1,12 @@
 // Repeats a delete that its target missed. The tombstone gets the version that the first node gave it.
 import type { ServerNode, Task } from '@backpack/cluster-model'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { targetFailure } from './target-failure.js'
 import { done, type TaskResult } from './task-result.js'
 
 /** After 'done' the target has the tombstone, or a newer blob. Rejects with the signal's reason. */
 export async function deleteBlob(
-  parts: CopyParts,
+  parts: CopyContext,
   { path, version }: Task,
   target: ServerNode,
   signal: AbortSignal,

@@ -2,9 +2,9 @@
 // hint: only a node of the same bucket that has a higher version can make the photo go.
 import type { ClusterSnapshot, ServerNode, Task } from '@backpack/cluster-model'
 import { bucketOfPath, versionBefore } from '@backpack/protocol'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { deleteBlob } from './delete-blob.js'
-import { lookAround } from './look-around.js'
+import { probeReplicas } from './look-around.js'
 import type { TaskPlace } from './place-task.js'
 import { done, failed, type TaskResult } from './task-result.js'
 
@@ -21,11 +21,11 @@ export function successorsOf(
 
 /** Rejects with the signal's reason. */
 export async function dropReplaced(
-  parts: CopyParts,
+  parts: CopyContext,
   { task, target, successors }: { task: Task; target: ServerNode; successors: readonly ServerNode[] },
   signal: AbortSignal,
 ): Promise<TaskResult> {
-  const around = await lookAround(parts, {
+  const around = await probeReplicas(parts, {
     path: task.path,
     version: undefined,
     target,

@@ -2,17 +2,17 @@
 // task comes back with a queue server that was away for weeks.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, msOfVersion } from '@backpack/protocol'
-import { askTombstoneTime } from '../tombstone-time.js'
-import type { CopyParts } from './copy-parts.js'
+import { queryTombstoneTime } from '../tombstone-time.js'
+import type { CopyContext } from './copy-parts.js'
 
 /** Call this when no node has anything under the name. Rejects with the signal's reason. */
 export async function isSettled(
-  { nodes }: CopyParts,
+  { nodes }: CopyContext,
   { target, version, signal }: { target: ServerNode; version: string | undefined; signal: AbortSignal },
 ): Promise<boolean> {
   if (version === undefined) return false
   try {
-    const { safeBeforeMs } = await askTombstoneTime(nodes, target, signal)
+    const { safeBeforeMs } = await queryTombstoneTime(nodes, target, signal)
     return msOfVersion(version) < safeBeforeMs
   } catch (error) {
     signal.throwIfAborted()

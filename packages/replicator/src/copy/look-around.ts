@@ -2,7 +2,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { sourceFailure } from './source-failure.js'
 import { targetFailure } from './target-failure.js'
 import { done, type TaskResult } from './task-result.js'
@@ -29,8 +29,8 @@ export interface LookRequest {
 }
 
 /** Asks all nodes at once. Returns a result instead if no copy is needed or the target fails. */
-export async function lookAround(
-  parts: CopyParts,
+export async function probeReplicas(
+  parts: CopyContext,
   { path, version, target, source, others, signal }: LookRequest,
 ): Promise<Around | { readonly result: TaskResult }> {
   const { breakers, limits } = parts
@@ -89,7 +89,7 @@ export function newestOf(versions: readonly (string | undefined)[]): string | un
 }
 
 async function lookAtTarget(
-  parts: CopyParts,
+  parts: CopyContext,
   target: ServerNode,
   path: string,
   signal: AbortSignal,
@@ -109,7 +109,7 @@ async function lookAtTarget(
 
 /** Undefined when the node does not say. */
 async function headAt(
-  parts: CopyParts,
+  parts: CopyContext,
   node: ServerNode,
   path: string,
   signal: AbortSignal,

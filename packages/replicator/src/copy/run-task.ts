@@ -3,7 +3,7 @@
 // model says which nodes are asked, and these nodes say what is copied or deleted.
 import type { Task } from '@backpack/cluster-model'
 import { codeOf, messageOf, storedNameOfTarget, pathOfName } from '@backpack/protocol'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { copyBlob } from './copy-blob.js'
 import { deleteBlob } from './delete-blob.js'
 import { dropReplaced, successorsOf } from './drop-replaced.js'
@@ -23,7 +23,7 @@ export interface TaskToRun {
 
 /** Rejects only with the signal's reason. Failures of nodes and of the model become results. */
 export async function runTask(
-  parts: CopyParts,
+  parts: CopyContext,
   { task: given, queuedAtMs, isHint }: TaskToRun,
   signal: AbortSignal,
 ): Promise<TaskResult> {
@@ -55,7 +55,7 @@ function pathOfTask({ path }: Task): string | TaskResult {
  * parked in the end.
  */
 async function lookAgain(
-  { model, limits, log }: CopyParts,
+  { model, limits, log }: CopyContext,
   { task, queuedAtMs }: Omit<TaskToRun, 'isHint'>,
 ): Promise<TaskPlace | TaskResult> {
   let fresh: Awaited<ReturnType<typeof model.fresh>>

@@ -2,7 +2,7 @@
 import type { ServerNode, Task } from '@backpack/cluster-model'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import type { ReplicatorLimits } from '../limits.js'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { failed, type TaskResult } from './task-result.js'
 
 /**
@@ -18,7 +18,7 @@ export interface Miss {
 
 /** Rethrows errors that are not from a node, and the signal's reason. */
 export async function sourceFailure(
-  parts: CopyParts,
+  parts: CopyContext,
   source: ServerNode,
   error: unknown,
   signal: AbortSignal,

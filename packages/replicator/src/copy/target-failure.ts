@@ -2,7 +2,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import { needsUpgrade } from '@backpack/store-client'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { failed, type TaskResult } from './task-result.js'
 
 /**
@@ -18,7 +18,7 @@ const passing: ReadonlySet<unknown> = new Set(['VERSION_INVALID', 'CHECKSUM_MISM
 
 /** Rethrows errors that are not from a node. */
 export async function targetFailure(
-  { breakers, limits, log }: CopyParts,
+  { breakers, limits, log }: CopyContext,
   target: ServerNode,
   error: unknown,
 ): Promise<TaskResult> {

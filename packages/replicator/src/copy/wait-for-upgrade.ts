@@ -2,7 +2,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
-import type { CopyParts } from './copy-parts.js'
+import type { CopyContext } from './copy-parts.js'
 import { failed, type TaskResult } from './task-result.js'
 
 export interface UpgradeQuestion {
@@ -14,7 +14,7 @@ export interface UpgradeQuestion {
 
 /** Undefined if the copy can be tried. Asks nobody as long as no store has refused a photo for this reason. */
 export async function waitForUpgrade(
-  { nodes }: Pick<CopyParts, 'nodes'>,
+  { nodes }: Pick<CopyContext, 'nodes'>,
   { path, source, target, signal }: UpgradeQuestion,
 ): Promise<TaskResult | undefined> {
   if (!nodes.dropsDetails(target)) return undefined

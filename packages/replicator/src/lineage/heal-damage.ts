@@ -10,7 +10,7 @@ const statsSchema = z.object({
   damagedBlobs: z.object({ count: z.number(), names: z.array(z.string()).default([]) }),
 })
 
-export interface HealerParts {
+export interface HealerContext {
   readonly nodes: Pick<NodeClient, 'getJson'>
   readonly copyTask: (task: Task, signal: AbortSignal) => Promise<'done' | 'failed'>
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
@@ -25,7 +25,7 @@ export interface DamagedNode {
 
 /** Returns how many damaged photos are left. Throws the errors of getJson(). */
 export async function healDamage(
-  { nodes, copyTask, log }: HealerParts,
+  { nodes, copyTask, log }: HealerContext,
   { shardId, node, siblings }: DamagedNode,
   signal: AbortSignal,
 ): Promise<number> {

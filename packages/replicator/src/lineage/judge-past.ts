@@ -1,18 +1,18 @@
 // Whether a store still is the node that a replicator knows. Pure.
-import type { NodePast } from '@backpack/cluster-model'
+import type { EpochRecord } from '@backpack/cluster-model'
 import type { LineageReport } from '@backpack/protocol'
 
-export type PastProblem = NonNullable<NodePast['problem']>
+export type EpochProblem = NonNullable<EpochRecord['problem']>
 
 /** Between the clock of a store and the times of its files. */
 const fileTimesMs = 1_000
 
 /** Undefined if the store is what it was. `isForeign` says whether a node belongs to another shard. */
-export function judgePast(
-  known: Pick<NodePast, 'run' | 'changedAtMs'> | undefined,
+export function judgeEpochs(
+  known: Pick<EpochRecord, 'run' | 'changedAtMs'> | undefined,
   report: LineageReport,
   isForeign: (nodeId: string) => boolean,
-): PastProblem | undefined {
+): EpochProblem | undefined {
   const { run, earlierRuns, node, isEmpty, inDoubt, openedWithChangeMs } = report
   if (node !== undefined && isForeign(node)) return 'misplaced'
   if (inDoubt) return 'put back'

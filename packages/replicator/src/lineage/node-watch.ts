@@ -39,7 +39,7 @@ export function isBack(before: NodeNews | undefined, now: NodeNews): boolean {
   return isReport(before) && isReport(now) ? before.run !== now.run : before === 'silent' && answers(now)
 }
 
-export interface NodeWatchParts {
+export interface NodeWatchContext {
   readonly nodes: Pick<NodeClient, 'getJson'>
   readonly node: ServerNode
   /** The next question waits for it. Must not reject. */
@@ -47,11 +47,11 @@ export interface NodeWatchParts {
 }
 
 export class NodeWatch {
-  readonly #parts: NodeWatchParts
+  readonly #parts: NodeWatchContext
   readonly #closing = new AbortController()
   readonly #running: Promise<void>
 
-  constructor(parts: NodeWatchParts) {
+  constructor(parts: NodeWatchContext) {
     this.#parts = parts
     this.#running = this.#run()
   }
@@ -79,13 +79,13 @@ export class NodeWatch {
   }
 
   #ask(waitMs: number): Promise<NodeNews> {
-    return askForNews(this.#parts, { waitMs, signal: this.#closing.signal })
+    return queryNodeState(this.#parts, { waitMs, signal: this.#closing.signal })
   }
 }
 
 /** The store answers after `waitMs`. Never rejects: `onSilent` is told why there is no answer. */
-export async function askForNews(
-  { nodes, node }: Pick<NodeWatchParts, 'nodes' | 'node'>,
+export async function queryNodeState(
+  { nodes, node }: Pick<NodeWatchContext, 'nodes' | 'node'>,
   { waitMs, signal, onSilent }: { waitMs: number; signal: AbortSignal; onSilent?: (error: unknown) => void },
 ): Promise<NodeNews> {
   try {

@@ -1,9 +1,15 @@
 // What the cluster remembers of each node's past, also when another replicator takes over.
-import { type ClusterTree, type NodePast, nodePastCodec, treePaths, writeNode } from '@backpack/cluster-model'
+import {
+  type ClusterTree,
+  type EpochRecord,
+  epochRecordCodec,
+  treePaths,
+  writeNode,
+} from '@backpack/cluster-model'
 
 const pathOf = (nodeId: string) => `${treePaths.lineage}/${nodeId}`
 
-export class PastRecords {
+export class EpochRecords {
   readonly #tree: ClusterTree
 
   constructor(tree: ClusterTree) {
@@ -11,18 +17,18 @@ export class PastRecords {
   }
 
   /** Undefined if there is none, or none that can be read. Throws TREE_AWAY and TREE_CLOSED. */
-  async read(nodeId: string): Promise<NodePast | undefined> {
+  async read(nodeId: string): Promise<EpochRecord | undefined> {
     const node = await this.#tree.get(pathOf(nodeId))
     if (node === undefined) return undefined
     try {
-      return nodePastCodec.decode(pathOf(nodeId), node.data)
+      return epochRecordCodec.decode(pathOf(nodeId), node.data)
     } catch {
       return undefined
     }
   }
 
   /** Throws TREE_AWAY, TREE_CLOSED, and VERSION_MISMATCH or NODE_EXISTS if another replicator writes at the same time. */
-  write(nodeId: string, past: NodePast): Promise<void> {
-    return writeNode(this.#tree, pathOf(nodeId), nodePastCodec.encode(past))
+  write(nodeId: string, past: EpochRecord): Promise<void> {
+    return writeNode(this.#tree, pathOf(nodeId), epochRecordCodec.encode(past))
   }
 }

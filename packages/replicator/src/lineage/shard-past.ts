@@ -1,24 +1,24 @@
 // Watches the nodes of a shard that this process leads. A node that is not what it was is in need: it must be compared with the others.
 // Until then one that came back from a backup is told not to serve it, as long as others can answer.
-import type { NodePast, ServerNode, Shard } from '@backpack/cluster-model'
+import type { EpochRecord, ServerNode, Shard } from '@backpack/cluster-model'
 import { type LineageReport, lineageTarget, type LineageVerdict } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
-import { healDamage, type HealerParts } from './heal-damage.js'
-import { judgePast, type PastProblem } from './judge-past.js'
-import { answers, askForNews, isBack, isReport, type NodeNews, NodeWatch } from './node-watch.js'
-import type { PastRecords } from './past-records.js'
+import { healDamage, type HealerContext } from './heal-damage.js'
+import { judgeEpochs, type EpochProblem } from './judge-past.js'
+import { answers, queryNodeState, isBack, isReport, type NodeNews, NodeWatch } from './node-watch.js'
+import type { EpochRecords } from './past-records.js'
 
 /** The last change of a sound node is written down this often, because each edit stays in ZooKeeper's log for good. */
 const noteEveryMs = 10 * 60_000
 /** After this time a silent node is away. Then one that was put back answers in its place. */
 const silentMsMax = 10_000
 
-export interface ShardPastParts {
-  readonly records: Pick<PastRecords, 'read' | 'write'>
+export interface ShardEpochsContext {
+  readonly records: Pick<EpochRecords, 'read' | 'write'>
   readonly nodes: Pick<NodeClient, 'getJson' | 'post'>
   /** Copies a photo to a node that has a damaged one. */
-  readonly copyTask: HealerParts['copyTask']
+  readonly copyTask: HealerContext['copyTask']
   /** The shard of a server in the model. */
   readonly shardOf: (nodeId: string) => string | undefined
   /** Called when a node must be compared, and when any node comes back before that is done. */
@@ -33,7 +33,7 @@ interface KnownNode {
   readonly watch: NodeWatch
   news: NodeNews | undefined
   answeredAtMs: number
-  past: NodePast | undefined
+  past: EpochRecord | undefined
   /** The last report that `past` takes into account. Undefined until `past` was read from the tree. */
   judged: LineageReport | undefined
   notedAtMs: number
@@ -50,12 +50,12 @@ interface KnownNode {
 /** By node id: its run, and the damage that was known, when a repair began. */
 export type BegunRepair = ReadonlyMap<string, { readonly run: string; readonly healed: string }>
 
-export class ShardPast {
+export class ShardEpochs {
   readonly #shardId: string
-  readonly #parts: ShardPastParts
+  readonly #parts: ShardEpochsContext
   readonly #known = new Map<string, KnownNode>()
 
-  constructor(shardId: string, parts: ShardPastParts) {
+  constructor(shardId: string, parts: ShardEpochsContext) {
     this.#shardId = shardId
     this.#parts = parts
   }
@@ -101,7 +101,7 @@ export class ShardPast {
     const silent = new Map<string, unknown>()
     const ask = async (node: ServerNode) => {
       const onSilent = (error: unknown) => silent.set(node.id, error)
-      const news = await askForNews({ nodes: this.#parts.nodes, node }, { waitMs: 0, signal, onSilent })
+      const news = await queryNodeState({ nodes: this.#parts.nodes, node }, { waitMs: 0, signal, onSilent })
       if (isReport(news) && news.node !== undefined && this.#isForeign(news.node)) misplaced.add(node.id)
     }
     await Promise.all(nodes.filter(({ id }) => !misplaced.has(id)).map(ask))
@@ -200,7 +200,7 @@ export class ShardPast {
     }
     known.judged = report
     const { past } = known
-    const judged = judgePast(past, report, (nodeId) => this.#isForeign(nodeId))
+    const judged = judgeEpochs(past, report, (nodeId) => this.#isForeign(nodeId))
     if (judged === undefined) {
       const isDue =
         !known.isNoted ||
@@ -231,7 +231,7 @@ export class ShardPast {
     return shardId !== undefined && shardId !== this.#shardId
   }
 
-  async #note(known: KnownNode, past: NodePast): Promise<void> {
+  async #note(known: KnownNode, past: EpochRecord): Promise<void> {
     known.past = past
     known.notedAtMs = performance.now()
     try {
@@ -273,7 +273,7 @@ export class ShardPast {
     }
   }
 
-  #having(problem: PastProblem): ReadonlySet<string> {
+  #having(problem: EpochProblem): ReadonlySet<string> {
     return new Set([...this.#known].flatMap(([id, { past }]) => (past?.problem === problem ? [id] : [])))
   }
 }

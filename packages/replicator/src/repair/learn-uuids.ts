@@ -16,7 +16,7 @@ const knownMsMax = 5_000
 const lookAgainMs = 20
 const triesMax = 20
 
-export interface LearnUuidsParts {
+export interface LearnUuidsContext {
   readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly nodes: Pick<NodeClient, 'identify'>
@@ -24,7 +24,11 @@ export interface LearnUuidsParts {
 }
 
 /** Returns the shard with its nodes as they are now. Never rejects: what a store refuses is noticed later. */
-export async function learnUuids(parts: LearnUuidsParts, shard: Shard, signal: AbortSignal): Promise<Shard> {
+export async function learnUuids(
+  parts: LearnUuidsContext,
+  shard: Shard,
+  signal: AbortSignal,
+): Promise<Shard> {
   const { watch } = parts
   const learnt = await Promise.all(shard.nodes.map((node) => learnOne(parts, node, signal)))
   const isKnown = () =>
@@ -38,7 +42,7 @@ export async function learnUuids(parts: LearnUuidsParts, shard: Shard, signal: A
 
 /** Returns the new UUID if it is in the model now, or will soon be. */
 async function learnOne(
-  { tree, watch, nodes, log }: LearnUuidsParts,
+  { tree, watch, nodes, log }: LearnUuidsContext,
   node: ServerNode,
   signal: AbortSignal,
 ): Promise<string | undefined> {

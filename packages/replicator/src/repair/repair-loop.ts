@@ -9,8 +9,8 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import { PastRecords } from '../lineage/past-records.js'
-import { ShardPast } from '../lineage/shard-past.js'
+import { EpochRecords } from '../lineage/past-records.js'
+import { ShardEpochs } from '../lineage/shard-past.js'
 import { EndedCoordinators } from './ended-coordinators.js'
 import { RepairRequests, type WaitingRepair } from './repair-requests.js'
 import type { RepairLimits } from './repair-options.js'
@@ -218,10 +218,10 @@ export class RepairLoop {
     await Promise.all(gone.map(([, leadership]) => leadership.close()))
   }
 
-  #watchPast(shardId: string): ShardPast {
+  #watchPast(shardId: string): ShardEpochs {
     const { tree, watch, nodes, copyTask, log } = this.#options
-    return new ShardPast(shardId, {
-      ...{ nodes, copyTask, log, records: new PastRecords(tree) },
+    return new ShardEpochs(shardId, {
+      ...{ nodes, copyTask, log, records: new EpochRecords(tree) },
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => this.#shards.get(shardId)?.noteNodeBack(),

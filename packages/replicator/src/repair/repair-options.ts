@@ -2,7 +2,7 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import type { RepairProgress } from './repair-progress.js'
-import type { CopyTask, CopyTogether } from './repair-tasks.js'
+import type { CopyTask, CopyBatch } from './repair-tasks.js'
 import type { ShardTombstones } from './shard-tombstones.js'
 
 export const repairLimits = {
@@ -32,7 +32,7 @@ export interface RepairOptions {
    */
   readonly beforeMs: number
   readonly copyTask: CopyTask
-  readonly copyTogether?: CopyTogether | undefined
+  readonly copyBatch?: CopyBatch | undefined
   /** False for a node of an earlier release, which gets nothing that has headers or an end. Default: all nodes keep them. */
   readonly keepsDetails?: ((node: ServerNode) => Promise<boolean>) | undefined
   /** Default: no node has dropped any. */

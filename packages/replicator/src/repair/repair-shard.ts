@@ -41,14 +41,14 @@ class ShardRepair {
   #revived = 0
 
   constructor(options: RepairOptions) {
-    const { signal, copyTogether, putBack } = options
+    const { signal, copyBatch, putBack } = options
     const copyTask: CopyTask = (task, taskSignal) =>
       (this.#forgotten.has(task) && putBack ? putBack.forget : options.copyTask)(task, taskSignal)
     this.#options = options
     this.#limits = { ...repairLimits, ...options.limits }
     const leaveOut = (nodeId: string, reason: string) => this.#unreachable.set(nodeId, reason)
     for (const [nodeId, error] of options.silent ?? []) leaveOut(nodeId, messageOf(error))
-    this.#tasks = new RepairTasks({ ...this.#limits, copyTask, copyTogether, signal, leaveOut })
+    this.#tasks = new RepairTasks({ ...this.#limits, copyTask, copyBatch, signal, leaveOut })
     if (options.progress !== undefined) options.progress.counts = this.#tasks.counts
   }
 
@@ -243,7 +243,7 @@ class ShardRepair {
   async #droppersIn(listings: ReadonlyMap<string, Listing>): Promise<ReadonlySet<string>> {
     const { keepsDetails } = this.#options
     const droppers = new Set<string>()
-    if (keepsDetails === undefined || ![...listings.values()].some(hasDetails)) return droppers
+    if (keepsDetails === undefined || ![...listings.values()].some(hasMetadata)) return droppers
     for (const node of this.#reachable()) {
       if (!(await keepsDetails(node).catch(() => true))) droppers.add(node.id)
     }
@@ -259,7 +259,7 @@ class ShardRepair {
   }
 }
 
-function hasDetails(listing: Listing): boolean {
+function hasMetadata(listing: Listing): boolean {
   for (const { details } of listing.values()) if (details !== undefined) return true
   return false
 }

@@ -12,7 +12,7 @@ import type { DaemonLog } from '@backpack/system'
 import { hostname } from 'node:os'
 import type { RepairProgress } from './repair-progress.js'
 
-export interface RepairStatesParts {
+export interface RepairStatesContext {
   readonly tree: ClusterTree
   readonly log: Pick<DaemonLog, 'info'>
   readonly writeEveryMs: number
@@ -37,14 +37,14 @@ interface Shown extends ShownRepair {
 export const thisProcess = { hostname: hostname(), pid: process.pid }
 
 export class RepairStates {
-  readonly #parts: RepairStatesParts
+  readonly #parts: RepairStatesContext
   /** By shard: what is under way, or has ended and is not written yet. The one that was written last stands last. */
   readonly #shown = new Map<string, Shown>()
   #timer: NodeJS.Timeout | undefined
   /** One write at a time: of two for the same shard one would fail. */
   #writing: Promise<void> = Promise.resolve()
 
-  constructor(parts: RepairStatesParts) {
+  constructor(parts: RepairStatesContext) {
     this.#parts = parts
   }
 

@@ -10,7 +10,7 @@ export type CopyTask = (task: Task, signal: AbortSignal) => Promise<'done' | 'fa
  * Makes copies with the same target and the same first source. Returns the tasks that are not done. It may say earlier how many more are
  * done.
  */
-export type CopyTogether = (
+export type CopyBatch = (
   tasks: readonly Task[],
   signal: AbortSignal,
   onCopied: (count: number) => void,
@@ -22,7 +22,7 @@ const groupsAtOnce = 3
 export interface RepairTasksOptions {
   readonly copyTask: CopyTask
   /** Default: everything goes one by one. */
-  readonly copyTogether?: CopyTogether | undefined
+  readonly copyBatch?: CopyBatch | undefined
   readonly tasksAtOnce: number
   readonly failuresMax: number
   readonly signal: AbortSignal
@@ -42,18 +42,18 @@ export class RepairTasks {
 
   /** Resolves when all tasks are done. After the signal aborts, it only waits for those under way. */
   async run(tasks: Iterable<Task>): Promise<void> {
-    const { copyTogether } = this.#options
-    await this.#runEach(copyTogether === undefined ? tasks : await this.#runTogether(tasks, copyTogether))
+    const { copyBatch } = this.#options
+    await this.#runEach(copyBatch === undefined ? tasks : await this.#runTogether(tasks, copyBatch))
   }
 
   /** Returns the tasks that must be done one by one. */
-  async #runTogether(tasks: Iterable<Task>, copyTogether: CopyTogether): Promise<readonly Task[]> {
+  async #runTogether(tasks: Iterable<Task>, copyBatch: CopyBatch): Promise<readonly Task[]> {
     const { signal } = this.#options
     const { groups, others: left } = groupTasks(tasks)
     const work = async () => {
       for (let group = groups.shift(); group !== undefined && !signal.aborted; group = groups.shift()) {
         let told = 0
-        const notDone = await copyTogether(group, signal, (count) => {
+        const notDone = await copyBatch(group, signal, (count) => {
           told += count
           this.counts.copied += count
         })

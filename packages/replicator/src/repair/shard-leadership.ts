@@ -1,6 +1,6 @@
 // One shard in the repair loop: whether this process leads it, and when its next repair is due.
 import type { KeptNode, RepairState } from '@backpack/cluster-model'
-import type { ShardPast } from '../lineage/shard-past.js'
+import type { ShardEpochs } from '../lineage/shard-past.js'
 import type { EndedCoordinators } from './ended-coordinators.js'
 
 export interface ShardTimes {
@@ -26,7 +26,7 @@ export class ShardLeadership {
   readonly #leadership: KeptNode
   readonly #times: ShardTimes
   /** What its nodes were, and are. */
-  readonly past: ShardPast
+  readonly past: ShardEpochs
   readonly coordinators: EndedCoordinators
   /** On the clock of performance.now(). */
   #dueAtMs: number
@@ -37,7 +37,7 @@ export class ShardLeadership {
   /** Whether a node has come back since the last repair began. */
   #isNodeBack = false
 
-  constructor(leadership: KeptNode, past: ShardPast, coordinators: EndedCoordinators, times: ShardTimes) {
+  constructor(leadership: KeptNode, past: ShardEpochs, coordinators: EndedCoordinators, times: ShardTimes) {
     this.coordinators = coordinators
     this.past = past
     this.#leadership = leadership

@@ -19,9 +19,9 @@ import { differenceIn, isWhole, type RepairReport } from './repair-report.js'
 import type { RepairLimits } from './repair-options.js'
 import { repairShard } from './repair-shard.js'
 import { type RepairStates, thisProcess } from './repair-states.js'
-import type { CopyTask, CopyTogether } from './repair-tasks.js'
+import type { CopyTask, CopyBatch } from './repair-tasks.js'
 import type { ShardLeadership } from './shard-leadership.js'
-import { askTombstones } from './shard-tombstones.js'
+import { queryTombstones } from './shard-tombstones.js'
 
 /** A comparison that copies nothing leaves out younger photos, because they may still be on their way. */
 const onTheWayMs = 10_000
@@ -32,7 +32,7 @@ export interface ShardRepairsOptions {
   readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'>
   readonly copyTask: CopyTask
   /** Default: everything is copied one by one. */
-  readonly copyTogether?: CopyTogether
+  readonly copyBatch?: CopyBatch
   readonly keepsDetails?: (node: ServerNode) => Promise<boolean>
   /** Called before each repair. Returns the shard as it is now. Default: nothing has to be prepared. */
   readonly prepare?: (shard: Shard, signal: AbortSignal) => Promise<Shard>
@@ -146,9 +146,9 @@ export class ShardRepairs {
     const { misplaced, silent } = await leadership.past.findMisplaced(all, leadership.signal)
     const shard = { ...whole, nodes: all.filter(({ id }) => !misplaced.has(id)) }
     const mended = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
-    const { nodes, copyTask, copyTogether, keepsDetails, keepTombstonesMs, limits = {} } = this.#options
+    const { nodes, copyTask, copyBatch, keepsDetails, keepTombstonesMs, limits = {} } = this.#options
     const { signal } = leadership
-    const asked = await askTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
+    const asked = await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
     const obstacle = obstacleOf(leaving, misplaced) ?? asked.obstacle
     const tombstones = { ...asked, obstacle }
     const { damage } = tombstones
@@ -158,7 +158,7 @@ export class ShardRepairs {
     if (isAsked) await this.#states.writeNow(shard.id)
     const putBack = { nodeIds: leadership.past.putBack(), forget: (task: Task) => this.#forget(shard, task) }
     const report = await repairShard({
-      ...{ shard, nodes, beforeMs, copyTask, copyTogether, keepsDetails, tombstones, putBack },
+      ...{ shard, nodes, beforeMs, copyTask, copyBatch, keepsDetails, tombstones, putBack },
       ...{ silent, mended, dryRun, progress, signal, mayGoOn, limits },
     }).catch(async (error: unknown) => {
       await this.#states.leave(shard.id)
@@ -168,7 +168,7 @@ export class ShardRepairs {
     const wasDamaged = [...damage.values()].some(({ count }) => count > 0)
     // Damage is also mended beside the comparison, which then finds nothing there.
     const { damage: damageLeft } = wasDamaged
-      ? await askTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
+      ? await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
       : asked
     const ended = { report, progress, dryRun, onlyTo, damage, damageLeft, misplaced }
     const result = isInterrupted ? undefined : resultOf(ended, thisProcess)

@@ -4,7 +4,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import { askTombstoneTime, type TombstoneTime } from '../tombstone-time.js'
+import { queryTombstoneTime, type TombstoneTime } from '../tombstone-time.js'
 
 export interface ShardTombstones {
   /** Some nodes may have dropped tombstones with versions before this time, in ms since 1970. 0: none has. */
@@ -21,22 +21,22 @@ export interface ShardTombstones {
   readonly damage: ReadonlyMap<string, TombstoneTime['damaged']>
 }
 
-export interface AskOptions {
+export interface RequestOptions {
   readonly nodes: Pick<NodeClient, 'getJson'>
   readonly keepTombstonesMs: number
   readonly signal: AbortSignal
 }
 
 /** Never rejects because of a node. */
-export async function askTombstones(
+export async function queryTombstones(
   shardNodes: readonly ServerNode[],
-  { nodes, keepTombstonesMs, signal }: AskOptions,
+  { nodes, keepTombstonesMs, signal }: RequestOptions,
 ): Promise<ShardTombstones> {
   const times = new Map<string, TombstoneTime>()
   const obstacles: string[] = []
   const ask = async (node: ServerNode) => {
     try {
-      const time = await askTombstoneTime(nodes, node, signal)
+      const time = await queryTombstoneTime(nodes, node, signal)
       times.set(node.id, time)
       if (!time.isKnown) obstacles.push(`store ${node.id} is of an earlier release`)
       if (time.standalone) obstacles.push(`store ${node.id} was started as standalone, but has siblings`)

@@ -6,7 +6,7 @@ import type { DaemonLog } from '@backpack/system'
 import type { Acknowledger } from './acknowledger.js'
 import type { TargetNotes } from './target-notes.js'
 
-export interface SettleParts {
+export interface SettleContext {
   readonly queue: ReplicationQueue
   readonly acknowledger: Acknowledger
   readonly notes: TargetNotes
@@ -15,7 +15,7 @@ export interface SettleParts {
 }
 
 /** Rejects as the queue's methods do. Then the task is due again when its lease ends. */
-export async function settleTask(parts: SettleParts, claim: Claim, result: TaskResult): Promise<void> {
+export async function settleTask(parts: SettleContext, claim: Claim, result: TaskResult): Promise<void> {
   const { queue, acknowledger, notes, counters } = parts
   switch (result.outcome) {
     case 'done':
@@ -43,7 +43,7 @@ export function giveBack(queue: ReplicationQueue, { id, attempts }: Claim): Prom
 }
 
 async function park(
-  { queue, counters, log }: SettleParts,
+  { queue, counters, log }: SettleContext,
   { id, task }: Claim,
   reason: string,
 ): Promise<void> {

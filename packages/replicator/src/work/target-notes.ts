@@ -1,10 +1,10 @@
 // Tells the queue, and so the other replicators, which targets to leave alone and which ones answer. The calls run one after the
 // other, so that the end of a pause never overtakes its beginning. Failures are only logged, because these notes only save work.
 import type { ReplicationQueue } from '@backpack/cluster-model'
-import type { AwayListener } from '../circuit-breakers.js'
+import type { UnreachableListener } from '../circuit-breakers.js'
 import type { DaemonLog } from '@backpack/system'
 
-export class TargetNotes implements AwayListener {
+export class TargetNotes implements UnreachableListener {
   readonly #queue: ReplicationQueue
   readonly #log: DaemonLog
   readonly #answeringEveryMs: number

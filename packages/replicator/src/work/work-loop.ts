@@ -5,30 +5,30 @@ import type { CircuitBreakers } from '../circuit-breakers.js'
 import { messageOf } from '@backpack/protocol'
 import { runTask } from '../copy/run-task.js'
 import { failed, type TaskResult } from '../copy/task-result.js'
-import type { CopyParts } from '../copy/copy-parts.js'
+import type { CopyContext } from '../copy/copy-parts.js'
 import { Claimer } from './claimer.js'
-import { giveBack, settleTask, type SettleParts } from './settle-task.js'
+import { giveBack, settleTask, type SettleContext } from './settle-task.js'
 import { roomFor } from './task-room.js'
 
 /** How often a lease is prolonged within its time. */
 const renewalsPerLease = 3
 
-export interface WorkParts extends SettleParts {
-  readonly copy: CopyParts
+export interface WorkContext extends SettleContext {
+  readonly copy: CopyContext
   readonly concurrency: number
   readonly leaseMs: number
 }
 
-interface UnderWay {
+interface InFlight {
   readonly claim: Claim
   readonly ended: Promise<void>
 }
 
 export class WorkLoop {
-  readonly #parts: WorkParts
+  readonly #parts: WorkContext
   readonly #breakers: CircuitBreakers
   readonly #claimer: Claimer
-  readonly #underWay = new Map<string, UnderWay>()
+  readonly #underWay = new Map<string, InFlight>()
   /** The ids of tasks that have run, while their result is being reported to the queue. */
   readonly #settling = new Set<string>()
   readonly #abort = new AbortController()
@@ -41,7 +41,7 @@ export class WorkLoop {
   #wake: () => void = () => undefined
 
   /** Starts at once. */
-  constructor(parts: WorkParts) {
+  constructor(parts: WorkContext) {
     this.#parts = parts
     this.#breakers = parts.copy.breakers
     // Every request under way adds a listener.

@@ -1,7 +1,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import type { CopyParts } from '../../src/copy/copy-parts.js'
-import { lookAround } from '../../src/copy/look-around.js'
+import type { CopyContext } from '../../src/copy/copy-parts.js'
+import { probeReplicas } from '../../src/copy/look-around.js'
 import { replicatorLimits } from '../../src/limits.js'
 
 const nodes = ['1', '2', '3'].map((id): ServerNode => ({ id, host: 'h', port: 1, url: `http://h:${id}` }))
@@ -18,10 +18,10 @@ const parts = {
   },
   breakers: { has: () => false },
   limits: { ...replicatorLimits, compareMs: 50 },
-} as unknown as CopyParts
+} as unknown as CopyContext
 
 test('a node that does not answer delays no copy to another one', async () => {
   const { signal } = new AbortController()
   const request = { path: '/a', version: undefined, target, others: [silent, quick], signal }
-  expect(await lookAround(parts, request)).toEqual({ there: { outcome: 'missing' }, newest: version })
+  expect(await probeReplicas(parts, request)).toEqual({ there: { outcome: 'missing' }, newest: version })
 })

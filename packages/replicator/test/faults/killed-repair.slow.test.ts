@@ -1,7 +1,7 @@
 // A replicator that is killed in the middle of a repair: another one goes on, and copies only the rest.
 // @module-tag redis
 // @module-tag zookeeper
-import { askRepair, repairRequestCodec } from '@backpack/cluster-model'
+import { requestRepair, repairRequestCodec } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
@@ -27,7 +27,7 @@ test('SIGKILL of the leader: the other replicator ends the repair, and nothing i
 
   const leader = JSON.parse((await tree.get('/repairs/1'))!.data.toString()) as { pid: number }
   const killed = daemons.find(({ pid }) => pid === leader.pid)
-  const { path } = await askRepair(tree, { shard: '1', node: undefined, dryRun: false })
+  const { path } = await requestRepair(tree, { shard: '1', node: undefined, dryRun: false })
   const copied = async () => (await two.store.stats()).keyMap.names
   await until(async () => (await copied()) > photos / 4, 'the repair is under way', takeoverMs)
   killed?.kill('SIGKILL')

@@ -1,5 +1,5 @@
 // A node that is not what it was is noticed, compared at once, and serves nothing meanwhile that others know better.
-import { askRepair, nodePastCodec } from '@backpack/cluster-model'
+import { requestRepair, epochRecordCodec } from '@backpack/cluster-model'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -35,7 +35,7 @@ async function settledShard(count: number, options?: NodeOptions, loopOptions?: 
   const { reports, loop } = start(tree, loopOptions)
   const pastOf = async (id: string) => {
     const node = await tree.get(`/lineage/${id}`)
-    return node && nodePastCodec.decode('', node.data)
+    return node && epochRecordCodec.decode('', node.data)
   }
   const settled = async () => {
     const pasts = await Promise.all(nodes.map(({ id }) => pastOf(id)))
@@ -259,7 +259,7 @@ test('a disk that was swapped a moment ago does not take part in a repair', asyn
   await three.store.lineage.settle('4')
   await three.store.put('theirs', Buffer.from('theirs'), { version: hoursAgo(2) })
   const before = next.reports.length
-  await askRepair(tree, { shard: '1', node: undefined, dryRun: false })
+  await requestRepair(tree, { shard: '1', node: undefined, dryRun: false })
   await until(() => next.reports.length > before, 'the shard was compared')
   expect([await one.read('theirs'), await two.read('theirs')]).toEqual([undefined, undefined])
 })

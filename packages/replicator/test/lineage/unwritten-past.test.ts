@@ -1,9 +1,9 @@
-import type { NodePast } from '@backpack/cluster-model'
+import type { EpochRecord } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { silentLog } from '@backpack/system'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
-import { ShardPast } from '../../src/lineage/shard-past.js'
+import { ShardEpochs } from '../../src/lineage/shard-past.js'
 import { openHeldClient, startNodes } from '../repair/store-nodes.js'
 
 test('what could not be written to the tree is written at the next look, also if nothing changes', async () => {
@@ -12,9 +12,9 @@ test('what could not be written to the tree is written at the next look, also if
     return { id, url: url.replace(/\/$/, ''), host, port: Number(port) }
   })
   const { client, release } = openHeldClient()
-  const written = new Map<string, NodePast>()
+  const written = new Map<string, EpochRecord>()
   let failures = 0
-  const past = new ShardPast('1', {
+  const past = new ShardEpochs('1', {
     nodes: client,
     records: {
       read: (id) => Promise.resolve(written.get(id)),

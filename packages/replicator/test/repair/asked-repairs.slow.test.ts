@@ -1,6 +1,6 @@
 // Repairs that somebody asked for through the tree: real stores, a tree and a queue in files.
 import {
-  askRepair,
+  requestRepair,
   type ClusterTree,
   repairRequestCodec,
   type RepairState,
@@ -39,7 +39,7 @@ async function settledShard(count: number) {
   )
   const ask = async (request: { node?: string; dryRun?: boolean } = {}) => {
     const { dryRun = false, node } = request
-    const { path } = await askRepair(tree, { shard: '1', node, dryRun })
+    const { path } = await requestRepair(tree, { shard: '1', node, dryRun })
     await untilAnswered(tree, path)
     return (await stateOf(tree))!
   }
@@ -104,7 +104,7 @@ test('when the leader ends in the middle, the next one goes on and copies only t
   })
   await until(() => nodes.every(({ store }) => store.lineage.report().node !== undefined), 'all are known')
   for (let number = 0; number < 10; number++) await nodes[0].store.put(`n${number}`, Buffer.from('photo'))
-  const { path } = await askRepair(trees[1], { shard: '1', node: undefined, dryRun: false })
+  const { path } = await requestRepair(trees[1], { shard: '1', node: undefined, dryRun: false })
   await until(() => mayCopy < 0, 'the first one is in the middle')
   await first.loop.close()
   expect(await stateOf(trees[1])).toMatchObject({ phase: 'copying', done: 3, total: 10 })

@@ -1,7 +1,7 @@
 // What the nodes of a shard say about their tombstones, taken together.
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
-import { askTombstones } from '../../src/repair/shard-tombstones.js'
+import { queryTombstones } from '../../src/repair/shard-tombstones.js'
 
 const dayMs = 86_400_000
 
@@ -14,7 +14,7 @@ function ask(answers: readonly unknown[]) {
     return answer
   }
   const { signal } = new AbortController()
-  return askTombstones(nodes, { nodes: { getJson }, keepTombstonesMs: 10 * dayMs, signal })
+  return queryTombstones(nodes, { nodes: { getJson }, keepTombstonesMs: 10 * dayMs, signal })
 }
 
 test('the latest time and the slowest clock count', async () => {

@@ -9,7 +9,7 @@ const length = /^\d{1,15}$/
 /** What a client gets is little larger. So it has room before the body, in the same memory. */
 const headBytesMax = 3072
 
-export interface AnswerHead {
+export interface ResponseHead {
   /** All of it, with the empty line. The next read overwrites it. */
   readonly bytes: Buffer
   readonly status: number
@@ -29,7 +29,7 @@ export function endOfHead(bytes: Buffer): number | undefined {
 }
 
 /** `bytes` are a whole head. Returns undefined if only a whole HTTP client understands the answer. */
-export function readAnswerHead(bytes: Buffer): AnswerHead | undefined {
+export function readResponseHead(bytes: Buffer): ResponseHead | undefined {
   const lines = bytes.toString('latin1', 0, bytes.length - headEnd.length).split('\r\n')
   const status = Number(statusLine.exec(lines[0] ?? '')?.[1] ?? 0)
   if (status === 0 || status === 304) return undefined

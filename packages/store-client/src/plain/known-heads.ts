@@ -1,6 +1,6 @@
 // Most answers of a store begin like an earlier one, except for a few values of the same length. Then the client gets the head that was
 // made for that one, with the new values. To take a head apart and to make another one would cost more than to send the photo.
-import type { AnswerHead } from './answer-head.js'
+import type { ResponseHead } from './answer-head.js'
 
 /** Nothing else in the head for the client depends on these. Names in lower case. */
 const valueNames = ['etag', 'last-modified', 'content-length']
@@ -62,7 +62,7 @@ export class KnownHeads {
   }
 
   /** `answer` is the head that a client gets for `head`. */
-  note({ bytes, headers }: AnswerHead, answer: Buffer, maxAgeSeconds: number | undefined): void {
+  note({ bytes, headers }: ResponseHead, answer: Buffer, maxAgeSeconds: number | undefined): void {
     const came = bytes.toString('latin1').toLowerCase()
     const given = answer.toString('latin1').toLowerCase()
     const values: Value[] = []

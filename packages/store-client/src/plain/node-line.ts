@@ -1,7 +1,7 @@
 // A connection to a store for plain requests, one after the other. Everything is read to the same memory, or to where it will be needed,
 // so that an answer costs little more than its system calls.
 import { connect, type Socket } from 'node:net'
-import { type AnswerHead, endOfHead, readAnswerHead } from './answer-head.js'
+import { type ResponseHead, endOfHead, readResponseHead } from './answer-head.js'
 import type { KnownHead } from './known-heads.js'
 
 /** So much may be written before a part of an answer, without copying it. */
@@ -11,48 +11,48 @@ const readBytes = 64 * 1024
 const ownReadBytes = 512 * 1024
 
 /** A part of an answer. It is in `memory`, with at least headRoomBytes before it. */
-export interface AnswerPart {
+export interface ResponseChunk {
   readonly memory: Buffer
   readonly start: number
   readonly end: number
 }
 
-export interface AnswerTaker {
+export interface ResponseHandler {
   /** `part` begins with the head of an answer. If the taker knows all about it, onHead() is not called. */
-  onKnownHead?(part: AnswerPart): Pick<KnownHead, 'headBytes' | 'sizeBytes'> | undefined
+  onKnownHead?(part: ResponseChunk): Pick<KnownHead, 'headBytes' | 'sizeBytes'> | undefined
   /** May return memory of the size of the body. Then the body comes there, and onPart() is not called. */
-  onHead(head: AnswerHead, line: NodeLine): Buffer | undefined
+  onHead(head: ResponseHead, line: NodeConnection): Buffer | undefined
   /** Returns false if the memory is still needed. Then goOn() must follow. */
-  onPart(part: AnswerPart, line: NodeLine): boolean
+  onPart(part: ResponseChunk, line: NodeConnection): boolean
   onEnd(): void
   /** Undefined: only a whole HTTP client understands the answer. Nothing reads the request any more. */
   onFailure(cause: Error | undefined): void
 }
 
-export interface PlainAsk {
+export interface PlainRequest {
   readonly request: string
   readonly isHead: boolean
-  readonly taker: AnswerTaker
+  readonly taker: ResponseHandler
   /** Each piece is sent when the store has taken the one before. */
   readonly body: readonly Buffer[] | undefined
 }
 
-export interface NodeLineParts {
+export interface NodeConnectionContext {
   readonly host: string
   readonly port: number
   /** The line may have another request. */
-  readonly onFree: (line: NodeLine) => void
+  readonly onFree: (line: NodeConnection) => void
   /** It broke. `unanswered`: the store closed it without a byte of an answer, though the connection was good before. */
-  readonly onClose: (line: NodeLine, unanswered: PlainAsk | undefined) => void
+  readonly onClose: (line: NodeConnection, unanswered: PlainRequest | undefined) => void
 }
 
-export class NodeLine {
+export class NodeConnection {
   /** Since when the store has to act next, or the line is free. */
   sinceMs = performance.now()
-  readonly #parts: NodeLineParts
+  readonly #parts: NodeConnectionContext
   readonly #socket: Socket
   readonly #memory = Buffer.allocUnsafeSlow(headRoomBytes + readBytes)
-  #ask: PlainAsk | undefined
+  #ask: PlainRequest | undefined
   #isConnected = false
   /** Whether the store has answered on this connection before. */
   #isProven = false
@@ -68,7 +68,7 @@ export class NodeLine {
   /** The beginning of a head that comes in several reads. */
   #headStart: Buffer | undefined
 
-  constructor(parts: NodeLineParts) {
+  constructor(parts: NodeConnectionContext) {
     this.#parts = parts
     const { host, port } = parts
     this.#socket = connect({
@@ -97,11 +97,11 @@ export class NodeLine {
     return this.#isConnected
   }
 
-  isFor(taker: AnswerTaker): boolean {
+  isFor(taker: ResponseHandler): boolean {
     return this.#ask?.taker === taker
   }
 
-  send(ask: PlainAsk): void {
+  send(ask: PlainRequest): void {
     this.#ask = ask
     this.#hasBegun = false
     this.#missingBytes = undefined
@@ -115,7 +115,7 @@ export class NodeLine {
     socket.uncork()
   }
 
-  #sendPiece(ask: PlainAsk, body: readonly Buffer[], at: number): void {
+  #sendPiece(ask: PlainRequest, body: readonly Buffer[], at: number): void {
     const piece = body[at]
     this.#isSending = piece !== undefined
     if (piece === undefined) return
@@ -189,7 +189,7 @@ export class NodeLine {
   }
 
   /** Returns where the body begins. Undefined if more of the head must come, or if it is unusual. */
-  #readHead(ask: PlainAsk, end: number): number | undefined {
+  #readHead(ask: PlainRequest, end: number): number | undefined {
     const start = headRoomBytes
     const known =
       ask.isHead || this.#headStart !== undefined
@@ -209,7 +209,7 @@ export class NodeLine {
       return undefined
     }
     this.#headStart = undefined
-    const head = headBytes < 0 ? undefined : readAnswerHead(bytes.subarray(0, headBytes))
+    const head = headBytes < 0 ? undefined : readResponseHead(bytes.subarray(0, headBytes))
     if (head === undefined) {
       this.fail(undefined)
       return undefined

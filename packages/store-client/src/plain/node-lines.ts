@@ -1,11 +1,11 @@
 // Keeps connections to the stores for plain requests. undici would take longer for one than the store itself.
-import { type AnswerTaker, NodeLine, type PlainAsk } from './node-line.js'
+import { type ResponseHandler, NodeConnection, type PlainRequest } from './node-line.js'
 
 const lookEveryMs = 250
 /** Shorter than any server keeps a connection. */
 const freeMs = 4_000
 
-export interface NodeLinesOptions {
+export interface NodeConnectionsOptions {
   readonly connectMs: number
   /** How long a store may be silent while it has to act next. */
   readonly silenceMsMax: number
@@ -16,18 +16,18 @@ interface Place {
   readonly port: number
   readonly header: string
   /** The line that was used last comes first. */
-  readonly free: NodeLine[]
+  readonly free: NodeConnection[]
   lines: number
 }
 
-export class NodeLines {
-  readonly #options: NodeLinesOptions
+export class NodeConnections {
+  readonly #options: NodeConnectionsOptions
   /** By address. Undefined: a whole HTTP client must talk to the store. */
   readonly #places = new Map<string, Place | undefined>()
-  readonly #lines = new Set<NodeLine>()
+  readonly #lines = new Set<NodeConnection>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(options: NodeLinesOptions) {
+  constructor(options: NodeConnectionsOptions) {
     this.#options = options
   }
 
@@ -38,7 +38,7 @@ export class NodeLines {
   ask(
     url: string,
     lines: string,
-    { isHead, taker, body }: Omit<PlainAsk, 'request'>,
+    { isHead, taker, body }: Omit<PlainRequest, 'request'>,
     linesMax = Number.POSITIVE_INFINITY,
   ): boolean {
     const place = this.#placeOf(url)
@@ -50,7 +50,7 @@ export class NodeLines {
   }
 
   /** Ends the request of this taker. */
-  giveUp(taker: AnswerTaker): void {
+  giveUp(taker: ResponseHandler): void {
     for (const line of this.#lines) if (line.isFor(taker)) line.fail(new Error('The request was given up'))
   }
 
@@ -59,10 +59,10 @@ export class NodeLines {
     this.#places.set(url, undefined)
   }
 
-  #open(place: Place): NodeLine {
+  #open(place: Place): NodeConnection {
     this.#timer ??= setInterval(() => this.#look(), lookEveryMs).unref()
     const { host, port, free } = place
-    const line = new NodeLine({
+    const line = new NodeConnection({
       ...{ host, port },
       onFree: (it) => free.push(it),
       onClose: (it, unanswered) => {
@@ -107,18 +107,18 @@ export class NodeLines {
     for (const [url, place] of this.#places) if (place !== undefined) this.#places.delete(url)
   }
 
-  #isOverdue(line: NodeLine): boolean {
+  #isOverdue(line: NodeConnection): boolean {
     return performance.now() - line.sinceMs >= this.#patienceWith(line)
   }
 
-  #patienceWith(line: NodeLine): number {
+  #patienceWith(line: NodeConnection): number {
     const { connectMs, silenceMsMax } = this.#options
     if (line.isFree) return freeMs
     if (!line.isWaiting) return Number.POSITIVE_INFINITY
     return line.isConnected ? silenceMsMax : Math.min(connectMs, silenceMsMax)
   }
 
-  #endOverdue(lines: readonly NodeLine[]): void {
+  #endOverdue(lines: readonly NodeConnection[]): void {
     for (const line of lines)
       if (this.#isOverdue(line)) line.fail(new Error(`it said nothing for ${this.#patienceWith(line)} ms`))
   }

@@ -1,8 +1,8 @@
 // Takes an answer from a plain connection for somebody who wants its body as a stream.
 import { ReusedBuffers } from '@backpack/protocol'
 import { Readable } from 'node:stream'
-import type { AnswerHead } from './answer-head.js'
-import type { AnswerPart, AnswerTaker, NodeLine } from './node-line.js'
+import type { ResponseHead } from './answer-head.js'
+import type { ResponseChunk, ResponseHandler, NodeConnection } from './node-line.js'
 
 /** A larger body is passed on as it comes. About as much waits in a stream anyway. */
 const wholeBytesMax = 128 * 1024
@@ -40,27 +40,27 @@ export class WholeBody extends Readable {
   }
 }
 
-export interface OpenedAnswer extends Pick<AnswerHead, 'status' | 'headers'> {
+export interface OpenedResponse extends Pick<ResponseHead, 'status' | 'headers'> {
   readonly body: Readable
 }
 
-export interface OpenerParts {
+export interface OpenerContext {
   /** Undefined: only a whole HTTP client understands the answer. */
-  readonly resolve: (answer: OpenedAnswer | undefined) => void
+  readonly resolve: (answer: OpenedResponse | undefined) => void
   readonly reject: (error: Error) => void
   readonly errorOf: (cause: Error | undefined) => Error
 }
 
-export class AnswerOpener implements AnswerTaker {
-  readonly #parts: OpenerParts
-  #whole: OpenedAnswer | undefined
+export class ResponseOpener implements ResponseHandler {
+  readonly #parts: OpenerContext
+  #whole: OpenedResponse | undefined
   #stream: Readable | undefined
 
-  constructor(parts: OpenerParts) {
+  constructor(parts: OpenerContext) {
     this.#parts = parts
   }
 
-  onHead({ status, headers, sizeBytes }: AnswerHead, line: NodeLine): Buffer | undefined {
+  onHead({ status, headers, sizeBytes }: ResponseHead, line: NodeConnection): Buffer | undefined {
     if (sizeBytes <= wholeBytesMax) {
       const bytes = memory.take(sizeBytes)
       this.#whole = { status, headers, body: new WholeBody(bytes) }
@@ -83,7 +83,7 @@ export class AnswerOpener implements AnswerTaker {
     return undefined
   }
 
-  onPart(part: AnswerPart): boolean {
+  onPart(part: ResponseChunk): boolean {
     return this.#stream?.push(Buffer.from(part.memory.subarray(part.start, part.end))) ?? true
   }
 

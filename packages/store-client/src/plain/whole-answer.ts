@@ -1,14 +1,14 @@
 // Sends a plain request, and keeps the whole answer in memory that is used again. undici takes new memory for every 64 KiB, which costs
 // more than everything else that happens to the bytes.
 import { ReusedBuffers } from '@backpack/protocol'
-import type { AnswerHead } from './answer-head.js'
-import type { AnswerTaker, NodeLine, PlainAsk } from './node-line.js'
-import type { NodeLines } from './node-lines.js'
+import type { ResponseHead } from './answer-head.js'
+import type { ResponseHandler, NodeConnection, PlainRequest } from './node-line.js'
+import type { NodeConnections } from './node-lines.js'
 
 export const batchBuffers = new ReusedBuffers()
 const nothing = Buffer.alloc(0)
 
-export interface WholeAnswer {
+export interface WholeResponse {
   readonly status: number
   /** Names in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
@@ -17,7 +17,7 @@ export interface WholeAnswer {
   release(): void
 }
 
-export interface WholeRequest extends Pick<PlainAsk, 'request' | 'body'> {
+export interface WholeRequest extends Pick<PlainRequest, 'request' | 'body'> {
   readonly url: string
   readonly linesMax: number
   readonly answerBytesMax: number
@@ -28,10 +28,10 @@ export interface WholeRequest extends Pick<PlainAsk, 'request' | 'body'> {
  * Resolves with undefined if a whole HTTP client must do it. The store may have got the request all the same. Rejects with the reason of
  * the signal, or with what broke the connection. After that, nothing reads the body of the request any more.
  */
-export async function askWhole(
-  lines: NodeLines,
+export async function requestWhole(
+  lines: NodeConnections,
   { url, request, body, linesMax, answerBytesMax, signal }: WholeRequest,
-): Promise<WholeAnswer | undefined> {
+): Promise<WholeResponse | undefined> {
   signal?.throwIfAborted()
   let onAbort: (() => void) | undefined
   try {
@@ -56,16 +56,16 @@ export async function askWhole(
 }
 
 interface Settle {
-  resolve(answer: WholeAnswer): void
+  resolve(answer: WholeResponse): void
   reject(error: unknown): void
   /** A whole HTTP client must do it. */
   leave(): void
 }
 
-class WholeAnswerTaker implements AnswerTaker {
+class WholeAnswerTaker implements ResponseHandler {
   readonly #bytesMax: number
   readonly #settle: Settle
-  #head: AnswerHead | undefined
+  #head: ResponseHead | undefined
   #memory: Buffer = nothing
 
   constructor(bytesMax: number, settle: Settle) {
@@ -73,7 +73,7 @@ class WholeAnswerTaker implements AnswerTaker {
     this.#settle = settle
   }
 
-  onHead(head: AnswerHead, line: NodeLine): Buffer | undefined {
+  onHead(head: ResponseHead, line: NodeConnection): Buffer | undefined {
     this.#head = head
     const { sizeBytes } = head
     if (sizeBytes > this.#bytesMax) line.fail(undefined)
@@ -88,7 +88,7 @@ class WholeAnswerTaker implements AnswerTaker {
   }
 
   onEnd(): void {
-    const { status, headers } = this.#head as AnswerHead
+    const { status, headers } = this.#head as ResponseHead
     this.#settle.resolve({ status, headers, body: this.#memory, release: () => this.#release() })
   }
 

@@ -6,9 +6,9 @@ import type { Readable } from 'node:stream'
 import type { CompactOptions, CompactResult } from '../maintenance/compact/compactor.js'
 import { type CompactLine, compactLine, type CompactRequest, compactTarget } from '../http/compact-lines.js'
 import { Daemon, systemErrorOf } from '@backpack/transfer'
-import { explainUrl, refusalOf } from './explain-url.js'
+import { explainUrl, errorResponseOf } from './explain-url.js'
 
-const refusalBytesMax = 64 * 1024
+const errorResponseBytesMax = 64 * 1024
 const ifUnknown = 'Only a store of this release or a later one can be compacted while it runs.'
 
 /** Like Store.compact(). Throws CliError if the daemon cannot be reached or refuses, and the reason of the signal. */
@@ -29,7 +29,7 @@ export async function compactThrough(
       signal,
     })
     if (answer.status !== 200)
-      throw refusalOf(answer.status, await readText(answer.body, refusalBytesMax), ifUnknown)
+      throw errorResponseOf(answer.status, await readText(answer.body, errorResponseBytesMax), ifUnknown)
     for await (const line of linesOf(answer.body)) {
       if ('progress' in line) onProgress?.(line.progress)
       else if ('volume' in line) onVolume?.(line.volume)

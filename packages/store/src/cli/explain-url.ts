@@ -1,7 +1,7 @@
 // Says what to do when a command cannot use the store at a URL, or needs the URL of a store that runs.
 import { CliError } from '@backpack/command-line'
 import { StoreError } from '../errors.js'
-import { connectionErrors, refusalCode, refusalText } from '@backpack/transfer'
+import { connectionErrors, errorResponseCode, errorResponseText } from '@backpack/transfer'
 
 const secretAdvice =
   'Give the secret that the store has with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET. The clocks must agree, too.'
@@ -23,9 +23,9 @@ export function explainUrl(error: unknown, url: URL): unknown {
 const unknownCodes: ReadonlySet<string | undefined> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
 
 /** For the body of a refusal. `ifUnknown` is the advice when the store is of an earlier release, which does not know the request. */
-export function refusalOf(status: number, text: string, ifUnknown: string): Error {
-  const code = refusalCode(text)
-  const message = refusalText(status, text)
+export function errorResponseOf(status: number, text: string, ifUnknown: string): Error {
+  const code = errorResponseCode(text)
+  const message = errorResponseText(status, text)
   if (code === 'SIGNATURE_REQUIRED' || code === 'SIGNATURE_INVALID') return new StoreError(code, message)
   return new CliError(message, { advice: unknownCodes.has(code) ? ifUnknown : undefined })
 }

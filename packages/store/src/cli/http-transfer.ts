@@ -1,7 +1,7 @@
 // Transfers one blob to or from a daemon over HTTP, and compares it with the checksum in the ETag.
 import { CliError } from '@backpack/command-line'
-import { type BlobDetails, codeOf, crc32, parseEtag } from '@backpack/protocol'
-import { detailsOfAnswer, type NodeAnswer, readText } from '@backpack/store-client'
+import { type BlobMetadata, codeOf, crc32, parseEtag } from '@backpack/protocol'
+import { metadataOfResponse, type NodeResponse, readText } from '@backpack/store-client'
 import { pipeline as pipe, type Readable, Transform, type Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import {
@@ -10,9 +10,9 @@ import {
   droppedText,
   hasDropped,
   headersOf,
-  noDetails,
-  type PhotoDetails,
-  refusalText,
+  noMetadata,
+  type PhotoMetadata,
+  errorResponseText,
   showAddress,
   systemErrorOf,
 } from '@backpack/transfer'
@@ -41,7 +41,7 @@ export interface Transfer {
 export interface PutTransfer extends Transfer {
   readonly sizeBytes: number
   readonly contentType: string | undefined
-  readonly details?: PhotoDetails
+  readonly details?: PhotoMetadata
   /** CRC-32 of the body as eight hex digits. It is needed for signing. */
   readonly checksum: string | undefined
 }
@@ -51,7 +51,7 @@ export interface Answer {
   /** The header's value. Undefined if there is none. */
   header(name: string): string | undefined
   /** What the store keeps with the blob. */
-  readonly details: BlobDetails
+  readonly details: BlobMetadata
 }
 
 /**
@@ -60,7 +60,7 @@ export interface Answer {
  */
 export async function putBlob(
   open: () => Readable,
-  { daemon, address, signal, onBytes, sizeBytes, contentType, details = noDetails, checksum }: PutTransfer,
+  { daemon, address, signal, onBytes, sizeBytes, contentType, details = noMetadata, checksum }: PutTransfer,
 ): Promise<Answer> {
   let sum = new Checksum(onBytes)
   const openCounted = () => {
@@ -79,7 +79,7 @@ export async function putBlob(
   const response = await asked.catch((error: unknown) => {
     throw explainConnection(error, address)
   })
-  const answer = answerOf(response)
+  const answer = responseOf(response)
   const text = await readText(response.body, errorBytesMax)
   const { status } = answer
   if (status !== 200 && status !== 201 && status !== 204) throw refused(status, text)
@@ -98,7 +98,7 @@ export async function getBlob(
   const response = await asked.catch((error: unknown) => {
     throw explainConnection(error, address)
   })
-  const answer = answerOf(response)
+  const answer = responseOf(response)
   const { status } = answer
   if (status !== 200 && status !== 206) throw refused(status, await readText(response.body, errorBytesMax))
   let sink: Writable
@@ -119,10 +119,10 @@ export async function getBlob(
   return answer
 }
 
-function answerOf({ status, headers }: NodeAnswer): Answer {
+function responseOf({ status, headers }: NodeResponse): Answer {
   return {
     status,
-    details: detailsOfAnswer(headers),
+    details: metadataOfResponse(headers),
     header: (name) => {
       const value = headers[name]
       return Array.isArray(value) ? value[0] : value
@@ -169,5 +169,5 @@ function checkSum(answer: Answer, sum: number): void {
 }
 
 function refused(status: number, text: string): CliError {
-  return new CliError(refusalText(status, text))
+  return new CliError(errorResponseText(status, text))
 }

@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises'
 import { type ListEntry, type ListOptions, parseLines } from '../names/list-options.js'
 import type { Store } from '../store.js'
 import { Daemon, systemErrorOf } from '@backpack/transfer'
-import { explainUrl, refusalOf } from './explain-url.js'
+import { explainUrl, errorResponseOf } from './explain-url.js'
 
 const pageNames = 1_000
 const pageBytesMax = 64 * 1024 * 1024
@@ -31,7 +31,7 @@ export async function* namesThrough(
       const { status, body } = await daemon.ask({ method: 'GET', target, signal })
       const text = await readText(body, pageBytesMax)
       if (status === 200) return parseLines(text)
-      throw refusalOf(status, text, 'Only a store of this release or a later one lists names in order.')
+      throw errorResponseOf(status, text, 'Only a store of this release or a later one lists names in order.')
     } catch (thrown) {
       signal.throwIfAborted()
       throw explainUrl(systemErrorOf(thrown), url)

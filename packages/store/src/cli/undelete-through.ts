@@ -1,6 +1,6 @@
 // Brings back blobs of a store through its daemon.
 import { checksumOfBytes, pathOfName, type Secret, versionPattern } from '@backpack/protocol'
-import { type NodeAnswer, readLate, readText } from '@backpack/store-client'
+import { type NodeResponse, readLate, readText } from '@backpack/store-client'
 import { randomInt } from 'node:crypto'
 import * as z from 'zod'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
@@ -8,9 +8,9 @@ import { undeleteTarget } from '../http/blob-target.js'
 import { Daemon, systemErrorOf } from '@backpack/transfer'
 import type { DeletedVersions } from '../maintenance/undelete/deleted-versions.js'
 import { formatVersion, nextVersion, parseVersion } from '../engine/volume/blob-version.js'
-import { explainUrl, refusalOf } from './explain-url.js'
+import { explainUrl, errorResponseOf } from './explain-url.js'
 
-const refusalBytesMax = 64 * 1024
+const errorResponseBytesMax = 64 * 1024
 const conflictsMax = 3
 
 const versionSchema = z
@@ -80,7 +80,7 @@ export function undeleteThrough(
       present = parseVersion(String(answer.headers['x-backpack-version']))
       if (answer.status !== 409 || present === undefined || conflicts === conflictsMax)
         return blobSchema.parse(await resultOf(answer)) as BlobInfo
-      await readText(answer.body, refusalBytesMax)
+      await readText(answer.body, errorResponseBytesMax)
     }
   })
 }
@@ -103,8 +103,8 @@ async function withDaemon<Result>(
   }
 }
 
-async function resultOf(answer: NodeAnswer): Promise<unknown> {
+async function resultOf(answer: NodeResponse): Promise<unknown> {
   const { status, text } = await readLate(answer)
   if (status === 200) return JSON.parse(text) as unknown
-  throw refusalOf(status, text, 'Only a store of this release or a later one brings blobs back.')
+  throw errorResponseOf(status, text, 'Only a store of this release or a later one brings blobs back.')
 }

@@ -35,7 +35,7 @@ export interface ScanEntry {
   open(): Readable
 }
 
-export interface ScanParts {
+export interface ScanContext {
   readonly keyMap: KeyMap
   readonly volumes: VolumeSet
   readonly log: DaemonLog
@@ -45,7 +45,7 @@ export interface ScanParts {
 const cursorPattern = /^(\d{1,7}):(\d{1,10})$/
 
 export async function* scanStore(
-  parts: ScanParts,
+  parts: ScanContext,
   options: ScanOptions,
 ): AsyncGenerator<ScanEntry, void, undefined> {
   const from = parseCursor(options.after)
@@ -84,7 +84,7 @@ async function* scanNames({ index }: Volume, fromBytes: number): AsyncGenerator<
 }
 
 async function* scanData(
-  parts: ScanParts,
+  parts: ScanContext,
   volume: Volume,
   { fromBytes, onDamage }: { fromBytes: number; onDamage: ScanOptions['onDamage'] },
 ): AsyncGenerator<Scanned, void, undefined> {
@@ -113,13 +113,13 @@ function isReadable(record: IndexRecord): boolean {
 }
 
 /** Whether the key map points to exactly this needle. If not, the blob was overwritten or deleted. */
-async function isCurrent({ keyMap }: ScanParts, volume: Volume, record: IndexRecord): Promise<boolean> {
+async function isCurrent({ keyMap }: ScanContext, volume: Volume, record: IndexRecord): Promise<boolean> {
   const looked = keyMap.find(record.name)
   const entry = looked instanceof Promise ? await looked : looked
   return entry?.volumeId === volume.id && entry.offsetBytes === record.offsetBytes
 }
 
-async function* readBlob(parts: ScanParts, name: string): AsyncGenerator<Buffer, void, undefined> {
+async function* readBlob(parts: ScanContext, name: string): AsyncGenerator<Buffer, void, undefined> {
   const blob = await parts.openBlob(name)
   if (blob === undefined || blob.deleted)
     throw new StoreError('READ_FAILED', 'The blob was deleted meanwhile')

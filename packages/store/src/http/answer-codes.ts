@@ -3,7 +3,7 @@ import { faultStatuses } from '@backpack/http-server'
 import type { FastifyReply } from 'fastify'
 import { meaningOf, StoreError } from '../errors.js'
 
-export const answerCatalogue = {
+export const responseCatalogue = {
   ...faultStatuses,
   NOT_FOUND: 404,
   METHOD_NOT_ALLOWED: 405,
@@ -11,15 +11,15 @@ export const answerCatalogue = {
   INTERNAL: 500,
 } as const
 
-export type AnswerCode = keyof typeof answerCatalogue
+export type ResponseCode = keyof typeof responseCatalogue
 
 /** Answers with the JSON format of every refusal. */
-export function sendCode(reply: FastifyReply, code: AnswerCode, error: string): FastifyReply {
-  return reply.code(answerCatalogue[code]).send({ error, code })
+export function sendCode(reply: FastifyReply, code: ResponseCode, error: string): FastifyReply {
+  return reply.code(responseCatalogue[code]).send({ error, code })
 }
 
 /** What a client learns about an error. */
-export interface Refusal {
+export interface ErrorResponse {
   readonly status: number
   readonly code: string
   readonly error: string
@@ -29,7 +29,7 @@ export interface Refusal {
 }
 
 /** `statusOf` returns the status of an error that is not from the store. The text of such an error is shown only below 500. */
-export function refusalOf(error: Error, statusOf: (error: Error) => number = () => 500): Refusal {
+export function errorResponseOf(error: Error, statusOf: (error: Error) => number = () => 500): ErrorResponse {
   if (error instanceof StoreError) {
     const { status, retryAfterSeconds } = meaningOf(error)
     const { version } = error.details

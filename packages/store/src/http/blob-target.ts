@@ -1,6 +1,6 @@
 // Makes the name of a blob from a request target. The name is everything after the first slash, including the query,
 // percent-decoded once.
-import { batchTarget, bucketOfPath, sizesTarget, storedNameBytesMax } from '@backpack/protocol'
+import { batchTarget, bucketOfPath, variantsTarget, storedNameBytesMax } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import { nameBytesMax } from '../engine/volume/blob-name.js'
 
@@ -20,7 +20,7 @@ export function isAboutBlobs(target: string): boolean {
 
 /** Whether a GET of it shows blobs, their sizes or their names. */
 export function showsBlobs(target: string): boolean {
-  return !isReservedTarget(target) || target.startsWith(sizesTarget) || target.startsWith('/-/names')
+  return !isReservedTarget(target) || target.startsWith(variantsTarget) || target.startsWith('/-/names')
 }
 
 /** Throws NAME_TOO_LONG. Throws NAME_INVALID if the target is not a path or is not valid percent-encoded UTF-8. */

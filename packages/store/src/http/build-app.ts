@@ -1,6 +1,6 @@
 // Puts the routes of the daemon together. It does not listen.
 import { type BodyReader, endUnread, type ListenerRules, makeApp } from '@backpack/http-server'
-import { inDoubtHeader, sizesTarget, uncached } from '@backpack/protocol'
+import { unverifiedHeader, variantsTarget, uncached } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { modelCopyTarget } from '@backpack/store-client'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -8,7 +8,7 @@ import type { Server } from 'node:http'
 import { StoreError } from '../errors.js'
 import { formatVersion } from '../engine/volume/blob-version.js'
 import type { Store } from '../store.js'
-import { answerCatalogue, refusalOf, sendCode } from './answer-codes.js'
+import { responseCatalogue, errorResponseOf, sendCode } from './answer-codes.js'
 import { registerBatchRoute } from './routes/batch-route.js'
 import { blobRoute, registerBlobRoutes, versionHeader } from './routes/blob-routes.js'
 import { isAboutBlobs, isReservedTarget, showsBlobs, undeleteTarget } from './blob-target.js'
@@ -23,10 +23,10 @@ import { registerNamesRoute } from './routes/names-route.js'
 import { registerOwnRoutes } from './routes/own-routes.js'
 import type { RequestLog } from './request-log.js'
 import type { Permit, RequestAccess } from './auth/request-access.js'
-import { registerSizeRoutes, sizesRoute } from './routes/size-routes.js'
+import { registerVariantRoutes, variantsRoute } from './routes/size-routes.js'
 import { registerUndeleteRoute, undeleteRoute } from './routes/undelete-route.js'
 
-export interface AppParts {
+export interface AppContext {
   readonly store: Store
   readonly log: DaemonLog
   readonly logRequest: RequestLog | undefined
@@ -49,7 +49,7 @@ export const storeRules: Partial<ListenerRules> = {
   s3Endpoint: () => undefined,
 }
 
-export function buildApp(parts: AppParts): FastifyInstance<Server> {
+export function buildApp(parts: AppContext): FastifyInstance<Server> {
   const { log, access, store } = parts
   const app = makeApp({
     rewriteUrl: ({ url = '/' }) => routeOf(url),
@@ -64,7 +64,7 @@ export function buildApp(parts: AppParts): FastifyInstance<Server> {
     const permit = access.permit({ method, target, headers: raw.headers, rawHeaders: raw.rawHeaders })
     request.setDecorator<Permit>('permit', permit)
     if (permit.personal === true) reply.header('Cache-Control', uncached)
-    const isRead = (method === 'GET' || method === 'HEAD') && raw.headers[inDoubtHeader] === undefined
+    const isRead = (method === 'GET' || method === 'HEAD') && raw.headers[unverifiedHeader] === undefined
     const verdict = store.lineage.verdictAwaited
     if (verdict !== undefined && isRead && showsBlobs(target)) void verdict.then(() => done())
     else done()
@@ -80,7 +80,7 @@ export function buildApp(parts: AppParts): FastifyInstance<Server> {
   registerModelRoutes(app, parts)
   registerCompactRoute(app, parts)
   registerUndeleteRoute(app, parts)
-  registerSizeRoutes(app, parts)
+  registerVariantRoutes(app, parts)
   registerBatchRoute(app, parts)
   registerBlobRoutes(app, parts)
   return app
@@ -89,7 +89,7 @@ export function buildApp(parts: AppParts): FastifyInstance<Server> {
 /** The router never sees the name of a blob. */
 function routeOf(target: string): string {
   if (target.startsWith(undeleteTarget)) return undeleteRoute
-  if (target.startsWith(sizesTarget)) return sizesRoute
+  if (target.startsWith(variantsTarget)) return variantsRoute
   return isReservedTarget(target) ? target : blobRoute
 }
 
@@ -102,9 +102,9 @@ function answerError(
   reply: FastifyReply,
   log: DaemonLog,
 ): void {
-  const { status, code, error, retryAfterSeconds, version } = refusalOf(
+  const { status, code, error, retryAfterSeconds, version } = errorResponseOf(
     thrown,
-    () => thrown.statusCode ?? answerCatalogue.INTERNAL,
+    () => thrown.statusCode ?? responseCatalogue.INTERNAL,
   )
   if (status >= 500 && !saidOnce.has(code))
     log.error({ err: thrown, method: request.method, target: request.originalUrl }, 'request failed')

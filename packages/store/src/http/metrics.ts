@@ -1,5 +1,5 @@
 // What a daemon counts for its metrics. The Prometheus client is loaded at the first scrape: nobody scrapes the stores of a one-process server.
-import { AnswerCounts } from '@backpack/http-server'
+import { ResponseCounts } from '@backpack/http-server'
 import type { Store } from '../store.js'
 import type { StoreMetrics } from './store-metrics.js'
 
@@ -7,7 +7,7 @@ export class DaemonMetrics {
   readonly #store: Store
   #metrics: Promise<StoreMetrics> | undefined
   /** The answers of both lanes. */
-  readonly answers = new AnswerCounts()
+  readonly answers = new ResponseCounts()
   connections = () => 0
 
   constructor(store: Store) {

@@ -2,13 +2,13 @@
 import {
   accelExpiresHeader,
   accelExpiresOf,
-  detailsHeader,
+  metadataHeader,
   documentPolicyFor,
   documentPolicyHeader,
   expiresAtHeader,
   ownCacheControlHeader,
   ownControlOf,
-  photoKept,
+  photoCacheControl,
   uncached,
 } from '@backpack/protocol'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
@@ -49,7 +49,7 @@ export function unchangedHeaders(info: BlobInfo, personal: boolean): Record<stri
 function cacheControlOf({ headers, expiresAtMs }: BlobInfo): string | undefined {
   return ownControlOf(
     { own: headers?.['cache-control'], ownExpires: headers?.['expires'], expiresAtMs },
-    photoKept,
+    photoCacheControl,
   )
 }
 
@@ -58,16 +58,16 @@ function ownHeaders(info: BlobInfo): Record<string, string> {
   const { 'cache-control': own, ...others } = info.headers ?? {}
   return {
     ...others,
-    ...detailsHeaders(info),
+    ...metadataHeaders(info),
     ...(own === undefined ? {} : { [ownCacheControlHeader]: own }),
   }
 }
 
 /** By these a client sees that the store has kept everything. Empty for most blobs. */
-export function detailsHeaders({ detailsChecksum, expiresAtMs }: BlobInfo): Record<string, string> {
+export function metadataHeaders({ detailsChecksum, expiresAtMs }: BlobInfo): Record<string, string> {
   if (detailsChecksum === undefined) return {}
   const end = expiresAtMs === undefined ? {} : { [expiresAtHeader]: new Date(expiresAtMs).toUTCString() }
-  return { [detailsHeader]: detailsChecksum, ...end }
+  return { [metadataHeader]: detailsChecksum, ...end }
 }
 
 /** Formats dates (RFC 9110, 5.6.7). It remembers a few thousand seconds, because many blobs are uploaded close together. */

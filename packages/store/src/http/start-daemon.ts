@@ -5,7 +5,7 @@ import type { DaemonLog } from '@backpack/system'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { buildApp, storeRules } from './build-app.js'
-import { FastLane } from './fast-path/fast-lane.js'
+import { FastPath } from './fast-path/fast-lane.js'
 import { type HttpLimits, httpLimits } from './http-limits.js'
 import { DaemonMetrics } from './metrics.js'
 import { requestLogOf } from './request-log.js'
@@ -74,7 +74,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     limits,
     log,
     rules: storeRules,
-    fastPath: reader && (({ server }) => new FastLane({ ...parts, reader, server })),
+    fastPath: reader && (({ server }) => new FastPath({ ...parts, reader, server })),
     onRequest: ({ method = '', url: target }, response) => {
       const startedAtMs = performance.now()
       response.once('close', () => {

@@ -1,5 +1,5 @@
 // Turns the statistics of a store into Prometheus metrics.
-import { type AnswerCounts, MetricsRegistry } from '@backpack/http-server'
+import { type ResponseCounts, MetricsRegistry } from '@backpack/http-server'
 import type { LastCompaction } from '../maintenance/compact/counted-compactor.js'
 import type { ScrubStats } from '../maintenance/scrub/scrubber.js'
 import type { SizesStats } from '../variants/sizes.js'
@@ -18,7 +18,7 @@ export class StoreMetrics {
     return this.#registry.contentType
   }
 
-  async render(answers: AnswerCounts, connections: number): Promise<string> {
+  async render(answers: ResponseCounts, connections: number): Promise<string> {
     const stats = await this.#store.stats()
     this.#registry.setRequests(answers)
     this.#registry.set('ready', 'Whether requests are served', this.#store.ready() ? 1 : 0)

@@ -1,14 +1,14 @@
 import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import type { Compactor } from './compact/compactor.js'
-import type { DeathTimes } from '../engine/volume/death-times.js'
-import type { StoreParts } from '../open-parts.js'
+import type { DeletionTimes } from '../engine/volume/death-times.js'
+import type { StoreContext } from '../open-parts.js'
 
 /** What the work needs that a store does by itself. */
-export interface UpkeepParts extends StoreParts {
+export interface MaintenanceContext extends StoreContext {
   readonly finder: BlobFinder
   readonly compactor: Compactor
-  readonly deaths: DeathTimes
+  readonly deaths: DeletionTimes
   readonly space: SpaceGuard
   /** Runs `work` while nobody else writes under the name. */
   holding<T>(name: string, work: () => Promise<T>): Promise<T>

@@ -2,14 +2,14 @@
 import { AutoCompaction } from './compact/auto-compaction.js'
 import { isHeld } from './compact/hold.js'
 import { measureVolume } from './compact/measure-volume.js'
-import { currentParts } from './compact/volume-remover.js'
+import { currentContext } from './compact/volume-remover.js'
 import { isShortOf } from '../engine/disk/space-guard.js'
 import { Eraser } from './erase/eraser.js'
 import { notePromise } from './erase/promise-file.js'
 import { StoreError } from '../errors.js'
 import { DamageReport } from './scrub/damage-report.js'
 import { Scrubber } from './scrub/scrubber.js'
-import type { UpkeepParts } from './upkeep-parts.js'
+import type { MaintenanceContext } from './upkeep-parts.js'
 
 export class Upkeep {
   readonly damage: DamageReport
@@ -17,12 +17,12 @@ export class Upkeep {
   readonly #eraser: Eraser | undefined
   readonly #compaction: AutoCompaction | undefined
 
-  readonly #parts: UpkeepParts
+  readonly #parts: MaintenanceContext
   readonly #closing = new AbortController()
   #measuring: Promise<void> = Promise.resolve()
   readonly #noting: Promise<void> = Promise.resolve()
 
-  constructor(parts: UpkeepParts) {
+  constructor(parts: MaintenanceContext) {
     this.#parts = parts
     this.damage = new DamageReport(parts)
     const { compactor, options } = parts
@@ -53,7 +53,7 @@ export class Upkeep {
 
   async #measure(): Promise<void> {
     const { volumes, keyMap } = this.#parts
-    const parts = currentParts(keyMap, this.#closing.signal)
+    const parts = currentContext(keyMap, this.#closing.signal)
     for (const volume of volumes.all())
       if (volume.garbageBytes === undefined) await measureVolume(parts, volume)
   }

@@ -18,7 +18,7 @@ export type NamesRequest =
   | { readonly kind: 'startAgain'; readonly volumeId: number }
   | { readonly kind: 'close' }
 
-export interface NamesAnswer {
+export interface NamesResponse {
   /** Of the request. */
   readonly id: number
   /** Lines of JSON, if it was a listing that could be made. */

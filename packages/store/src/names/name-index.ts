@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises'
 import type { VolumeSyncer } from '../engine/blob/volume-syncer.js'
 import { StoreError } from '../errors.js'
 import { copiedVolumes, lookAtVolumeFiles } from '../replication/epochs/volume-files.js'
-import type { StoreParts } from '../open-parts.js'
+import type { StoreContext } from '../open-parts.js'
 import type { Volume } from '../engine/volume/volume.js'
 import { volumeFileName } from '../engine/volume/volume-file.js'
 import { type ListEntry, type ListOptions, type NameLists, pageQueryOf, parseLines } from './list-options.js'
@@ -26,7 +26,7 @@ const listingTriesMax = 20
 const restartMs = { first: 1_000, again: 10_000 }
 const statusMsMax = 1_000
 
-export interface NameIndexParts extends Pick<StoreParts, 'options' | 'uuid' | 'volumes'> {
+export interface NameIndexContext extends Pick<StoreContext, 'options' | 'uuid' | 'volumes'> {
   readonly space: SpaceGuard
   readonly syncer: VolumeSyncer
 }
@@ -35,7 +35,7 @@ export interface NameIndexParts extends Pick<StoreParts, 'options' | 'uuid' | 'v
 export type NameIndexStats = NamesStatus | { readonly state: 'off'; readonly reason: string }
 
 export class NameIndex implements NameLists {
-  readonly #parts: NameIndexParts
+  readonly #parts: NameIndexContext
   readonly #path: string
   /** Why there is no index. */
   #missing: string | undefined
@@ -56,7 +56,7 @@ export class NameIndex implements NameLists {
   #removing: Promise<void> = Promise.resolve()
   #closed = false
 
-  constructor(parts: NameIndexParts) {
+  constructor(parts: NameIndexContext) {
     this.#parts = parts
     const { path, readOnly, nameIndex } = parts.options
     this.#path = namesDirectory(path)
@@ -245,7 +245,7 @@ export class NameIndex implements NameLists {
 }
 
 /** So that the index logs have all that was acknowledged. Throws the errors of the disk. */
-async function flushIndexLogs({ volumes, syncer }: NameIndexParts): Promise<void> {
+async function flushIndexLogs({ volumes, syncer }: NameIndexContext): Promise<void> {
   for (const volume of volumes.all()) {
     const { file, index } = volume
     if (index.pendingBytes === 0) continue

@@ -20,7 +20,7 @@ export interface NamesStatus {
   readonly reason?: string | undefined
 }
 
-export interface KeeperParts extends NameFolder {
+export interface KeeperContext extends NameFolder {
   readonly Level: typeof ClassicLevel
   /** `DIR/volumes` */
   readonly volumesPath: string
@@ -43,7 +43,7 @@ interface OpenIndex extends OpenNames {
 }
 
 export class NameKeeper {
-  readonly #parts: KeeperParts
+  readonly #parts: KeeperContext
   /** As the store last described them. */
   readonly #volumes = new Map<number, FollowedVolume>()
   #open: OpenIndex | undefined
@@ -58,7 +58,7 @@ export class NameKeeper {
   #timer: NodeJS.Timeout | undefined
   #closed = false
 
-  constructor(parts: KeeperParts) {
+  constructor(parts: KeeperContext) {
     this.#parts = parts
   }
 

@@ -2,7 +2,7 @@
 import { forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { NamesAnswer, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
+import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
 import type { NamesStatus } from './name-keeper.js'
 
 const closeMsMax = 10_000
@@ -22,7 +22,7 @@ export class NamesWorker {
   readonly #ended: Promise<void>
   readonly #asked = new Map<
     number,
-    { resolve: (answer: NamesAnswer) => void; reject: (error: Error) => void }
+    { resolve: (answer: NamesResponse) => void; reject: (error: Error) => void }
   >()
   #lastId = 0
   #isEnding = false
@@ -33,7 +33,7 @@ export class NamesWorker {
   constructor(file: string, orders: WorkerOrders, events: WorkerEvents) {
     const child = forkWorker(file, [JSON.stringify(orders)])
     this.#child = child
-    child.on('message', (message: NamesAnswer | NamesNote) => {
+    child.on('message', (message: NamesResponse | NamesNote) => {
       if ('id' in message) this.#take(message)
       else events.onNote(message)
     })
@@ -53,14 +53,14 @@ export class NamesWorker {
   }
 
   /** Waiting calls keep the process alive. Rejects with what the worker says, or when it ends. */
-  ask(request: NamesRequest): Promise<NamesAnswer> {
+  ask(request: NamesRequest): Promise<NamesResponse> {
     if (this.#end !== undefined) return Promise.reject(this.#end)
     const id = ++this.#lastId
     const late = setTimeout(() => {
       this.#end ??= new Error(`it did not answer within ${answerMsMax} ms`)
       this.#child.kill('SIGKILL')
     }, answerMsMax)
-    return new Promise<NamesAnswer>((resolve, reject) => {
+    return new Promise<NamesResponse>((resolve, reject) => {
       this.#asked.set(id, { resolve, reject })
       this.#keepAlive()
       // If it cannot be sent, the worker is ending, and that rejects all.
@@ -88,7 +88,7 @@ export class NamesWorker {
     this.#child.channel?.[change]()
   }
 
-  #take(answer: NamesAnswer): void {
+  #take(answer: NamesResponse): void {
     this.status = answer.status
     const asked = this.#asked.get(answer.id)
     this.#asked.delete(answer.id)

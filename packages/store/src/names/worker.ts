@@ -1,14 +1,14 @@
 // The process of the name index. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
 // may hold up the store.
 import { messageOf } from '@backpack/protocol'
-import type { NamesAnswer, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
+import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
 import { NameKeeper } from './name-keeper.js'
 
 const orders = JSON.parse(process.argv[2] as string) as WorkerOrders
 /** Without waiting for LevelDB, whose lock the next store needs. */
 const end = () => process.kill(process.pid, 'SIGKILL')
 
-function tell(message: NamesAnswer | NamesNote, onSent: () => void = () => undefined): void {
+function tell(message: NamesResponse | NamesNote, onSent: () => void = () => undefined): void {
   process.send?.(message, undefined, undefined, onSent)
 }
 
@@ -18,7 +18,7 @@ async function start(): Promise<void> {
   const onFailure = (reason: string) => tell({ reason, missing: false })
   const keeper = new NameKeeper({ ...orders, Level: ClassicLevel, onFailure })
   process.on('message', (message: NamesRequest & { readonly id: number }) => {
-    const answer = (about: Pick<NamesAnswer, 'lines' | 'error'>) =>
+    const answer = (about: Pick<NamesResponse, 'lines' | 'error'>) =>
       tell({ ...about, id: message.id, status: keeper.status })
     obey(keeper, message).then(
       (lines) => answer({ lines }),

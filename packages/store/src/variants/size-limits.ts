@@ -6,7 +6,7 @@ const gibibyte = 1024 ** 3
 /** When the sizes have reached their limit, one of so many parts of them goes. */
 const parts = 32
 
-export interface SizeLimits {
+export interface VariantLimits {
   readonly bytesMax: number
   readonly volumeBytesMax: number
   /** Compaction makes volumes smaller, so there can be more than it takes to reach the limit. Each has two open files. */
@@ -15,10 +15,10 @@ export interface SizeLimits {
   readonly freeBytesMin: number
 }
 
-export function sizeLimits(
+export function variantLimits(
   totalBytes: number,
   options: Pick<ResolvedOptions, 'sizesBytesMax' | 'reserveBytes' | 'volumeBytesMax'>,
-): SizeLimits {
+): VariantLimits {
   const bytesMax = options.sizesBytesMax ?? Math.floor(Math.min(0.05 * totalBytes, 32 * gibibyte))
   const volumeBytesMax = Math.max(1, Math.min(bytesMax / parts, 3 * gibibyte))
   return {

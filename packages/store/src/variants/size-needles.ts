@@ -10,7 +10,7 @@ import {
   chunkBytes,
   chunkChecksum,
   chunkCount,
-  detailsIn,
+  metadataIn,
   headerVersion,
   needleKinds,
 } from '../engine/volume/needle-format.js'
@@ -19,7 +19,7 @@ import { hasOldBytes, isOnlyZeros } from '../engine/volume/old-bytes.js'
 import type { VolumeFile } from '../engine/volume/volume-file.js'
 
 /** The checksum is there because a replica can replace a photo by another one of the same version. */
-export function sizeDetails(key: string, originalChecksum: number): Buffer {
+export function variantMetadata(key: string, originalChecksum: number): Buffer {
   return Buffer.from(`key: ${key}\r\noriginal: ${formatChecksum(originalChecksum)}\r\n`, 'latin1')
 }
 
@@ -48,7 +48,7 @@ export async function draftOfCopy(
     name,
     version: headerVersion(header),
     contentType: Buffer.from(contentTypeOf(needle), 'latin1'),
-    details: detailsIn(bytes, 0, header),
+    details: metadataIn(bytes, 0, header),
     chunkChecksums: Array.from({ length: chunkCount(dataLength) }, (_, at) =>
       chunkChecksum(bytes, 0, header, at),
     ),
@@ -62,7 +62,7 @@ export async function draftOfCopy(
  * Makes an erased needle of a size, and zeros of damage, unless that was done before. It needs no order and no sync in between, as a photo
  * does: whatever a power cut leaves is still a size without an original, or damage, and is overwritten again.
  */
-export async function overwriteSize({ file, seed }: VolumeFile, record: IndexRecord): Promise<void> {
+export async function overwriteVariant({ file, seed }: VolumeFile, record: IndexRecord): Promise<void> {
   const { offsetBytes, lengthBytes, damage } = record
   const place = { seed, offsetBytes, endBytes: offsetBytes + lengthBytes }
   const read = async (position: number, length: number) => {

@@ -7,30 +7,30 @@ import { join } from 'node:path'
 import { type NeedleDraft, NeedleWriter } from '../engine/blob/write-needles.js'
 import { makeDirectory } from '../engine/disk/make-directory.js'
 import { hashKeyBytes, NameHash } from '../engine/key-map/name-hash.js'
-import type { StoreParts } from '../open-parts.js'
-import { sizesDirectory } from '../engine/recovery/open-directory.js'
+import type { StoreContext } from '../open-parts.js'
+import { variantsDirectory } from '../engine/recovery/open-directory.js'
 import { recoverVolume } from '../engine/recovery/recover-volume.js'
 import { needleLength } from '../engine/volume/needle-format.js'
 import type { NeedleLocation } from '../engine/volume/needle-location.js'
 import { Volume } from '../engine/volume/volume.js'
 import { indexFileName, volumeFileName } from '../engine/volume/volume-file.js'
 import { marks } from './originals.js'
-import { sizeLimits } from './size-limits.js'
-import { chargedBytesMin, hashSize, type SizeIdentity, SizeVolume } from './size-volume.js'
+import { variantLimits } from './size-limits.js'
+import { chargedBytesMin, hashVariant, type VariantIdentity, VariantVolume } from './size-volume.js'
 
 /** The name of a file has eight digits. */
 const idMax = 99_999_999
 /** More than a size takes beside its needle and its name: its record, and the headers of a new volume, log and block. */
 const overheadBytes = 256
 
-type RingParts = Pick<StoreParts, 'options' | 'storeId'>
+type RingParts = Pick<StoreContext, 'options' | 'storeId'>
 
 /** Ids come in pairs. The compacted copy of a volume gets the other one, and so keeps its place in the order. */
 export function twinOf(volumeId: number): number {
   return volumeId ^ 1
 }
 
-export class SizeRing {
+export class VariantRing {
   /** Resolves when the volumes of earlier runs are known. It never rejects. */
   readonly loaded: Promise<void>
   /** Sizes that went to make room. */
@@ -39,7 +39,7 @@ export class SizeRing {
   readonly #directory: string
   readonly #hash = new NameHash(randomBytes(hashKeyBytes))
   readonly #writer = new NeedleWriter()
-  #volumes: readonly SizeVolume[] = []
+  #volumes: readonly VariantVolume[] = []
   #lastId = 0
   #turn: Promise<unknown>
   #isClosed = false
@@ -47,25 +47,25 @@ export class SizeRing {
   constructor(parts: RingParts) {
     const { path, log } = parts.options
     this.#parts = parts
-    this.#directory = sizesDirectory(path)
+    this.#directory = variantsDirectory(path)
     this.loaded = this.#load().catch((err: unknown) => log.warn({ err }, 'kept sizes cannot be read'))
     this.#turn = this.loaded
   }
 
   /** The oldest first. The list itself never changes. */
-  get volumes(): readonly SizeVolume[] {
+  get volumes(): readonly VariantVolume[] {
     return this.#volumes
   }
 
-  sum(of: (volume: SizeVolume) => number): number {
+  sum(of: (volume: VariantVolume) => number): number {
     return this.#volumes.reduce((sum, volume) => sum + of(volume), 0)
   }
 
   /** The latest needle with the hash of this size. */
-  find(size: SizeIdentity): { volume: Volume; entry: NeedleLocation } | undefined {
-    const hash = hashSize(this.#hash, size)
+  find(size: VariantIdentity): { volume: Volume; entry: NeedleLocation } | undefined {
+    const hash = hashVariant(this.#hash, size)
     for (let at = this.#volumes.length - 1; at >= 0; at--) {
-      const each = this.#volumes[at] as SizeVolume
+      const each = this.#volumes[at] as VariantVolume
       const entry = each.find(hash)
       if (entry !== undefined) return { volume: each.volume, entry }
     }
@@ -79,7 +79,7 @@ export class SizeRing {
       const bytes = Math.max(chargedBytesMin, needleLength(draft) + draft.name.length + overheadBytes)
       const { files, path } = this.#parts.options
       const { freeBytes, totalBytes } = await files.space(path)
-      const { bytesMax, freeBytesMin, volumeBytesMax, volumesMax } = sizeLimits(
+      const { bytesMax, freeBytesMin, volumeBytesMax, volumesMax } = variantLimits(
         totalBytes,
         this.#parts.options,
       )
@@ -110,7 +110,7 @@ export class SizeRing {
   }
 
   /** Removes a volume if `mayGo` still holds when no size is being written. Returns whether it did. */
-  drop(volume: SizeVolume, mayGo = () => true): Promise<boolean> {
+  drop(volume: VariantVolume, mayGo = () => true): Promise<boolean> {
     return this.#inTurn(async () => {
       if (!this.#volumes.includes(volume) || !mayGo()) return false
       await this.#drop(volume)
@@ -119,7 +119,7 @@ export class SizeRing {
   }
 
   /** Puts a copy in the place of a volume, if that is still there. Before, `complete` runs while no size is written. */
-  replace(old: SizeVolume, copy: SizeVolume, complete: () => Promise<void>): Promise<boolean> {
+  replace(old: VariantVolume, copy: VariantVolume, complete: () => Promise<void>): Promise<boolean> {
     return this.#inTurn(async () => {
       if (!this.#volumes.includes(old)) return false
       await complete()
@@ -131,17 +131,17 @@ export class SizeRing {
   }
 
   /** Makes a volume that is not in the ring. */
-  async create(volumeId: number): Promise<SizeVolume> {
+  async create(volumeId: number): Promise<VariantVolume> {
     const { options, storeId } = this.#parts
     await makeDirectory(this.#directory, options.files, privateDirectoryMode)
-    return new SizeVolume(
+    return new VariantVolume(
       await Volume.create(options.files, this.#directory, { volumeId, storeId }),
       this.#hash,
     )
   }
 
   /** Removes a volume that is not in the ring. It never rejects. */
-  async discard({ volume }: SizeVolume): Promise<void> {
+  async discard({ volume }: VariantVolume): Promise<void> {
     volume.closeWhenUnread()
     // The disk has the space only when the file is closed.
     await volume.file.close().catch(() => undefined)
@@ -176,7 +176,7 @@ export class SizeRing {
     return done
   }
 
-  async #begin(volumesMax: number): Promise<SizeVolume> {
+  async #begin(volumesMax: number): Promise<VariantVolume> {
     const startsOver = (this.#lastId | 1) === idMax
     await this.#dropWhile(() => startsOver || this.#volumes.length >= volumesMax)
     this.#lastId = startsOver ? 2 : (this.#lastId | 1) + 1
@@ -193,7 +193,7 @@ export class SizeRing {
     }
   }
 
-  #drop(volume: SizeVolume): Promise<void> {
+  #drop(volume: VariantVolume): Promise<void> {
     this.#volumes = this.#volumes.filter((each) => each !== volume)
     return this.discard(volume)
   }
@@ -231,14 +231,14 @@ export class SizeRing {
     await this.#dropWhile(() => this.#chargedBytes > sizesBytesMax)
   }
 
-  async #open(volumeId: number): Promise<SizeVolume | undefined> {
+  async #open(volumeId: number): Promise<VariantVolume | undefined> {
     const { files, log } = this.#parts.options
-    let opened: SizeVolume | undefined
+    let opened: VariantVolume | undefined
     try {
       const path = join(this.#directory, volumeFileName(volumeId))
       // Its lines in the log would be taken for lines about the volume of photos with this id.
       const { volume } = await recoverVolume(path, { files, writable: true, log: silentLog })
-      opened = new SizeVolume(volume, this.#hash)
+      opened = new VariantVolume(volume, this.#hash)
       await opened.load(marks.unknown)
       return opened
     } catch (err) {

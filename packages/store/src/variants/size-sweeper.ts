@@ -6,13 +6,13 @@ import type { CompactOptions } from '../maintenance/compact/compactor.js'
 import { erasureTimes } from '../maintenance/erase/erasure-times.js'
 import { Pace } from '../maintenance/erase/pace.js'
 import { StoreError } from '../errors.js'
-import type { StoreParts } from '../open-parts.js'
+import type { StoreContext } from '../open-parts.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { markAnew, marks } from './originals.js'
-import { sizeLimits } from './size-limits.js'
-import { draftOfCopy, overwriteSize, whileOpen } from './size-needles.js'
-import { type SizeRing, twinOf } from './size-ring.js'
-import type { SizeVolume } from './size-volume.js'
+import { variantLimits } from './size-limits.js'
+import { draftOfCopy, overwriteVariant, whileOpen } from './size-needles.js'
+import { type VariantRing, twinOf } from './size-ring.js'
+import type { VariantVolume } from './size-volume.js'
 
 /** So that reads and writes keep most of the disk. */
 const ownBytesPerSecondMax = 32 * 1024 * 1024
@@ -20,18 +20,18 @@ const firstErasureAfterMs = 1_000
 /** A longer timer would end at once. */
 const waitMsMax = 2 ** 31 - 1
 
-export interface SweeperParts extends Pick<StoreParts, 'options' | 'keyMap'> {
+export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap'> {
   readonly finder: BlobFinder
 }
 
-export class SizeSweeper {
-  readonly #parts: SweeperParts
-  readonly #ring: SizeRing
+export class VariantSweeper {
+  readonly #parts: SweeperContext
+  readonly #ring: VariantRing
   readonly #closing = new AbortController()
   readonly #loops: Promise<void>[] = []
   #compaction: { readonly done: Promise<unknown>; readonly stop: AbortController | undefined } | undefined
 
-  constructor(parts: SweeperParts, ring: SizeRing) {
+  constructor(parts: SweeperContext, ring: VariantRing) {
     this.#parts = parts
     this.#ring = ring
     const { compactGarbageRatio: garbageRatioMin, compactIntervalMs, eraseAfterMs } = parts.options
@@ -113,7 +113,7 @@ export class SizeSweeper {
   }
 
   /** A volume on which the work fails is removed. That does whatever the work was for. */
-  async #forEach(work: (volume: SizeVolume) => Promise<void>, signal: AbortSignal): Promise<void> {
+  async #forEach(work: (volume: VariantVolume) => Promise<void>, signal: AbortSignal): Promise<void> {
     const ring = this.#ring
     await ring.loaded
     for (const { volume } of ring.volumes) {
@@ -135,7 +135,10 @@ export class SizeSweeper {
   }
 
   /** Brings the marks up to date, and yields what nobody needs, with its number in the log. */
-  async *#dead(sizes: SizeVolume, signal: AbortSignal): AsyncGenerator<{ record: IndexRecord; at: number }> {
+  async *#dead(
+    sizes: VariantVolume,
+    signal: AbortSignal,
+  ): AsyncGenerator<{ record: IndexRecord; at: number }> {
     for await (const { first, records } of sizes.pages()) {
       const before = sizes.marks.slice(first, first + records.length)
       const after = await markAnew(this.#parts, { records, before }, signal)
@@ -151,7 +154,7 @@ export class SizeSweeper {
     }
   }
 
-  async #erase(sizes: SizeVolume): Promise<void> {
+  async #erase(sizes: VariantVolume): Promise<void> {
     const { signal } = this.#closing
     const { file } = sizes.volume
     const pace = new Pace(ownBytesPerSecondMax, signal)
@@ -160,7 +163,7 @@ export class SizeSweeper {
       for await (const { record, at } of this.#dead(sizes, signal)) {
         if (sizes.marks[at] === marks.erased) continue
         mustSync = true
-        await whileOpen(file, () => overwriteSize(file, record))
+        await whileOpen(file, () => overwriteVariant(file, record))
         sizes.marks[at] = marks.erased
         await pace.wrote(record.lengthBytes)
       }
@@ -169,14 +172,15 @@ export class SizeSweeper {
     }
   }
 
-  async #shrink(old: SizeVolume, deadBytes: number, pace: Pace): Promise<void> {
+  async #shrink(old: VariantVolume, deadBytes: number, pace: Pace): Promise<void> {
     const ring = this.#ring
     const { options } = this.#parts
     const { file } = old.volume
     if (await ring.drop(old, () => old.volume.usedBytes === deadBytes)) return
     // The copy must not take what photos need either.
     const { freeBytes, totalBytes } = await options.files.space(options.path)
-    const lackingBytes = sizeLimits(totalBytes, options).freeBytesMin + old.diskBytes - deadBytes - freeBytes
+    const lackingBytes =
+      variantLimits(totalBytes, options).freeBytesMin + old.diskBytes - deadBytes - freeBytes
     if (lackingBytes > 0) await ring.free(lackingBytes)
     if (!ring.volumes.includes(old)) return
     const copy = await ring.create(twinOf(file.id))

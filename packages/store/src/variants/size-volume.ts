@@ -19,14 +19,14 @@ const segmentShift = 28
 const recordsAtOnce = 256
 
 /** What an index record has of the address of a size. The key is in the details. */
-export type SizeIdentity = Pick<IndexRecord, 'name' | 'version' | 'detailsChecksum'>
+export type VariantIdentity = Pick<IndexRecord, 'name' | 'version' | 'detailsChecksum'>
 
-export interface SizeHash {
+export interface VariantHash {
   readonly segment: number
   readonly fingerprint: number
 }
 
-export function hashSize(hash: NameHash, size: SizeIdentity): SizeHash {
+export function hashVariant(hash: NameHash, size: VariantIdentity): VariantHash {
   const bytes = Buffer.allocUnsafe(12 + size.name.length)
   bytes.writeBigUInt64LE(size.version)
   bytes.writeUInt32LE(size.detailsChecksum, 8)
@@ -35,7 +35,7 @@ export function hashSize(hash: NameHash, size: SizeIdentity): SizeHash {
   return { segment: hash.high >>> segmentShift, fingerprint: hash.low }
 }
 
-export class SizeVolume {
+export class VariantVolume {
   readonly volume: Volume
   /** For each record of the log, in order: what was last seen of its original. See originals.ts. */
   readonly marks: number[] = []
@@ -94,7 +94,7 @@ export class SizeVolume {
   }
 
   /** The needle there may be another size with the same hash. */
-  find({ segment: index, fingerprint }: SizeHash): NeedleLocation | undefined {
+  find({ segment: index, fingerprint }: VariantHash): NeedleLocation | undefined {
     const segment = this.#table.get(index)
     if (segment === undefined) return undefined
     const at = slotOf(segment, fingerprint)
@@ -130,10 +130,10 @@ export class SizeVolume {
 
   /** Of two sizes with one hash, the earlier is lost. It can be made again. */
   #enter(
-    size: SizeIdentity,
+    size: VariantIdentity,
     { offsetBytes, lengthBytes }: { offsetBytes: number; lengthBytes: number },
   ): void {
-    const { segment: index, fingerprint } = hashSize(this.#hash, size)
+    const { segment: index, fingerprint } = hashVariant(this.#hash, size)
     const segment = this.#table.withRoom(index, 1)
     const at = slotOf(segment, fingerprint)
     if (segment.words[at + 2] === 0) segment.used++

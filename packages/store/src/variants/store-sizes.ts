@@ -1,6 +1,6 @@
 // Keeps pictures that were made from the photos of a store. A size counts only while its original is served in the same version, so
 // nothing has to be told when a photo goes. docs/formats/sizes.md has the rules.
-import { keptSizeBytesMax, sizeKeyPattern } from '@backpack/protocol'
+import { storedVariantBytesMax, variantKeyPattern } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { BlobHandle } from '../engine/blob/blob-handle.js'
@@ -12,20 +12,20 @@ import { checkChecksum, encodeContentType } from '../engine/blob/put-rules.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
 import { writeError } from '../engine/disk/disk-errors.js'
 import { StoreError } from '../errors.js'
-import type { StoreParts } from '../open-parts.js'
-import { sizesDirectory } from '../engine/recovery/open-directory.js'
+import type { StoreContext } from '../open-parts.js'
+import { variantsDirectory } from '../engine/recovery/open-directory.js'
 import type { StoreState } from '../store-state.js'
 import { encodeName } from '../engine/volume/blob-name.js'
-import { detailsChecksum, detailsIn, headerVersion, needleKinds } from '../engine/volume/needle-format.js'
+import { detailsChecksum, metadataIn, headerVersion, needleKinds } from '../engine/volume/needle-format.js'
 import { contentTypeOf, readNeedle } from '../engine/volume/needle-reader.js'
 import { isLiveIn, isUnreadable, markOf } from './originals.js'
-import { sizeLimits } from './size-limits.js'
-import { sizeDetails, whileOpen } from './size-needles.js'
-import { SizeRing } from './size-ring.js'
-import { SizeSweeper } from './size-sweeper.js'
+import { variantLimits } from './size-limits.js'
+import { variantMetadata, whileOpen } from './size-needles.js'
+import { VariantRing } from './size-ring.js'
+import { VariantSweeper } from './size-sweeper.js'
 import type { PutSizeOptions, SizeAddress, Sizes, SizesStats } from './sizes.js'
 
-export interface SizesParts extends StoreParts {
+export interface SizesContext extends StoreContext {
   readonly finder: BlobFinder
   readonly state: StoreState
   readonly store: {
@@ -35,17 +35,17 @@ export interface SizesParts extends StoreParts {
   }
 }
 
-export class StoreSizes implements Sizes {
-  readonly #parts: SizesParts
+export class StoreVariants implements Sizes {
+  readonly #parts: SizesContext
   readonly #counts = { hits: 0, misses: 0, stored: 0, damagedReads: 0 }
   /** Both are undefined until there is a size. */
-  #ring: SizeRing | undefined
-  #sweeper: SizeSweeper | undefined
+  #ring: VariantRing | undefined
+  #sweeper: VariantSweeper | undefined
 
   /** The sizes of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
-  constructor(parts: SizesParts) {
+  constructor(parts: SizesContext) {
     this.#parts = parts
-    if (!parts.options.readOnly && existsSync(sizesDirectory(parts.options.path))) this.#begin()
+    if (!parts.options.readOnly && existsSync(variantsDirectory(parts.options.path))) this.#begin()
   }
 
   /** Returns a size of which every byte has verified. Throws INVALID_OPTIONS, NAME_INVALID, NAME_TOO_LONG, STORE_BUSY and KEY_MAP_AWAY. */
@@ -72,7 +72,7 @@ export class StoreSizes implements Sizes {
       if (original === undefined) return false
       state.requireWritable()
       const { dataChecksum, endSeconds } = original.needle.header
-      const about = { name, version, contentType, endSeconds, details: sizeDetails(key, dataChecksum) }
+      const about = { name, version, contentType, endSeconds, details: variantMetadata(key, dataChecksum) }
       const isKept = await (this.#ring ?? this.#begin())
         .add({ ...body, ...about, tombstone: false, kind: needleKinds.derived }, markOf(original.entry))
         .catch((cause: unknown) => Promise.reject(writeError(cause, 'A size could not be written')))
@@ -93,7 +93,7 @@ export class StoreSizes implements Sizes {
     const { options } = this.#parts
     let space = await options.files.space(options.path)
     if (this.#ring === undefined) return space
-    const lackingBytes = sizeLimits(space.totalBytes, options).freeBytesMin - space.freeBytes
+    const lackingBytes = variantLimits(space.totalBytes, options).freeBytesMin - space.freeBytes
     if (lackingBytes > 0) {
       await this.free(lackingBytes)
       space = await options.files.space(options.path)
@@ -117,7 +117,7 @@ export class StoreSizes implements Sizes {
     return {
       count: ring?.sum(({ marks }) => marks.length) ?? 0,
       diskBytes: ring?.sum(({ diskBytes }) => diskBytes) ?? 0,
-      bytesMax: sizeLimits(totalBytes, this.#parts.options).bytesMax,
+      bytesMax: variantLimits(totalBytes, this.#parts.options).bytesMax,
       memoryBytes: ring?.sum(({ memoryBytes }) => memoryBytes) ?? 0,
       dropped: ring?.dropped ?? 0,
       ...this.#counts,
@@ -129,9 +129,9 @@ export class StoreSizes implements Sizes {
     await this.#ring?.close()
   }
 
-  #begin(): SizeRing {
-    this.#ring = new SizeRing(this.#parts)
-    this.#sweeper = new SizeSweeper(this.#parts, this.#ring)
+  #begin(): VariantRing {
+    this.#ring = new VariantRing(this.#parts)
+    this.#sweeper = new VariantSweeper(this.#parts, this.#ring)
     return this.#ring
   }
 
@@ -158,7 +158,7 @@ export class StoreSizes implements Sizes {
     const original = await this.#original(name, version)
     if (original === undefined) return undefined
     const { dataChecksum, endSeconds } = original.needle.header
-    const wanted = { name, version, endSeconds, details: sizeDetails(key, dataChecksum) }
+    const wanted = { name, version, endSeconds, details: variantMetadata(key, dataChecksum) }
     const found = await this.#find(ring, wanted, true)
     if (found === undefined) return undefined
     const { needle, entry: location } = found
@@ -181,7 +181,7 @@ export class StoreSizes implements Sizes {
   }
 
   async #find(
-    ring: SizeRing,
+    ring: VariantRing,
     {
       name,
       version,
@@ -200,17 +200,17 @@ export class StoreSizes implements Sizes {
       return undefined
     }
     const { bytes, header } = needle
-    const isWanted = headerVersion(header) === version && details.equals(detailsIn(bytes, 0, header))
+    const isWanted = headerVersion(header) === version && details.equals(metadataIn(bytes, 0, header))
     return isWanted ? { ...place, needle } : undefined
   }
 }
 
 function checkedName({ name, key }: SizeAddress): Buffer {
-  if (sizeKeyPattern.test(key)) return encodeName(name)
+  if (variantKeyPattern.test(key)) return encodeName(name)
   throw new StoreError('INVALID_OPTIONS', 'The key of a size has 1 to 64 small letters, digits, _, . and -')
 }
 
 function checkLength(bytes: number): void {
-  if (bytes > keptSizeBytesMax)
-    throw new StoreError('BLOB_TOO_LARGE', `A size may have ${keptSizeBytesMax} bytes`)
+  if (bytes > storedVariantBytesMax)
+    throw new StoreError('BLOB_TOO_LARGE', `A size may have ${storedVariantBytesMax} bytes`)
 }

@@ -14,7 +14,7 @@ export async function expectListing(store: Store, listing: Listing): Promise<voi
   const names = [...listing.keys()]
   for (let at = 0; at < names.length; at += askedAtOnce) {
     await Promise.all(
-      names.slice(at, at + askedAtOnce).map(async (name) => answers.set(name, await answerOf(store, name))),
+      names.slice(at, at + askedAtOnce).map(async (name) => answers.set(name, await responseOf(store, name))),
     )
   }
   expect(answers).toEqual(listing)
@@ -24,7 +24,7 @@ export async function expectListing(store: Store, listing: Listing): Promise<voi
   expect(scanned.sort()).toEqual(live.sort())
 }
 
-async function answerOf(store: Store, name: string): Promise<string | undefined> {
+async function responseOf(store: Store, name: string): Promise<string | undefined> {
   const blob = await whenBack(() => store.openBlob(name))
   if (blob === undefined) expect.fail(`${JSON.stringify(name)} is not known`)
   return blob.deleted ? undefined : (await whenBack(() => store.get(name)))?.data.toString()

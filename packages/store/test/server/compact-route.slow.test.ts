@@ -1,5 +1,5 @@
 // POST /-/compact: who may send it, what it takes, and what happens when its client goes away.
-import { sealBody, Secret, signDaemonRequest } from '@backpack/protocol'
+import { macOfBody, Secret, signDaemonRequest } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { runDaemon } from '../helpers/daemon.js'
@@ -109,7 +109,7 @@ test('a signature is good for the options that were signed', async () => {
     const signature = signDaemonRequest(secret, { ...request, checksum, seal, storeUuid: store.uuid })
     return fetch(`${url}-/compact`, { method: 'POST', body, headers: { 'X-Backpack-Signature': signature } })
   }
-  const sums = { checksum: crc32(signed).toString(16).padStart(8, '0'), seal: sealBody(secret, signed) }
+  const sums = { checksum: crc32(signed).toString(16).padStart(8, '0'), seal: macOfBody(secret, signed) }
   const refusals = [await post(other, sums), await post(other, {})]
   for (const refused of refusals) {
     expect(refused.status).toBe(403)

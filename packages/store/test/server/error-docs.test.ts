@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { errorCatalogue } from '../../src/errors.js'
-import { answerCatalogue } from '../../src/http/answer-codes.js'
+import { responseCatalogue } from '../../src/http/answer-codes.js'
 
 const source = new URL('../../src/', import.meta.url)
 /** What is wrong with a request is said by the rules that all listeners share. */
@@ -24,7 +24,7 @@ test('the store’s errors are documented with their statuses, and no others', (
 })
 
 test('the daemon’s own answers are documented with their statuses, and no others', () => {
-  expect(tableBelow('Of the daemon')).toEqual(answerCatalogue)
+  expect(tableBelow('Of the daemon')).toEqual(responseCatalogue)
 })
 
 test('every code of the store is thrown somewhere', () => {
@@ -39,7 +39,7 @@ test('every code of the store is thrown somewhere', () => {
 
 test('every code of the daemon is answered somewhere', () => {
   const text = [...sources(), ...sources(rules)].join('\n')
-  for (const code of Object.keys(answerCatalogue)) expect(text, code).toContain(`'${code}'`)
+  for (const code of Object.keys(responseCatalogue)) expect(text, code).toContain(`'${code}'`)
 })
 
 function* sources(folder = source): Generator<string> {

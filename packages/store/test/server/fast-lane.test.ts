@@ -7,7 +7,7 @@ import { createServer, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
-import { FastLane } from '../../src/http/fast-path/fast-lane.js'
+import { FastPath } from '../../src/http/fast-path/fast-lane.js'
 import { type HttpLimits, httpLimits } from '../../src/http/http-limits.js'
 import { DaemonMetrics } from '../../src/http/metrics.js'
 import { RequestAccess } from '../../src/http/auth/request-access.js'
@@ -29,7 +29,7 @@ async function laneConnection(changed: Partial<HttpLimits>) {
   })
   const fail = (message: string) => new Error(message)
   const bodies = new BodyReader(limits, { cutShort: fail, tooSlow: fail, damaged: fail })
-  const lane = new FastLane({
+  const lane = new FastPath({
     store,
     reader: store.hotReader!,
     server,

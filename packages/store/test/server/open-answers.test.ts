@@ -4,13 +4,13 @@ import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
-import { OpenAnswers } from '../../src/http/routes/open-answers.js'
+import { OpenResponses } from '../../src/http/routes/open-answers.js'
 import { get } from './corpus-request.js'
 
 const more = Buffer.alloc(1_000_000)
 
 test('beyond the maximum the oldest that waits for its client is ended, and without such a one the new one is refused', async () => {
-  const answers = new OpenAnswers(2)
+  const answers = new OpenResponses(2)
   const begun: string[] = []
   const server = createServer((request, response) => {
     const target = request.url ?? ''

@@ -1,9 +1,9 @@
 // Everything that is signed is good for one store, purpose, method, name, body and time. What was signed with any of them changed
 // is refused, in both lanes.
 import {
-  BodySeal,
+  BodyMac,
   derivedKey,
-  sealBody,
+  macOfBody,
   Secret,
   signDaemonRequest,
   signedText,
@@ -49,7 +49,7 @@ function daemonHeaders(as: SignedAs, target: string, sent: Buffer | undefined): 
       target,
       sizeBytes: sent?.length ?? 0,
       checksum: sent && crc32(as.body).toString(16).padStart(8, '0'),
-      seal: sent && sealBody(as.secret, as.body),
+      seal: sent && macOfBody(as.secret, as.body),
       version,
       contentType: undefined,
       storeUuid: as.storeUuid,
@@ -177,7 +177,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     async (data) => {
       const { store, port } = await runDaemon({ fastLane, clusterSecret })
       const secret = new Secret(clusterSecret)
-      const seal = new BodySeal(secret)
+      const seal = new BodyMac(secret)
       seal.add(data)
       const tag = seal.finish().slice(seal.nonce.length)
       const send = async (sent: Buffer, behind: string, { method = 'PUT', target = `/${name}` } = {}) => {
@@ -191,7 +191,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
         return (await requestOnce(port, Buffer.concat([Buffer.from(head), sent, Buffer.from(behind)]))).status
       }
       expect(await send(forge(data), tag)).toBe(403)
-      expect(await send(data, sealBody(secret, data).slice(-tag.length))).toBe(403)
+      expect(await send(data, macOfBody(secret, data).slice(-tag.length))).toBe(403)
       expect([403, 411]).toContain(await send(data, ''))
       expect(await send(body, tag, { method: 'POST', target: '/-/blobs' })).toBe(403)
       expect(await store.get(name)).toBeUndefined()

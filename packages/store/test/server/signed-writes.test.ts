@@ -1,5 +1,5 @@
 // With a cluster secret only its holders change anything, in both lanes; whatever else comes is refused and changes nothing.
-import { detailsToSign, Secret, signDaemonRequest } from '@backpack/protocol'
+import { metadataToSign, Secret, signDaemonRequest } from '@backpack/protocol'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -28,7 +28,7 @@ interface SignedAs extends Partial<Asked> {
   readonly checksum?: string | undefined
   /** How far ahead the clock of the signer is. */
   readonly aheadMs?: number
-  /** See detailsToSign(). */
+  /** See metadataToSign(). */
   readonly details?: string | undefined
   readonly with?: string
 }
@@ -255,7 +255,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     const sent = { 'Cache-Control': 'max-age=60', 'X-Backpack-Expires-At': 'Sun, 06 Nov 2044 08:49:37 GMT' }
     const linesOf = (headers: object) =>
       Object.entries(headers).map(([header, value]) => `${header}: ${value}`)
-    const signature = signatureOf(put, { details: detailsToSign(sent) })
+    const signature = signatureOf(put, { details: metadataToSign(sent) })
     const others = [
       {},
       { ...sent, 'Cache-Control': 'max-age=61' },

@@ -1,5 +1,5 @@
 // GET and POST /-/undelete/<name>: names, options, refusals, signatures.
-import { sealBody, Secret, signDaemonRequest } from '@backpack/protocol'
+import { macOfBody, Secret, signDaemonRequest } from '@backpack/protocol'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
@@ -116,7 +116,7 @@ test('with a cluster secret it takes a signature over the name, the version and 
       target: signed,
       sizeBytes: body?.length ?? 0,
       checksum: body && crc32(body).toString(16).padStart(8, '0'),
-      seal: body && sealBody(secret, body),
+      seal: body && macOfBody(secret, body),
       version,
       contentType: undefined,
       storeUuid: store.uuid,

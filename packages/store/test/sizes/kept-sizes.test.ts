@@ -1,6 +1,6 @@
 // The sizes of a store as an image server sees them.
 import { parseSecret } from '@backpack/system'
-import { KeptSizes, StoreRequests } from '@backpack/store-client'
+import { StoredVariants, StoreRequests } from '@backpack/store-client'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ const sizeOf = (bytes: number) => ({
 })
 const small = sizeOf(300)
 
-function clientWith(text: string | undefined): KeptSizes {
+function clientWith(text: string | undefined): StoredVariants {
   const clusterSecret = text === undefined ? undefined : parseSecret(text, 'secret')
   const requests = new StoreRequests({
     silenceMsMax: 60_000,
@@ -26,7 +26,7 @@ function clientWith(text: string | undefined): KeptSizes {
     clusterSecret,
   })
   onTestFinished(() => requests.close())
-  return new KeptSizes(requests)
+  return new StoredVariants(requests)
 }
 
 async function start(storeOptions: Partial<StoreOptions> = {}, isSigned = true) {

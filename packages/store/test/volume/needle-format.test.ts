@@ -9,7 +9,7 @@ import {
   chunkCount,
   contentTypeBytesMax,
   detailsChecksum,
-  detailsIn,
+  metadataIn,
   encodeNeedlePrefix,
   headerVersion,
   indexedKind,
@@ -140,7 +140,7 @@ test.each(Object.entries(golden2))(
       prefixBytes: 40 + given.name.length + given.contentType.length + given.details.length,
       lengthBytes: bytes.length,
     })
-    expect(detailsIn(bytes, 0, header).equals(given.details)).toBe(true)
+    expect(metadataIn(bytes, 0, header).equals(given.details)).toBe(true)
     expect(isServable(bytes, 0, header)).toBe(given.kind === needleKinds.blob)
     expect(isAccepted(bytes)).toBe(true)
   },
@@ -187,7 +187,7 @@ test('any needle reads back as it was written, at any place of any volume', () =
         expect(header).toMatchObject({ tombstone, kind, endSeconds })
         const nameEnd = needleHeaderBytes + given.name.length
         expect(needle.subarray(needleHeaderBytes, nameEnd).equals(given.name)).toBe(true)
-        expect(detailsIn(needle, 0, header).equals(given.details)).toBe(true)
+        expect(metadataIn(needle, 0, header).equals(given.details)).toBe(true)
         expect(dataMatches(needle, 0, header)).toBe(true)
       },
     ),

@@ -1,8 +1,8 @@
 // Reads the options --header and --expire-after.
 import { durationArgument } from '@backpack/command-line'
-import { type BlobHeaders, endSecondsMax, headersToKeep, messageOf } from '@backpack/protocol'
+import { type BlobHeaders, endSecondsMax, headersToStore, messageOf } from '@backpack/protocol'
 import * as z from 'zod'
-import type { PhotoDetails } from '../client/photo-details.js'
+import type { PhotoMetadata } from '../client/photo-details.js'
 
 const headerPattern = /^([^\s:]+):\s*(\S.*)$/s
 
@@ -26,7 +26,7 @@ function addHeader(headers: BlobHeaders, text: string): BlobHeaders | string {
   // As curl does it: the bytes of the terminal are those of the header.
   const added = { ...headers, [name]: Buffer.from(value.trimEnd()).toString('latin1') }
   try {
-    headersToKeep(added)
+    headersToStore(added)
     return added
   } catch (error) {
     return messageOf(error)
@@ -38,17 +38,17 @@ const expireAfterArgument = durationArgument
   .refine((ms) => Date.now() + ms <= endSecondsMax * 1000, 'a photo can end until the year 2106')
 
 /** Commands spread this into their schema. */
-export const detailsArguments = {
+export const metadataArguments = {
   header: headersArgument.optional(),
   expireAfter: expireAfterArgument.optional(),
 }
 
-export function detailsOf({
+export function metadataOf({
   header: headers = {},
   expireAfter: afterMs,
 }: {
   header?: BlobHeaders | undefined
   expireAfter?: number | undefined
-}): PhotoDetails {
+}): PhotoMetadata {
   return { headers, end: afterMs === undefined ? undefined : { afterMs } }
 }

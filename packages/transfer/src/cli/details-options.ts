@@ -1,5 +1,5 @@
 /** For commands that store photos. */
-export const detailsOptions = {
+export const metadataOptions = {
   header: {
     type: 'string',
     describe: "Keep this header with every photo: 'Name: value'; may be given again for others",

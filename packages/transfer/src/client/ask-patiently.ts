@@ -1,6 +1,6 @@
 // Sends a request again a few times while the server is busy or if a connection breaks.
 import { retryAfterMs } from '@backpack/protocol'
-import { type NodeAnswer, readText } from '@backpack/store-client'
+import { type NodeResponse, readText } from '@backpack/store-client'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Daemon, type DaemonRequest, systemErrorOf } from './daemon.js'
 
@@ -11,11 +11,11 @@ export const errorBodyBytesMax = 64 * 1024
 const brokenConnection = new Set(['ECONNRESET', 'EPIPE'])
 
 /** Returns the last answer, or throws the error of the system. */
-export async function askPatiently(
+export async function requestWithRetries(
   daemon: Daemon,
   request: DaemonRequest,
   busyStatuses: readonly number[] = [503],
-): Promise<NodeAnswer> {
+): Promise<NodeResponse> {
   for (let attempt = 1; ; attempt++) {
     const last = attempt === attemptsMax || request.signal?.aborted === true
     let waitMs = 0

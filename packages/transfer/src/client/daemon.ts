@@ -8,9 +8,9 @@ import {
   versionOfTime,
 } from '@backpack/protocol'
 import {
-  askTogether,
+  requestBatched,
   identifyStore,
-  type NodeAnswer,
+  type NodeResponse,
   readText,
   SentBody,
   type StoreNode,
@@ -67,7 +67,7 @@ export class Daemon implements AsyncDisposable {
    * Resolves with the head of the answer. Rejects with NODE_AWAY if the daemon cannot be reached, falls silent or breaks the
    * connection. The answer's body fails in the same way. systemErrorOf() tells the reason.
    */
-  async ask({ target, headers = {}, body, ...request }: DaemonRequest): Promise<NodeAnswer> {
+  async ask({ target, headers = {}, body, ...request }: DaemonRequest): Promise<NodeResponse> {
     const sized = body === undefined ? headers : { 'Content-Length': String(body.sizeBytes), ...headers }
     const sent = body === undefined ? {} : { body: new SentBody(() => streamOf(body.open()), body.sizeBytes) }
     // A signed upload says its version. So if somebody sends it again later, it cannot bring back what was replaced since. And a store
@@ -97,8 +97,11 @@ export class Daemon implements AsyncDisposable {
   }
 
   /** Sends a batch to a store that takes them. Returns what it says about each record, or undefined if it does not take this one. */
-  async askTogether(target: string, records: readonly BatchRecord[]): Promise<ReceivedRecord[] | undefined> {
-    return askTogether(this.#requests, await this.#identified(), { target, records })
+  async requestBatched(
+    target: string,
+    records: readonly BatchRecord[],
+  ): Promise<ReceivedRecord[] | undefined> {
+    return requestBatched(this.#requests, await this.#identified(), { target, records })
   }
 
   get #node(): StoreNode {

@@ -5,7 +5,7 @@ const quickMsMax = 0.5
 /** After a slow call, so many go through the pool. After so many quick ones a single one does, so that other work gets its turn. */
 const callsInRow = 64
 
-export class DiskPace {
+export class DiskThrottle {
   readonly #nowMs: () => number
   #pooledLeft = 0
   #quick = 0

@@ -1,29 +1,29 @@
 // What is said of a photo that is sent, besides its content type: its headers and its end.
 import {
   type BlobHeaders,
-  detailsHeader,
+  metadataHeader,
   expireAfterHeader,
   expiresAtHeader,
-  headersToKeep,
+  headersToStore,
 } from '@backpack/protocol'
 import type { PhotoInfo } from '../photo-info.js'
 
 /** `afterMs` counts from the moment at which the store takes the photo. */
 export type PhotoEnd = { readonly atMs: number } | { readonly afterMs: number }
 
-export interface PhotoDetails {
+export interface PhotoMetadata {
   readonly headers: BlobHeaders
   readonly end: PhotoEnd | undefined
 }
 
-export const noDetails: PhotoDetails = { headers: {}, end: undefined }
+export const noMetadata: PhotoMetadata = { headers: {}, end: undefined }
 
 /** Whether a stored photo lacks something of this. What else it has does not matter. Throws HEADERS_INVALID. */
-export function lacksDetails(
+export function lacksMetadata(
   { headers: present = {}, expiresAtMs }: Pick<PhotoInfo, 'headers' | 'expiresAtMs'>,
-  { headers, end }: PhotoDetails,
+  { headers, end }: PhotoMetadata,
 ): boolean {
-  const lacksHeader = Object.entries(headersToKeep(headers) ?? {}).some(
+  const lacksHeader = Object.entries(headersToStore(headers) ?? {}).some(
     ([name, value]) => present[name] !== value,
   )
   if (lacksHeader || end === undefined) return lacksHeader
@@ -32,19 +32,21 @@ export function lacksDetails(
 }
 
 /** The headers of a PUT that say it. */
-export function headersOf({ headers, end }: PhotoDetails): Readonly<Record<string, string>> {
+export function headersOf({ headers, end }: PhotoMetadata): Readonly<Record<string, string>> {
   if (end === undefined) return headers
   return 'afterMs' in end
     ? { ...headers, [expireAfterHeader]: `${wholeSeconds(end.afterMs)}s` }
     : { ...headers, [expiresAtHeader]: new Date(wholeSeconds(end.atMs) * 1000).toUTCString() }
 }
 
-type AnswerHeaders = Readonly<Record<string, string | string[] | undefined>>
+type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
 
 /** Whether the answer to a PUT is from a store of an earlier release, which drops headers and ends without a word. */
-export function hasDropped({ headers, end }: PhotoDetails, answer: AnswerHeaders): boolean {
-  const said = end !== undefined || headersToKeep(headers) !== undefined
-  return said && answer[detailsHeader.toLowerCase()] === undefined && answer['x-backpack-shard'] === undefined
+export function hasDropped({ headers, end }: PhotoMetadata, answer: ResponseHeaders): boolean {
+  const said = end !== undefined || headersToStore(headers) !== undefined
+  return (
+    said && answer[metadataHeader.toLowerCase()] === undefined && answer['x-backpack-shard'] === undefined
+  )
 }
 
 export const droppedText =

@@ -2,10 +2,10 @@
 import { type BigIntStats, closeSync, fstatSync, openSync, type PathLike, readSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { TransferError } from '../transfer-error.js'
-import { DiskPace } from './disk-pace.js'
+import { DiskThrottle } from './disk-pace.js'
 
 const readBytes = 256 * 1024
-const pace = new DiskPace()
+const pace = new DiskThrottle()
 
 /**
  * Yields the `sizeBytes` that the file had when it was found. Before it ends, it throws LENGTH_MISMATCH if the file has another size

@@ -6,13 +6,13 @@ const wordsMax = 200
  * Returns the daemon's error, code and status. If something else answered, such as a proxy, it returns the beginning of the
  * answer.
  */
-export function refusalText(status: number, body: string): string {
+export function errorResponseText(status: number, body: string): string {
   const said = errorIn(body) ?? body.trim().slice(0, wordsMax)
   return said === '' ? `The answer was HTTP ${status}` : `${said} [HTTP ${status}]`
 }
 
 /** Returns the error code in the answer of a daemon. */
-export function refusalCode(body: string): string | undefined {
+export function errorResponseCode(body: string): string | undefined {
   const { code } = parse(body)
   return typeof code === 'string' ? code : undefined
 }

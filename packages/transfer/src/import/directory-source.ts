@@ -4,11 +4,11 @@ import { constants, lstatSync, type Stats, statSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { checksumOfBytes, guessContentType } from '@backpack/protocol'
 import { readSteadyFile } from '../client/read-steady-file.js'
-import { DiskPace } from '../client/disk-pace.js'
+import { DiskThrottle } from '../client/disk-pace.js'
 import { ExportList, listPath } from '../export/export-list.js'
 import type { ListedPhoto } from '../export/listed-photo.js'
 import { ownFolder, partPrefix, replacedFolder } from '../export/own-folder.js'
-import { detailsNow, isPathBelow } from './exported-file.js'
+import { metadataNow, isPathBelow } from './exported-file.js'
 import type { ImportFinding, ImportItem, ImportSource } from './import-source.js'
 import { decodePath, type NameDecoder, suggestEncodings } from './name-encoding.js'
 import { showBytes } from './show-bytes.js'
@@ -17,7 +17,7 @@ import { showBytes } from './show-bytes.js'
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
 /** One after the other, files would be found more slowly than they are stored. */
 const lookedAtOnceMax = 64
-const pace = new DiskPace()
+const pace = new DiskThrottle()
 const separator = Buffer.from('/')
 const listPathBytes = Buffer.from(listPath)
 const partPath = `${ownFolder}/${partPrefix}`
@@ -119,7 +119,7 @@ export class DirectorySource implements ImportSource {
     try {
       if (listed?.facts === undefined) return item
       const checksum = async () => Number.parseInt(await checksumOfBytes(open()), 16)
-      const details = await detailsNow(listed.facts, { sizeBytes, modifiedAtMs, checksum })
+      const details = await metadataNow(listed.facts, { sizeBytes, modifiedAtMs, checksum })
       return { ...item, ...details, contentType: details.contentType ?? item.contentType }
     } catch (error) {
       return refuse('failed', (error as Error).message)

@@ -15,10 +15,10 @@ export interface FileNow {
   checksum(): Promise<number>
 }
 
-export type FileDetails = Pick<ImportItem, 'contentType' | 'headers' | 'expiresAtMs' | 'note'>
+export type FileMetadata = Pick<ImportItem, 'contentType' | 'headers' | 'expiresAtMs' | 'note'>
 
 /** An edited file is still the same photo, so all of it holds. Only nobody knows whether its bytes are still encoded. */
-export async function detailsNow(facts: ReadFacts, file: FileNow): Promise<FileDetails> {
+export async function metadataNow(facts: ReadFacts, file: FileNow): Promise<FileMetadata> {
   const { contentType, headers = {}, expiresAtMs } = facts
   const { 'content-encoding': encoding, ...others } = headers
   if (encoding === undefined || (await isUnchanged(facts, file))) return { contentType, headers, expiresAtMs }

@@ -1,12 +1,12 @@
 // Imports into a running daemon.
 import { checkName, checksumOfBytes, formatVersion, parseEtag, type Secret } from '@backpack/protocol'
-import { detailsOfAnswer, type NodeAnswer, readText } from '@backpack/store-client'
-import { askPatiently, errorBodyBytesMax } from '../client/ask-patiently.js'
+import { metadataOfResponse, type NodeResponse, readText } from '@backpack/store-client'
+import { requestWithRetries, errorBodyBytesMax } from '../client/ask-patiently.js'
 import { TransferError } from '../transfer-error.js'
 import { blobAddress } from '../client/blob-address.js'
 import { Daemon, type DaemonRequest, systemErrorOf } from '../client/daemon.js'
 import { droppedText, hasDropped, headersOf } from '../client/photo-details.js'
-import { refusalCode, refusalText } from '../client/refusal-text.js'
+import { errorResponseCode, errorResponseText } from '../client/refusal-text.js'
 import { ImportBatches } from './import-batches.js'
 import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from './import-target.js'
 
@@ -69,7 +69,7 @@ export class HttpTarget implements ImportTarget {
       sizeBytes: Number(headers['content-length']),
       checksum: checksumOf(answer),
       contentType: headers['content-type'] as string | undefined,
-      ...detailsOfAnswer(headers),
+      ...metadataOfResponse(headers),
     }
   }
 
@@ -119,12 +119,12 @@ export class HttpTarget implements ImportTarget {
     return statusError(headStatus, '')
   }
 
-  #send(name: string, request: Omit<DaemonRequest, 'target'>): Promise<NodeAnswer> {
-    return askPatiently(this.#daemon, { ...request, target: blobAddress(this.#url, name).target })
+  #send(name: string, request: Omit<DaemonRequest, 'target'>): Promise<NodeResponse> {
+    return requestWithRetries(this.#daemon, { ...request, target: blobAddress(this.#url, name).target })
   }
 }
 
-function checksumOf({ headers }: NodeAnswer): number {
+function checksumOf({ headers }: NodeResponse): number {
   const checksum = parseEtag(headers['etag'] as string | undefined)?.checksum
   if (checksum === undefined)
     throw new TransferError(
@@ -136,8 +136,8 @@ function checksumOf({ headers }: NodeAnswer): number {
 
 /** Returns the daemon's own error if its answer has a code, otherwise WRITE_FAILED. */
 export function statusError(status: number, body: string): TransferError {
-  const code = refusalCode(body)
-  const text = refusalText(status, body)
+  const code = errorResponseCode(body)
+  const text = errorResponseText(status, body)
   if (code === 'ADDRESS_INVALID')
     return uselessTarget(`This is a coordinator, and an import needs a store. ${text}`)
   return new TransferError(code ?? 'WRITE_FAILED', text, { status })

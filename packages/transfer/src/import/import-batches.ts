@@ -11,33 +11,33 @@ import {
   pathOfName,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import { BatchTakers, GatheredRequests, recordOf, type StoreNode } from '@backpack/store-client'
+import { BatchSupport, BatchedRequests, recordOf, type StoreNode } from '@backpack/store-client'
 import type { Daemon } from '../client/daemon.js'
 import type { TargetBlob, TargetPut } from './import-target.js'
 
 const patience = { together: 32, waitMs: 20 }
 
 type Found = TargetBlob | undefined
-type Gathered<Result> = Parameters<GatheredRequests<Result>['ask']>[1]
+type Gathered<Result> = Parameters<BatchedRequests<Result>['ask']>[1]
 
 export class ImportBatches {
   readonly #node: StoreNode
-  readonly #takers: BatchTakers
-  readonly #heads: GatheredRequests<Found>
-  readonly #puts: GatheredRequests<number>
+  readonly #takers: BatchSupport
+  readonly #heads: BatchedRequests<Found>
+  readonly #puts: BatchedRequests<number>
 
   constructor(node: StoreNode, daemon: Daemon) {
     this.#node = node
-    this.#takers = new BatchTakers(() => daemon.stats())
+    this.#takers = new BatchSupport(() => daemon.stats())
     const gather = <Result>(
       target: string,
       resultOf: (said: ReceivedRecord, sent?: BatchRecord) => Result | Error,
     ) => {
       const send = async (_: StoreNode, records: readonly BatchRecord[]) => {
-        const said = await daemon.askTogether(target, records)
+        const said = await daemon.requestBatched(target, records)
         return said?.map((each, place) => resultOf(each, records[place]))
       }
-      return new GatheredRequests<Result>(this.#takers, send, patience)
+      return new BatchedRequests<Result>(this.#takers, send, patience)
     }
     this.#heads = gather<Found>(batchHeadTarget, foundIn)
     this.#puts = gather(batchTarget, checksumIn)
@@ -58,7 +58,7 @@ export class ImportBatches {
     return this.#ask(this.#puts, { recordOf: () => recordOfPut(put, version), alone, signal: put.signal })
   }
 
-  async #ask<Result>(gathered: GatheredRequests<Result>, request: Gathered<Result>): Promise<Result> {
+  async #ask<Result>(gathered: BatchedRequests<Result>, request: Gathered<Result>): Promise<Result> {
     let isAlone = false
     const alone = () => {
       isAlone = true

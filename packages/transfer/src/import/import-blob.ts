@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { hasCode, TransferError } from '../transfer-error.js'
 import { crc32, versionOfTime } from '@backpack/protocol'
-import { lacksDetails, type PhotoDetails } from '../client/photo-details.js'
+import { lacksMetadata, type PhotoMetadata } from '../client/photo-details.js'
 import { type ImportItem, smallBytesMax } from './import-source.js'
 import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './import-target.js'
 
@@ -13,7 +13,7 @@ export interface ImportBlobOptions {
   readonly target: ImportTarget
   readonly keep: boolean
   /** What is said of every blob. It comes before what the source says. */
-  readonly details: PhotoDetails
+  readonly details: PhotoMetadata
   readonly signal: AbortSignal
 }
 
@@ -43,7 +43,7 @@ async function isAsListed(
   { target, details, signal }: ImportBlobOptions,
 ): Promise<boolean> {
   const isLater = (present.modifiedAtMs ?? 0) >= (item.modifiedAtMs ?? Infinity)
-  if (!isLater || present.sizeBytes !== item.sizeBytes || lacksDetails(present, details)) return false
+  if (!isLater || present.sizeBytes !== item.sizeBytes || lacksMetadata(present, details)) return false
   if (item.md5 === undefined) return item.checksum === present.checksum
   const md5 = createHash('md5')
   for await (const bytes of target.read(item.name)) {
@@ -60,7 +60,7 @@ async function storeBlob(
 ): Promise<ImportedBlob> {
   const small = item.sizeBytes <= smallBytesMax ? await readWhole(item) : undefined
   const shardId = present?.shardId
-  let about = { contentType: item.contentType, ...detailsOf(item, details) }
+  let about = { contentType: item.contentType, ...metadataOf(item, details) }
   if (present?.sizeBytes === item.sizeBytes) {
     const checksum =
       small === undefined ? (item.checksum ?? (await checksumOf(item.open(), signal))) : crc32(small)
@@ -69,7 +69,7 @@ async function storeBlob(
       const isEndLifted = isFromService && about.end === undefined && present.expiresAtMs !== undefined
       const isRetyped =
         isFromService && !vagueType.test(about.contentType ?? '') && about.contentType !== present.contentType
-      if (keep || !(isEndLifted || isRetyped || lacksDetails(present, about)))
+      if (keep || !(isEndLifted || isRetyped || lacksMetadata(present, about)))
         return { outcome: 'present', checksum, shardId }
       if (!isEndLifted) about = addedTo(present, about)
     }
@@ -109,19 +109,19 @@ async function storeBlob(
   }
 }
 
-type About = PhotoDetails & Pick<ImportItem, 'contentType'>
+type About = PhotoMetadata & Pick<ImportItem, 'contentType'>
 
-function detailsOf(
+function metadataOf(
   { headers, expiresAtMs }: Pick<ImportItem, 'headers' | 'expiresAtMs'>,
-  given: PhotoDetails,
-): PhotoDetails {
+  given: PhotoMetadata,
+): PhotoMetadata {
   const end = expiresAtMs === undefined ? undefined : { atMs: expiresAtMs }
   return { headers: { ...headers, ...given.headers }, end: given.end ?? end }
 }
 
 /** The same photo is stored once more to say more of it. What was said before still holds, and an end is not put off. */
 function addedTo(present: TargetBlob, about: About): About {
-  const { headers, end } = detailsOf(present, about)
+  const { headers, end } = metadataOf(present, about)
   const isPutOff = present.expiresAtMs !== undefined && end !== undefined && 'afterMs' in end
   return {
     contentType: about.contentType ?? present.contentType,

@@ -1,6 +1,6 @@
 // The interface to the target of an import: a data directory, a daemon over HTTP, a bucket.
 import type { PhotoInfo } from '../photo-info.js'
-import type { PhotoDetails } from '../client/photo-details.js'
+import type { PhotoMetadata } from '../client/photo-details.js'
 import type { ImportItem } from './import-source.js'
 
 export interface StoredBlob {
@@ -33,7 +33,7 @@ export const goneMeanwhile: ImportedBlob = {
   reason: 'it was deleted meanwhile',
 }
 
-export interface TargetPut extends PhotoDetails {
+export interface TargetPut extends PhotoMetadata {
   readonly name: string
   readonly sizeBytes: number
   readonly contentType: string | undefined

@@ -1,12 +1,12 @@
 // Imports everything that a source finds, several blobs at a time, and counts the results.
 import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
-import { noDetails, type PhotoDetails } from '../client/photo-details.js'
+import { noMetadata, type PhotoMetadata } from '../client/photo-details.js'
 import { connectionErrors, isUselessTarget } from './http-target.js'
 import { importBlob, verifyBlob } from './import-blob.js'
 import type { ImportItem, ImportRefusal, ImportSource } from './import-source.js'
 import type { ImportTarget, ItemTarget } from './import-target.js'
-import { UnderWay } from './under-way.js'
+import { InFlight } from './under-way.js'
 
 export const importConcurrency = 16
 
@@ -59,7 +59,7 @@ export interface ImportOptions {
   /** Keeps a blob that already has the name, whatever it contains. */
   readonly keep: boolean
   /** What is said of every blob. It comes before what the source says. */
-  readonly details?: PhotoDetails
+  readonly details?: PhotoMetadata
   /** After the import, reads every blob back and compares it with its source. */
   readonly verify: boolean
   readonly signal: AbortSignal
@@ -96,7 +96,7 @@ export async function runImport(options: ImportOptions): Promise<ImportSummary> 
         return
       }
       try {
-        const { target, keep, details = noDetails } = options
+        const { target, keep, details = noMetadata } = options
         const imported = await ('take' in target
           ? target.take(item, signal)
           : importBlob(item, { target, keep, details, signal }))
@@ -166,7 +166,7 @@ async function forEachItem(
   const stop = AbortSignal.any([signal, failure.signal])
   // Every request under way listens to it.
   setMaxListeners(0, stop)
-  const underWay = new UnderWay(parallel, visit.smallAtOnceMax)
+  const underWay = new InFlight(parallel, visit.smallAtOnceMax)
   const work = async (item: ImportItem) => {
     try {
       await visit.item(item, stop)

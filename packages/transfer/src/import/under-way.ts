@@ -3,7 +3,7 @@
 /** Small blobs hold this many bytes together. Larger ones do not count, because there are few of them. */
 const smallBytesMax = 8 * 1024 * 1024
 
-export class UnderWay {
+export class InFlight {
   readonly #atOnceMax: number
   readonly #smallAtOnceMax: () => number
   readonly #all = new Set<Promise<void>>()

@@ -5,7 +5,7 @@ import {
   quietOption,
   redisAccessOptions,
 } from '@backpack/command-line'
-import { detailsOptions, listName, ownFolder, treeOptions } from '@backpack/transfer'
+import { metadataOptions, listName, ownFolder, treeOptions } from '@backpack/transfer'
 
 const otherSide = {
   type: 'string',
@@ -45,7 +45,7 @@ export const importCommand: Command = {
   positionals: { source: otherSide, bucket },
   options: {
     ...treeOptions,
-    ...detailsOptions,
+    ...metadataOptions,
     'ignore-etags': { type: 'boolean', default: false, describe: 'The ETags of s3://… are not MD5s' },
     spool: { type: 'string', describe: 'The directory for large photos on their way; default: /var/tmp' },
     ...transferOptions,

@@ -13,11 +13,11 @@ export interface ZooKeeperState {
 }
 
 /** Rejects if the server cannot be reached. An empty state: it answers, but does not say. */
-export async function askZooKeeper({ host, port }: HostAndPort): Promise<ZooKeeperState> {
-  return stateIn(await answerOf({ host, port }))
+export async function queryZooKeeper({ host, port }: HostAndPort): Promise<ZooKeeperState> {
+  return stateIn(await responseOf({ host, port }))
 }
 
-function answerOf({ host, port }: HostAndPort): Promise<string> {
+function responseOf({ host, port }: HostAndPort): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = ''
     const socket = createConnection({ host, port }, () => socket.end('srvr'))

@@ -8,7 +8,7 @@ import {
 import { countOf, type Finding } from '@backpack/command-line'
 import { type HostAndPort, messageOf, showAddress } from '@backpack/protocol'
 import type { RedisAccess } from '@backpack/system'
-import { askZooKeeper, type ZooKeeperState } from './ask-zookeeper.js'
+import { queryZooKeeper, type ZooKeeperState } from './ask-zookeeper.js'
 
 const check = 'zookeeper'
 /** A session of a daemon ends after some seconds of silence. */
@@ -19,7 +19,7 @@ type Asked = { readonly name: string } & (ZooKeeperState | { readonly trouble: s
 export async function examineZooKeeper(servers: readonly HostAndPort[]): Promise<Finding[]> {
   const ask = async (server: HostAndPort): Promise<Asked> => {
     const name = showAddress(server)
-    const state = await askZooKeeper(server).catch((error: unknown) => ({ trouble: messageOf(error) }))
+    const state = await queryZooKeeper(server).catch((error: unknown) => ({ trouble: messageOf(error) }))
     return { name, ...state }
   }
   return [...judgeZooKeeper(await Promise.all(servers.map(ask))), await describeClient()]

@@ -10,7 +10,7 @@ import {
   serversOf,
   upstream,
 } from './configuration-text.js'
-import { photoKeptSeconds } from '@backpack/protocol'
+import { photoMaxAgeSeconds } from '@backpack/protocol'
 import type { NginxOptions } from './nginx-options.js'
 import { listedTargetMaps } from './picture-sizes.js'
 import type { TierText } from './tier-text.js'
@@ -138,7 +138,7 @@ export function cacheTier(options: NginxOptions): TierText {
 
 /** The rest of the time is for browsers. They may get a photo just before the cache would ask for it again. */
 function keptSeconds(validSeconds: number): number {
-  return Math.max(Math.ceil(validSeconds / 2), validSeconds - photoKeptSeconds)
+  return Math.max(Math.ceil(validSeconds / 2), validSeconds - photoMaxAgeSeconds)
 }
 
 function keysBytes(cacheSizeBytes: number): number {

@@ -1,5 +1,5 @@
 // The syntax of nginx configurations: indented blocks, and the upstream servers of a tier. Pure functions.
-import { photoKept } from '@backpack/protocol'
+import { photoCacheControl } from '@backpack/protocol'
 import { type Address, showServer } from './nginx-options.js'
 
 /** After `maxFails` failures within `failTimeoutSeconds`, nginx leaves a server alone for as long. */
@@ -72,5 +72,5 @@ export const passCacheTime = ['proxy_pass_header X-Accel-Expires;']
 export const saidControl = block(
   'map "$upstream_http_cache_control $upstream_http_expires" $backpack_said_control',
   'default $upstream_http_cache_control;',
-  `"~^ ." "${photoKept}";`,
+  `"~^ ." "${photoCacheControl}";`,
 )

@@ -5,7 +5,7 @@ import { readIfThere, reloadNginx, replaceFile } from './configuration-file.js'
 import { generateNginx } from './generate-nginx.js'
 import type { NginxOptions } from './nginx-options.js'
 
-export class KeptConfiguration {
+export class InstalledConfiguration {
   readonly path: string
   readonly #options: NginxOptions
   readonly #reloadCommand: string | undefined

@@ -6,7 +6,7 @@ import { clusterShape, withCluster } from '../cluster-options.js'
 import { type CheckResult, checkText, replaceFile } from './configuration-file.js'
 import { followModel } from './follow-model.js'
 import { generateNginx } from './generate-nginx.js'
-import { KeptConfiguration } from './kept-configuration.js'
+import { InstalledConfiguration } from './kept-configuration.js'
 import { nginxShape, toNginxOptions } from './nginx-arguments.js'
 
 const schema = z.object({ ...nginxShape, ...clusterShape })
@@ -17,7 +17,7 @@ export async function runNginx(given: unknown, signal: AbortSignal): Promise<num
   const args = parseArguments(schema, given)
   const options = toNginxOptions(args)
   if (args.watch && args.output !== undefined) {
-    return keepUpToDate(new KeptConfiguration(args.output, options, args.reloadCommand), args, signal)
+    return keepUpToDate(new InstalledConfiguration(args.output, options, args.reloadCommand), args, signal)
   }
   // The other tiers depend only on their options, so they do not need the tree.
   const snapshot = args.tier === 'storage' ? await withCluster(args, readCluster) : withoutShards
@@ -47,7 +47,11 @@ function judge(result: CheckResult, consequence: string): void {
   throw new CliError(`nginx refuses this configuration, ${consequence}:\n${result.reason}`)
 }
 
-async function keepUpToDate(kept: KeptConfiguration, args: Arguments, signal: AbortSignal): Promise<number> {
+async function keepUpToDate(
+  kept: InstalledConfiguration,
+  args: Arguments,
+  signal: AbortSignal,
+): Promise<number> {
   await withCluster(args, async (tree) => {
     const watch = await watchCluster(tree, { mustExist: true })
     try {

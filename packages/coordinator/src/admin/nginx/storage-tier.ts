@@ -10,7 +10,7 @@ import {
   saidControl,
   upstream,
 } from './configuration-text.js'
-import { photoKept } from '@backpack/protocol'
+import { photoCacheControl } from '@backpack/protocol'
 import { showServer } from './nginx-options.js'
 import type { TierText } from './tier-text.js'
 
@@ -52,7 +52,7 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
   if (groups.length === 0) warnings.push('The model has no shards: every photo is answered with 404')
   const used = groups.filter(({ servers }) => servers.length > 0)
   const lasting = groups.flatMap(({ id, maxAgeSeconds }) =>
-    maxAgeSeconds === undefined ? [] : `"~^${id} ${photoKept}$" "max-age=${maxAgeSeconds}";`,
+    maxAgeSeconds === undefined ? [] : `"~^${id} ${photoCacheControl}$" "max-age=${maxAgeSeconds}";`,
   )
   return {
     warnings,

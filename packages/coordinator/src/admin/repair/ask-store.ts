@@ -12,12 +12,12 @@ const lineageSchema = z.object({
 })
 
 /** 'silent': nothing answers. 'unknown': something else than a store of this release answers. 'refusing': it needs another secret. */
-export type StoreAnswer = z.output<typeof lineageSchema> | 'silent' | 'unknown' | 'refusing'
+export type StoreResponse = z.output<typeof lineageSchema> | 'silent' | 'unknown' | 'refusing'
 
-export async function askStore(
+export async function queryStore(
   node: StoreNode,
   { signal, clusterSecret }: { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
-): Promise<StoreAnswer> {
+): Promise<StoreResponse> {
   await using client = new HttpNodeClient({ clusterSecret })
   try {
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(answerMs)])

@@ -1,6 +1,6 @@
 // Waits for repairs that were asked for, and reads how far they are.
 import {
-  type AskedRepair,
+  type RequestedRepair,
   type ClusterTree,
   repairRequestCodec,
   type RepairResult,
@@ -17,7 +17,7 @@ const lookMsMax = 1_000
 /** ZooKeeper notices a killed replicator after up to 10 s, and then another one takes over. */
 const leaderlessMsMax = 30_000
 
-export interface AskedShard extends AskedRepair {
+export interface RequestedShard extends RequestedRepair {
   readonly shard: string
 }
 
@@ -42,7 +42,7 @@ export interface FollowOptions {
 /** Resolves when all repairs have ended or the time is over. Throws CliError if no replicator goes on, and TREE_AWAY. */
 export async function followRepairs(
   tree: ClusterTree,
-  asked: readonly AskedShard[],
+  asked: readonly RequestedShard[],
   { dryRun, signal, waitMsMax = Infinity, onLook }: FollowOptions,
 ): Promise<readonly ShardRepairView[]> {
   const views = new Map<string, ShardRepairView>()
@@ -70,7 +70,7 @@ export async function followRepairs(
 
 async function look(
   tree: ClusterTree,
-  { shard, path, isOwn }: AskedShard,
+  { shard, path, isOwn }: RequestedShard,
   dryRun: boolean,
 ): Promise<ShardRepairView> {
   const node = await tree.get(path)

@@ -1,7 +1,7 @@
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import {
-  detailsArguments,
-  detailsOf,
+  metadataArguments,
+  metadataOf,
   DirectorySource,
   findSource,
   type ImportSource,
@@ -26,7 +26,7 @@ const schema = z.object({
   followLinks: z.boolean(),
   ignoreEtags: z.boolean(),
   nameEncoding: nameEncodingArgument.optional(),
-  ...detailsArguments,
+  ...metadataArguments,
   ...transferShape,
 })
 
@@ -36,7 +36,7 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
   const args = parseArguments(schema, given)
   const side = await otherSideOf(args.source, args)
   const source = await openSource(side, args, signal)
-  const options = { ...args, source, details: detailsOf(args), report: args.map, signal }
+  const options = { ...args, source, details: metadataOf(args), report: args.map, signal }
   const style = new BucketReport('import', args.bucket)
   notePrefix(args.prefix)
   try {

@@ -1,4 +1,4 @@
-import { askRepair, type ClusterSnapshot, type ClusterTree, readCluster } from '@backpack/cluster-model'
+import { requestRepair, type ClusterSnapshot, type ClusterTree, readCluster } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -11,7 +11,7 @@ import {
 import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
 import { requireLeader } from '../repair/find-leader.js'
-import { type AskedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
+import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
 import { ProgressLines } from '../repair/progress-lines.js'
 import { renderProgress, renderResult } from '../repair/render-repair.js'
 
@@ -37,8 +37,8 @@ export function runRepair(given: unknown, signal: AbortSignal): Promise<number |
   return withCluster(args, async (tree) => {
     const shards = shardsToRepair(await readCluster(tree), args)
     for (const shard of shards) await requireLeader(tree, shard, signal)
-    const asked: AskedShard[] = []
-    for (const shard of shards) asked.push({ shard, ...(await askRepair(tree, { shard, node, dryRun })) })
+    const asked: RequestedShard[] = []
+    for (const shard of shards) asked.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
     return report(await follow(tree, asked, args, signal), args)
   })
 }
@@ -61,7 +61,7 @@ function shardsToRepair({ shards, servers }: ClusterSnapshot, { shard, node }: R
 
 async function follow(
   tree: ClusterTree,
-  asked: readonly AskedShard[],
+  asked: readonly RequestedShard[],
   { dryRun, watch, json }: RepairArguments,
   signal: AbortSignal,
 ): Promise<readonly ShardRepairView[]> {

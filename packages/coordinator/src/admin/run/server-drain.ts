@@ -1,5 +1,5 @@
 import {
-  askRepair,
+  requestRepair,
   beginDrain,
   type ClusterTree,
   type EditOptions,
@@ -93,7 +93,7 @@ async function compare(
 ): Promise<RepairResult | undefined> {
   await requireLeader(tree, shard, signal)
   // A repair that has begun before may not have seen the last uploads.
-  const asked = await askRepair(tree, { shard, node: undefined, dryRun }, { mayJoin: false })
+  const asked = await requestRepair(tree, { shard, node: undefined, dryRun }, { mayJoin: false })
   const lines = new ProgressLines()
   try {
     const [view] = await followRepairs(tree, [{ shard, ...asked }], {

@@ -13,7 +13,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
-import { askStore } from '../repair/ask-store.js'
+import { queryStore } from '../repair/ask-store.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
 
@@ -82,8 +82,8 @@ async function replace(
   const isMoved = planned.changed && old !== undefined && old.localDirectory === undefined
   const shard = [...shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
   const [news, oldAnswer] = await Promise.all([
-    askStore({ id, url: new URL(url).origin }, options),
-    isMoved ? askStore(old, options) : 'silent',
+    queryStore({ id, url: new URL(url).origin }, options),
+    isMoved ? queryStore(old, options) : 'silent',
   ])
   if (news === 'refusing') {
     throw new CliError(`The store at ${url} does not say whose disk it has.`, {

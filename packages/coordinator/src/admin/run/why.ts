@@ -15,7 +15,7 @@ import * as z from 'zod'
 import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
 import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
-import { askCoordinators, type CoordinatorAnswer } from '../why/ask-coordinators.js'
+import { queryCoordinators, type CoordinatorResponse } from '../why/ask-coordinators.js'
 import { renderName, renderShard } from '../why/render-why.js'
 
 const blobBytesMax = 1024 ** 3
@@ -41,7 +41,7 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
   const urls = requireCoordinators(snapshot, coordinator)
   const shard = as === 'name' ? undefined : shards.get(what)
   if (as === 'shard' && shard === undefined) throw new CliError(`There is no shard ${JSON.stringify(what)}.`)
-  const answers = await askCoordinators(urls, { snapshot, sizeBytes, signal })
+  const answers = await queryCoordinators(urls, { snapshot, sizeBytes, signal })
   if (shard !== undefined) {
     if (json) printJson(shardJson(what, answers))
     else for (const line of renderShard(shard, answers)) printLine(line)
@@ -64,7 +64,7 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
 }
 
 /** Leaves out everything about other shards. */
-function shardJson(shard: string, answers: readonly CoordinatorAnswer[]) {
+function shardJson(shard: string, answers: readonly CoordinatorResponse[]) {
   const coordinators = answers.map((answer) => {
     if ('error' in answer) return answer
     const { shards, ...choice } = answer.explanation

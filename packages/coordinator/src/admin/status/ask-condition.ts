@@ -50,7 +50,7 @@ export interface ShownCondition {
 }
 
 /** The first answer. Undefined if no coordinator answers, or all are of an earlier release. */
-export async function askCondition(
+export async function queryCondition(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {

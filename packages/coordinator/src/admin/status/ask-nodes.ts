@@ -11,16 +11,16 @@ const answerMs = 3_000
  * Returns the states by node id. A node that does not answer in time is down; one that answers anything but 200 is not
  * ready.
  */
-export async function askNodes(
+export async function queryNodes(
   nodes: Iterable<ServerNode>,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, NodeState>> {
   await using client = new HttpNodeClient()
-  const asked = [...nodes].map(async (node) => [node.id, await askNode(client, node, signal)] as const)
+  const asked = [...nodes].map(async (node) => [node.id, await queryNode(client, node, signal)] as const)
   return new Map(await Promise.all(asked))
 }
 
-async function askNode(client: NodeClient, node: ServerNode, signal: AbortSignal): Promise<NodeState> {
+async function queryNode(client: NodeClient, node: ServerNode, signal: AbortSignal): Promise<NodeState> {
   try {
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(answerMs)])
     const answer = await client.getStream(node, '/-/ready', deadline)

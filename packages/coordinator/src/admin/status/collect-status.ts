@@ -3,7 +3,7 @@ import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@back
 import type { ShownRepair } from '../../core/alarms/judge-cluster.js'
 import { countByTarget } from '../../core/alarms/parked-copies.js'
 import type { QueueAccess } from '../queue-access.js'
-import { askCondition, type ShownAlarm } from './ask-condition.js'
+import { queryCondition, type ShownAlarm } from './ask-condition.js'
 import type { NodeState } from './ask-nodes.js'
 
 const parkedListedMax = 1_000
@@ -67,11 +67,11 @@ export async function collectStatus({
   const { snapshot } = watch
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
-  const { askNodes } = await import('./ask-nodes.js')
+  const { queryNodes } = await import('./ask-nodes.js')
   const [states, { status: queue, parked }, told] = await Promise.all([
-    askNodes(servers.values(), signal),
+    queryNodes(servers.values(), signal),
     readQueue(openQueue),
-    askCondition(snapshot, signal),
+    queryCondition(snapshot, signal),
   ])
   signal.throwIfAborted()
   const figures = 'error' in queue ? undefined : queue.figures

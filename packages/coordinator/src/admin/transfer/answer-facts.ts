@@ -1,9 +1,9 @@
 // Reads what the head of an answer says of a photo, as far as stores and S3 say it in the same way.
 import { parseEtag, parseHttpDate } from '@backpack/protocol'
-import type { NodeAnswer } from '@backpack/store-client'
+import type { NodeResponse } from '@backpack/store-client'
 import type { WholeFacts } from './listed-source.js'
 
-export function factsOfAnswer(name: string, { headers }: NodeAnswer): WholeFacts {
+export function factsOfResponse(name: string, { headers }: NodeResponse): WholeFacts {
   const etag = headers['etag']?.toString()
   return {
     name,

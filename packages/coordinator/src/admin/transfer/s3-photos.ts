@@ -1,9 +1,9 @@
 // A bucket of a service that speaks S3. Requests name the bucket in their path, and are signed with SigV4.
-import { isKeptHeader, type Secret } from '@backpack/protocol'
-import { type NodeAnswer, readText } from '@backpack/store-client'
-import { askPatiently, Daemon, type DaemonRequest, errorBodyBytesMax } from '@backpack/transfer'
+import { isStoredHeader, type Secret } from '@backpack/protocol'
+import { type NodeResponse, readText } from '@backpack/store-client'
+import { requestWithRetries, Daemon, type DaemonRequest, errorBodyBytesMax } from '@backpack/transfer'
 import aws4 from 'aws4'
-import { factsOfAnswer, md5In } from './answer-facts.js'
+import { factsOfResponse, md5In } from './answer-facts.js'
 import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
 import { readS3Page, s3Error, type S3Page } from './s3-answers.js'
 
@@ -93,11 +93,11 @@ export class S3Photos implements PhotoService {
   }
 
   /** The target is what follows the bucket. */
-  #send(request: DaemonRequest): Promise<NodeAnswer> {
+  #send(request: DaemonRequest): Promise<NodeResponse> {
     const { endpoint, bucket } = this.#address
     const target = `${endpoint.pathname.replace(/\/$/, '')}/${bucket}${request.target}`
     const headers = { ...request.headers, ...this.#signature({ ...request, target }) }
-    return askPatiently(this.#daemon, { ...request, target, headers }, busyStatuses)
+    return requestWithRetries(this.#daemon, { ...request, target, headers }, busyStatuses)
   }
 
   #signature({ method, target, headers = {} }: DaemonRequest): Record<string, string> {
@@ -121,9 +121,9 @@ export class S3Photos implements PhotoService {
   }
 }
 
-function factsOf(name: string, answer: NodeAnswer): WholeFacts {
-  const facts = factsOfAnswer(name, answer)
-  const kept = Object.entries(answer.headers).filter(([header]) => isKeptHeader(header))
+function factsOf(name: string, answer: NodeResponse): WholeFacts {
+  const facts = factsOfResponse(name, answer)
+  const kept = Object.entries(answer.headers).filter(([header]) => isStoredHeader(header))
   const headers = Object.fromEntries(kept.map(([header, value]) => [header, String(value)]))
   // Some services keep this word of the upload, though the bytes are bare.
   if (headers['content-encoding'])
@@ -143,7 +143,7 @@ function factsOf(name: string, answer: NodeAnswer): WholeFacts {
 }
 
 /** Of the kinds of encryption, only SSE-S3 leaves the MD5 as the ETag. A listing does not show the kind. */
-function hasOpaqueEtag({ headers }: NodeAnswer): boolean {
+function hasOpaqueEtag({ headers }: NodeResponse): boolean {
   return (
     (headers['x-amz-server-side-encryption'] ?? 'AES256') !== 'AES256' ||
     headers['x-amz-server-side-encryption-customer-algorithm'] !== undefined

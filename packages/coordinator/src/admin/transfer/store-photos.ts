@@ -1,9 +1,9 @@
 // The photos of one store that runs, as the source of an import.
 import { CliError } from '@backpack/command-line'
 import { pathOfName } from '@backpack/protocol'
-import { detailsOfAnswer, readText } from '@backpack/store-client'
+import { metadataOfResponse, readText } from '@backpack/store-client'
 import {
-  askPatiently,
+  requestWithRetries,
   Daemon,
   type DaemonOptions,
   errorBodyBytesMax,
@@ -11,7 +11,7 @@ import {
   statusError,
 } from '@backpack/transfer'
 import * as z from 'zod'
-import { factsOfAnswer } from './answer-facts.js'
+import { factsOfResponse } from './answer-facts.js'
 import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
 
 const pageNames = 1_000
@@ -75,10 +75,10 @@ export class StorePhotos implements PhotoService {
     name: string,
     signal: AbortSignal | undefined,
   ): Promise<FoundPhoto | undefined> {
-    const answer = await askPatiently(this.#daemon, { method, target: pathOfName(name), signal })
+    const answer = await requestWithRetries(this.#daemon, { method, target: pathOfName(name), signal })
     const { status, headers, body } = answer
     if (status === 200)
-      return { facts: { ...factsOfAnswer(name, answer), ...detailsOfAnswer(headers) }, body }
+      return { facts: { ...factsOfResponse(name, answer), ...metadataOfResponse(headers) }, body }
     const text = await readText(body, errorBodyBytesMax)
     if (status === 404 || status === 410) return undefined
     throw statusError(status, text)
@@ -87,7 +87,7 @@ export class StorePhotos implements PhotoService {
   async #page(query: { prefix: string; after: string }, signal: AbortSignal): Promise<ListedFacts[]> {
     const given = Object.entries(query).filter(([, value]) => value !== '')
     const target = `/-/names?${new URLSearchParams([...given, ['limit', String(pageNames)]])}`
-    const { status, body } = await askPatiently(this.#daemon, { method: 'GET', target, signal })
+    const { status, body } = await requestWithRetries(this.#daemon, { method: 'GET', target, signal })
     const text = await readText(body, pageBytesMax)
     if (status === 403 || status === 503) throw statusError(status, text)
     try {

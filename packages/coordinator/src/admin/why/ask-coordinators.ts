@@ -48,7 +48,7 @@ export type ShardExplanation = z.output<typeof shardSchema>
 export type Explanation = z.output<typeof explanationSchema>
 
 /** What the coordinator at this address answered, or why it did not. */
-export type CoordinatorAnswer =
+export type CoordinatorResponse =
   | { readonly coordinator: string; readonly explanation: Explanation }
   | { readonly coordinator: string; readonly error: string }
 
@@ -59,17 +59,17 @@ interface ExplainRequest {
 }
 
 /** Asks all at once, each with its own deadline. */
-export function askCoordinators(
+export function queryCoordinators(
   urls: readonly string[],
   request: ExplainRequest,
-): Promise<CoordinatorAnswer[]> {
+): Promise<CoordinatorResponse[]> {
   return Promise.all(urls.map((url) => askOne(url, request)))
 }
 
 async function askOne(
   coordinator: string,
   { snapshot, sizeBytes, signal }: ExplainRequest,
-): Promise<CoordinatorAnswer> {
+): Promise<CoordinatorResponse> {
   const path = `/-/explain?size=${sizeBytes}`
   try {
     const response = await fetch(`${coordinator}${path}`, {

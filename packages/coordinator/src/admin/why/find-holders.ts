@@ -7,7 +7,7 @@ import { orderNodes } from '../../core/nodes/node-order.js'
 const answerMs = 2_000
 const askedMax = 32
 
-export interface NodeAnswer {
+export interface NodeResponse {
   readonly node: string
   readonly url: string
   /** `refused`: the store has a problem, or wants reads signed with the secret of this cluster. */
@@ -23,7 +23,7 @@ export interface NodeAnswer {
 export interface ShardHolders {
   readonly shard: string
   /** In the order in which a coordinator asks them, if it sees the same nodes up. */
-  readonly nodes: readonly NodeAnswer[]
+  readonly nodes: readonly NodeResponse[]
 }
 
 export interface HoldersQuestion {
@@ -41,7 +41,7 @@ export async function findHolders(
   await using client = new HttpNodeClient({ clusterSecret })
   const all = [...shards]
   const waiting = [...new Map(all.flatMap(({ nodes }) => nodes.map((node) => [node.id, node]))).values()]
-  const answers = new Map<string, NodeAnswer>()
+  const answers = new Map<string, NodeResponse>()
   const askOne = async () => {
     for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
       answers.set(node.id, await ask(client, { node, path: pathOfName(name), signal }))
@@ -67,7 +67,7 @@ interface ClusterErrorLike {
   readonly details?: { readonly status?: unknown; readonly code?: unknown }
 }
 
-async function ask(client: NodeClient, { node, path, signal }: Asked): Promise<NodeAnswer> {
+async function ask(client: NodeClient, { node, path, signal }: Asked): Promise<NodeResponse> {
   const asked = { node: node.id, url: node.url }
   try {
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(answerMs)])
@@ -80,7 +80,7 @@ async function ask(client: NodeClient, { node, path, signal }: Asked): Promise<N
       return { ...asked, state: result.outcome }
     return { ...asked, state: result.outcome, version: result.version }
   } catch (error) {
-    const refusal = refusalOf(error)
+    const refusal = errorResponseOf(error)
     if (refusal === undefined) return { ...asked, state: 'no answer' }
     return {
       ...asked,
@@ -92,7 +92,7 @@ async function ask(client: NodeClient, { node, path, signal }: Asked): Promise<N
 }
 
 /** The details of a refusal, such as a 503. Undefined if the node did not answer at all. */
-function refusalOf(error: unknown): { status?: number; code?: string } | undefined {
+function errorResponseOf(error: unknown): { status?: number; code?: string } | undefined {
   const { code, details } = error as ClusterErrorLike
   if (code !== 'NODE_REFUSED' && details?.status === undefined) return undefined
   return {
@@ -111,6 +111,6 @@ async function codeOfRefusal(
     if (result.outcome === 'found') result.body.destroy()
     return {}
   } catch (error) {
-    return refusalOf(error) ?? {}
+    return errorResponseOf(error) ?? {}
   }
 }

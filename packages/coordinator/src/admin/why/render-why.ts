@@ -1,13 +1,13 @@
 // Turns the collected answers into the lines of `why`. Pure functions.
 import type { Shard } from '@backpack/cluster-model'
 import { formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
-import type { CoordinatorAnswer, ShardExplanation } from './ask-coordinators.js'
+import type { CoordinatorResponse, ShardExplanation } from './ask-coordinators.js'
 import type { ShardHolders } from './find-holders.js'
 
 /** Shows one shard as each coordinator sees it. */
 export function renderShard(
   { id, blobsMax }: Pick<Shard, 'id' | 'blobsMax'>,
-  answers: readonly CoordinatorAnswer[],
+  answers: readonly CoordinatorResponse[],
 ): string[] {
   const lines: string[] = []
   for (const answer of answers) {
@@ -90,7 +90,7 @@ function renderNodes({ nodes }: ShardExplanation): string[] {
 /** Shows who has a blob of this name, and where a new upload of it would go. */
 export function renderName(
   name: string,
-  { holders, answers }: { holders: readonly ShardHolders[]; answers: readonly CoordinatorAnswer[] },
+  { holders, answers }: { holders: readonly ShardHolders[]; answers: readonly CoordinatorResponse[] },
 ): string[] {
   const having = holders.filter(({ nodes }) => nodes.some(({ state }) => state !== 'missing'))
   const where = having.some(({ nodes }) => nodes.some(({ state }) => state === 'found'))
@@ -110,7 +110,7 @@ export function renderName(
   return [where, ...(rows.length === 0 ? [] : table), ...answers.flatMap(renderUploads)].map(showName)
 }
 
-function renderUploads(answer: CoordinatorAnswer): string[] {
+function renderUploads(answer: CoordinatorResponse): string[] {
   if ('error' in answer) return ['', `Coordinator ${answer.coordinator}: ${answer.error}`]
   const { sizeBytes, shards } = answer.explanation
   const rows = shards.map(({ shard, probability, reason, pain, softlyFull }) => {

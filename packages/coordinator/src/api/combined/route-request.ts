@@ -1,6 +1,6 @@
 // Decides which API of the combined port a request is for. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { sizeParameters } from '../images/size.js'
+import { variantParameters } from '../images/size.js'
 import { getObject } from '../s3/operations/get-object.js'
 import { routeOf } from '../s3/routes.js'
 import { S3Error } from '../s3/wire/s3-error.js'
@@ -23,7 +23,7 @@ export function apiOf(snapshot: ClusterSnapshot, { method, target, host }: Reque
   if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'
   try {
     const parsed = parseTarget(target, bucketOfHost(snapshot, host))
-    const isResized = parsed.parameters.some(([name]) => sizeParameters.has(name) || name === 'size')
+    const isResized = parsed.parameters.some(([name]) => variantParameters.has(name) || name === 'size')
     // Only S3 can say that there is no such version.
     const isCurrent = ['', 'null'].includes(parsed.query.get('versionId') ?? '')
     return isResized &&

@@ -5,14 +5,14 @@ import { ClusterError, uncached } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { sendCode, sendJson, sendThrown } from '../common/answers.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
-import type { ImageParts } from '../images/image-parts.js'
+import type { ImageContext } from '../images/image-parts.js'
 import type { ImageService } from '../images/serve/image-service.js'
-import type { CoordinatorParts } from '../../core/parts.js'
-import { answerRequest } from '../s3/answer-request.js'
-import { S3Lane } from '../s3/s3-lane.js'
+import type { CoordinatorContext } from '../../core/parts.js'
+import { handleS3Request } from '../s3/answer-request.js'
+import { S3FastPath } from '../s3/s3-lane.js'
 import { serveHttp } from '../s3/serve-http.js'
 import { endpointOf, xmlForm } from '../s3/start-s3.js'
-import type { LaneHead } from '../s3/wire/lane-head.js'
+import type { FastPathHead } from '../s3/wire/lane-head.js'
 import { S3Error } from '../s3/wire/s3-error.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { foreignHostAdvice } from '../auth/foreign-host.js'
@@ -23,15 +23,15 @@ import { apiOf, isProtected, isRebindable, type RequestLine } from './route-requ
 /** None of them changes anything, because the port shares its origin with uploaded files. */
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster'])
 
-export interface CombinedParts {
+export interface CombinedContext {
   readonly readiness: Readiness
-  readonly openImages: () => Promise<ImageParts>
+  readonly openImages: () => Promise<ImageContext>
 }
 
 /** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
 export async function startCombined(
-  parts: CoordinatorParts,
-  { readiness, openImages }: CombinedParts,
+  parts: CoordinatorContext,
+  { readiness, openImages }: CombinedContext,
   { host, port, tls, fastLane = true }: CombinedOptions,
 ): Promise<CombinedListening> {
   const { watch, log, s3Endpoints } = parts
@@ -75,14 +75,14 @@ export async function startCombined(
       if (api === 'status')
         return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
       const refusal = new S3Error('AccessDenied', foreignHostAdvice)
-      return serveHttp(parts, response, (sent) => answerRequest(parts, sent, refusal))
+      return serveHttp(parts, response, (sent) => handleS3Request(parts, sent, refusal))
     }
-    if (api === 's3') return serveHttp(parts, response, (sent) => answerRequest(parts, sent))
+    if (api === 's3') return serveHttp(parts, response, (sent) => handleS3Request(parts, sent))
     if (api === 'status') return serveStatus(response, () => listener.isDraining)
     return (await imageService()).serve(response, api)
   }
 
-  function isForS3({ method, target, headers }: LaneHead): boolean {
+  function isForS3({ method, target, headers }: FastPathHead): boolean {
     const line = { method, target, host: headers.get('host') }
     return apiOf(watch.snapshot, line) === 's3' && !isRebindable(watch.snapshot, line)
   }
@@ -92,7 +92,7 @@ export async function startCombined(
     port,
     tls: tls && { files: () => tls, watchesFiles: true },
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(watch.snapshot, lineOf(request)) === 's3' },
-    fastPath: fastLane && !tls ? (own) => new S3Lane(parts, { ...own, isForS3 }).connections : undefined,
+    fastPath: fastLane && !tls ? (own) => new S3FastPath(parts, { ...own, isForS3 }).connections : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
     onClosed: async () => (await status)?.close(),
   })

@@ -2,11 +2,11 @@
 import { endUnread, faultStatuses } from '@backpack/http-server'
 import type { ServerResponse } from 'node:http'
 import { withoutSignature } from '@backpack/gateway'
-import { missingKept, refusalOf } from '@backpack/protocol'
+import { missingCacheControl, errorResponseOf } from '@backpack/protocol'
 import { type DaemonLog, logFailure } from '@backpack/system'
 
 /** The codes and statuses of the coordinator's own refusals. The errors of the cluster are not in this list. */
-export const answerCatalogue = {
+export const responseCatalogue = {
   ...faultStatuses,
   KEY_REQUIRED: 401,
   NOT_FOUND: 404,
@@ -14,7 +14,7 @@ export const answerCatalogue = {
   INTERNAL: 500,
 } as const
 
-export type AnswerCode = keyof typeof answerCatalogue
+export type ResponseCode = keyof typeof responseCatalogue
 
 export function sendJson(
   response: ServerResponse,
@@ -32,16 +32,21 @@ export function sendJson(
   response.end(response.req.method === 'HEAD' ? undefined : body)
 }
 
-export function sendCode(response: ServerResponse, code: AnswerCode, error: string): void {
+export function sendCode(response: ServerResponse, code: ResponseCode, error: string): void {
   endUnread(response.req, response)
   const isKept = code === 'NOT_FOUND' && !response.hasHeader('cache-control')
-  sendJson(response, answerCatalogue[code], { error, code }, isKept ? { 'Cache-Control': missingKept } : {})
+  sendJson(
+    response,
+    responseCatalogue[code],
+    { error, code },
+    isKept ? { 'Cache-Control': missingCacheControl } : {},
+  )
 }
 
-export const blobMissing: JsonAnswer = {
-  status: answerCatalogue.NOT_FOUND,
+export const blobMissing: JsonResponse = {
+  status: responseCatalogue.NOT_FOUND,
   value: { error: 'There is no blob of this name', code: 'NOT_FOUND' },
-  headers: { 'Cache-Control': missingKept },
+  headers: { 'Cache-Control': missingCacheControl },
 }
 
 /**
@@ -56,7 +61,7 @@ export function sendThrown(
 ): void {
   const request = response.req
   const { method = '', url = '' } = request
-  const { status, value, headers } = answerTo(thrown, { method, target: url, log, fields })
+  const { status, value, headers } = responseTo(thrown, { method, target: url, log, fields })
   if (response.headersSent) {
     response.destroy()
     return
@@ -65,7 +70,7 @@ export function sendThrown(
   sendJson(response, status, value, headers)
 }
 
-export interface JsonAnswer {
+export interface JsonResponse {
   readonly status: number
   readonly value: unknown
   readonly headers: Readonly<Record<string, string>>
@@ -80,8 +85,8 @@ export interface FailedRequest {
 }
 
 /** Logs the error unless the client is to blame. */
-export function answerTo(thrown: unknown, { method, target, log, fields }: FailedRequest): JsonAnswer {
-  const { status, code, error, headers } = refusalOf(thrown)
+export function responseTo(thrown: unknown, { method, target, log, fields }: FailedRequest): JsonResponse {
+  const { status, code, error, headers } = errorResponseOf(thrown)
   if (status >= 500) logFailure(log, thrown, { method, target: withoutSignature(target) }, 'request failed')
   return { status, value: { error, code, ...fields }, headers }
 }

@@ -1,9 +1,9 @@
-import type { LaneConnections, RequestRules } from '@backpack/http-server'
-import type { LaneAnswers } from './lane-answers.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { FastPathConnections, RequestRules } from '@backpack/http-server'
+import type { FastPathResponses } from './lane-answers.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 
-export interface FastLaneParts extends CoordinatorParts {
+export interface FastPathContext extends CoordinatorContext {
   readonly rules: RequestRules
-  readonly connections: LaneConnections
-  readonly answers: LaneAnswers
+  readonly connections: FastPathConnections
+  readonly answers: FastPathResponses
 }

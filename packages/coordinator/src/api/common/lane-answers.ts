@@ -1,8 +1,8 @@
 // Writes the same answers as node:http, for the fast lane.
 import { STATUS_CODES } from 'node:http'
-import type { JsonAnswer } from './answers.js'
+import type { JsonResponse } from './answers.js'
 
-export class LaneAnswers {
+export class FastPathResponses {
   readonly #keepsAlive: string
   #second = 0
   #date = ''
@@ -18,7 +18,7 @@ export class LaneAnswers {
   }
 
   /** With `closes`, the connection ends after the answer. */
-  json({ status, value, headers }: JsonAnswer, { isHead = false, closes = false } = {}): Buffer {
+  json({ status, value, headers }: JsonResponse, { isHead = false, closes = false } = {}): Buffer {
     const body = JSON.stringify(value)
     const all = {
       ...headers,

@@ -1,21 +1,21 @@
 // A client of a fast lane that gets a photo part by part.
-import type { LaneConnection } from '@backpack/http-server'
+import type { FastPathConnection } from '@backpack/http-server'
 import type { PlainClient } from '@backpack/store-client'
-import type { FastLaneParts } from './fast-lane-parts.js'
+import type { FastPathContext } from './fast-lane-parts.js'
 
-type ClientParts = Pick<FastLaneParts, 'limits' | 'answers' | 'connections'>
+type ClientParts = Pick<FastPathContext, 'limits' | 'answers' | 'connections'>
 
 export class ReadingClient implements PlainClient {
   status = 200
   readonly #parts: ClientParts
-  readonly #connection: LaneConnection
+  readonly #connection: FastPathConnection
   /** Since when a part waits for the client. */
   #waitsSinceMs: number | undefined
   /** How long parts have waited in this window, and how many bytes they had. */
   #waitedMs = 0
   #takenBytes = 0
 
-  constructor(parts: ClientParts, connection: LaneConnection) {
+  constructor(parts: ClientParts, connection: FastPathConnection) {
     this.#parts = parts
     this.#connection = connection
   }

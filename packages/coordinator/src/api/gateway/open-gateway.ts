@@ -12,15 +12,15 @@ import { ClusterError } from '@backpack/protocol'
 import { buffer } from 'node:stream/consumers'
 import { handleDelete } from '../../core/delete/handle-delete.js'
 import type { GatewaySettings } from './gateway-settings.js'
-import { askNode } from '../../core/nodes/ask-node.js'
+import { queryNode } from '../../core/nodes/ask-node.js'
 import { packageVersion } from '../../package-version.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { readFromNodes } from '../../core/read/read-from-nodes.js'
 import { handlePut, type PutReceipt } from '../../core/upload/handle-put.js'
 
 /** Like startGateway(), and follows the configuration file until the gateway is drained. Throws INVALID_OPTIONS. */
 export async function openGateway(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   settings: GatewaySettings,
   configFile: string,
 ): Promise<GatewayListening> {
@@ -41,7 +41,7 @@ export async function openGateway(
   }
 }
 
-function coordinatorOf(parts: CoordinatorParts): GatewayCoordinator {
+function coordinatorOf(parts: CoordinatorContext): GatewayCoordinator {
   const { watch, nodes, reads, health, nodeStats, limits, log, isUp, random } = parts
   return {
     put: (upload) => put(parts, upload),
@@ -51,11 +51,11 @@ function coordinatorOf(parts: CoordinatorParts): GatewayCoordinator {
     },
     readFromNodes: (blob, attempt) => readFromNodes(parts, blob, attempt),
     reads,
-    headAt: (node, path) => askNode(health, node, () => nodes.head(node, path)),
+    headAt: (node, path) => queryNode(health, node, () => nodes.head(node, path)),
     noteMissing: (found) => parts.readRepair.note(found),
     statsAt: (node) => {
       const signal = AbortSignal.timeout(limits.statsAnswerMs)
-      return askNode(health, node, () => nodes.getJson(node, '/-/stats', signal))
+      return queryNode(health, node, () => nodes.getJson(node, '/-/stats', signal))
     },
     statsAskedAtMs: () => nodeStats.askedAtMs,
     isUp,
@@ -70,7 +70,7 @@ function coordinatorOf(parts: CoordinatorParts): GatewayCoordinator {
 
 /** The body is read when handlePut() has admitted the upload. */
 function put(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { request, sizeBytes, sender, beforeBody, copies = parts.copies, ...upload }: GatewayUpload,
 ): Promise<PutReceipt> {
   return handlePut(parts, {
@@ -86,7 +86,7 @@ function put(
 }
 
 async function receive(
-  { receiver }: CoordinatorParts,
+  { receiver }: CoordinatorContext,
   { request, sizeBytes, sender }: GatewayBody,
 ): Promise<Buffer> {
   const received = await receiver.receiveRequest(request, sizeBytes, sender)

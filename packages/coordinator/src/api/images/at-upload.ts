@@ -1,15 +1,18 @@
 // Measures a picture before it is stored, and has its presets made afterwards. Neither ever makes an upload fail.
-import { type BlobDetails, headersToKeep } from '@backpack/protocol'
+import { type BlobMetadata, headersToStore } from '@backpack/protocol'
 import { readBytes } from '@backpack/store-client'
 import { headersOfFacts, type ImageFacts } from '../../core/image-options.js'
-import type { CoordinatorParts, UploadedImage, UploadWatcher } from '../../core/parts.js'
-import type { ImageParts } from './image-parts.js'
+import type { CoordinatorContext, UploadedImage, UploadWatcher } from '../../core/parts.js'
+import type { ImageContext } from './image-parts.js'
 import { findOriginal } from './original.js'
 
 /** Many clients say nothing, or something wrong, about a picture. But none calls it this. */
 const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
 
-export function watchUploads(parts: CoordinatorParts, { config, pool, maker }: ImageParts): UploadWatcher {
+export function watchUploads(
+  parts: CoordinatorContext,
+  { config, pool, maker }: ImageContext,
+): UploadWatcher {
   const { limits, presets, describe } = config
   const mayBePicture = ({ sizeBytes, contentType = '' }: Pick<UploadedImage, 'sizeBytes' | 'contentType'>) =>
     sizeBytes > 0 && sizeBytes <= limits.originalBytesMax && !otherType.test(contentType)
@@ -43,9 +46,9 @@ export function watchUploads(parts: CoordinatorParts, { config, pool, maker }: I
 }
 
 /** Throws HEADERS_INVALID if the photo has no room for more headers. */
-function withFacts(details: BlobDetails | undefined, image: ImageFacts): BlobDetails {
+function withFacts(details: BlobMetadata | undefined, image: ImageFacts): BlobMetadata {
   return {
-    headers: headersToKeep({ ...details?.headers, ...headersOfFacts(image) }),
+    headers: headersToStore({ ...details?.headers, ...headersOfFacts(image) }),
     expiresAtMs: details?.expiresAtMs,
   }
 }

@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/image-options.js'
-import { parseSizeText, type Size } from './size.js'
+import { parseVariantText, type Size } from './size.js'
 
 export interface ImageConfig {
   readonly sizes: ReadonlyMap<string, Size>
@@ -40,7 +40,7 @@ export async function readImageConfig({ configFile, ...given }: ImageOptions): P
   const problems: string[] = []
   const sizeOf = (place: string, text: string): Size[] => {
     try {
-      return [parseSizeText(text)]
+      return [parseVariantText(text)]
     } catch (error) {
       problems.push(`${place}: ${messageOf(error)}`)
       return []

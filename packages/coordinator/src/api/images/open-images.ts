@@ -1,23 +1,23 @@
 // Puts together what works on pictures. Only coordinators that do so import this folder, and only their child processes load sharp.
 import type { Closer } from '@backpack/cluster-model'
 import type { ImageOptions } from '../../core/image-options.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { watchUploads } from './at-upload.js'
 import { readImageConfig } from './config.js'
-import type { ImageParts } from './image-parts.js'
-import { SizeMaker } from './size-maker.js'
+import type { ImageContext } from './image-parts.js'
+import { VariantMaker } from './size-maker.js'
 import { WorkerPool } from './work/worker-pool.js'
 
 /** Throws INVALID_OPTIONS. */
 export async function openImages(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   options: ImageOptions,
   closers: Closer[],
-): Promise<ImageParts> {
+): Promise<ImageContext> {
   const config = await readImageConfig(options)
   const pool = new WorkerPool(config.limits)
   closers.push(() => pool.close())
-  const images = { config, pool, maker: new SizeMaker(parts, pool, config.limits) }
+  const images = { config, pool, maker: new VariantMaker(parts, pool, config.limits) }
   if (config.describe || config.presets.length > 0) parts.images.watcher = watchUploads(parts, images)
   return images
 }

@@ -8,7 +8,7 @@ import { readParts } from '../../core/bucket/part-list.js'
 import { photoOf, pointerIn } from '../../core/bucket/photo-of.js'
 import { readNeedle } from '../../core/bucket/read-needle.js'
 import { findLive } from '../../core/bucket/read-photo.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 
 export interface OriginalAddress {
   /** As stores have it. */
@@ -27,7 +27,7 @@ export interface Original {
 
 /** Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
 export async function findOriginal(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { name, shardId = '' }: OriginalAddress,
 ): Promise<Original> {
   const bucketName = bucketOfName(name)

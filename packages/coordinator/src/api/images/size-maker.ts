@@ -1,10 +1,10 @@
 // Gives a size of a photo: from a node of its shard, or else it is made, once for all who ask meanwhile, and given to these nodes.
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { KeptSizes, readBytes } from '@backpack/store-client'
+import { StoredVariants, readBytes } from '@backpack/store-client'
 import type { ImageLimits } from '../../core/image-options.js'
-import { askNode } from '../../core/nodes/ask-node.js'
+import { queryNode } from '../../core/nodes/ask-node.js'
 import { orderNodes } from '../../core/nodes/node-order.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import type { Original } from './original.js'
 import { keyOf, type Size } from './size.js'
 import { fromStoredVariant, toStoredVariant } from './stored-variant.js'
@@ -32,20 +32,20 @@ interface Failure {
   readonly atMs: number
 }
 
-export class SizeMaker {
+export class VariantMaker {
   readonly counts = { made: 0, found: 0, failed: 0 }
-  readonly #parts: CoordinatorParts
+  readonly #parts: CoordinatorContext
   readonly #pool: WorkerPool
   readonly #limits: ImageLimits
-  readonly #kept: KeptSizes
+  readonly #kept: StoredVariants
   readonly #underWay = new Map<string, { turn: Turn; picture: Promise<SizedPicture | undefined> }>()
   readonly #failures = new Map<string, Failure>()
 
-  constructor(parts: CoordinatorParts, pool: WorkerPool, limits: ImageLimits) {
+  constructor(parts: CoordinatorContext, pool: WorkerPool, limits: ImageLimits) {
     this.#parts = parts
     this.#pool = pool
     this.#limits = limits
-    this.#kept = new KeptSizes(parts.reads)
+    this.#kept = new StoredVariants(parts.reads)
   }
 
   /** Undefined if no node that answers has it in a form that may be served. */
@@ -53,7 +53,7 @@ export class SizeMaker {
     const { health, isUp } = this.#parts
     const address = { name, version, key: keyOf(size) }
     for (const node of orderNodes(shard.nodes, name, isUp).filter(isUp)) {
-      const stored = await askNode(health, node, () => this.#kept.get(node, address)).catch(unlessOfNode)
+      const stored = await queryNode(health, node, () => this.#kept.get(node, address)).catch(unlessOfNode)
       const picture = stored && fromStoredVariant(stored)
       if (picture === undefined) continue
       this.counts.found++
@@ -140,7 +140,9 @@ export class SizeMaker {
     const address = { name, version, key: keyOf(size) }
     const kept = shard.nodes
       .filter(isUp)
-      .map((node) => askNode(health, node, () => this.#kept.put(node, address, picture)).catch(unlessOfNode))
+      .map((node) =>
+        queryNode(health, node, () => this.#kept.put(node, address, picture)).catch(unlessOfNode),
+      )
     return (await Promise.all(kept)).includes(true)
   }
 

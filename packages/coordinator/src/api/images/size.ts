@@ -24,7 +24,7 @@ type Query = Pick<ReadonlyMap<string, string>, 'get'>
 
 const synonyms = { w: 'width', h: 'height', q: 'quality', fm: 'format' } as const
 /** Those of which a size is made. All others are ignored. */
-export const sizeParameters: ReadonlySet<string> = new Set([
+export const variantParameters: ReadonlySet<string> = new Set([
   ...Object.entries(synonyms).flat(),
   'fit',
   'dpr',
@@ -37,7 +37,7 @@ const dprMax = 5
 const recipe = 1
 
 /** Undefined if the query asks for the original. Throws SIZE_INVALID. */
-export function parseSize(query: Query): Size | undefined {
+export function parseVariant(query: Query): Size | undefined {
   const textOf = (name: keyof typeof synonyms) => query.get(name) || query.get(synonyms[name]) || undefined
   const dpr = numberOf('dpr', query.get('dpr') || undefined, [0.1, dprMax]) ?? 1
   const sideOf = (name: 'w' | 'h') => {
@@ -65,9 +65,11 @@ export function parseSize(query: Query): Size | undefined {
 }
 
 /** For a size in a configuration, where a mistyped parameter must not go unnoticed: `w=200&h=200&fit=crop`. Throws SIZE_INVALID. */
-export function parseSizeText(text: string): Size {
+export function parseVariantText(text: string): Size {
   const query = new Map(new URLSearchParams(text))
-  const size = [...query.keys()].every((name) => sizeParameters.has(name)) ? parseSize(query) : undefined
+  const size = [...query.keys()].every((name) => variantParameters.has(name))
+    ? parseVariant(query)
+    : undefined
   if (size !== undefined) return size
   throw new ClusterError('SIZE_INVALID', `${JSON.stringify(text)} is no size, as w=200&h=200&fit=crop is`)
 }

@@ -4,16 +4,16 @@ import { uncached } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 import { sendJson } from '../common/answers.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
-import type { ImageParts } from './image-parts.js'
+import type { ImageContext } from './image-parts.js'
 import { imageMetricsPrefix, renderImageMetrics } from './serve/image-metrics.js'
 import { ImageService } from './serve/image-service.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { requireAdminKey } from '../auth/admin-key.js'
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
 export function startImages(
-  parts: CoordinatorParts,
-  images: ImageParts,
+  parts: CoordinatorContext,
+  images: ImageContext,
   { host, port }: ListenOptions,
 ): Promise<Listening> {
   const { watch } = parts

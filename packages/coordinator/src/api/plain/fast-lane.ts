@@ -1,33 +1,38 @@
 // The fast way for plain uploads and reads. They are answered on the socket, without node:http. If a connection brings anything else, it
 // goes to node:http with its bytes and stays there. The lane of a store does the same.
-import { type LaneConnection, LaneConnections, LaneRequest, type RequestRules } from '@backpack/http-server'
+import {
+  type FastPathConnection,
+  FastPathConnections,
+  FastPathRequest,
+  type RequestRules,
+} from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { UploadMoved } from '../../core/receive/upload-counters.js'
-import { LaneAnswers } from '../common/lane-answers.js'
+import { FastPathResponses } from '../common/lane-answers.js'
 import { uploadHeaders } from './lane-headers.js'
-import { LaneReads } from './lane-reads.js'
-import { LaneUploads } from './lane-uploads.js'
+import { FastPathReads } from './lane-reads.js'
+import { FastPathUploads } from './lane-uploads.js'
 
-export class FastLane {
-  readonly #connections: LaneConnections
-  readonly #request = new LaneRequest(uploadHeaders)
-  readonly #uploads: LaneUploads
-  readonly #reads: LaneReads
+export class FastPath {
+  readonly #connections: FastPathConnections
+  readonly #request = new FastPathRequest(uploadHeaders)
+  readonly #uploads: FastPathUploads
+  readonly #reads: FastPathReads
 
-  constructor(parts: CoordinatorParts & { readonly server: Server; readonly rules: RequestRules }) {
-    const connections = new LaneConnections({
+  constructor(parts: CoordinatorContext & { readonly server: Server; readonly rules: RequestRules }) {
+    const connections = new FastPathConnections({
       ...parts,
       onBytes: (connection, bytes) => this.#onBytes(connection, bytes),
       errorOf: (why) =>
         why === 'moved' ? new UploadMoved() : new ClusterError('LENGTH_MISMATCH', 'The client has gone'),
     })
     this.#connections = connections
-    const shared = { ...parts, connections, answers: new LaneAnswers(parts.limits.keepAliveMs) }
-    this.#uploads = new LaneUploads(shared)
-    this.#reads = new LaneReads(shared)
+    const shared = { ...parts, connections, answers: new FastPathResponses(parts.limits.keepAliveMs) }
+    this.#uploads = new FastPathUploads(shared)
+    this.#reads = new FastPathReads(shared)
   }
 
   get connections(): number {
@@ -45,12 +50,12 @@ export class FastLane {
   }
 
   /** The next read overwrites `bytes`. */
-  #onBytes(connection: LaneConnection, bytes: Buffer): void {
+  #onBytes(connection: FastPathConnection, bytes: Buffer): void {
     if (!this.#take(connection, bytes)) this.#connections.handOver(connection, Buffer.from(bytes))
   }
 
   /** Returns false if node:http must answer. */
-  #take(connection: LaneConnection, bytes: Buffer): boolean {
+  #take(connection: FastPathConnection, bytes: Buffer): boolean {
     const request = this.#request
     if (this.#connections.isDraining || connection.socket.writableLength > 0 || !request.parse(bytes))
       return false

@@ -1,11 +1,11 @@
 // Answers plain reads of the fast lane from a node of the shard, like serve-blob.ts.
 import type { Shard } from '@backpack/cluster-model'
-import { clientOfAddress, type LaneConnection, type LaneRequest } from '@backpack/http-server'
+import { clientOfAddress, type FastPathConnection, type FastPathRequest } from '@backpack/http-server'
 import { pathOfName } from '@backpack/protocol'
 import { KnownHeads, readPlainly } from '@backpack/store-client'
 import { readFromNodes } from '../../core/read/read-from-nodes.js'
-import { answerTo, blobMissing, type JsonAnswer } from '../common/answers.js'
-import type { FastLaneParts } from '../common/fast-lane-parts.js'
+import { responseTo, blobMissing, type JsonResponse } from '../common/answers.js'
+import type { FastPathContext } from '../common/fast-lane-parts.js'
 import { plainName } from './plain-name.js'
 import { ReadingClient } from '../common/reading-client.js'
 
@@ -19,17 +19,17 @@ interface Read {
 /** Only a whole HTTP client can ask a node. */
 class NotPlain extends Error {}
 
-export class LaneReads {
-  readonly #parts: FastLaneParts
+export class FastPathReads {
+  readonly #parts: FastPathContext
   readonly #heads: KnownHeads
 
-  constructor(parts: FastLaneParts) {
+  constructor(parts: FastPathContext) {
     this.#parts = parts
     this.#heads = new KnownHeads(() => parts.answers.date())
   }
 
   /** `bytes` are the request that was parsed last. Returns false if node:http must answer. */
-  take(connection: LaneConnection, request: LaneRequest<unknown>, bytes: Buffer): boolean {
+  take(connection: FastPathConnection, request: FastPathRequest<unknown>, bytes: Buffer): boolean {
     const { watch, rules, connections } = this.#parts
     const address = request.nameText() ?? ''
     const colon = address.indexOf(':')
@@ -48,7 +48,7 @@ export class LaneReads {
     return true
   }
 
-  async #answer(connection: LaneConnection, read: Read): Promise<void> {
+  async #answer(connection: FastPathConnection, read: Read): Promise<void> {
     const { reads: stores, served, log, connections } = this.#parts
     const { method, shard, name } = read
     const path = pathOfName(name)
@@ -68,13 +68,18 @@ export class LaneReads {
         return
       }
       const [, target = ''] = read.request.toString('latin1').split(' ', 2)
-      this.#say(connection, client, answerTo(thrown, { method, target, log }), method)
+      this.#say(connection, client, responseTo(thrown, { method, target, log }), method)
     }
     served.countPhotoAnswer(method, client.status)
     connections.finish(connection, undefined)
   }
 
-  #say(connection: LaneConnection, client: ReadingClient, answer: JsonAnswer, method: Read['method']): void {
+  #say(
+    connection: FastPathConnection,
+    client: ReadingClient,
+    answer: JsonResponse,
+    method: Read['method'],
+  ): void {
     client.status = answer.status
     if (client.isGone()) return
     const { connections, answers } = this.#parts

@@ -3,20 +3,20 @@
 import {
   clientOfAddress,
   endAndLinger,
-  LaneBody,
-  type LaneConnection,
-  type LaneRequest,
+  FastPathBody,
+  type FastPathConnection,
+  type FastPathRequest,
 } from '@backpack/http-server'
 import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
 import { crc32, reasonFields, ReusedBuffers } from '@backpack/protocol'
 import { asIn2013 } from '../../core/placement/placement-errors.js'
 import { formatChecksum, type ReceivedBody } from '../../core/receive/receive-upload.js'
 import { handlePut } from '../../core/upload/handle-put.js'
-import { answerTo, type JsonAnswer } from '../common/answers.js'
-import type { FastLaneParts } from '../common/fast-lane-parts.js'
+import { responseTo, type JsonResponse } from '../common/answers.js'
+import type { FastPathContext } from '../common/fast-lane-parts.js'
 import type { UploadHeaders } from './lane-headers.js'
 import { plainName } from './plain-name.js'
-import { answerOf } from './serve-put.js'
+import { responseOf } from './serve-put.js'
 
 interface Upload extends UploadHeaders {
   readonly name: string
@@ -28,26 +28,26 @@ interface Upload extends UploadHeaders {
   readonly bodyStart: number
   readonly isLarge: boolean
   /** Undefined if everything was there at once. */
-  readonly arriving: LaneBody | undefined
+  readonly arriving: FastPathBody | undefined
   /** Frees the memory. */
   readonly release: () => void
 }
 
 const isOpen = ({ access }: Shard) => access === 'open'
 
-export class LaneUploads {
-  readonly #parts: FastLaneParts
+export class FastPathUploads {
+  readonly #parts: FastPathContext
   /** For large bodies. A small one may still wait in a batch for a late node after its answer. */
   readonly #buffers = new ReusedBuffers({ freeMax: 16 })
   #seen: ClusterSnapshot | undefined
   #allOpen = false
 
-  constructor(parts: FastLaneParts) {
+  constructor(parts: FastPathContext) {
     this.#parts = parts
   }
 
   /** `bytes` begin with the request that was parsed last. Returns false if node:http must answer. */
-  take(connection: LaneConnection, request: LaneRequest<UploadHeaders>, bytes: Buffer): boolean {
+  take(connection: FastPathConnection, request: FastPathRequest<UploadHeaders>, bytes: Buffer): boolean {
     const { receiver, rules, connections, limits } = this.#parts
     const { bodyBytes, bodyStart, missingBytes, own } = request
     const name = plainName(request.nameText())
@@ -97,12 +97,12 @@ export class LaneUploads {
   }
 
   #receive(
-    connection: LaneConnection,
+    connection: FastPathConnection,
     request: Buffer,
     { receivedBytes, isLarge }: { receivedBytes: number; isLarge: boolean },
-  ): LaneBody {
+  ): FastPathBody {
     const { socket, reading } = connection
-    const body = new LaneBody({
+    const body = new FastPathBody({
       ...{ request, receivedBytes },
       readInto: reading.readInto ?? (() => undefined),
       bodies: this.#parts.receiver.bodies,
@@ -115,11 +115,11 @@ export class LaneUploads {
     return body
   }
 
-  async #store(connection: LaneConnection, upload: Upload): Promise<void> {
+  async #store(connection: FastPathConnection, upload: Upload): Promise<void> {
     const { name, client, copies = this.#parts.copies, shardId, contentType, target, arriving } = upload
     const { log, served, connections, answers } = this.#parts
     const { socket } = connection
-    let answer: JsonAnswer
+    let answer: JsonResponse
     try {
       const receipt = await handlePut(this.#parts, {
         name,
@@ -131,7 +131,7 @@ export class LaneUploads {
         announcedBytes: upload.request.length - upload.bodyStart,
         mayUse: isOpen,
       })
-      answer = answerOf(receipt)
+      answer = responseOf(receipt)
       // Each node has taken all of it, or its connection is closed.
       if (upload.isLarge) this.#buffers.giveBack(upload.request)
     } catch (thrown) {
@@ -145,7 +145,7 @@ export class LaneUploads {
         return
       }
       const error = asIn2013(thrown)
-      answer = answerTo(error, { method: 'PUT', target, log, fields: reasonFields(error) })
+      answer = responseTo(error, { method: 'PUT', target, log, fields: reasonFields(error) })
     } finally {
       upload.release()
     }

@@ -3,13 +3,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { checkPlainAccess } from '@backpack/gateway'
 import { addressOfTarget, refuseConditions, versionHeader } from '@backpack/protocol'
 import { handleDelete } from '../../core/delete/handle-delete.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { sendCode } from '../common/answers.js'
 import { serveBlob } from './serve-blob.js'
 import { servePut } from './serve-put.js'
 
 export async function servePhoto(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -28,7 +28,7 @@ export async function servePhoto(
 }
 
 async function serveDelete(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import {
   announcedBytes,
   copiesHeader,
   copiesWanted,
-  detailsOfUpload,
+  metadataOfUpload,
   nameOfTarget,
   reasonFields,
   recordChoice,
@@ -17,11 +17,11 @@ import { checkPlainAccess, mayWritePlainly } from '@backpack/gateway'
 import { handlePut, type PutReceipt } from '../../core/upload/handle-put.js'
 import type { ChoiceExplanation } from '../../core/placement/explain-choice.js'
 import { asIn2013 } from '../../core/placement/placement-errors.js'
-import type { CoordinatorParts } from '../../core/parts.js'
-import { type JsonAnswer, sendJson, sendThrown } from '../common/answers.js'
+import type { CoordinatorContext } from '../../core/parts.js'
+import { type JsonResponse, sendJson, sendThrown } from '../common/answers.js'
 
 export async function servePut(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -33,7 +33,7 @@ export async function servePut(
   if (wanted !== undefined) checkPlainAccess(wanted.access, request, 'write')
   const sizeBytes = announcedBytes(headers)
   const copies = copiesWanted(headers) ?? parts.copies
-  const details = detailsOfUpload(headers)
+  const details = metadataOfUpload(headers)
   const choice = recordChoice<ChoiceExplanation>(headers)
   const client = clientOfAddress(request.socket.remoteAddress)
   let receipt: PutReceipt
@@ -59,17 +59,17 @@ export async function servePut(
     sendThrown(response, error, parts.log, { ...reasonFields(error), ...choice.fields() })
     return
   }
-  const { value, headers: receiptHeaders } = answerOf(receipt)
+  const { value, headers: receiptHeaders } = responseOf(receipt)
   sendJson(response, 200, { ...value, ...choice.fields() }, receiptHeaders)
 }
 
 /** The answer to an upload that was taken. */
-export function answerOf({ shardId, version, etag, copies, image }: PutReceipt) {
+export function responseOf({ shardId, version, etag, copies, image }: PutReceipt) {
   const headers = {
     [shardHeader]: shardId,
     [versionHeader]: version,
     ETag: etag,
     [copiesHeader]: String(copies),
   }
-  return { status: 200, value: { shard_id: shardId, image }, headers } satisfies JsonAnswer
+  return { status: 200, value: { shard_id: shardId, image }, headers } satisfies JsonResponse
 }

@@ -5,7 +5,7 @@ import { expectsContinue, sendLateJson, withinHeartbeat } from '@backpack/http-s
 import {
   addressOfTarget,
   decodeTarget,
-  refusalOf,
+  errorResponseOf,
   refuseConditions,
   versionPattern,
 } from '@backpack/protocol'
@@ -15,7 +15,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
 import { bucketOf } from '../../core/bucket/bucket-scope.js'
 import { deletedVersionsOf, undeletePhoto } from '../../core/bucket/undelete-photo.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
 import {
   handleDeletedVersions,
@@ -36,7 +36,7 @@ const optionsSchema = z.strictObject({
 
 /** Whoever `isAdmin` needs no right of the shard or bucket. */
 export async function serveUndelete(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
   isAdmin: () => boolean,
@@ -73,7 +73,7 @@ interface AskedPhoto {
   undelete(version: string | undefined): Promise<UndeleteReceipt>
 }
 
-function photoAt(parts: CoordinatorParts, target: string): AskedPhoto {
+function photoAt(parts: CoordinatorContext, target: string): AskedPhoto {
   const inBucket = parseBucketAddress(decodeTarget(target))
   if (inBucket !== undefined) {
     const { bucketName, name } = inBucket
@@ -138,7 +138,7 @@ function readOptions(text: string | undefined): z.output<typeof optionsSchema> |
 
 /** An error that comes early is thrown. */
 async function sendWhenDone(
-  { log }: CoordinatorParts,
+  { log }: CoordinatorContext,
   response: ServerResponse,
   work: Promise<object>,
 ): Promise<void> {
@@ -148,7 +148,7 @@ async function sendWhenDone(
     return
   }
   await sendLateJson(response, work, (thrown) => {
-    const { status, error, code } = refusalOf(thrown)
+    const { status, error, code } = errorResponseOf(thrown)
     if (status >= 500) logFailure(log, thrown, {}, 'a photo was not brought back')
     return { error, code, status }
   })

@@ -4,19 +4,19 @@ import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { sendCode, sendThrown } from '../common/answers.js'
-import { FastLane } from './fast-lane.js'
+import { FastPath } from './fast-lane.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { servePhoto } from './serve-photo.js'
 import { serveUndelete, undeleteTarget } from './serve-undelete.js'
 import { packageVersion } from '../../package-version.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 
 /** Resolves when the port is open, and registers the daemon until it is drained. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startPlain(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { host, port, fastLane = true, localHostsOnly = false }: ListenOptions,
   { servesPhotos }: { readonly servesPhotos: boolean },
 ): Promise<Listening> {
@@ -70,7 +70,7 @@ export async function startPlain(
     },
     // The fast path does not look at the Host.
     fastPath:
-      servesPhotos && fastLane && !checksHost() ? (own) => new FastLane({ ...parts, ...own }) : undefined,
+      servesPhotos && fastLane && !checksHost() ? (own) => new FastPath({ ...parts, ...own }) : undefined,
     onDrain: () => (isDraining = true),
     onClosed: async () => (await status)?.close(),
   })

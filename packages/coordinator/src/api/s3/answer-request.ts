@@ -1,9 +1,9 @@
 // The way of every request: target → signature → operation → right → answer. Errors become documents here.
-import { codeOf, detailOf, meaningOf, missingKept, uncached } from '@backpack/protocol'
+import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
-import type { CoordinatorParts } from '../../core/parts.js'
-import { addCorsHeaders, answerPreflight, refuseForeignPage } from './access/cors.js'
+import type { CoordinatorContext } from '../../core/parts.js'
+import { addCorsHeaders, preflightResponse, refuseForeignPage } from './access/cors.js'
 import { readClaim } from './access/read-claim.js'
 import { noSuchBucket } from './access/rights.js'
 import { Signature } from './access/signature.js'
@@ -13,7 +13,7 @@ import { checkVersionId } from './operations/conditions.js'
 import { getObject } from './operations/get-object.js'
 import { checkWriteHeaders, refuseObjectLock, withHeadersOfLink } from './request-headers.js'
 import { checkBody, requirePathStyle, routeOf } from './routes.js'
-import type { AnswerHeaders, S3Answer, S3Request } from './wire/messages.js'
+import type { ResponseHeaders, S3Response, S3Request } from './wire/messages.js'
 import { asS3Error, type S3Error, s3Statuses } from './wire/s3-error.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from './wire/target.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
@@ -22,15 +22,15 @@ const idPrefix = randomBytes(4).toString('hex')
 let requests = 0
 
 /** Never rejects. The caller reads a stream in the answer to its end, or destroys it. A `refusal` is sent without looking further. */
-export async function answerRequest(
-  parts: CoordinatorParts,
+export async function handleS3Request(
+  parts: CoordinatorContext,
   request: S3Request,
   refusal?: S3Error,
-): Promise<S3Answer> {
+): Promise<S3Response> {
   const requestId = idPrefix + (++requests).toString(16)
   const { snapshot } = parts.watch
   let target: Target | undefined
-  let answer: S3Answer
+  let answer: S3Response
   try {
     target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
     if (refusal !== undefined) throw refusal
@@ -46,7 +46,7 @@ export async function answerRequest(
       )
     const isAnonymous =
       !request.headers.has('authorization') && target?.query.has('X-Amz-Signature') === false
-    answer = refusalOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
+    answer = errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
   }
   const { status, headers, body, sizeBytes } = answer
   const isObject = headers['ETag'] !== undefined
@@ -62,21 +62,21 @@ export async function answerRequest(
   return request.method === 'HEAD' ? { status, headers } : answer
 }
 
-export function logBrokenAnswer(
-  { log }: CoordinatorParts,
+export function logBrokenResponse(
+  { log }: CoordinatorContext,
   { method, target }: Pick<S3Request, 'method' | 'target'>,
   error: unknown,
 ): void {
   logFailure(log, error, { method, target: target.split('?')[0] }, 'answer broke off')
 }
 
-async function operate(parts: CoordinatorParts, sent: S3Request, target: Target): Promise<S3Answer> {
+async function operate(parts: CoordinatorContext, sent: S3Request, target: Target): Promise<S3Response> {
   const { method, headers } = sent
   const cors = parts.watch.snapshot.buckets.get(target.bucket)?.cors
   if (method === 'OPTIONS') {
     if (cors === undefined) throw noSuchBucket(target.bucket)
     if (hasBody(sent)) await refuseBody(sent)
-    return answerPreflight(cors, headers)
+    return preflightResponse(cors, headers)
   }
   const claim = readClaim(headers, target, Date.now())
   const signature = claim && new Signature(claim, sent, target)
@@ -98,14 +98,14 @@ async function operate(parts: CoordinatorParts, sent: S3Request, target: Target)
   return await operation(call)
 }
 
-function refusalOf(
+function errorResponseOf(
   thrown: unknown,
   { requestId, resource, isAnonymous }: { requestId: string; resource: string; isAnonymous: boolean },
-): S3Answer {
+): S3Response {
   const { s3Code, message, fields } = asS3Error(thrown)
   const status = s3Statuses[s3Code]
-  const headers: AnswerHeaders = { 'Content-Type': xmlType }
-  if (s3Code === 'NoSuchKey' && isAnonymous) headers['Cache-Control'] = missingKept
+  const headers: ResponseHeaders = { 'Content-Type': xmlType }
+  if (s3Code === 'NoSuchKey' && isAnonymous) headers['Cache-Control'] = missingCacheControl
   if (status === 405) headers['Allow'] = resource === '/' ? 'GET, HEAD' : 'GET, HEAD, PUT, DELETE, OPTIONS'
   if (status === 503) headers['Retry-After'] = String(meaningOf(thrown).retryAfterSeconds ?? 1)
   if (codeOf(thrown) === 'RANGE_INVALID')

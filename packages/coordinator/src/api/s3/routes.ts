@@ -12,11 +12,11 @@ import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { putObject } from './operations/put-object.js'
-import type { S3Answer, S3Request } from './wire/messages.js'
+import type { S3Response, S3Request } from './wire/messages.js'
 import { S3Error } from './wire/s3-error.js'
 import type { Target } from './wire/target.js'
 
-type Operation = (call: Call) => S3Answer | Promise<S3Answer>
+type Operation = (call: Call) => S3Response | Promise<S3Response>
 type Route = readonly [operation: Operation, right?: Right]
 
 const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new Map(Object.entries(table))

@@ -2,47 +2,47 @@
 // so until then node:http can take it over. A connection that has gone there stays there.
 import {
   clientOfAddress,
-  LaneBody,
-  type LaneConnection,
-  LaneConnections,
+  FastPathBody,
+  type FastPathConnection,
+  FastPathConnections,
   type RequestRules,
 } from '@backpack/http-server'
 import { ReusedBuffers } from '@backpack/protocol'
 import { WholeBody } from '@backpack/store-client'
 import type { Server } from 'node:http'
 import { Readable } from 'node:stream'
-import { LaneAnswers } from '../common/lane-answers.js'
+import { FastPathResponses } from '../common/lane-answers.js'
 import { ReadingClient } from '../common/reading-client.js'
-import type { CoordinatorParts } from '../../core/parts.js'
-import { answerRequest, logBrokenAnswer } from './answer-request.js'
-import { type LaneHead, readLaneHead } from './wire/lane-head.js'
-import type { HeldBytes, RequestBody, S3Answer } from './wire/messages.js'
+import type { CoordinatorContext } from '../../core/parts.js'
+import { handleS3Request, logBrokenResponse } from './answer-request.js'
+import { type FastPathHead, readFastPathHead } from './wire/lane-head.js'
+import type { HeldBytes, RequestBody, S3Response } from './wire/messages.js'
 
 /** A slower body goes to node:http, where it holds memory only if its sender may write. */
 const bodyMsMax = 250
 const nothing: HeldBytes = { bytes: Buffer.alloc(0), release: () => undefined }
 
-export interface S3LaneParts {
+export interface S3FastPathContext {
   readonly server: Server
   readonly rules: RequestRules
   /** False leaves a request to node:http. Default: every request is one for S3. */
-  readonly isForS3?: (head: LaneHead) => boolean
+  readonly isForS3?: (head: FastPathHead) => boolean
 }
 
-export class S3Lane {
-  readonly connections: LaneConnections
-  readonly #parts: CoordinatorParts
+export class S3FastPath {
+  readonly connections: FastPathConnections
+  readonly #parts: CoordinatorContext
   readonly #rules: RequestRules
-  readonly #isForS3: S3LaneParts['isForS3']
-  readonly #answers: LaneAnswers
+  readonly #isForS3: S3FastPathContext['isForS3']
+  readonly #answers: FastPathResponses
   readonly #memory = new ReusedBuffers({ freeBytesMax: 1024 * 1024 })
 
-  constructor(parts: CoordinatorParts, { server, rules, isForS3 }: S3LaneParts) {
+  constructor(parts: CoordinatorContext, { server, rules, isForS3 }: S3FastPathContext) {
     this.#parts = parts
     this.#rules = rules
     this.#isForS3 = isForS3
-    this.#answers = new LaneAnswers(parts.limits.keepAliveMs)
-    this.connections = new LaneConnections({
+    this.#answers = new FastPathResponses(parts.limits.keepAliveMs)
+    this.connections = new FastPathConnections({
       server,
       limits: parts.limits,
       onBytes: (connection, bytes) => {
@@ -53,12 +53,12 @@ export class S3Lane {
   }
 
   /** Returns false if node:http must answer. The next read overwrites `bytes`. */
-  #take(connection: LaneConnection, bytes: Buffer): boolean {
+  #take(connection: FastPathConnection, bytes: Buffer): boolean {
     const { receiver, limits } = this.#parts
     const { socket } = connection
     const { readInto } = connection.reading
     if (this.connections.isDraining || socket.writableLength > 0 || readInto === undefined) return false
-    const head = readLaneHead(bytes, limits)
+    const head = readFastPathHead(bytes, limits)
     if (head === undefined || head.bodyBytes > limits.memoryBodyBytesMax) return false
     if (this.#isForS3?.(head) === false) return false
     if (head.bodyBytes === 0) {
@@ -73,7 +73,7 @@ export class S3Lane {
     if (bytes.length === request.length) this.#begin(connection, head, held)
     else {
       const untilMs = Date.now() + bodyMsMax
-      const body = new LaneBody({
+      const body = new FastPathBody({
         request,
         receivedBytes: bytes.length,
         readInto,
@@ -87,9 +87,9 @@ export class S3Lane {
   }
 
   async #beginWhenWhole(
-    connection: LaneConnection,
-    body: LaneBody,
-    head: LaneHead,
+    connection: FastPathConnection,
+    body: FastPathBody,
+    head: FastPathHead,
     held: HeldBytes,
   ): Promise<void> {
     connection.busy = true
@@ -102,7 +102,7 @@ export class S3Lane {
     else this.connections.finish(connection, body.received)
   }
 
-  #begin(connection: LaneConnection, head: LaneHead, held: HeldBytes): void {
+  #begin(connection: FastPathConnection, head: FastPathHead, held: HeldBytes): void {
     const { socket } = connection
     const client = clientOfAddress(socket.remoteAddress)
     // It was for the answer before this one.
@@ -115,13 +115,13 @@ export class S3Lane {
   }
 
   async #serve(
-    connection: LaneConnection,
-    { method, target, headers }: LaneHead,
+    connection: FastPathConnection,
+    { method, target, headers }: FastPathHead,
     held: HeldBytes,
     client: string,
   ): Promise<void> {
     const request = { method, target, headers, client, body: bodyOf(held) }
-    const answer = await answerRequest(this.#parts, request)
+    const answer = await handleS3Request(this.#parts, request)
     held.release()
     const { socket } = connection
     const { body } = answer
@@ -130,7 +130,7 @@ export class S3Lane {
         await this.#stream(connection, answer, body)
       else if (!socket.destroyed) this.#send(connection, answer, body)
     } catch (error) {
-      if (!socket.destroyed) logBrokenAnswer(this.#parts, request, error)
+      if (!socket.destroyed) logBrokenResponse(this.#parts, request, error)
       socket.destroy()
     }
     this.connections.finish(connection, undefined)
@@ -138,8 +138,8 @@ export class S3Lane {
 
   /** Head and body go out in one piece. */
   #send(
-    connection: LaneConnection,
-    { status, headers }: S3Answer,
+    connection: FastPathConnection,
+    { status, headers }: S3Response,
     body: Buffer | WholeBody | undefined,
   ): void {
     const head = this.#answers.head(status, headers, this.connections.isDraining)
@@ -151,7 +151,7 @@ export class S3Lane {
     if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
   }
 
-  async #stream(connection: LaneConnection, answer: S3Answer, body: Readable): Promise<void> {
+  async #stream(connection: FastPathConnection, answer: S3Response, body: Readable): Promise<void> {
     const { connections } = this
     const client = new ReadingClient(
       { limits: this.#parts.limits, answers: this.#answers, connections },

@@ -4,20 +4,20 @@ import { announcedBytes } from '@backpack/protocol'
 import { WholeBody } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
-import type { CoordinatorParts } from '../../core/parts.js'
-import { logBrokenAnswer } from './answer-request.js'
-import type { RequestBody, RequestHeaders, S3Answer, S3Request } from './wire/messages.js'
+import type { CoordinatorContext } from '../../core/parts.js'
+import { logBrokenResponse } from './answer-request.js'
+import type { RequestBody, RequestHeaders, S3Response, S3Request } from './wire/messages.js'
 
-/** Rejects only if `answerOf` does. */
+/** Rejects only if `responseOf` does. */
 export async function serveHttp(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   response: ServerResponse,
-  answerOf: (request: S3Request) => Promise<S3Answer>,
+  responseOf: (request: S3Request) => Promise<S3Response>,
 ): Promise<void> {
   const request = response.req
   const { method = '', url: target = '' } = request
   const client = clientOfAddress(request.socket.remoteAddress)
-  const answer = await answerOf({
+  const answer = await responseOf({
     method,
     target,
     client,
@@ -28,7 +28,7 @@ export async function serveHttp(
   const body = answer.body instanceof WholeBody ? answer.body.copyOut() : answer.body
   const stream = body instanceof Readable ? body : undefined
   const fail = (error: unknown) => {
-    if (!response.destroyed) logBrokenAnswer(parts, { method, target }, error)
+    if (!response.destroyed) logBrokenResponse(parts, { method, target }, error)
     response.destroy()
   }
   if (stream !== undefined) {
@@ -60,7 +60,7 @@ export function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
 }
 
 function bodyOf(
-  { receiver, limits }: CoordinatorParts,
+  { receiver, limits }: CoordinatorContext,
   response: ServerResponse,
   client: string,
 ): RequestBody {

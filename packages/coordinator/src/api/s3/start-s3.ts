@@ -1,9 +1,9 @@
 // Serves the S3 API on a port of its own. Only coordinators that do so import this folder.
 import type { ListenerRules, ListenHandler } from '@backpack/http-server'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
-import type { CoordinatorParts } from '../../core/parts.js'
-import { answerRequest } from './answer-request.js'
-import { S3Lane } from './s3-lane.js'
+import type { CoordinatorContext } from '../../core/parts.js'
+import { handleS3Request } from './answer-request.js'
+import { S3FastPath } from './s3-lane.js'
 import { serveHttp } from './serve-http.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
 
@@ -24,17 +24,17 @@ export const xmlForm: ListenerRules = {
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startS3(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
   const handler: ListenHandler = (_request, response) =>
-    serveHttp(parts, response, (sent) => answerRequest(parts, sent))
+    serveHttp(parts, response, (sent) => handleS3Request(parts, sent))
   let endpoint = ''
   const listening = await openPort(parts, handler, {
     host,
     port,
     rules: xmlForm,
-    fastPath: fastLane ? (own) => new S3Lane(parts, own).connections : undefined,
+    fastPath: fastLane ? (own) => new S3FastPath(parts, own).connections : undefined,
     onDrain: () => parts.s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)

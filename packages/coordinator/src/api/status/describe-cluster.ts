@@ -1,5 +1,5 @@
 // `GET /-/cluster` shows the model as this coordinator sees it, with what it knows about the nodes and the queue.
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 
 export async function describeCluster({
   watch,
@@ -9,7 +9,7 @@ export async function describeCluster({
   alarms,
   uploads,
   served,
-}: CoordinatorParts) {
+}: CoordinatorContext) {
   const { snapshot } = watch
   const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
   return {

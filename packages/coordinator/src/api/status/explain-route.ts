@@ -5,13 +5,13 @@ import type { Server } from 'node:http'
 import * as z from 'zod'
 import { weighShards } from '../../core/placement/choose-shard.js'
 import { explainChoice } from '../../core/placement/explain-choice.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 
 /** The default size of the upload. */
 const photoBytes = 64 * 1024
 const copiesMax = 100
 
-export function registerExplainRoute(app: FastifyInstance<Server>, parts: CoordinatorParts): void {
+export function registerExplainRoute(app: FastifyInstance<Server>, parts: CoordinatorContext): void {
   const querySchema = z.strictObject({
     size: z.coerce.number().int().min(1).max(parts.limits.blobBytesMax).default(photoBytes),
     copies: z.coerce.number().int().min(1).max(copiesMax).optional(),

@@ -3,7 +3,7 @@ import { MetricsRegistry } from '@backpack/http-server'
 import { setAlarms } from './alarm-metrics.js'
 import { sizesOf } from '../../core/cluster-stats.js'
 import { measurementsOf } from '../../core/placement/measurements-of.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { isRated, scoreShards } from '../../core/placement/score-shards.js'
 
 /** The weights of the shards are shown for an upload of this size. */
@@ -11,9 +11,9 @@ const photoBytes = 64 * 1024
 
 export class CoordinatorMetrics {
   readonly #registry = new MetricsRegistry('backpack_coordinator_')
-  readonly #parts: CoordinatorParts
+  readonly #parts: CoordinatorContext
 
-  constructor(parts: CoordinatorParts) {
+  constructor(parts: CoordinatorContext) {
     this.#parts = parts
   }
 

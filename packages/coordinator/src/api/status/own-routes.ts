@@ -1,6 +1,6 @@
 // What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/.
 import { makeApp } from '@backpack/http-server'
-import { refusalOf, uncached } from '@backpack/protocol'
+import { errorResponseOf, uncached } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import { checkPlainAccess, withoutSignature } from '@backpack/gateway'
 import type { FastifyInstance } from 'fastify'
@@ -10,11 +10,11 @@ import { statsOf2013 } from '../../core/cluster-stats.js'
 import { readClusterPage } from './cluster-page.js'
 import { describeCluster } from './describe-cluster.js'
 import { registerExplainRoute } from './explain-route.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import type { CoordinatorMetrics } from './metrics.js'
 import { parkedTasksFor } from './parked-tasks.js'
 
-export interface AppParts extends CoordinatorParts {
+export interface AppContext extends CoordinatorContext {
   readonly metrics: Pick<CoordinatorMetrics, 'contentType' | 'render'>
   readonly draining: () => boolean
   /** Whether the server requires keys, and the request has that of an administrator. */
@@ -26,11 +26,11 @@ const retryBytesMax = 16 * 1024 * 1024
 const retrySchema = z.strictObject({ ids: z.array(z.string().min(1)).max(10_000).optional() })
 
 /** Its router never sees the name of a photo. */
-export function buildApp(parts: AppParts): FastifyInstance<Server> {
+export function buildApp(parts: AppContext): FastifyInstance<Server> {
   const { log } = parts
   const app = makeApp({ exposeHeadRoutes: true })
   app.setErrorHandler((error: Error & { statusCode?: number }, request, reply) => {
-    const own = refusalOf(error)
+    const own = errorResponseOf(error)
     // Errors of fastify itself, such as for an invalid JSON body, have a status but no code of ours.
     const { status, code, headers } =
       own.code === 'INTERNAL' && (error.statusCode ?? 500) < 500
@@ -53,7 +53,7 @@ export function buildApp(parts: AppParts): FastifyInstance<Server> {
   return app
 }
 
-function registerRoutes(app: FastifyInstance<Server>, parts: AppParts): void {
+function registerRoutes(app: FastifyInstance<Server>, parts: AppContext): void {
   const { metrics, queue } = parts
   const startedAtMs = performance.now()
 
@@ -110,7 +110,7 @@ function registerRoutes(app: FastifyInstance<Server>, parts: AppParts): void {
 }
 
 /** Without a queue the coordinator is not ready, but uploads still work where all nodes answer. */
-async function whyNotReady({ watch, queue, draining }: AppParts): Promise<string[]> {
+async function whyNotReady({ watch, queue, draining }: AppContext): Promise<string[]> {
   const reasons: string[] = []
   if (draining()) reasons.push('the coordinator is stopping')
   if (watch.snapshot.shards.size === 0) reasons.push('the model has no shards')

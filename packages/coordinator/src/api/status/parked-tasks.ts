@@ -3,11 +3,11 @@ import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/c
 import { plainRights } from '@backpack/gateway'
 import { bucketOfPath } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 
 export async function parkedTasksFor(
   request: IncomingMessage,
-  { watch, queue, limits }: Pick<CoordinatorParts, 'watch' | 'queue' | 'limits'>,
+  { watch, queue, limits }: Pick<CoordinatorContext, 'watch' | 'queue' | 'limits'>,
 ): Promise<ParkedTask[]> {
   const parked = await queue.queue.parked(limits.parkedListedMax)
   const { snapshot } = watch

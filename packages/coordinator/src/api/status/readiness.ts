@@ -4,9 +4,9 @@ import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
-import { askShards } from '../../core/bucket/bucket-scope.js'
-import { askNode } from '../../core/nodes/ask-node.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import { queryShards } from '../../core/bucket/bucket-scope.js'
+import { queryNode } from '../../core/nodes/ask-node.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 
 /** How long a result is reused. Anybody can request one, so this bounds the load on the stores. */
 const reuseMs = { ready: 1_000, notReady: 100 }
@@ -15,13 +15,13 @@ const retryMs = { first: 10, max: 250 }
 const namesTarget = '/-/names?prefix=-%2Fready&limit=1'
 
 export class Readiness {
-  readonly #parts: CoordinatorParts
+  readonly #parts: CoordinatorContext
   #last:
     | { readonly problem: string | undefined; readonly untilMs: number; readonly snapshot: ClusterSnapshot }
     | undefined
   #checking: Promise<boolean> | undefined
 
-  constructor(parts: CoordinatorParts) {
+  constructor(parts: CoordinatorContext) {
     this.#parts = parts
   }
 
@@ -88,12 +88,12 @@ export class Readiness {
         if (!isFull || (code !== 'NAME_INDEX_OFF' && code !== 'NAME_INDEX_BEHIND')) throw error
       }
     }
-    const { away, cause } = await askShards(this.#parts, [...shards.values()], list)
+    const { away, cause } = await queryShards(this.#parts, [...shards.values()], list)
     if (away.length === 0) return undefined
     // Listings skip a node until it has responded again, and the next regular probe may be a second away.
     const down = away.flatMap((shard) => shard.nodes).filter((node) => !isUp(node))
     await Promise.allSettled(
-      down.map((node) => askNode(health, node, () => nodes.getJson(node, '/-/live', signal))),
+      down.map((node) => queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))),
     )
     const why = cause === undefined ? '' : `: ${messageOf(cause)}`
     return `Shard ${away.map(({ id }) => id).join(',')} cannot be listed${why}`

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { CoordinatorMetrics } from './metrics.js'
 import { buildApp } from './own-routes.js'
-import type { CoordinatorParts } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/parts.js'
 import { hasAdminKey } from '../auth/admin-key.js'
 
 export interface StatusRoutes {
@@ -18,7 +18,7 @@ export interface StatusOptions {
 }
 
 export async function openStatusRoutes(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { draining, moreMetrics }: StatusOptions,
 ): Promise<StatusRoutes> {
   const { watch, served } = parts

@@ -12,7 +12,7 @@ import { type ClusterCondition, judgeCluster } from './judge-cluster.js'
 import { countByTarget } from './parked-copies.js'
 import { ReplicatorNotes } from './replicator-notes.js'
 
-export interface AlarmWatchParts {
+export interface AlarmWatchContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly health: NodeHealth
@@ -22,7 +22,7 @@ export interface AlarmWatchParts {
 }
 
 export class AlarmWatch {
-  readonly #parts: AlarmWatchParts
+  readonly #parts: AlarmWatchContext
   readonly #notes: ReplicatorNotes
   readonly #listeners = new Set<(news: AlarmNews) => void>()
   readonly #news = new NewsFinder()
@@ -34,7 +34,7 @@ export class AlarmWatch {
   #parkedAtMs = Number.NEGATIVE_INFINITY
   #round: Promise<void> | undefined
 
-  constructor(parts: AlarmWatchParts) {
+  constructor(parts: AlarmWatchContext) {
     this.#parts = parts
     this.#notes = new ReplicatorNotes(parts.tree)
   }

@@ -1,6 +1,6 @@
 // Everything that the alarms depend on: plain values of one moment. A coordinator has them anyway. `backpack-cluster status` asks for
 // them if no coordinator answers.
-import type { ClusterSnapshot, NodePast, QueueFigures, RepairState } from '@backpack/cluster-model'
+import type { ClusterSnapshot, EpochRecord, QueueFigures, RepairState } from '@backpack/cluster-model'
 import type { NodeFigures } from '../nodes/measurements.js'
 
 export interface NodeFacts {
@@ -21,7 +21,7 @@ export interface ClusterFacts {
   readonly parked: ReadonlyMap<string, number>
   readonly node: (id: string) => NodeFacts
   /** What replicators know of the nodes, by node id. */
-  readonly pasts: ReadonlyMap<string, NodePast>
+  readonly pasts: ReadonlyMap<string, EpochRecord>
   /** How many photos the shards had when a node of theirs last answered, by shard id. */
   readonly photosBefore: ReadonlyMap<string, number>
   /** How far replicators are, by shard id. */

@@ -1,5 +1,5 @@
 // What is wrong with single nodes. Pure.
-import type { NodePast, ServerNode } from '@backpack/cluster-model'
+import type { EpochRecord, ServerNode } from '@backpack/cluster-model'
 import { countOf, formatBytes, formatCount } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type Alarm, raise } from './alarm.js'
@@ -91,7 +91,7 @@ const codesOfPast = {
   misplaced: 'NODE_MISPLACED',
 } as const
 
-const sentences: Readonly<Record<NonNullable<NodePast['problem']>, string>> = {
+const sentences: Readonly<Record<NonNullable<EpochRecord['problem']>, string>> = {
   new: 'was never compared with its shard',
   emptied: 'was emptied',
   'put back': 'came back from a backup or a snapshot, or lost its last seconds',

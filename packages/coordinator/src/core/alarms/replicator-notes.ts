@@ -1,8 +1,8 @@
 // What replicators write to the tree about nodes and repairs.
 import {
   type ClusterTree,
-  type NodePast,
-  nodePastCodec,
+  type EpochRecord,
+  epochRecordCodec,
   type RepairState,
   repairStateCodec,
   treePaths,
@@ -11,11 +11,11 @@ import {
 import type { ClusterFacts } from './cluster-facts.js'
 
 export class ReplicatorNotes {
-  readonly #pasts: WatchedFolder<NodePast>
+  readonly #pasts: WatchedFolder<EpochRecord>
   readonly #repairs: WatchedFolder<RepairState>
 
   constructor(tree: ClusterTree) {
-    this.#pasts = new WatchedFolder(tree, treePaths.lineage, nodePastCodec)
+    this.#pasts = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
     this.#repairs = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
   }
 

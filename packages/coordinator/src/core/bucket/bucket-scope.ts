@@ -1,10 +1,10 @@
 // What every call to a bucket works with, and how the shards of the bucket are asked.
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 
 export interface BucketScope {
-  readonly parts: CoordinatorParts
+  readonly parts: CoordinatorContext
   readonly bucketName: string
 }
 
@@ -32,7 +32,7 @@ export interface NodeSaid<Said> {
   readonly said: Said
 }
 
-export interface ShardAnswers<Said> {
+export interface ShardResponses<Said> {
   readonly answers: readonly NodeSaid<Said>[]
   /** Shards for which no node has answered that should have everything. */
   readonly away: readonly Shard[]
@@ -43,11 +43,11 @@ export interface ShardAnswers<Said> {
 }
 
 /** Asks the nodes of these shards at once. Those that are down would delay every request, so they are left out. */
-export async function askShards<Said>(
-  parts: CoordinatorParts,
+export async function queryShards<Said>(
+  parts: CoordinatorContext,
   shards: readonly Shard[],
   ask: (node: ServerNode) => Promise<Said>,
-): Promise<ShardAnswers<Said>> {
+): Promise<ShardResponses<Said>> {
   const answers: NodeSaid<Said>[] = []
   const asked: Promise<unknown>[] = []
   let cause: unknown
@@ -67,7 +67,7 @@ export async function askShards<Said>(
 }
 
 async function findAway(
-  { alarms, health, limits }: CoordinatorParts,
+  { alarms, health, limits }: CoordinatorContext,
   shards: readonly Shard[],
   answers: readonly NodeSaid<unknown>[],
 ): Promise<Shard[]> {
@@ -85,13 +85,13 @@ async function findAway(
 }
 
 /** Throws NODES_AWAY if a shard is away. */
-export function requireEveryShard({ away, cause }: Pick<ShardAnswers<unknown>, 'away' | 'cause'>): void {
+export function requireEveryShard({ away, cause }: Pick<ShardResponses<unknown>, 'away' | 'cause'>): void {
   if (away.length === 0) return
   const ids = away.map(({ id }) => id).join(',')
   throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket does not answer`, { cause })
 }
 
 /** Throws NODES_AWAY unless all have answered. */
-export function requireEveryNode({ isComplete, cause }: ShardAnswers<unknown>): void {
+export function requireEveryNode({ isComplete, cause }: ShardResponses<unknown>): void {
   if (!isComplete) throw new ClusterError('NODES_AWAY', 'Not all nodes of the bucket answer', { cause })
 }

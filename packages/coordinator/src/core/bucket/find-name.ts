@@ -1,14 +1,14 @@
 // Finds a name in the shards of a bucket. Of all that they have, the highest version counts.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
-import { askNode } from '../nodes/ask-node.js'
-import type { CoordinatorParts } from '../parts.js'
+import { queryNode } from '../nodes/ask-node.js'
+import type { CoordinatorContext } from '../parts.js'
 import {
-  askShards,
+  queryShards,
   bucketOf,
   type BucketScope,
   requireEveryShard,
-  type ShardAnswers,
+  type ShardResponses,
 } from './bucket-scope.js'
 
 export interface Needle {
@@ -22,7 +22,7 @@ export interface LiveNeedle extends Needle {
   readonly blob: NodeBlob
 }
 
-export interface Finding extends ShardAnswers<HeadResult> {
+export interface Finding extends ShardResponses<HeadResult> {
   /** Undefined if no node that answered knows the name. */
   readonly newest: Needle | undefined
 }
@@ -33,21 +33,21 @@ type Purpose = 'read' | 'write'
 const roundsMax = 4
 
 export function lookUp(
-  { health, nodes }: CoordinatorParts,
+  { health, nodes }: CoordinatorContext,
   node: ServerNode,
   name: string,
 ): Promise<HeadResult> {
-  return askNode(health, node, () => nodes.lookUp(node, name))
+  return queryNode(health, node, () => nodes.lookUp(node, name))
 }
 
 /** Asks these shards once. */
 export async function findIn(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   shards: readonly Shard[],
   name: string,
   purpose: Purpose = 'read',
 ): Promise<Finding> {
-  const { answers, away, isComplete, cause } = await askShards(parts, shards, (node) =>
+  const { answers, away, isComplete, cause } = await queryShards(parts, shards, (node) =>
     lookUp(parts, node, name),
   )
   let newest: Needle | undefined
@@ -61,7 +61,7 @@ export async function findIn(
 }
 
 function queueReadRepair(
-  { readRepair }: CoordinatorParts,
+  { readRepair }: CoordinatorContext,
   { name, newest, answers }: { name: string; newest: LiveNeedle; answers: Finding['answers'] },
 ): void {
   const own = answers.filter(({ shard }) => shard === newest.shard)

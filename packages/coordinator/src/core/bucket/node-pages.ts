@@ -4,7 +4,7 @@ import { ClusterError, detailOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import {
-  askShards,
+  queryShards,
   bucketOf,
   type BucketScope,
   type NodeSaid,
@@ -90,7 +90,7 @@ async function askPages(
   let wasSilent = false
   while (true) {
     const askedAtMs = performance.now()
-    const asked = await askShards(scope.parts, bucketOf(scope).shards, ask)
+    const asked = await queryShards(scope.parts, bucketOf(scope).shards, ask)
     const { cause, away, answers } = asked
     const code = away.length === 0 ? undefined : detailOf(cause, 'code')
     if (code === 'NAME_INDEX_OFF') {

@@ -1,5 +1,5 @@
 // Puts the calls of a bucket together, for the library and for the S3 listener.
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import type { Bucket } from './bucket.js'
 import { listPhotos } from './list-names.js'
 import { putInParts } from './put-in-parts.js'
@@ -8,14 +8,14 @@ import { deletedVersionsOf, undeletePhoto } from './undelete-photo.js'
 import { completeUpload, listParts, putPart } from './upload-parts.js'
 import { beginUpload, closeUpload, listUploads } from './upload-records.js'
 import type { BucketBody } from './write-needle.js'
-import { deletePhoto, detailsOfPhoto, putPhoto } from './write-photo.js'
+import { deletePhoto, metadataOfPhoto, putPhoto } from './write-photo.js'
 
 /** Every call goes through it. */
 type Run = <Result>(call: () => Promise<Result>) => Promise<Result>
 
 /** Asks nobody. If there is no such bucket, its calls throw. */
 export function openBucket(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   bucketName: string,
   run: Run = (call) => call(),
 ): Bucket<BucketBody> {
@@ -27,7 +27,7 @@ export function openBucket(
         const { contentType, sizeBytes, client } = options
         if (typeof body !== 'function' && (sizeBytes ?? 0) > parts.limits.blobBytesMax)
           return putInParts(scope, { name, body }, options)
-        const details = detailsOfPhoto(options)
+        const details = metadataOfPhoto(options)
         return putPhoto(scope, { name, body, contentType, details, sizeBytes, client }, options)
       }),
     get: (name, options) => run(() => getPhoto(scope, name, options?.range)),

@@ -2,7 +2,7 @@
 // abandoned, has ended, or was forgotten because a coordinator stopped.
 import { shareTick } from '@backpack/http-server'
 import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
-import type { CoordinatorParts, PartsOwner } from '../parts.js'
+import type { CoordinatorContext, PartsOwner } from '../parts.js'
 import type { BucketScope } from './bucket-scope.js'
 import { walkNames } from './list-names.js'
 import { removeUnusedParts } from './remove-parts.js'
@@ -25,8 +25,8 @@ interface Cursors {
   revisited: string
 }
 
-export class PartsUpkeep {
-  readonly #parts: CoordinatorParts
+export class PartsMaintenance {
+  readonly #parts: CoordinatorContext
   readonly #leads: () => boolean
   readonly #waiting: Waiting[] = []
   /** By bucket. */
@@ -36,7 +36,7 @@ export class PartsUpkeep {
   #running: Promise<void> | undefined
   #closed = false
 
-  constructor(parts: CoordinatorParts, leads: () => boolean) {
+  constructor(parts: CoordinatorContext, leads: () => boolean) {
     this.#parts = parts
     this.#leads = leads
     this.#stopTicks = shareTick(parts.limits.partsGraceMs / ticksPerGrace, () => {

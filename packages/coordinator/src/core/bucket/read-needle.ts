@@ -1,11 +1,11 @@
 // Reads the bytes of one name from the nodes of a shard.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
-import { blobOf, drain, type NodeBlob, refusalOf } from '@backpack/store-client'
+import { blobOf, drain, type NodeBlob, errorResponseOf } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import { askNode } from '../nodes/ask-node.js'
+import { queryNode } from '../nodes/ask-node.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import type { OpenPhoto } from './bucket.js'
 
 export interface WantedNeedle {
@@ -26,7 +26,7 @@ export interface OpenNeedle {
 
 /** Undefined if the shard does not have it, or not any more. Throws NODES_AWAY if a node that fails may have it. */
 export async function readNeedle(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   wanted: WantedNeedle,
 ): Promise<OpenNeedle | undefined> {
   const { shard, name } = wanted
@@ -34,7 +34,7 @@ export async function readNeedle(
   let cause: unknown
   for (const node of orderNodes(shard.nodes, name, parts.isUp)) {
     try {
-      const read = await askNode(parts.health, node, () => readAt(parts, node, wanted))
+      const read = await queryNode(parts.health, node, () => readAt(parts, node, wanted))
       if (read === 'deleted') return undefined
       if (read === 'lacking') {
         lacking.push(node)
@@ -53,7 +53,7 @@ export async function readNeedle(
 }
 
 async function readAt(
-  { reads }: CoordinatorParts,
+  { reads }: CoordinatorContext,
   node: ServerNode,
   { name, versionMin = '', range, etag }: WantedNeedle,
 ): Promise<OpenNeedle | 'lacking' | 'deleted'> {
@@ -70,7 +70,7 @@ async function readAt(
       ? 'deleted'
       : 'lacking'
   }
-  if (status !== (range === undefined ? 200 : 206)) throw await refusalOf(node, answer)
+  if (status !== (range === undefined ? 200 : 206)) throw await errorResponseOf(node, answer)
   let isWanted = false
   try {
     const blob = blobOf(node, answer)

@@ -1,7 +1,7 @@
 // Brings back a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
-import { bringBack, type UndeleteReceipt, versionsAt } from '../undelete/handle-undelete.js'
+import { restoreVersion, type UndeleteReceipt, versionsAt } from '../undelete/handle-undelete.js'
 import { gone, type PhotoPlace, type ShardLook } from '../undelete/look-at-nodes.js'
 import type { ShardVersion } from '../undelete/merge-versions.js'
 import {
@@ -47,7 +47,7 @@ export async function undeletePhoto(
     await lock.requireHeld()
   }
   try {
-    const receipt = await bringBack(scope.parts, place, { version, prepare })
+    const receipt = await restoreVersion(scope.parts, place, { version, prepare })
     await dropOlder(scope, name, receipt)
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
     return { ...receipt, etag, sizeBytes }
@@ -88,7 +88,7 @@ async function undeleteParts(scope: BucketScope, pointer: PartsPointer): Promise
     const finding = await findIn(scope.parts, among, name)
     // One that is silent may have a tombstone, which would take the part away later.
     requireEveryNode(finding)
-    if (!isLive(finding.newest)) await bringBack(scope.parts, placeOf(scope, name, among))
+    if (!isLive(finding.newest)) await restoreVersion(scope.parts, placeOf(scope, name, among))
   }
   await undelete(listPrefix + pointer.listId, shards)
   const { parts } = await readPartList(scope, pointer)

@@ -19,7 +19,7 @@ import { listPrefix, type PartList, readPartList, readParts } from './part-list.
 import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
 import { type NeedleToWrite, writeNeedle } from './write-needle.js'
-import { detailsOfPhoto, putPhoto } from './write-photo.js'
+import { metadataOfPhoto, putPhoto } from './write-photo.js'
 
 export const partsMax = 10_000
 const nothing = Buffer.alloc(0)
@@ -117,7 +117,8 @@ export async function completeUpload(
 
 /** Throws HEADERS_INVALID if it has passed: the photo would replace another one and be gone at once. */
 function expiryOf(begun: PhotoOptions, { expiresAtMs }: CompleteOptions): number | undefined {
-  if (expiresAtMs !== undefined) return detailsOfPhoto({ expiresAtMs: expiresAtMs ?? undefined })?.expiresAtMs
+  if (expiresAtMs !== undefined)
+    return metadataOfPhoto({ expiresAtMs: expiresAtMs ?? undefined })?.expiresAtMs
   if (begun.expiresAtMs === undefined || begun.expiresAtMs > Date.now()) return begun.expiresAtMs
   throw new ClusterError(
     'HEADERS_INVALID',

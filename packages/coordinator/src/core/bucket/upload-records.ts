@@ -1,5 +1,5 @@
 // An upload in parts is open as long as its record is there: a needle that says what the photo will keep, and ends by itself.
-import { checkNameInBucket, ClusterError, headersToKeep, msOfVersion, namespaceOf } from '@backpack/protocol'
+import { checkNameInBucket, ClusterError, headersToStore, msOfVersion, namespaceOf } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { mintVersion } from '../mint-version.js'
 import type { BucketScope } from './bucket-scope.js'
@@ -9,7 +9,7 @@ import { parsePageOptions, walkNames } from './list-names.js'
 import { readJson } from './part-list.js'
 import { partsHeader } from './photo-of.js'
 import { deleteNeedle, writeNeedle } from './write-needle.js'
-import { detailsOfPhoto } from './write-photo.js'
+import { metadataOfPhoto } from './write-photo.js'
 
 /** Between the name and the id. It sorts before all that names usually have. */
 const separator = '\u0001'
@@ -40,14 +40,14 @@ export async function beginUpload(
   // It begins with the time, so that ids sort by age.
   const upload = { name, uploadId: mintVersion() + randomBytes(8).toString('hex') }
   const { contentType } = options
-  const kept: PhotoOptions = { contentType, ...detailsOfPhoto(options) }
+  const kept: PhotoOptions = { contentType, ...metadataOfPhoto(options) }
   // What the photo cannot keep is refused now, and not after all parts have come.
-  headersToKeep({ ...kept.headers, [partsHeader]: 'x'.repeat(pointerLengthMax) })
+  headersToStore({ ...kept.headers, [partsHeader]: 'x'.repeat(pointerLengthMax) })
   await writeNeedle(scope, {
     name: recordNameOf(scope, upload),
     body: Buffer.from(JSON.stringify(kept)),
     contentType,
-    details: detailsOfPhoto({ expiresAtMs: Date.now() + scope.parts.limits.partUploadMs }),
+    details: metadataOfPhoto({ expiresAtMs: Date.now() + scope.parts.limits.partUploadMs }),
   })
   return upload
 }

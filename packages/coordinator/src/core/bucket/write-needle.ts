@@ -1,6 +1,6 @@
 // Writes and deletes one name in a bucket, be it that of a photo, an upload or a part, and removes what other shards have of it.
 import type { Shard } from '@backpack/cluster-model'
-import { type BlobDetails, pathOfName, versionBefore } from '@backpack/protocol'
+import { type BlobMetadata, pathOfName, versionBefore } from '@backpack/protocol'
 import { deleteAt, queueDeletes, writeTombstones } from '../delete/handle-delete.js'
 import type { Predecessor } from '../placement/choose-shard.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../upload/handle-put.js'
@@ -14,7 +14,7 @@ export interface NeedleToWrite extends BodyOptions {
   readonly name: string
   readonly body: BucketBody
   readonly contentType?: string | undefined
-  readonly details?: BlobDetails | undefined
+  readonly details?: BlobMetadata | undefined
   /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
 }

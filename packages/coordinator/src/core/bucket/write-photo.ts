@@ -1,6 +1,6 @@
 // An upload to a bucket, step by step: find the name → store the photo, there if possible → remove what other shards have. And a delete.
 import type { TreeLock } from '@backpack/cluster-model'
-import { type BlobDetails, ClusterError, detailsOfOptions, formatVersion } from '@backpack/protocol'
+import { type BlobMetadata, ClusterError, metadataOfOptions, formatVersion } from '@backpack/protocol'
 import type { Predecessor } from '../placement/choose-shard.js'
 import { bucketOf, type BucketScope, storedNameOf } from './bucket-scope.js'
 import type { ListedPhoto, PhotoOptions, WriteConditions } from './bucket.js'
@@ -10,8 +10,8 @@ import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
 import { deleteNeedle, dropOlder, type NeedleToWrite, receiverOf, writeNeedle } from './write-needle.js'
 
 /** Throws HEADERS_INVALID. */
-export function detailsOfPhoto(options: PhotoOptions): BlobDetails | undefined {
-  const details = detailsOfOptions(options)
+export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
+  const details = metadataOfOptions(options)
   if (details?.headers?.[partsHeader] === undefined) return details
   throw new ClusterError('HEADERS_INVALID', `The header ${partsHeader} is Backpack's own`)
 }

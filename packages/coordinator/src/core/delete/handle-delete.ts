@@ -2,10 +2,10 @@
 import { type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
 import type { DeleteNodeResult, HeadResult } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
-import { askNode } from '../nodes/ask-node.js'
-import { nodesToAsk } from '../nodes/nodes-to-ask.js'
+import { queryNode } from '../nodes/ask-node.js'
+import { nodesToQuery } from '../nodes/nodes-to-ask.js'
 import { mintVersion } from '../mint-version.js'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import { shardToRead } from '../read/shard-to-read.js'
 
 export type DeleteReceipt =
@@ -21,7 +21,7 @@ const roundsMax = 3
  * nodes do not take the delete, or if some do not answer and the others do not have the blob.
  */
 export async function handleDelete(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { shardId, name }: BlobAddress,
 ): Promise<DeleteReceipt> {
   checkName(name)
@@ -40,14 +40,14 @@ export async function handleDelete(
 
 /** The second half of handleDelete(), for whoever knows that the shard has the blob. Returns the version of the tombstones. */
 export async function writeTombstones(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { id: shardId, nodes }: Shard,
   { path, newerThan }: { readonly path: string; readonly newerThan: string },
 ): Promise<string> {
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = mintVersion(newest)
-    const asked = nodesToAsk(parts, nodes)
+    const asked = nodesToQuery(parts, nodes)
     const results = await Promise.all(asked.map((node) => deleteAt(parts, node, path, version)))
     const reached = asked.filter((_, at) => results[at] !== undefined)
     if (reached.length === 0) break
@@ -80,11 +80,11 @@ const oldestVersion = '0'.repeat(16)
  * there never was one. Throws NODES_AWAY if no node that answers has anything, but some do not answer.
  */
 async function findPresent(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   nodes: readonly ServerNode[],
   path: string,
 ): Promise<Present | undefined> {
-  const asked = nodesToAsk(parts, nodes)
+  const asked = nodesToQuery(parts, nodes)
   const answers = (await Promise.all(asked.map((node) => headAt(parts, node, path)))).filter(
     (answer) => answer !== undefined,
   )
@@ -108,12 +108,12 @@ function nodesAway(away: number, all: number): ClusterError {
 
 /** Undefined when the node is away or fails. */
 async function headAt(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   node: ServerNode,
   path: string,
 ): Promise<HeadResult | undefined> {
   try {
-    return await askNode(parts.health, node, () => parts.nodes.head(node, path))
+    return await queryNode(parts.health, node, () => parts.nodes.head(node, path))
   } catch (error) {
     if (codeOf(error) === undefined) throw error
     return undefined
@@ -122,13 +122,13 @@ async function headAt(
 
 /** Undefined when the node is away or fails. */
 export async function deleteAt(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   node: ServerNode,
   path: string,
   version: string,
 ): Promise<DeleteNodeResult | undefined> {
   try {
-    return await askNode(parts.health, node, () => parts.nodes.delete(node, path, version))
+    return await queryNode(parts.health, node, () => parts.nodes.delete(node, path, version))
   } catch (error) {
     if (codeOf(error) === undefined) throw error
     parts.log.warn({ err: error, node: node.id }, 'a node did not take a delete')
@@ -138,7 +138,7 @@ export async function deleteAt(
 
 /** Throws QUEUE_AWAY. */
 export async function queueDeletes(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   options: {
     readonly shardId: string
     readonly path: string

@@ -4,7 +4,7 @@ import { codeOf } from '@backpack/protocol'
 import type { NodeHealth } from './node-health.js'
 
 /** Returns the result of `ask`, and records whether the node answered or is away. */
-export async function askNode<T>(health: NodeHealth, node: ServerNode, ask: () => Promise<T>): Promise<T> {
+export async function queryNode<T>(health: NodeHealth, node: ServerNode, ask: () => Promise<T>): Promise<T> {
   try {
     const answer = await ask()
     health.noteSuccess(node.id)

@@ -5,11 +5,11 @@ import { codeOf, detailOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { shareTick } from '@backpack/http-server'
 import type { NodeClient } from '@backpack/store-client'
-import { askNode } from './ask-node.js'
+import { queryNode } from './ask-node.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from './node-health.js'
 
-export interface GivenUpParts {
+export interface OrphanContext {
   readonly nodes: Pick<NodeClient, 'head' | 'delete'>
   readonly health: NodeHealth
   readonly limits: CoordinatorLimits
@@ -23,14 +23,14 @@ interface GivenUpCopy {
   readonly sinceMs: number
 }
 
-export class GivenUpCopies {
-  readonly #parts: GivenUpParts
+export class OrphanCopies {
+  readonly #parts: OrphanContext
   readonly #stopRounds: () => void
   readonly #closed = new AbortController()
   #waiting: GivenUpCopy[] = []
   #running: Promise<void> | undefined
 
-  constructor(parts: GivenUpParts) {
+  constructor(parts: OrphanContext) {
     this.#parts = parts
     this.#stopRounds = shareTick(parts.limits.probeFailedEveryMs, () => this.#start())
   }
@@ -78,11 +78,11 @@ export class GivenUpCopies {
     const { nodes, health, log } = this.#parts
     const { signal } = this.#closed
     try {
-      const head = await askNode(health, node, () => nodes.head(node, path, signal))
+      const head = await queryNode(health, node, () => nodes.head(node, path, signal))
       // Another photo of this name, which somebody may still need.
       if (head.outcome === 'found' && head.blob.version !== version) return true
       // Of equal versions a tombstone wins. So it also wins if the upload is still on its way to the node.
-      await askNode(health, node, () => nodes.delete(node, path, version, signal))
+      await queryNode(health, node, () => nodes.delete(node, path, version, signal))
       return true
     } catch (err) {
       if (signal.aborted) return false

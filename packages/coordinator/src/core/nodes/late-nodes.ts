@@ -1,6 +1,6 @@
 // Nodes that answer, but took a copy too late. If every upload tried them, every upload would be slow.
 
-export class LateNodes {
+export class Stragglers {
   readonly #triedEveryMs: number
   /** When the next upload may try the node, by its id. */
   readonly #nextMs = new Map<string, number>()

@@ -3,11 +3,11 @@
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import { shareTick } from '@backpack/http-server'
 import type { NodeClient } from '@backpack/store-client'
-import { askNode } from './ask-node.js'
+import { queryNode } from './ask-node.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from './node-health.js'
 
-export interface ProbeParts {
+export interface ProbeContext {
   readonly watch: ClusterWatch
   readonly nodes: NodeClient
   readonly health: NodeHealth
@@ -15,13 +15,13 @@ export interface ProbeParts {
 }
 
 export class NodeProbe {
-  readonly #parts: ProbeParts
+  readonly #parts: ProbeContext
   readonly #stopRounds: () => void
   readonly #asked = new Set<string>()
   readonly #closed = new AbortController()
   #rounds = 0
 
-  constructor(parts: ProbeParts) {
+  constructor(parts: ProbeContext) {
     this.#parts = parts
     this.#stopRounds = shareTick(parts.limits.probeFailedEveryMs, () => this.#round())
     this.#round()
@@ -58,7 +58,7 @@ export class NodeProbe {
     const timer = setTimeout(() => late.abort(), limits.probeAnswerMs)
     const signal = AbortSignal.any([late.signal, this.#closed.signal])
     try {
-      await askNode(health, node, () => nodes.getJson(node, '/-/live', signal))
+      await queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))
     } catch {
       if (!this.#closed.signal.aborted) health.noteFailure(node.id)
     } finally {

@@ -2,13 +2,13 @@
 // then, so that limits also hold between two rounds.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
-import { askNode } from './ask-node.js'
+import { queryNode } from './ask-node.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from './node-health.js'
 import type { NodeFigures } from './measurements.js'
 import { figuresOf } from './read-figures.js'
 
-export interface NodeStatsParts {
+export interface NodeStatsContext {
   readonly watch: ClusterWatch
   readonly nodes: NodeClient
   readonly health: NodeHealth
@@ -28,7 +28,7 @@ interface Known {
 }
 
 export class NodeStats {
-  readonly #parts: NodeStatsParts
+  readonly #parts: NodeStatsContext
   readonly #known = new Map<string, Known>()
   /** Uploads while the node is being asked. Its answer may not include them, so they are added. */
   readonly #storedMeanwhile = new Map<string, { bytes: number; blobs: number }>()
@@ -40,7 +40,7 @@ export class NodeStats {
   #quietRounds = 0
   readonly #endWatching: () => void
 
-  constructor(parts: NodeStatsParts) {
+  constructor(parts: NodeStatsContext) {
     this.#parts = parts
     this.#endWatching = parts.watch.onChange(() => this.#wake())
     this.#later(0)
@@ -142,7 +142,7 @@ export class NodeStats {
     this.#storedMeanwhile.set(node.id, meanwhile)
     const askedAtMs = Date.now()
     try {
-      const stats = await askNode(health, node, () => nodes.getJson(node, '/-/stats', signal))
+      const stats = await queryNode(health, node, () => nodes.getJson(node, '/-/stats', signal))
       const figures = figuresOf(stats, askedAtMs)
       if (figures === undefined) this.#missed(node.id)
       else {

@@ -7,7 +7,7 @@ import {
   type PutNodeResult,
   type ResendableBody,
 } from '@backpack/store-client'
-import { askNode } from './ask-node.js'
+import { queryNode } from './ask-node.js'
 import { blamesRequest, codeOf, detailOf } from '@backpack/protocol'
 import type { NodeHealth } from './node-health.js'
 import type { WriteMeasurements } from './write-measurements.js'
@@ -38,7 +38,7 @@ export async function putMeasured(
   const { sizeBytes } = options
   const startedAtMs = performance.now()
   try {
-    const result = await askNode(health, node, () => nodes.put(node, path, body, options))
+    const result = await queryNode(health, node, () => nodes.put(node, path, body, options))
     if (result.outcome === 'stored' && result.created) {
       const nowMs = performance.now()
       const fromMs = Math.max(startedAtMs, arrival?.wholeAtMs ?? 0)

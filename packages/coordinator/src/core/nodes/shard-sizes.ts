@@ -17,20 +17,20 @@ const noticeableRatio = 0.01
 /** A capacity that follows the disks is published when the room that it leaves differs by this part. */
 const noticeableRoomRatio = 0.05
 
-export interface SizesParts {
+export interface SizesContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly log: DaemonLog
 }
 
 export class ShardSizes {
-  readonly #parts: SizesParts
+  readonly #parts: SizesContext
   readonly #leadership: KeptNode
   /** The sizes of the last round. */
   #last: ReadonlyMap<string, number> = new Map()
 
   /** Takes part in the election of the leader, with `holder` as its name. */
-  constructor(parts: SizesParts, holder: string) {
+  constructor(parts: SizesContext, holder: string) {
     this.#parts = parts
     this.#leadership = keepNode(parts.tree, treePaths.sizeLeader, Buffer.from(holder))
   }

@@ -5,7 +5,7 @@ import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import type { NodeFigures } from './measurements.js'
 
-export interface StoreUuidsParts {
+export interface StoreUuidsContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly nodes: Pick<NodeClient, 'identify'>
@@ -15,11 +15,11 @@ export interface StoreUuidsParts {
 }
 
 export class StoreUuids {
-  readonly #parts: StoreUuidsParts
+  readonly #parts: StoreUuidsContext
   /** What was logged about a server, so that it is said only once. */
   readonly #said = new Map<string, string>()
 
-  constructor(parts: StoreUuidsParts) {
+  constructor(parts: StoreUuidsContext) {
     this.#parts = parts
   }
 

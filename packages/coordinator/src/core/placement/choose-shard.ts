@@ -2,7 +2,7 @@
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { accessDenied } from '@backpack/gateway'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import { type Exclusion, exclusionOf } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
 import { measurementsOf } from './measurements-of.js'
@@ -37,7 +37,7 @@ export interface PlacementRequest {
  * COPIES_MISSING if no shard has as many nodes as copies are wanted; QUEUE_AWAY if there is no queue and no shard with all its
  * nodes up; and NOTHING_FITS, OUT_OF_SPACE or ACCESS_DENIED if nothing fits (details.reasons has a sentence per shard).
  */
-export function chooseShard(parts: CoordinatorParts, request: PlacementRequest): Shard | undefined {
+export function chooseShard(parts: CoordinatorContext, request: PlacementRequest): Shard | undefined {
   const { shardId, tried, sizeBytes, onChoice } = request
   if (shardId !== undefined && tried.size > 0) return undefined
   const former = shardId === undefined ? formerShard(parts, request) : undefined
@@ -63,7 +63,7 @@ export function chooseShard(parts: CoordinatorParts, request: PlacementRequest):
 }
 
 /** The shard that has the name. Undefined if there is none, or if it is full or away. */
-function formerShard(parts: CoordinatorParts, request: PlacementRequest): Shard | undefined {
+function formerShard(parts: CoordinatorContext, request: PlacementRequest): Shard | undefined {
   const shard = parts.watch.snapshot.shards.get(request.predecessor?.shardId ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false || !shard.nodes.some(parts.isUp))
     return undefined
@@ -71,7 +71,7 @@ function formerShard(parts: CoordinatorParts, request: PlacementRequest): Shard 
 }
 
 /** The shard that the uploads of this moment go to. Undefined if there is none, or if it is not as good for this one. */
-function sharedShard(parts: CoordinatorParts, request: PlacementRequest): Shard | undefined {
+function sharedShard(parts: CoordinatorContext, request: PlacementRequest): Shard | undefined {
   const shard = parts.watch.snapshot.shards.get(parts.sharedDraw.take() ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false) return undefined
   const [rated] = weighShards(parts, { ...request, shardId: shard.id }).candidates
@@ -79,7 +79,7 @@ function sharedShard(parts: CoordinatorParts, request: PlacementRequest): Shard 
 }
 
 /** Measures, excludes and scores the shards, and says which of them to draw from. */
-export function weighShards(parts: CoordinatorParts, request: PlacementRequest): Choice {
+export function weighShards(parts: CoordinatorContext, request: PlacementRequest): Choice {
   const measurements = measurementsOf(parts)
   const scores = shardsInQuestion(parts, request).map((shard): ShardScore => {
     const excluded =
@@ -93,7 +93,7 @@ export function weighShards(parts: CoordinatorParts, request: PlacementRequest):
 
 /** Called before a body is received. Throws ACCESS_DENIED if there are shards in question, but the user may write to none. */
 export function checkMayWrite(
-  { watch }: CoordinatorParts,
+  { watch }: CoordinatorContext,
   { shardId, mayUse }: Pick<PlacementRequest, 'shardId' | 'mayUse'>,
 ): void {
   if (mayUse === undefined) return
@@ -104,7 +104,7 @@ export function checkMayWrite(
 
 /** All shards, or the one that was asked for. */
 function shardsInQuestion(
-  { watch }: CoordinatorParts,
+  { watch }: CoordinatorContext,
   { shardId, mayUse }: PlacementRequest,
 ): readonly Shard[] {
   const { shards } = watch.snapshot
@@ -135,7 +135,7 @@ function exclusionByCopies({ nodes }: Shard, { copies = 1 }: PlacementRequest): 
  * process may know an old state of the nodes.
  */
 function candidatesOf(
-  { queue, isUp }: CoordinatorParts,
+  { queue, isUp }: CoordinatorContext,
   rated: readonly RatedShard[],
   { shardId, copies = 1 }: PlacementRequest,
 ): Pick<Choice, 'among' | 'candidates'> {

@@ -1,13 +1,13 @@
 // Collects the current measurements from the parts that keep them.
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 
-export type MeasuringParts = Pick<
-  CoordinatorParts,
+export type MeasuringContext = Pick<
+  CoordinatorContext,
   'writes' | 'nodeStats' | 'health' | 'inFlight' | 'freeSpaceLimits' | 'random'
 >
 
-export function measurementsOf(parts: MeasuringParts): Measurements {
+export function measurementsOf(parts: MeasuringContext): Measurements {
   const { writes, nodeStats, health, inFlight, freeSpaceLimits, random } = parts
   const nowMs = performance.now()
   // One upload looks at a node several times, and must see the same values each time.

@@ -8,7 +8,7 @@ import type { QueueLink } from './queue-link.js'
 /** How many copies are remembered. Beyond this, the next read or the next repair finds them. */
 const copiesMax = 1_000
 
-export interface ReadRepairParts {
+export interface ReadRepairContext {
   readonly queue: Pick<QueueLink, 'push'>
   readonly log: DaemonLog
   /** An upload may still be on its way to the node. */
@@ -23,14 +23,14 @@ export interface FoundElsewhere {
 }
 
 export class ReadRepair {
-  readonly #parts: ReadRepairParts
+  readonly #parts: ReadRepairContext
   /** By node and path. */
   #waiting = new Map<string, Task>()
   /** Those of the last round. Each read of a popular photo would queue them again. */
   #queued: ReadonlyMap<string, Task> = new Map()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(parts: ReadRepairParts) {
+  constructor(parts: ReadRepairContext) {
     this.#parts = parts
   }
 

@@ -3,9 +3,9 @@ import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import { askNode } from '../nodes/ask-node.js'
+import { queryNode } from '../nodes/ask-node.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import { shardToRead } from './shard-to-read.js'
 
 export interface OpenBlob {
@@ -15,7 +15,7 @@ export interface OpenBlob {
 }
 
 /** Undefined if the blob was deleted or all nodes say that they do not have it. Throws like handleHead(). */
-export function handleGet(parts: CoordinatorParts, address: BlobAddress): Promise<OpenBlob | undefined> {
+export function handleGet(parts: CoordinatorContext, address: BlobAddress): Promise<OpenBlob | undefined> {
   return firstFound(parts, address, async (node, path) => {
     const result = await parts.nodes.get(node, path)
     return result.outcome === 'found' ? { found: result } : { outcome: result.outcome }
@@ -26,7 +26,7 @@ export function handleGet(parts: CoordinatorParts, address: BlobAddress): Promis
  * Like handleGet(). Throws NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, or NODES_AWAY if not all nodes could
  * be asked.
  */
-export function handleHead(parts: CoordinatorParts, address: BlobAddress): Promise<NodeBlob | undefined> {
+export function handleHead(parts: CoordinatorContext, address: BlobAddress): Promise<NodeBlob | undefined> {
   return firstFound(parts, address, async (node, path) => {
     const result = await parts.nodes.head(node, path)
     return result.outcome === 'found' ? { found: result.blob } : { outcome: result.outcome }
@@ -36,7 +36,7 @@ export function handleHead(parts: CoordinatorParts, address: BlobAddress): Promi
 type Asked<T> = { readonly found: T } | { readonly outcome: 'missing' | 'deleted' }
 
 async function firstFound<T>(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { shardId, name }: BlobAddress,
   ask: (node: ServerNode, path: string) => Promise<Asked<T>>,
 ): Promise<T | undefined> {
@@ -48,7 +48,7 @@ async function firstFound<T>(
   let cause: unknown
   for (const node of orderNodes(shard.nodes, name, parts.isUp)) {
     try {
-      const asked = await askNode(parts.health, node, () => ask(node, path))
+      const asked = await queryNode(parts.health, node, () => ask(node, path))
       if ('found' in asked) {
         if (lacking.length > 0) parts.readRepair.note({ shardId, name, lacking, from: node })
         return asked.found

@@ -3,7 +3,7 @@ import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import type { NodeHealth } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import type { ReadEnd } from '@backpack/store-client'
 
 /**
@@ -11,7 +11,7 @@ import type { ReadEnd } from '@backpack/store-client'
  * blob. `details.damaged` is true if all that failed have a damaged copy.
  */
 export async function readFromNodes(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { shard, name }: { readonly shard: Shard; readonly name: string },
   attempt: (node: ServerNode) => Promise<ReadEnd>,
 ): Promise<Exclude<ReadEnd, { outcome: 'failed' }>> {

@@ -37,7 +37,7 @@ export interface UploadSender extends BodySender {
   readonly mayBeEmpty?: boolean | undefined
 }
 
-export interface ReceiverParts {
+export interface ReceiverContext {
   readonly limits: CoordinatorLimits
   readonly spoolDirectory: string
   /** On the disk of this directory. */
@@ -54,7 +54,7 @@ export class UploadReceiver {
   #spoolFiles = 0
   #arriving = 0
 
-  constructor({ limits, spoolDirectory, spoolSpace, bodies }: ReceiverParts) {
+  constructor({ limits, spoolDirectory, spoolSpace, bodies }: ReceiverContext) {
     this.#limits = limits
     this.#memory = new FairShares({ max: limits.bodyMemoryBytesMax, spareRatio: limits.spareRatio })
     this.#spoolDirectory = spoolDirectory

@@ -4,8 +4,8 @@ import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
 import type { UndeleteNodeResult } from '@backpack/store-client'
 import { mintVersion } from '../mint-version.js'
-import { askNode } from '../nodes/ask-node.js'
-import type { CoordinatorParts } from '../parts.js'
+import { queryNode } from '../nodes/ask-node.js'
+import type { CoordinatorContext } from '../parts.js'
 import { shardToRead } from '../read/shard-to-read.js'
 import { gone, lookAtNodes, nothingThere, type PhotoPlace, type ShardLook } from './look-at-nodes.js'
 import type { ShardVersion } from './merge-versions.js'
@@ -34,10 +34,10 @@ const roundsMax = 3
  * details.code VERSION_GONE if there is nothing to bring back.
  */
 export async function handleUndelete(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { shardId, name, version }: UndeleteRequest,
 ): Promise<UndeleteReceipt> {
-  return bringBack(parts, placeOf(parts, { shardId, name }), { version })
+  return restoreVersion(parts, placeOf(parts, { shardId, name }), { version })
 }
 
 interface BringBackOptions {
@@ -47,8 +47,8 @@ interface BringBackOptions {
 }
 
 /** Like handleUndelete(). The photo comes back in the shard that has its bytes. */
-export async function bringBack(
-  parts: CoordinatorParts,
+export async function restoreVersion(
+  parts: CoordinatorContext,
   place: PhotoPlace,
   { version, prepare }: BringBackOptions = {},
 ): Promise<UndeleteReceipt> {
@@ -83,21 +83,21 @@ export async function bringBack(
 
 /** What could be brought back. Throws like handleUndelete(). */
 export async function handleDeletedVersions(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   address: BlobAddress,
 ): Promise<ShardLook> {
   return versionsAt(parts, placeOf(parts, address))
 }
 
 /** Like handleDeletedVersions(). */
-export async function versionsAt(parts: CoordinatorParts, place: PhotoPlace): Promise<ShardLook> {
+export async function versionsAt(parts: CoordinatorContext, place: PhotoPlace): Promise<ShardLook> {
   const look = await lookAtNodes(parts, place)
   if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
     throw nothingThere(place, look)
   return look
 }
 
-function placeOf(parts: CoordinatorParts, { shardId, name }: BlobAddress): PhotoPlace {
+function placeOf(parts: CoordinatorContext, { shardId, name }: BlobAddress): PhotoPlace {
   checkName(name)
   const shard = shardToRead(parts, shardId)
   if (shard === undefined) throw gone(`There is no shard ${JSON.stringify(shardId)}`)
@@ -106,13 +106,13 @@ function placeOf(parts: CoordinatorParts, { shardId, name }: BlobAddress): Photo
 
 /** Undefined when the node is away or fails. */
 async function undeleteAt(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   node: ServerNode,
   path: string,
   options: { readonly version: string; readonly newVersion: string },
 ): Promise<UndeleteNodeResult | undefined> {
   try {
-    return await askNode(parts.health, node, () => parts.nodes.undelete(node, path, options))
+    return await queryNode(parts.health, node, () => parts.nodes.undelete(node, path, options))
   } catch (error) {
     if (codeOf(error) === undefined) throw error
     parts.log.warn({ err: error, node: node.id }, 'a node did not bring a photo back')
@@ -121,14 +121,14 @@ async function undeleteAt(
 }
 
 /** Throws QUEUE_AWAY before anything is changed: a second undelete could bring back something else. */
-async function requireQueue({ queue }: CoordinatorParts): Promise<void> {
+async function requireQueue({ queue }: CoordinatorContext): Promise<void> {
   const figures = await queue.figures()
   if (figures !== undefined && (figures.serversTaking ?? figures.serversUp) > 0) return
   throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks, and some nodes need a copy')
 }
 
 async function queueCopies(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   {
     shard,
     path,

@@ -2,9 +2,9 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade } from '@backpack/store-client'
-import { askNode } from '../nodes/ask-node.js'
-import { nodesToAsk } from '../nodes/nodes-to-ask.js'
-import type { CoordinatorParts } from '../parts.js'
+import { queryNode } from '../nodes/ask-node.js'
+import { nodesToQuery } from '../nodes/nodes-to-ask.js'
+import type { CoordinatorContext } from '../parts.js'
 import { mergeVersions, type NodeSaid, type ShardVersions } from './merge-versions.js'
 
 export interface ShardLook extends ShardVersions {
@@ -24,12 +24,15 @@ export interface PhotoPlace {
 }
 
 /** Never throws because of a node. */
-export async function lookAtNodes(parts: CoordinatorParts, { shards, path }: PhotoPlace): Promise<ShardLook> {
+export async function lookAtNodes(
+  parts: CoordinatorContext,
+  { shards, path }: PhotoPlace,
+): Promise<ShardLook> {
   const answers: NodeSaid[] = []
   const earlier: ServerNode[] = []
   const ask = async (node: ServerNode) => {
     try {
-      const said = await askNode(parts.health, node, () => parts.nodes.deletedVersions(node, path))
+      const said = await queryNode(parts.health, node, () => parts.nodes.deletedVersions(node, path))
       answers.push({ node, said })
     } catch (error) {
       if (codeOf(error) === undefined) throw error
@@ -37,7 +40,7 @@ export async function lookAtNodes(parts: CoordinatorParts, { shards, path }: Pho
       parts.log.warn({ err: error, node: node.id }, 'a node does not say what it can bring back')
     }
   }
-  await Promise.all(shards.flatMap(({ nodes }) => nodesToAsk(parts, nodes)).map(ask))
+  await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(parts, nodes)).map(ask))
   const answered = new Set([...answers.map(({ node }) => node), ...earlier])
   const away = shards.flatMap(({ nodes }) => nodes).filter((node) => !answered.has(node))
   return { ...mergeVersions(answers), away, earlier }

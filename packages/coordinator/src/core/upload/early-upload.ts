@@ -2,7 +2,7 @@
 // blob is sent again from its spool file.
 import type { Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import { chooseShard, type PlacementRequest } from '../placement/choose-shard.js'
 import type { ArrivingBody } from '../receive/receive-upload.js'
 import { isInShard } from './secure-copies.js'
@@ -16,14 +16,14 @@ export interface EarlyOptions {
 }
 
 export class EarlyUpload {
-  readonly #parts: CoordinatorParts
+  readonly #parts: CoordinatorContext
   readonly #options: EarlyOptions
   readonly #shard: Shard
   readonly #arrival: Arrival = { wholeAtMs: undefined }
   readonly #stored: Promise<StoredBlob>
   #isInFlight = true
 
-  private constructor(parts: CoordinatorParts, shard: Shard, options: EarlyOptions) {
+  private constructor(parts: CoordinatorContext, shard: Shard, options: EarlyOptions) {
     const { arriving, blob, placement } = options
     const { sizeBytes, body } = arriving
     this.#parts = parts
@@ -43,7 +43,7 @@ export class EarlyUpload {
   }
 
   /** Undefined if no shard fits now. Then there is time for that until the whole has come. */
-  static begin(parts: CoordinatorParts, options: EarlyOptions): EarlyUpload | undefined {
+  static begin(parts: CoordinatorContext, options: EarlyOptions): EarlyUpload | undefined {
     const { arriving, placement } = options
     try {
       const shard = chooseShard(parts, { ...placement, sizeBytes: arriving.sizeBytes, tried: new Set() })

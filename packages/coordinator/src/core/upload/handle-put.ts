@@ -1,7 +1,7 @@
 // An upload, step by step: receive → choose a shard → send it to its nodes → queue what they did not take.
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import {
-  type BlobDetails,
+  type BlobMetadata,
   checkName,
   ClusterError,
   codeOf,
@@ -12,7 +12,7 @@ import {
 import { checkMayWrite, chooseShard, type Predecessor } from '../placement/choose-shard.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { ImageFacts } from '../image-options.js'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import { type UploadEnd, UploadMoved } from '../receive/upload-counters.js'
 import { isInShard, secureCopies } from './secure-copies.js'
@@ -33,7 +33,7 @@ export interface PutRequest {
   readonly announcedBytes?: number | undefined
   readonly contentType: string | undefined
   /** Headers that the blob keeps, and its end. */
-  readonly details?: BlobDetails | undefined
+  readonly details?: BlobMetadata | undefined
   /** The only shard that may take the blob, to overwrite one there. If undefined, the coordinator chooses. */
   readonly shardId: string | undefined
   /** How many nodes get it before the answer. The others get it through the queue. Undefined: all that are up. */
@@ -65,7 +65,7 @@ export interface PutReceipt {
  * SHARD_READ_ONLY, SHARD_FULL, NOTHING_FITS, OUT_OF_SPACE, ACCESS_DENIED, NO_NODE_TOOK_IT, COPIES_MISSING (details.copies),
  * QUEUE_AWAY (details.copies), and NODE_REFUSED if a store blames the request (details.status, details.code).
  */
-export async function handlePut(parts: CoordinatorParts, request: PutRequest): Promise<PutReceipt> {
+export async function handlePut(parts: CoordinatorContext, request: PutRequest): Promise<PutReceipt> {
   const startedAtMs = performance.now()
   const { uploads } = parts
   const { client = '' } = request
@@ -112,7 +112,7 @@ function endOf(error: unknown): UploadEnd {
  * storeSomewhere().
  */
 async function checkRoom(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { announcedBytes = 0, ...request }: PutRequest,
 ): Promise<void> {
   if (announcedBytes <= parts.limits.memoryBodyBytesMax) return
@@ -127,7 +127,7 @@ function blobOf({ name, contentType, details }: PutRequest) {
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
 async function storeSomewhere(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   request: PutRequest,
   { received, early }: { received: ReceivedBody; early: EarlyUpload | undefined },
 ): Promise<PutReceipt> {

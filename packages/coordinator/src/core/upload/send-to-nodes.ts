@@ -1,9 +1,9 @@
 // Sends one version of a blob to several nodes at once, and says what each of them made of it.
 import type { ServerNode } from '@backpack/cluster-model'
-import { type BlobDetails, ClusterError, codeOf, detailOf } from '@backpack/protocol'
+import { type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { putMeasured } from '../nodes/put-measured.js'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 
 /** Is filled in when the whole blob has come. Until then no node can have all of it. */
 export interface Arrival {
@@ -21,7 +21,7 @@ export interface UploadedBlob {
   readonly sizeBytes: number
   readonly body: ResendableBody
   readonly contentType: string | undefined
-  readonly details: BlobDetails | undefined
+  readonly details: BlobMetadata | undefined
   /** CRC-32 of the body, eight hex digits. */
   readonly checksum: string
   /** Of a blob that is sent while it comes. */
@@ -50,7 +50,7 @@ export interface SendOptions {
 
 /** Resolves when all nodes have answered, failed or used up their time. Throws only errors without a code. */
 export async function sendToNodes(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   nodes: readonly ServerNode[],
   { blob, version, furtherMs }: SendOptions,
 ): Promise<NodeOutcome[]> {
@@ -86,7 +86,7 @@ function tooLate(): ClusterError {
 }
 
 async function sendTo(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   node: ServerNode,
   { blob, version, signal }: Pick<SendOptions, 'blob' | 'version'> & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {

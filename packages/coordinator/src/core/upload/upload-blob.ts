@@ -4,7 +4,7 @@ import { needsUpgrade } from '@backpack/store-client'
 import { blamesRequest, ClusterError } from '@backpack/protocol'
 import { mintVersion } from '../mint-version.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorParts } from '../parts.js'
+import type { CoordinatorContext } from '../parts.js'
 import { etagOf, type NodeOutcome, sendToNodes, type UploadedBlob } from './send-to-nodes.js'
 
 export interface UploadOptions {
@@ -34,7 +34,7 @@ const triesMax = 4
  * Resolves when one node has the blob, and the others have it too, or have failed, or are late. Throws NO_NODE_TOOK_IT
  * (details.versions: what a node that did not answer may still take), or NODE_REFUSED if a node blames the request.
  */
-export async function uploadBlob(parts: CoordinatorParts, options: UploadOptions): Promise<StoredBlob> {
+export async function uploadBlob(parts: CoordinatorContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
   let version = mintVersion(options.newerThan)
   for (let tries = 1; ; tries++) {
@@ -57,7 +57,7 @@ export async function uploadBlob(parts: CoordinatorParts, options: UploadOptions
 
 /** Ends when a node has something newer, because then all nodes get another version, or when the request is to blame. */
 async function sendVersion(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { shard, blob, copies }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
@@ -111,7 +111,7 @@ function failureOf(
 }
 
 /** All nodes get it. If the others looked emptier until then, uploads could exceed a limit. */
-function noteStored({ nodeStats }: CoordinatorParts, { shard, blob }: UploadOptions): void {
+function noteStored({ nodeStats }: CoordinatorContext, { shard, blob }: UploadOptions): void {
   const { sizeBytes, path } = blob
   for (const { id } of shard.nodes) nodeStats.noteStored(id, sizeBytes + needleBytesMax + 2 * path.length)
 }

@@ -3,7 +3,7 @@ import {
   type ClusterTree,
   FileTree,
   type ModelNodes,
-  nodePastCodec,
+  epochRecordCodec,
   readCluster,
   readModelNodes,
   type ServerNode,
@@ -148,7 +148,7 @@ async function describeNode(
 ): Promise<Omit<NodeState, 'isLeaving'>> {
   const recordPath = `${treePaths.lineage}/${id}`
   const record = await tree.get(recordPath)
-  const { run, problem } = record === undefined ? {} : nodePastCodec.decode(recordPath, record.data)
+  const { run, problem } = record === undefined ? {} : epochRecordCodec.decode(recordPath, record.data)
   const recorded =
     problem === undefined && run !== undefined ? 'compared' : (problem ?? 'new') === 'new' ? 'new' : 'behind'
   if (path === undefined)

@@ -2,7 +2,7 @@
 import {
   type ClusterTree,
   loadModel,
-  nodePastCodec,
+  epochRecordCodec,
   readModelNodes,
   serverIdentityPath,
   treePaths,
@@ -84,5 +84,5 @@ export function lineagePathOf(serverId: string): string {
 export async function readLineage(tree: ClusterTree, serverId: string) {
   const path = lineagePathOf(serverId)
   const node = await tree.get(path)
-  return node && nodePastCodec.decode(path, node.data)
+  return node && epochRecordCodec.decode(path, node.data)
 }

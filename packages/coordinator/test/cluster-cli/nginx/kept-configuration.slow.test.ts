@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { followModel } from '../../../src/admin/nginx/follow-model.js'
-import { KeptConfiguration } from '../../../src/admin/nginx/kept-configuration.js'
+import { InstalledConfiguration } from '../../../src/admin/nginx/kept-configuration.js'
 import { nginxOptions, snapshotOf, unresolvableHost } from './snapshots.js'
 import { startTier } from './start-tier.js'
 import { ask, putOn } from './blob-requests.js'
@@ -68,7 +68,7 @@ async function startEdge() {
   await putOn(second, '/a', Buffer.from('of the second'))
   const edge = await startTier({}, modelOf({ 1: [first] }))
   const options = nginxOptions({ listen: [`127.0.0.1:${edge.port}`], workDirectory: edge.directory })
-  return { first, second, edge, kept: new KeptConfiguration(edge.configPath, options, undefined) }
+  return { first, second, edge, kept: new InstalledConfiguration(edge.configPath, options, undefined) }
 }
 
 test('the running nginx follows the model: a shard comes, moves, and goes, without a failed request', async () => {
@@ -171,9 +171,9 @@ test('a reload command is run by a shell instead, and its failure is said', asyn
   const mark = join(directory, 'mark')
   const options = nginxOptions({ listen: ['127.0.0.1:18080'], workDirectory: directory })
   const model = modelOf({ 1: [{ host: '127.0.0.1', port: 9001 }] })
-  expect(await new KeptConfiguration(path, options, `echo here > ${mark}`).bringUpTo(model)).toBe(true)
+  expect(await new InstalledConfiguration(path, options, `echo here > ${mark}`).bringUpTo(model)).toBe(true)
   expect(readFileSync(mark, 'utf8')).toBe('here\n')
-  expect(await new KeptConfiguration(path, options, 'echo why it failed; exit 3').bringUpTo(model)).toBe(
+  expect(await new InstalledConfiguration(path, options, 'echo why it failed; exit 3').bringUpTo(model)).toBe(
     false,
   )
   expect(said.at(-1)).toBe('nginx cannot be told to reload:\nwhy it failed')
@@ -194,7 +194,7 @@ test('warnings are said once for as long as they hold', async () => {
 
 test('a file that cannot be written is an error that names it', async () => {
   const options = nginxOptions()
-  const kept = new KeptConfiguration('/no/such/directory/nginx.conf', options, undefined)
+  const kept = new InstalledConfiguration('/no/such/directory/nginx.conf', options, undefined)
   await expect(kept.bringUpTo(modelOf({}))).rejects.toMatchObject({ code: 'ENOENT' })
   expect(existsSync('/no/such/directory')).toBe(false)
 })

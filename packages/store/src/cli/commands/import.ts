@@ -5,7 +5,7 @@ import {
   quietOption,
   redisAccessOptions,
 } from '@backpack/command-line'
-import { detailsOptions, treeOptions } from '@backpack/transfer'
+import { metadataOptions, treeOptions } from '@backpack/transfer'
 
 export const importCommand: Command = {
   usage: 'import [source] [directory]',
@@ -30,7 +30,7 @@ export const importCommand: Command = {
     },
     ...redisAccessOptions,
     keep: { type: 'boolean', default: false, describe: 'Leave names alone that are stored already' },
-    ...detailsOptions,
+    ...metadataOptions,
     verify: { type: 'boolean', default: false, describe: 'Then read every blob back and compare it' },
     report: { type: 'string', describe: 'Write a line of JSON per file here, with size and CRC-32' },
     ...clusterSecretOption,

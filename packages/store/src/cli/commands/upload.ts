@@ -1,5 +1,5 @@
 import { clusterSecretOption, type Command, jsonOption, quietOption } from '@backpack/command-line'
-import { defaultUrl, detailsOptions } from '@backpack/transfer'
+import { defaultUrl, metadataOptions } from '@backpack/transfer'
 
 export const uploadCommand: Command = {
   usage: 'upload <files..>',
@@ -20,7 +20,7 @@ export const uploadCommand: Command = {
       default: false,
       describe: 'Store empty files, too. Without it they are refused, for most are cut off by accident',
     },
-    ...detailsOptions,
+    ...metadataOptions,
     ...clusterSecretOption,
     ...jsonOption,
     ...quietOption,

@@ -21,12 +21,12 @@ export async function examine(
   const { photos, newestAtMs } = await surveyPhotos(place)
   const isInRedis = keyMap.kind === 'redis'
   const findings = [
-    await answerOf('permissions', () => checkOwnership(place)),
-    await answerOf('sync', () => checkSync(place)),
-    await answerOf('space', () => checkSpace(place, { reserveBytes, volumeBytesMax })),
-    await answerOf('inodes', () => checkInodes(place, volumeBytesMax)),
-    await answerOf('open files', () => checkOpenFiles(place, volumeBytesMax)),
-    await answerOf('memory', () => checkMemory(place, { photos, buffers: options, isInRedis })),
+    await responseOf('permissions', () => checkOwnership(place)),
+    await responseOf('sync', () => checkSync(place)),
+    await responseOf('space', () => checkSpace(place, { reserveBytes, volumeBytesMax })),
+    await responseOf('inodes', () => checkInodes(place, volumeBytesMax)),
+    await responseOf('open files', () => checkOpenFiles(place, volumeBytesMax)),
+    await responseOf('memory', () => checkMemory(place, { photos, buffers: options, isInRedis })),
     judgeClock({ nowMs: Date.now(), newestAtMs }),
   ]
   if (!isInRedis) return findings
@@ -36,7 +36,7 @@ export async function examine(
 }
 
 /** What cannot be found out is no reason to keep the other answers back. */
-async function answerOf(check: string, ask: () => Promise<Finding>): Promise<Finding> {
+async function responseOf(check: string, ask: () => Promise<Finding>): Promise<Finding> {
   try {
     return await ask()
   } catch (error) {

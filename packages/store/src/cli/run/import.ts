@@ -14,8 +14,8 @@ import { StoreError } from '../../errors.js'
 import { encodeNewName } from '../../engine/volume/blob-name.js'
 import {
   adviceForTwoFolders,
-  detailsArguments,
-  detailsOf,
+  metadataArguments,
+  metadataOf,
   DirectorySource,
   findSource,
   HttpTarget,
@@ -50,7 +50,7 @@ const schema = z.object({
   followLinks: z.boolean(),
   nameEncoding: nameEncodingArgument.optional(),
   keep: z.boolean(),
-  ...detailsArguments,
+  ...metadataArguments,
   verify: z.boolean(),
   report: pathArgument.optional(),
   clusterSecretFile: pathArgument.optional(),
@@ -72,7 +72,7 @@ export async function runImportCommand(given: unknown, signal: AbortSignal): Pro
       return await importWithReport({
         ...args,
         report: args.report,
-        details: detailsOf(args),
+        details: metadataOf(args),
         source,
         target,
         signal,

@@ -18,8 +18,8 @@ import * as z from 'zod'
 import {
   blobAddress,
   Daemon,
-  detailsArguments,
-  detailsOf,
+  metadataArguments,
+  metadataOf,
   hasCode,
   readAddress,
   showAddress,
@@ -35,7 +35,7 @@ const schema = z.object({
   name: z.string().min(1, 'must not be empty').optional(),
   contentType: z.string().min(1, 'must not be empty').optional(),
   allowEmpty: z.boolean(),
-  ...detailsArguments,
+  ...metadataArguments,
   clusterSecretFile: pathArgument.optional(),
   json: z.boolean(),
   quiet: z.boolean(),
@@ -108,7 +108,7 @@ async function uploadOne(
       signal,
       sizeBytes,
       contentType: contentType ?? upload.contentType,
-      details: detailsOf(args),
+      details: metadataOf(args),
       checksum: secret && (await checksumOfFile(upload.readFrom)),
       onBytes: (bytes) => progress.advance(bytes),
     })

@@ -3,7 +3,7 @@ import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs } from '../volume/blob-version.js'
 import { formatChecksum } from '../volume/format-checksum.js'
 import { type BlobHeaders, decodeDetails } from '../volume/blob-details.js'
-import { detailsChecksum, detailsIn, headerVersion, isServable } from '../volume/needle-format.js'
+import { detailsChecksum, metadataIn, headerVersion, isServable } from '../volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 
@@ -114,7 +114,7 @@ export function infoOfNeedle(name: string, needle: NeedleRead, location: NeedleL
     dataLength,
     dataChecksum,
     contentType: contentTypeOf(needle),
-    details: detailsIn(needle.bytes, 0, needle.header),
+    details: metadataIn(needle.bytes, 0, needle.header),
     endSeconds,
     location,
   })

@@ -53,7 +53,7 @@ class Deletion implements DeleteResult {
 
 const nothing = Buffer.alloc(0)
 
-export interface BlobWriterParts {
+export interface BlobWriterContext {
   readonly finder: BlobFinder
   /** Takes bodies up to 1 MiB. Many of them share one sync. */
   readonly small: VolumeWriter
@@ -65,10 +65,10 @@ export interface BlobWriterParts {
 }
 
 export class BlobWriter {
-  readonly #parts: BlobWriterParts
+  readonly #parts: BlobWriterContext
   readonly #locks = new NameLocks()
 
-  constructor(parts: BlobWriterParts) {
+  constructor(parts: BlobWriterContext) {
     this.#parts = parts
   }
 

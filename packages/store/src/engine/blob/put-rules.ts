@@ -4,7 +4,7 @@ import { formatEtag } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs, versionMsMax } from '../volume/blob-version.js'
 import { formatChecksum } from '../volume/format-checksum.js'
-import { type BlobHeaders, encodeDetails } from '../volume/blob-details.js'
+import { type BlobHeaders, encodeMetadata } from '../volume/blob-details.js'
 import { encodeNewName } from '../volume/blob-name.js'
 import { contentTypeBytesMax } from '../volume/needle-format.js'
 import type { PresentNeedle } from './blob-finder.js'
@@ -70,7 +70,7 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
   return {
     name: encodeNewName(name),
     contentType: encodeContentType(contentType),
-    details: encodeDetails(headers),
+    details: encodeMetadata(headers),
     endSeconds: endSecondsOf(expiresAtMs),
   }
 }

@@ -5,16 +5,16 @@ import { StoreError } from '../../errors.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeSet } from '../volume/volume-set.js'
 
-export interface VolumeSyncerParts {
+export interface VolumeSyncerContext {
   readonly volumes: VolumeSet
   readonly log: DaemonLog
   readonly onFatal: (error: Error) => void
 }
 
 export class VolumeSyncer {
-  readonly #parts: VolumeSyncerParts
+  readonly #parts: VolumeSyncerContext
 
-  constructor(parts: VolumeSyncerParts) {
+  constructor(parts: VolumeSyncerContext) {
     this.#parts = parts
   }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { DiskFiles } from './disk-files.js'
 import { replaceFile } from './replace-file.js'
 
-export interface StateFileParts {
+export interface StateFileContext {
   readonly files: DiskFiles
   /** The directory of the store. */
   readonly path: string
@@ -19,10 +19,10 @@ interface StateSchema<State> {
 
 export class StateFile<State> {
   readonly path: string
-  readonly #parts: StateFileParts
+  readonly #parts: StateFileContext
   readonly #schema: StateSchema<State>
 
-  constructor(parts: StateFileParts, name: string, schema: StateSchema<State>) {
+  constructor(parts: StateFileContext, name: string, schema: StateSchema<State>) {
     this.#parts = parts
     this.#schema = schema
     this.path = join(parts.path, name)

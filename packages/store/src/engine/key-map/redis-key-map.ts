@@ -8,7 +8,7 @@ import type { KeyMap, KeyMapStats, LocationSource, Publication, VolumePosition }
 import { RedisCodec } from './redis-codec.js'
 import { noWritesOf, RedisConnection } from './redis-connection.js'
 import { RedisLedger } from './redis-ledger.js'
-import { findMissing, type MissingKeys, type ReplayParts, synchronise } from './redis-replay.js'
+import { findMissing, type MissingKeys, type ReplayContext, synchronise } from './redis-replay.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { DaemonLog } from '@backpack/system'
 
@@ -150,7 +150,7 @@ export class RedisKeyMap implements KeyMap {
     await this.#reopening
   }
 
-  #partsWith(source: LocationSource): ReplayParts {
+  #partsWith(source: LocationSource): ReplayContext {
     return {
       connection: this.#connection,
       ledger: this.#ledger,

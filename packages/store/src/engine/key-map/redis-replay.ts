@@ -13,7 +13,7 @@ import type { DaemonLog } from '@backpack/system'
 /** A Redis that refuses writes lacks a few at most, unless it was restored. Each takes about 200 bytes of memory. */
 const missingMax = 10_000
 
-export interface ReplayParts {
+export interface ReplayContext {
   readonly connection: RedisConnection
   readonly ledger: RedisLedger
   readonly codec: RedisCodec
@@ -31,7 +31,7 @@ export interface Synchronising {
  * Makes Redis equal to the source and calls `onEqual` directly after that. Nothing may be published during this time. Needles
  * that are committed during this time are included. Throws KEY_MAP_AWAY and KEY_MAP_REFUSED.
  */
-export async function synchronise(parts: ReplayParts, { resumes, onEqual }: Synchronising): Promise<void> {
+export async function synchronise(parts: ReplayContext, { resumes, onEqual }: Synchronising): Promise<void> {
   const { connection, ledger, codec, source, log } = parts
   await checkEviction(connection)
   await connection.loadScripts()
@@ -68,7 +68,7 @@ export type MissingKeys = ReadonlyMap<string, NeedleLocation>
  * Returns what Redis lacks and cannot take at present. Undefined if that is too much to keep in memory, or if Redis is not what this
  * store has filled. Throws KEY_MAP_AWAY and KEY_MAP_REFUSED.
  */
-export async function findMissing(parts: ReplayParts): Promise<MissingKeys | undefined> {
+export async function findMissing(parts: ReplayContext): Promise<MissingKeys | undefined> {
   const { connection, ledger, codec, source } = parts
   const marker = await ledger.takeAsIs()
   checkCodec(connection, codec, marker.codec)
@@ -103,7 +103,7 @@ async function genuineVolumes(source: LocationSource, marker: Marker): Promise<S
 }
 
 /** Deletes the keys that point to a place without a needle of their name. Returns their number. */
-async function forgetDangling({ ledger, codec, source }: ReplayParts): Promise<number> {
+async function forgetDangling({ ledger, codec, source }: ReplayContext): Promise<number> {
   let removed = 0
   for await (const page of ledger.locations()) {
     const dangling: FoundKey[] = []
@@ -123,7 +123,7 @@ async function forgetDangling({ ledger, codec, source }: ReplayParts): Promise<n
 
 /** Publishes the needles in the range and the marker. Returns the number of records. */
 async function replayRange(
-  parts: ReplayParts,
+  parts: ReplayContext,
   range: { volumeId: number; fromBytes: number; toBytes: number },
   progress: Map<number, VolumeMarker>,
 ): Promise<number> {
@@ -153,7 +153,7 @@ async function replayRange(
 
 /** Returns the records that are newer than what Redis, or `known`, has for their names. */
 async function newestOf(
-  { ledger, source }: ReplayParts,
+  { ledger, source }: ReplayContext,
   volumeId: number,
   records: readonly IndexRecord[],
   known?: MissingKeys,

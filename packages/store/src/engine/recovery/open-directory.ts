@@ -34,7 +34,7 @@ export function volumesDirectory(path: string): string {
   return join(path, 'volumes')
 }
 
-export function sizesDirectory(path: string): string {
+export function variantsDirectory(path: string): string {
   return join(path, 'sizes')
 }
 

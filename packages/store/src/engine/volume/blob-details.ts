@@ -1,7 +1,7 @@
 // What an application says about a blob besides its content type. A needle keeps it as the header lines that clients get, so that
 // they can be sent without being understood: `cache-control: max-age=60\r\n`. The lines are sorted, so those that a reader must
 // know (see isServable()) come first.
-import { type BlobHeaders, headerLines, headersToKeep, messageOf } from '@backpack/protocol'
+import { type BlobHeaders, headerLines, headersToStore, messageOf } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 
 export type { BlobHeaders }
@@ -10,9 +10,9 @@ export { headersInLines as decodeDetails } from '@backpack/protocol'
 const nothing = Buffer.alloc(0)
 
 /** The same headers give the same bytes, in whatever order they come. Throws HEADERS_INVALID. */
-export function encodeDetails(headers: BlobHeaders | undefined): Buffer {
+export function encodeMetadata(headers: BlobHeaders | undefined): Buffer {
   if (headers === undefined) return nothing
-  return headerLines(invalidAsOurs(() => headersToKeep(headers)) ?? {})
+  return headerLines(invalidAsOurs(() => headersToStore(headers)) ?? {})
 }
 
 /** The rules are those of all daemons, and so is their HEADERS_INVALID. */

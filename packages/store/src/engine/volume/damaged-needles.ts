@@ -1,7 +1,7 @@
 // Remembers needles that did not verify when they were read, also after a restart. A digest leaves them out, so that a replica
 // sends its copy. This copy has the same version, and wins because the first one stands here.
 import * as z from 'zod'
-import { StateFile, type StateFileParts } from '../disk/state-file.js'
+import { StateFile, type StateFileContext } from '../disk/state-file.js'
 import type { Place } from './needle-location.js'
 
 /** At most this many are remembered. The oldest are forgotten first, and are noted again when they are read again. */
@@ -27,7 +27,7 @@ export class DamagedNeedles {
   }
 
   /** The file is only a help. If it cannot be read, the needles are noted again when they are read again. */
-  static open({ writable, ...parts }: StateFileParts & { writable: boolean }): DamagedNeedles {
+  static open({ writable, ...parts }: StateFileContext & { writable: boolean }): DamagedNeedles {
     const file = new StateFile(parts, 'damaged.json', fileSchema)
     return new DamagedNeedles(writable ? file : undefined, file.read()?.damaged)
   }

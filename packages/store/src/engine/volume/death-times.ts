@@ -1,7 +1,7 @@
 // Remembers since when needles wait to be overwritten. The key map tells it only until the next blob of the name: then the present one is
 // younger than the one that replaced the needle, and compaction may have dropped all in between.
 import * as z from 'zod'
-import { StateFile, type StateFileParts } from '../disk/state-file.js'
+import { StateFile, type StateFileContext } from '../disk/state-file.js'
 import type { Place } from './needle-location.js'
 
 /** When there are more, the rest waits until its names are left alone, or until others are erased. */
@@ -10,14 +10,14 @@ const needlesMax = 2 ** 18
 const digits = z.string().regex(/^\d+$/)
 const fileSchema = z.object({ diedAtMs: z.record(digits, z.record(digits, z.number())) })
 
-export class DeathTimes {
+export class DeletionTimes {
   readonly #file: StateFile<z.infer<typeof fileSchema>>
   /** By volume and offset, in ms since 1970. */
   readonly #times = new Map<number, Map<number, number>>()
   #count = 0
   #changed = false
 
-  constructor(parts: StateFileParts) {
+  constructor(parts: StateFileContext) {
     this.#file = new StateFile(parts, 'deaths.json', fileSchema)
   }
 

@@ -19,7 +19,7 @@ export const needleMagic = 0x4c44_454e // "NEDL"
 export const needleFormatVersion = 2
 export const blobBytesMax = 2 ** 30
 export const contentTypeBytesMax = 255
-export const detailsBytesMax = 2 ** 14
+export const metadataBytesMax = 2 ** 14
 /** Data larger than this has a checksum per chunk, so that ranges of it can be verified. */
 export const wholeChecksumBytesMax = 2 ** 20
 export const chunkBytes = 256 * 1024
@@ -28,7 +28,7 @@ export const needlePrefixBytesMax =
   needleHeaderBytes +
   storedNameBytesMax +
   contentTypeBytesMax +
-  detailsBytesMax +
+  metadataBytesMax +
   (blobBytesMax / chunkBytes) * 4
 
 const exclamationMark = 0x21
@@ -253,7 +253,7 @@ export function detailsChecksum(details: Uint8Array, endSeconds: number): number
 }
 
 /** The details in a verified prefix that starts at `at` in `bytes`. */
-export function detailsIn(bytes: Buffer, at: number, header: NeedleHeader): Buffer {
+export function metadataIn(bytes: Buffer, at: number, header: NeedleHeader): Buffer {
   const start = at + header.nameAt + header.nameLength + header.contentTypeLength
   return bytes.subarray(start, start + header.detailsLength)
 }

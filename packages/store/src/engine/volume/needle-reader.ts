@@ -9,9 +9,9 @@ import {
   chunkChecksum,
   chunkCount,
   contentTypeBytesMax,
-  detailsBytesMax,
+  metadataBytesMax,
   detailsChecksum,
-  detailsIn,
+  metadataIn,
   headerVersion,
   type NeedleFault,
   type NeedleHeader,
@@ -24,7 +24,7 @@ import type { NeedleLocation } from './needle-location.js'
 
 /** Hardly any needle has more before its data. */
 export const prefixGuessBytes = 1536
-const wholePrefixBytesMax = needleHeaderBytes + storedNameBytesMax + contentTypeBytesMax + detailsBytesMax
+const wholePrefixBytesMax = needleHeaderBytes + storedNameBytesMax + contentTypeBytesMax + metadataBytesMax
 /** A key map may round lengths up to their size class. The longest needle without chunks must still be within this limit. */
 const wholeReadBytesMax = sizeOfClass(sizeClassOf(wholeChecksumBytesMax + wholePrefixBytesMax))
 
@@ -101,7 +101,7 @@ export function rankOf({ bytes, header }: NeedleRead) {
     version: headerVersion(header),
     tombstone: header.tombstone,
     dataChecksum: header.dataChecksum,
-    detailsChecksum: detailsChecksum(detailsIn(bytes, 0, header), header.endSeconds),
+    detailsChecksum: detailsChecksum(metadataIn(bytes, 0, header), header.endSeconds),
   }
 }
 

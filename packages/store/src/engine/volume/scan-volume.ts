@@ -6,7 +6,7 @@ import {
   chunkChecksum,
   chunkCount,
   detailsChecksum,
-  detailsIn,
+  metadataIn,
   headerVersion,
   indexedKind,
   type NeedleHeader,
@@ -103,7 +103,7 @@ async function readNeedleAt(volume: VolumeFile, window: ScanWindow, position: nu
   const nameEnd = header.nameAt + header.nameLength
   const name = Buffer.from(bytes.subarray(header.nameAt, nameEnd))
   const contentType = bytes.toString('latin1', nameEnd, nameEnd + header.contentTypeLength)
-  const details = Buffer.from(detailsIn(bytes, 0, header))
+  const details = Buffer.from(metadataIn(bytes, 0, header))
   const kind = indexedKind(bytes, 0, header)
   const prefix =
     chunkCount(header.dataLength) > 0 ? Buffer.from(bytes.subarray(0, header.prefixBytes)) : undefined

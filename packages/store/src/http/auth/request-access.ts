@@ -4,8 +4,8 @@
 import {
   checkDaemonSignature,
   type DaemonRequest,
-  detailsToSign,
-  type ExpectedSeal,
+  metadataToSign,
+  type ExpectedMac,
   followsBody,
   proveIdentity,
   type Secret,
@@ -46,7 +46,7 @@ export interface Permit {
   /** The CRC-32 of the body according to the signer; undefined if nobody gave one. */
   readonly checksum: number | undefined
   /** The seal of the body according to the signer; undefined if nobody gave one. */
-  readonly seal?: ExpectedSeal | undefined
+  readonly seal?: ExpectedMac | undefined
   /** The answer is for this client alone: a link or a signature opened it. */
   readonly personal?: boolean
   /** An open target must not name any blob. */
@@ -210,7 +210,7 @@ export class RequestAccess {
       sizeBytes: Number(headers['content-length'] ?? 0),
       version: textOf(headers['x-backpack-version']),
       contentType: headers['content-type'],
-      details: method === 'PUT' ? detailsToSign(headers) : undefined,
+      details: method === 'PUT' ? metadataToSign(headers) : undefined,
     }
     const checked = checkDaemonSignature(secret, signed, { header: textOf(headers[daemonSignatureHeader]) })
     if (checked.valid) return checked

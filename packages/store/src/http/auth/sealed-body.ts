@@ -1,23 +1,23 @@
 // Compares a body with the seal in the signature of its request. So a captured request cannot bring another body.
-import { type ExpectedSeal, SealCheck } from '@backpack/protocol'
+import { type ExpectedMac, MacCheck } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 
 /** True if nobody gave a seal. */
-export function fitsSeal(body: Buffer, seal: ExpectedSeal | undefined): boolean {
+export function matchesMac(body: Buffer, seal: ExpectedMac | undefined): boolean {
   if (seal === undefined) return true
-  const check = new SealCheck(seal)
+  const check = new MacCheck(seal)
   check.add(body)
   return check.fits()
 }
 
 /** Throws SIGNATURE_INVALID. */
-export function requireSeal(body: Buffer, seal: ExpectedSeal | undefined): Buffer {
-  if (!fitsSeal(body, seal)) throw otherBody()
+export function requireMac(body: Buffer, seal: ExpectedMac | undefined): Buffer {
+  if (!matchesMac(body, seal)) throw otherBody()
   return body
 }
 
 /** Throws SIGNATURE_INVALID. Call it after the last part was added. */
-export function requireFit(check: SealCheck | undefined, tag?: readonly Buffer[]): void {
+export function requireFit(check: MacCheck | undefined, tag?: readonly Buffer[]): void {
   if (check?.fits(tag) === false) throw otherBody()
 }
 
@@ -25,8 +25,12 @@ export function requireFit(check: SealCheck | undefined, tag?: readonly Buffer[]
  * Passes `sizeBytes` on; what follows them belongs to the seal. In place of their end it throws SIGNATURE_INVALID if they do not fit the
  * seal.
  */
-export async function* sealedParts(parts: AsyncIterable<Buffer>, seal: ExpectedSeal, sizeBytes: number) {
-  const check = new SealCheck(seal)
+export async function* authenticatedChunks(
+  parts: AsyncIterable<Buffer>,
+  seal: ExpectedMac,
+  sizeBytes: number,
+) {
+  const check = new MacCheck(seal)
   const tag: Buffer[] = []
   let restBytes = sizeBytes
   for await (const part of parts) {

@@ -2,9 +2,9 @@
 import { type BatchRecord, encodeBatch, type ReceivedRecord } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { Store } from '../../store.js'
-import { encodeDetails } from '../../engine/volume/blob-details.js'
+import { encodeMetadata } from '../../engine/volume/blob-details.js'
 import { formatChecksum } from '../../engine/volume/format-checksum.js'
-import { answerCatalogue, refusalOf } from '../answer-codes.js'
+import { responseCatalogue, errorResponseOf } from '../answer-codes.js'
 
 interface HeadParts {
   readonly store: Store
@@ -12,7 +12,7 @@ interface HeadParts {
 }
 
 /** Returns the body of the answer. Throws STORE_MISPLACED. */
-export async function headTogether(parts: HeadParts, records: readonly ReceivedRecord[]): Promise<Buffer> {
+export async function headBatch(parts: HeadParts, records: readonly ReceivedRecord[]): Promise<Buffer> {
   await parts.store.lineage.verdictAwaited
   parts.store.lineage.requirePlace()
   const answers = records.map(async (record, place) => ({ place, ...(await headOne(parts, record)) }))
@@ -22,15 +22,15 @@ export async function headTogether(parts: HeadParts, records: readonly ReceivedR
 async function headOne({ store, log }: HeadParts, { name, namespace }: ReceivedRecord): Promise<BatchRecord> {
   try {
     const blob = namespace === '' ? await store.openBlob(name, { withData: false }) : undefined
-    if (blob === undefined) return { status: answerCatalogue.NOT_FOUND }
+    if (blob === undefined) return { status: responseCatalogue.NOT_FOUND }
     store.lineage.requireKnown(blob.info.location)
     const { sizeBytes, checksum, version, contentType = '', headers, expiresAtMs = 0 } = blob.info
     const about = { version, endSeconds: expiresAtMs / 1000 }
-    if (blob.deleted) return { status: answerCatalogue.DELETED, ...about }
+    if (blob.deleted) return { status: responseCatalogue.DELETED, ...about }
     const data = jsonOf({ sizeBytes, checksum: formatChecksum(checksum) })
-    return { status: 200, ...about, contentType, details: encodeDetails(headers), data }
+    return { status: 200, ...about, contentType, details: encodeMetadata(headers), data }
   } catch (thrown) {
-    const { status, error, code } = refusalOf(thrown as Error)
+    const { status, error, code } = errorResponseOf(thrown as Error)
     if (status >= 500 && code !== 'STORE_IN_DOUBT')
       log.error({ err: thrown, method: 'HEAD', name }, 'request failed')
     return { status, data: jsonOf({ error, code }) }

@@ -12,9 +12,9 @@ import type { BatchRead, ReadBatch } from '../../batch-reads.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { hasEnded } from '../../engine/volume/blob-details.js'
-import { detailsIn, headerVersion, isServable } from '../../engine/volume/needle-format.js'
+import { metadataIn, headerVersion, isServable } from '../../engine/volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../../engine/volume/needle-reader.js'
-import { answerCatalogue, refusalOf } from '../answer-codes.js'
+import { responseCatalogue, errorResponseOf } from '../answer-codes.js'
 
 /** What one answer may have. The client asks again for the rest. */
 const answerBytesMax = 2 * 1024 * 1024
@@ -25,7 +25,7 @@ const readBytesMax = 3 * 1024 * 1024
 /** On average. Smaller ones cost less to copy together than to send as parts of their own. */
 const partBytesMin = 8 * 1024
 
-export interface ReadTogether {
+export interface BatchReadRequest {
   /** The heads of the answer, and the data as it was read. */
   readonly parts: readonly Buffer[]
   readonly sizeBytes: number
@@ -34,11 +34,11 @@ export interface ReadTogether {
 }
 
 /** Never rejects because of a photo. */
-export async function readTogether(
+export async function readBatch(
   { store, log }: { readonly store: Store; readonly log: DaemonLog },
   records: readonly ReceivedRecord[],
   buffers: ReusedBuffers,
-): Promise<ReadTogether> {
+): Promise<BatchReadRequest> {
   const startedAtMs = performance.now()
   const { downloads } = store
   const mayWait = downloads.tryHold(readBytesMax)
@@ -53,7 +53,7 @@ export async function readTogether(
     const names = records.map(({ name }) => name)
     read = await store.batches.reads.read(names, mayWait ? answerBytesMax : shortAnswerBytesMax)
     const { blobs } = read
-    const answers = blobs.map((each) => answerOf(each, records[each.place] as ReceivedRecord, log))
+    const answers = blobs.map((each) => responseOf(each, records[each.place] as ReceivedRecord, log))
     const tookMs = performance.now() - startedAtMs
     for (const { status, data } of answers)
       if (status === 200) store.gets.add(data?.length ?? 0, tookMs / blobs.length)
@@ -85,14 +85,14 @@ function bytesIn(parts: readonly Buffer[]): number {
   return parts.reduce((sum, { length }) => sum + length, 0)
 }
 
-function answerOf(
+function responseOf(
   { place, needle, error }: BatchRead,
   { name, namespace, version: atLeast }: ReceivedRecord,
   log: DaemonLog,
 ): BatchRecord {
   if (error !== undefined) return refusalAt(place, error as Error, { name, log })
   try {
-    if (needle === undefined || namespace !== '') return { status: answerCatalogue.NOT_FOUND, place }
+    if (needle === undefined || namespace !== '') return { status: responseCatalogue.NOT_FOUND, place }
     return contentsOf(needle, { place, atLeast })
   } catch (thrown) {
     return refusalAt(place, thrown as Error, { name, log })
@@ -104,7 +104,7 @@ function refusalAt(
   thrown: Error,
   { name, log }: { readonly name: string; readonly log: DaemonLog },
 ): BatchRecord {
-  const { status, error, code } = refusalOf(thrown)
+  const { status, error, code } = errorResponseOf(thrown)
   if (status >= 500) log.error({ err: thrown, method: 'GET', name }, 'request failed')
   return { status, place, data: Buffer.from(JSON.stringify({ error, code })) }
 }
@@ -117,12 +117,12 @@ function contentsOf(
   const version = headerVersion(header)
   const { tombstone, endSeconds, dataLength, dataChecksum: checksum, prefixBytes } = header
   if (tombstone || hasEnded(endSeconds))
-    return { place, status: answerCatalogue.DELETED, version, endSeconds }
+    return { place, status: responseCatalogue.DELETED, version, endSeconds }
   if (!isServable(bytes, 0, header))
     throw new StoreError('FORMAT_UNKNOWN', 'A newer release wrote this blob, and only that can serve it')
   if (version < atLeast) return { place, status: 412, version }
   if (!dataVerified || dataLength > batchBlobBytesMax) return { place, status: 413, version }
-  const details = detailsIn(bytes, 0, header)
+  const details = metadataIn(bytes, 0, header)
   const data = bytes.subarray(prefixBytes, prefixBytes + dataLength)
   return {
     place,

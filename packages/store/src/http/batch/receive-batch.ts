@@ -4,7 +4,7 @@ import { batchBytesMax, readBatch, type ReceivedRecord } from '@backpack/protoco
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { StoreError } from '../../errors.js'
 import type { Permit } from '../auth/request-access.js'
-import { requireSeal } from '../auth/sealed-body.js'
+import { requireMac } from '../auth/sealed-body.js'
 
 /** The length that the head of the request announces. Throws LENGTH_REQUIRED and BLOB_TOO_LARGE. */
 export function announcedBatchBytes({ headers }: FastifyRequest): number {
@@ -41,7 +41,7 @@ export function recordsIn(
   body: Buffer,
   { checksum, seal }: Pick<Permit, 'checksum' | 'seal'>,
 ): readonly ReceivedRecord[] {
-  const batch = readBatch(requireSeal(body, seal))
+  const batch = readBatch(requireMac(body, seal))
   if (typeof batch === 'string')
     throw new StoreError('BATCH_INVALID', `The body is no batch of photos: ${batch}`)
   if (checksum !== undefined && checksum !== batch.checksum)

@@ -11,10 +11,10 @@ import type { PutListener } from '../../engine/blob/blob-writer.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import { decodeDetails, encodeDetails } from '../../engine/volume/blob-details.js'
-import { refusalOf } from '../answer-codes.js'
+import { decodeDetails, encodeMetadata } from '../../engine/volume/blob-details.js'
+import { errorResponseOf } from '../answer-codes.js'
 import { contentTypeFor } from '../guess-content-type.js'
-import { WorkTogether } from './work-together.js'
+import { BatchWork } from './work-together.js'
 
 /**
  * How long the others wait for a photo that takes longer, because somebody else is writing under its name. Then its client is told to try
@@ -37,7 +37,7 @@ export async function storeBatch(
 ): Promise<StoredBatch> {
   await store.batches.writes.begin()
   const answers: BatchRecord[] = []
-  const work = new WorkTogether(records.length, stragglerMs)
+  const work = new BatchWork(records.length, stragglerMs)
   for (const [place, record] of records.entries()) {
     const onPut: PutListener = (error, result) => {
       answers[place] =
@@ -78,7 +78,7 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
   if (details.length === 0 && endSeconds === 0) return { contentType, version, checksum, ifNoneMatch }
   const headers = decodeDetails(details)
   // Otherwise something of them would be lost.
-  if (!encodeDetails(headers).equals(details))
+  if (!encodeMetadata(headers).equals(details))
     throw new StoreError(
       'HEADERS_INVALID',
       'The headers of the blob are not in the form in which it keeps them',
@@ -91,6 +91,6 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
 }
 
 function refusal(thrown: Error, place: number): BatchRecord {
-  const { status, error, code, version = 0n } = refusalOf(thrown)
+  const { status, error, code, version = 0n } = errorResponseOf(thrown)
   return { status, place, version, data: Buffer.from(JSON.stringify({ error, code })) }
 }

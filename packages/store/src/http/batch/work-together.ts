@@ -1,6 +1,6 @@
 // Counts pieces of work that usually end together. Nobody waits long for the last of them.
 
-export class WorkTogether {
+export class BatchWork {
   /** Resolves when all have ended. */
   readonly all: Promise<void>
   /** Resolves when all have ended, or `graceMs` after the first one that did. */

@@ -1,6 +1,6 @@
 // The fast way for batches. The body goes from the socket into memory that is used again, because node:http takes new memory for every
 // part of it, and that would cost more than to store the photos. Whatever is unusual goes to node:http.
-import { clientOfAddress, type LaneConnection, readLaneHeaders } from '@backpack/http-server'
+import { clientOfAddress, type FastPathConnection, readFastPathHeaders } from '@backpack/http-server'
 import {
   ReusedBuffers,
   batchBytesMax,
@@ -10,12 +10,12 @@ import {
 } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { Store } from '../../store.js'
-import { refusalOf } from '../answer-codes.js'
-import { headTogether } from '../batch/head-together.js'
+import { errorResponseOf } from '../answer-codes.js'
+import { headBatch } from '../batch/head-together.js'
 import type { HttpLimits } from '../http-limits.js'
-import type { LaneResponse } from './lane-response.js'
+import type { FastPathResponse } from './lane-response.js'
 import type { DaemonMetrics } from '../metrics.js'
-import { readTogether } from '../batch/read-together.js'
+import { readBatch } from '../batch/read-together.js'
 import { recordsIn } from '../batch/receive-batch.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import type { RequestLog } from '../request-log.js'
@@ -31,16 +31,16 @@ const headBytesMax = 4096
 /** More would keep other clients waiting. */
 const readBytesMax = 512 * 1024
 
-export interface BatchLaneParts {
+export interface BatchFastPathContext {
   readonly store: Store
   readonly limits: HttpLimits
   readonly metrics: DaemonMetrics
   readonly log: DaemonLog
   readonly logRequest: RequestLog | undefined
   readonly access: RequestAccess
-  readonly response: LaneResponse
+  readonly response: FastPathResponse
   /** Called after the answer to a request. Then the connection may bring another one. */
-  readonly onAnswered: (connection: LaneConnection) => void
+  readonly onAnswered: (connection: FastPathConnection) => void
 }
 
 /** A body that is on its way. */
@@ -63,19 +63,19 @@ interface Answer {
   readonly onTaken?: () => void
 }
 
-export class BatchLane {
-  readonly #parts: BatchLaneParts
+export class BatchFastPath {
+  readonly #parts: BatchFastPathContext
   readonly #buffers = new ReusedBuffers()
-  readonly #arriving = new WeakMap<LaneConnection, Arriving>()
+  readonly #arriving = new WeakMap<FastPathConnection, Arriving>()
   /** Those that brought a batch before. */
-  readonly #watched = new WeakSet<LaneConnection>()
+  readonly #watched = new WeakSet<FastPathConnection>()
 
-  constructor(parts: BatchLaneParts) {
+  constructor(parts: BatchFastPathContext) {
     this.#parts = parts
   }
 
   /** Takes what arrives on a connection. Returns false if it does not belong to a batch. The bytes are copied, or stand in their place. */
-  take(connection: LaneConnection, bytes: Buffer): boolean {
+  take(connection: FastPathConnection, bytes: Buffer): boolean {
     const arriving = this.#arriving.get(connection)
     if (arriving !== undefined) {
       this.#add(connection, arriving, bytes)
@@ -93,7 +93,7 @@ export class BatchLane {
 
   /** Returns undefined if node:http must judge the request, or let it wait for memory. */
   #begin(
-    connection: LaneConnection,
+    connection: FastPathConnection,
     bytes: Buffer,
     { target, line, bodyStart }: { target: string; line: Buffer; bodyStart: number },
   ): Arriving | undefined {
@@ -101,7 +101,7 @@ export class BatchLane {
     if (store.lineage.isMisplaced) return undefined
     const { socket } = connection
     const place = { start: line.length, end: bodyStart - 2, withBody: true }
-    const headers = readLaneHeaders(bytes, place, storeHeaders)
+    const headers = readFastPathHeaders(bytes, place, storeHeaders)
     if (headers === undefined || headers.own.version !== undefined || headers.bodyBytes > batchBytesMax)
       return undefined
     const { bodyBytes: sizeBytes, contentType } = headers
@@ -148,7 +148,7 @@ export class BatchLane {
     }
   }
 
-  #add(connection: LaneConnection, arriving: Arriving, bytes: Buffer): void {
+  #add(connection: FastPathConnection, arriving: Arriving, bytes: Buffer): void {
     const { buffer, sizeBytes } = arriving
     const { socket } = connection
     if (this.#isTooSlow(arriving)) {
@@ -179,7 +179,7 @@ export class BatchLane {
     return performance.now() - sinceMs > bodyWindowMs + (receivedBytes / bodyBytesPerSecondMin) * 1000
   }
 
-  async #answer(connection: LaneConnection, arriving: Arriving): Promise<void> {
+  async #answer(connection: FastPathConnection, arriving: Arriving): Promise<void> {
     const { response, log, onAnswered } = this.#parts
     const { target, release, buffer } = arriving
     const done = () => {
@@ -195,7 +195,7 @@ export class BatchLane {
       })
     } catch (error) {
       done()
-      const refusal = refusalOf(error as Error)
+      const refusal = errorResponseOf(error as Error)
       const { status } = refusal
       if (status >= 500) log.error({ err: error, method: 'POST', target }, 'request failed')
       this.#send(connection, arriving, { status, parts: [response.refused(refusal)] })
@@ -213,17 +213,17 @@ export class BatchLane {
     }
     this.#parts.access.requireReader()
     if (target === batchHeadTarget) {
-      const answer = await headTogether(this.#parts, records)
+      const answer = await headBatch(this.#parts, records)
       done()
       return { parts: [answer], sizeBytes: answer.length }
     }
-    const { release: onTaken, ...answer } = await readTogether(this.#parts, records, this.#buffers)
+    const { release: onTaken, ...answer } = await readBatch(this.#parts, records, this.#buffers)
     done()
     return { ...answer, onTaken }
   }
 
   #send(
-    connection: LaneConnection,
+    connection: FastPathConnection,
     { target, isLast }: Arriving,
     {
       status,
@@ -251,7 +251,7 @@ export class BatchLane {
   }
 
   /** The client went away before the end of its body. */
-  #forget(connection: LaneConnection): void {
+  #forget(connection: FastPathConnection): void {
     const arriving = this.#arriving.get(connection)
     if (arriving === undefined) return
     this.#arriving.delete(connection)

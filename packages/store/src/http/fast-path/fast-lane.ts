@@ -1,7 +1,7 @@
 // The fast way for the most important requests: a GET or HEAD of a blob that is small enough to be read at once, and a plain PUT.
 // They are answered on the socket, without node:http and fastify. If a connection brings anything else, it goes to node:http with its
 // bytes and stays there.
-import { type BodyReader, type LaneConnection, LaneConnections } from '@backpack/http-server'
+import { type BodyReader, type FastPathConnection, FastPathConnections } from '@backpack/http-server'
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { DaemonLog } from '@backpack/system'
@@ -9,11 +9,11 @@ import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
-import { BatchLane } from './batch-lane.js'
+import { BatchFastPath } from './batch-lane.js'
 import type { HttpLimits } from '../http-limits.js'
-import { type Answering, LaneReads } from './lane-reads.js'
-import { headRoomBytes, type LaneNeedle, LaneResponse } from './lane-response.js'
-import { LaneUploads, type UploadPermit } from './lane-uploads.js'
+import { type Answering, FastPathReads } from './lane-reads.js'
+import { headRoomBytes, type FastPathNeedle, FastPathResponse } from './lane-response.js'
+import { FastPathUploads, type UploadPermit } from './lane-uploads.js'
 import type { DaemonMetrics } from '../metrics.js'
 import type { RequestLog } from '../request-log.js'
 import type { RequestAccess } from '../auth/request-access.js'
@@ -22,7 +22,7 @@ import { StoreRequest } from './store-request.js'
 const headBytesMax = 4096
 const everything: UploadPermit = { checksum: undefined }
 
-export interface FastLaneParts {
+export interface FastPathContext {
   readonly store: Store
   readonly reader: HotReader
   readonly server: Server
@@ -34,42 +34,42 @@ export interface FastLaneParts {
   readonly bodies: BodyReader
 }
 
-export class FastLane {
-  readonly #parts: FastLaneParts
-  readonly #connections: LaneConnections
+export class FastPath {
+  readonly #parts: FastPathContext
+  readonly #connections: FastPathConnections
   readonly #request = new StoreRequest()
-  readonly #response: LaneResponse
-  readonly #batches: BatchLane
-  readonly #uploads: LaneUploads
-  readonly #reads: LaneReads
+  readonly #response: FastPathResponse
+  readonly #batches: BatchFastPath
+  readonly #uploads: FastPathUploads
+  readonly #reads: FastPathReads
   /** Undefined if everybody may do everything. Then the requests need no check. */
   readonly #access: RequestAccess | undefined
   /** Used again for every answer that the kernel takes at once. */
   #scratch = Buffer.allocUnsafeSlow(headRoomBytes + hotNeedleBytesMax)
 
-  constructor(parts: FastLaneParts) {
+  constructor(parts: FastPathContext) {
     this.#parts = parts
-    const response = new LaneResponse(parts.limits.keepAliveMs)
+    const response = new FastPathResponse(parts.limits.keepAliveMs)
     this.#response = response
-    const connections = new LaneConnections({
+    const connections = new FastPathConnections({
       ...parts,
       onBytes: (connection, bytes) => this.#onBytes(connection, bytes),
       errorOf: () => new StoreError('ABORTED', 'The client has gone'),
     })
     this.#connections = connections
-    const onAnswered = (connection: LaneConnection) => connections.finish(connection, undefined)
-    this.#batches = new BatchLane({ ...parts, response, onAnswered })
+    const onAnswered = (connection: FastPathConnection) => connections.finish(connection, undefined)
+    this.#batches = new BatchFastPath({ ...parts, response, onAnswered })
     const turns = {
-      begin: (connection: LaneConnection) => connections.begin(connection),
-      finish: (connection: LaneConnection, unanswered: Buffer | undefined) =>
+      begin: (connection: FastPathConnection) => connections.begin(connection),
+      finish: (connection: FastPathConnection, unanswered: Buffer | undefined) =>
         connections.finish(connection, unanswered),
     }
-    this.#reads = new LaneReads({
+    this.#reads = new FastPathReads({
       ...parts,
       ...turns,
       send: (connection, needle, answering) => this.#send(connection, needle, answering),
     })
-    this.#uploads = new LaneUploads({
+    this.#uploads = new FastPathUploads({
       ...parts,
       ...turns,
       response,
@@ -94,7 +94,7 @@ export class FastLane {
   }
 
   /** The next read overwrites `bytes`. So everything that is needed after this call must be copied. */
-  #onBytes(connection: LaneConnection, bytes: Buffer): void {
+  #onBytes(connection: FastPathConnection, bytes: Buffer): void {
     const { socket } = connection
     const request = this.#request
     const { store, reader } = this.#parts
@@ -152,7 +152,7 @@ export class FastLane {
     })
   }
 
-  #send(connection: LaneConnection, { bytes, header }: LaneNeedle, answering: Answering): void {
+  #send(connection: FastPathConnection, { bytes, header }: FastPathNeedle, answering: Answering): void {
     const start = this.#response.writeHead(bytes, headRoomBytes, header)
     const dataStart = headRoomBytes + header.prefixBytes
     const answer = bytes.subarray(
@@ -163,7 +163,7 @@ export class FastLane {
   }
 
   #write(
-    connection: LaneConnection,
+    connection: FastPathConnection,
     answer: Buffer,
     status: number,
     { method, request, onTaken }: Answering,

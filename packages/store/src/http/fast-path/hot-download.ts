@@ -1,16 +1,16 @@
 // Sends the chunks of a recent blob after the first one. They are read on this thread, one in each round of the event loop. This does
 // the same as sendRest() with callbacks in place of promises, because for a chunk in the page cache those cost a part of the whole.
-import type { LaneConnection } from '@backpack/http-server'
+import type { FastPathConnection } from '@backpack/http-server'
 import type { HotBlob, HotChunks } from '../../engine/blob/hot-chunks.js'
 import { inTurn } from '../../engine/disk/long-reads.js'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import { headerVersion } from '../../engine/volume/needle-format.js'
 import { nameOf } from '../../engine/volume/needle-reader.js'
-import { type DownloadParts, sendChunk, sendRest } from './lane-download.js'
+import { type DownloadContext, sendChunk, sendRest } from './lane-download.js'
 
 export interface HotDownloadOrder {
   readonly chunks: HotChunks
-  readonly connection: LaneConnection
+  readonly connection: FastPathConnection
   readonly blob: HotBlob
   /** A copy of what stands before the data in the needle. */
   readonly prefix: Buffer
@@ -21,11 +21,11 @@ export interface HotDownloadOrder {
 }
 
 export class HotDownload {
-  readonly #parts: DownloadParts
+  readonly #parts: DownloadContext
   readonly #order: HotDownloadOrder
   #at: number
 
-  constructor(parts: DownloadParts, order: HotDownloadOrder) {
+  constructor(parts: DownloadContext, order: HotDownloadOrder) {
     this.#parts = parts
     this.#order = order
     this.#at = order.blob.firstBytes

@@ -1,31 +1,31 @@
 // Answers a GET of a large blob on the socket, chunk by chunk. Each chunk is read to the same memory, verified, and sent when the
 // kernel has taken the one before.
-import type { LaneConnection } from '@backpack/http-server'
+import type { FastPathConnection } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/system'
 import type { BlobHandle } from '../../engine/blob/blob-handle.js'
 import { isPlain } from '../../engine/blob/plain-needle.js'
 import type { Store } from '../../store.js'
 import type { HttpLimits } from '../http-limits.js'
-import { headRoomBytes, type LaneNeedle } from './lane-response.js'
+import { headRoomBytes, type FastPathNeedle } from './lane-response.js'
 
-export interface DownloadParts {
+export interface DownloadContext {
   readonly store: Store
   readonly limits: HttpLimits
   readonly log: DaemonLog
 }
 
-export interface LargeAnswer extends DownloadParts {
-  readonly connection: LaneConnection
+export interface LargeResponse extends DownloadContext {
+  readonly connection: FastPathConnection
   readonly name: string
   /** Sends the head and what there is of the data. `onTaken` is called when the kernel has it, or the client is gone. */
-  readonly send: (needle: LaneNeedle, onTaken: () => void) => void
+  readonly send: (needle: FastPathNeedle, onTaken: () => void) => void
 }
 
 /**
  * Resolves when the kernel has taken the whole answer, or when the client is gone. Returns false if node:http must answer. Then
  * nothing was sent.
  */
-export async function answerLarge(answer: LargeAnswer): Promise<boolean> {
+export async function sendLarge(answer: LargeResponse): Promise<boolean> {
   const { store, name, connection } = answer
   const startedAtMs = performance.now()
   const blob = await store.openBlob(name, { withData: false }).catch(() => undefined)
@@ -46,7 +46,7 @@ export async function answerLarge(answer: LargeAnswer): Promise<boolean> {
 }
 
 /** Returns undefined if the first chunk cannot be read or is damaged. */
-async function readFirst(blob: BlobHandle, memory: Buffer): Promise<LaneNeedle | undefined> {
+async function readFirst(blob: BlobHandle, memory: Buffer): Promise<FastPathNeedle | undefined> {
   const { header, bytes: prefix } = blob.needle
   const dataAt = headRoomBytes + header.prefixBytes
   const range = { start: 0, end: header.dataLength - 1 }
@@ -58,7 +58,7 @@ async function readFirst(blob: BlobHandle, memory: Buffer): Promise<LaneNeedle |
 
 /** Sends the data from `start`. If that fails, it ends the connection, because the client waits for the rest. */
 export async function sendRest(
-  { log, limits, connection }: Pick<LargeAnswer, 'log' | 'limits' | 'connection'>,
+  { log, limits, connection }: Pick<LargeResponse, 'log' | 'limits' | 'connection'>,
   { blob, memory, start }: { blob: BlobHandle; memory: Buffer; start: number },
 ): Promise<void> {
   const { socket } = connection
@@ -78,7 +78,7 @@ export async function sendRest(
 
 /** `onTaken` is called when the kernel has the chunk, or the client is gone. */
 export function sendChunk(
-  connection: LaneConnection,
+  connection: FastPathConnection,
   { stalledMs }: HttpLimits,
   chunk: Buffer,
   onTaken: () => void,

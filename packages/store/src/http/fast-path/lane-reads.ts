@@ -1,28 +1,28 @@
 // The reads of the fast lane that take longer than a few microseconds: blobs that are large, or may not be in the page cache.
-import type { LaneConnection, LaneMethod } from '@backpack/http-server'
+import type { FastPathConnection, FastPathMethod } from '@backpack/http-server'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
 import { HotChunks, type NamePlace } from '../../engine/blob/hot-chunks.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
 import { inTurn, tryTurn } from '../../engine/disk/long-reads.js'
 import { HotDownload } from './hot-download.js'
-import { answerLarge, type DownloadParts } from './lane-download.js'
-import { headRoomBytes, type LaneNeedle } from './lane-response.js'
+import { sendLarge, type DownloadContext } from './lane-download.js'
+import { headRoomBytes, type FastPathNeedle } from './lane-response.js'
 import type { StoreRequest } from './store-request.js'
 
 /** An answer to a request. `onTaken` is called when it leaves the memory: the kernel has it, or the client is gone. */
 export interface Answering {
-  readonly method: LaneMethod
+  readonly method: FastPathMethod
   readonly request: Buffer
   readonly onTaken?: (() => void) | undefined
 }
 
-export interface LaneReadsParts extends DownloadParts {
+export interface FastPathReadsContext extends DownloadContext {
   readonly reader: HotReader
-  readonly send: (connection: LaneConnection, needle: LaneNeedle, answering: Answering) => void
+  readonly send: (connection: FastPathConnection, needle: FastPathNeedle, answering: Answering) => void
   /** Reads no more from the connection until finish(). */
-  readonly begin: (connection: LaneConnection) => void
+  readonly begin: (connection: FastPathConnection) => void
   /** Gives an `unanswered` request to node:http. */
-  readonly finish: (connection: LaneConnection, unanswered: Buffer | undefined) => void
+  readonly finish: (connection: FastPathConnection, unanswered: Buffer | undefined) => void
 }
 
 interface HotOrder {
@@ -32,21 +32,21 @@ interface HotOrder {
   readonly memory: Buffer
 }
 
-export class LaneReads {
-  readonly #parts: LaneReadsParts
+export class FastPathReads {
+  readonly #parts: FastPathReadsContext
 
-  constructor(parts: LaneReadsParts) {
+  constructor(parts: FastPathReadsContext) {
     this.#parts = parts
   }
 
   /** Answers the GET or HEAD that was parsed last. `bytes` is valid only during this call. */
-  answer(connection: LaneConnection, bytes: Buffer, request: StoreRequest): void {
+  answer(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): void {
     if (request.method === 'GET' && this.#answerHot(connection, bytes, request)) return
     void this.answerCold(connection, Buffer.from(bytes), request)
   }
 
   /** Returns false if the blob is not recent, or if too many answers wait for their clients. */
-  #answerHot(connection: LaneConnection, bytes: Buffer, request: StoreRequest): boolean {
+  #answerHot(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): boolean {
     const { reader, store, begin, finish } = this.#parts
     const name = { bytes: request.name, start: request.nameStart, end: request.nameEnd }
     const entry = reader.chunks.find(name)
@@ -69,7 +69,7 @@ export class LaneReads {
   }
 
   /** Reads and sends the first chunk now, and the others later. Returns false if that is not possible. Then nothing was sent. */
-  #sendHot(connection: LaneConnection, { entry, name, request, memory }: HotOrder): boolean {
+  #sendHot(connection: FastPathConnection, { entry, name, request, memory }: HotOrder): boolean {
     const { reader, store, send, begin, finish } = this.#parts
     const { chunks } = reader
     const startedAtMs = performance.now()
@@ -99,7 +99,7 @@ export class LaneReads {
   }
 
   /** Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http answers. */
-  async answerCold(connection: LaneConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
+  async answerCold(connection: FastPathConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
     const { store, reader, send, begin, finish } = this.#parts
     const startedAtMs = performance.now()
     const { method, name, nameStart, nameEnd } = parsed
@@ -113,9 +113,9 @@ export class LaneReads {
       return
     }
     if (method === 'GET' && text !== undefined && reader.isChunked(nameBytes)) {
-      const sendPart = (needle: LaneNeedle, onTaken: () => void) =>
+      const sendPart = (needle: FastPathNeedle, onTaken: () => void) =>
         send(connection, needle, { method, request, onTaken })
-      const isAnswered = await answerLarge({ ...this.#parts, connection, name: text, send: sendPart })
+      const isAnswered = await sendLarge({ ...this.#parts, connection, name: text, send: sendPart })
       finish(connection, isAnswered ? undefined : request)
       return
     }

@@ -2,20 +2,20 @@
 // write without being copied together. Heads with the same content type differ only in a few fields of fixed width. So a head is
 // copied from a template and patched, because building a string costs several times as much.
 import {
-  detailsHeader,
+  metadataHeader,
   documentPolicyFor,
   documentPolicyHeader,
   ownCacheControlHeader,
-  photoKept,
+  photoCacheControl,
 } from '@backpack/protocol'
 import { STATUS_CODES } from 'node:http'
 import { formatChecksum } from '../../engine/volume/format-checksum.js'
 import { detailsChecksum, type NeedleHeader } from '../../engine/volume/needle-format.js'
-import type { Refusal } from '../answer-codes.js'
+import type { ErrorResponse } from '../answer-codes.js'
 import { DateFormatter, defaultContentType } from '../response-head.js'
 
 /**
- * Room for a head before a needle: fixed text, and a Cache-Control of hotDetailsBytesMax that is there twice. Content type and details
+ * Room for a head before a needle: fixed text, and a Cache-Control of hotMetadataBytesMax that is there twice. Content type and details
  * take the place that they have in the needle.
  */
 export const headRoomBytes = 1024
@@ -26,7 +26,7 @@ const dateHolder = 'Thu, 01 Jan 1970 00:00:00 GMT'
 const hexDigits = Buffer.from('0123456789abcdef', 'latin1')
 
 /** A needle to answer with. It is in `bytes`, headRoomBytes after their beginning, and may end after its first chunk. */
-export interface LaneNeedle {
+export interface FastPathNeedle {
   readonly bytes: Buffer
   readonly header: NeedleHeader
 }
@@ -39,7 +39,7 @@ interface Template {
   dateSecond: number
 }
 
-export class LaneResponse {
+export class FastPathResponse {
   readonly #dates = new DateFormatter()
   readonly #keepAliveSeconds: number
   readonly #templates = new Map<string, Template>()
@@ -91,7 +91,7 @@ export class LaneResponse {
   }
 
   /** The answer to a PUT that failed. With `closes`, the connection ends after it. */
-  refused({ status, code, error, retryAfterSeconds }: Refusal, closes = false): Buffer {
+  refused({ status, code, error, retryAfterSeconds }: ErrorResponse, closes = false): Buffer {
     const body = JSON.stringify({ error, code })
     const retry = retryAfterSeconds === undefined ? '' : `Retry-After: ${retryAfterSeconds}\r\n`
     const text =
@@ -135,11 +135,11 @@ export class LaneResponse {
     const policy = documentPolicyFor(contentType)
     const [, own] = /^cache-control: (.*)\r$/m.exec(details) ?? []
     // Caches prefer a max-age to the blob's own Expires.
-    const usual = /^expires: /m.test(details) ? '' : `\r\nCache-Control: ${photoKept}`
+    const usual = /^expires: /m.test(details) ? '' : `\r\nCache-Control: ${photoCacheControl}`
     const text =
       `HTTP/1.1 200 OK\r\nContent-Type: ${contentType}\r\nAccept-Ranges: bytes\r\nX-Content-Type-Options: nosniff` +
       (own === undefined ? usual : `\r\n${ownCacheControlHeader}: ${own}`) +
-      (details === '' ? '' : `\r\n${details}${detailsHeader}: ${checksumOf(details)}`) +
+      (details === '' ? '' : `\r\n${details}${metadataHeader}: ${checksumOf(details)}`) +
       (policy === undefined ? '' : `\r\n${documentPolicyHeader}: ${policy}`) +
       `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\nETag: "${etagHolder}"` +
       `\r\nDate: ${dateHolder}\r\nLast-Modified: ${dateHolder}\r\nContent-Length: `

@@ -4,10 +4,10 @@ import {
   type BodyReader,
   clientOfAddress,
   endAndLinger,
-  LaneBody,
-  type LaneConnection,
+  FastPathBody,
+  type FastPathConnection,
 } from '@backpack/http-server'
-import { ReusedBuffers, SealCheck } from '@backpack/protocol'
+import { ReusedBuffers, MacCheck } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import type { PutListener, Stored } from '../../engine/blob/blob-writer.js'
@@ -16,12 +16,12 @@ import { heldMsMax, SummedBody } from '../../engine/blob/incoming/receive-body.j
 import { heldBytesMax } from '../../engine/options.js'
 import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
 import type { Store } from '../../store.js'
-import { refusalOf } from '../answer-codes.js'
+import { errorResponseOf } from '../answer-codes.js'
 import { contentTypeFor } from '../guess-content-type.js'
-import type { LaneResponse } from './lane-response.js'
+import type { FastPathResponse } from './lane-response.js'
 import type { Permit } from '../auth/request-access.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
-import { fitsSeal, requireFit } from '../auth/sealed-body.js'
+import { matchesMac, requireFit } from '../auth/sealed-body.js'
 import type { StoreRequest } from './store-request.js'
 
 export type UploadPermit = Pick<Permit, 'checksum' | 'seal'>
@@ -31,29 +31,29 @@ interface Answer {
   readonly answer: Buffer
 }
 
-export interface LaneUploadsParts {
+export interface FastPathUploadsContext {
   readonly store: Store
   readonly bodies: BodyReader
   readonly log: DaemonLog
-  readonly response: LaneResponse
+  readonly response: FastPathResponse
   /** Reads no more from the connection. */
-  begin(connection: LaneConnection): void
+  begin(connection: FastPathConnection): void
   /** Goes on after an answer. An `unanswered` request goes to node:http. */
-  finish(connection: LaneConnection, unanswered: Buffer | undefined): void
-  write(connection: LaneConnection, answer: Answer, request: Buffer): void
+  finish(connection: FastPathConnection, unanswered: Buffer | undefined): void
+  write(connection: FastPathConnection, answer: Answer, request: Buffer): void
 }
 
-export class LaneUploads {
-  readonly #parts: LaneUploadsParts
+export class FastPathUploads {
+  readonly #parts: FastPathUploadsContext
   readonly #buffers = new ReusedBuffers({ freeMax: 32 })
 
-  constructor(parts: LaneUploadsParts) {
+  constructor(parts: FastPathUploadsContext) {
     this.#parts = parts
   }
 
   /** `bytes` begin with the request that was parsed last. Returns false if node:http must take it. */
   take(
-    connection: LaneConnection,
+    connection: FastPathConnection,
     request: StoreRequest,
     { bytes, permit }: { bytes: Buffer; permit: UploadPermit },
   ): boolean {
@@ -66,7 +66,7 @@ export class LaneUploads {
       checksum: permit.checksum,
     }
     if (missingBytes === 0) {
-      if (!fitsSeal(bytes.subarray(bodyStart), permit.seal)) return false
+      if (!matchesMac(bytes.subarray(bodyStart), permit.seal)) return false
       const whole = this.#copy(bytes)
       this.#parts.begin(connection)
       const stored = this.#putSmall(name, whole.subarray(bodyStart), put)
@@ -104,7 +104,7 @@ export class LaneUploads {
 
   /** Takes a PUT of which only a part has come. */
   #receive(
-    connection: LaneConnection,
+    connection: FastPathConnection,
     { bodyStart, bodyBytes }: StoreRequest,
     { name, bytes, seal, put }: { name: string; bytes: Buffer; seal: UploadPermit['seal']; put: PutOptions },
   ): boolean {
@@ -119,7 +119,7 @@ export class LaneUploads {
     if (readInto === undefined || bodyBytes > heldBytesMax || !hasRoom) return false
     const whole = this.#copy(bytes, bodyStart + bodyBytes)
     const sums = new BodySums()
-    const check = seal && new SealCheck(seal)
+    const check = seal && new MacCheck(seal)
     const onPart = (part: Buffer) => {
       sums.add(part)
       check?.add(part)
@@ -127,7 +127,7 @@ export class LaneUploads {
     onPart(whole.subarray(bodyStart, bytes.length))
     const receivedBytes = bytes.length
     const untilMs = isLarge ? Date.now() + heldMsMax : Number.POSITIVE_INFINITY
-    const body = new LaneBody({ readInto, bodies, request: whole, receivedBytes, onPart, untilMs })
+    const body = new FastPathBody({ readInto, bodies, request: whole, receivedBytes, onPart, untilMs })
     connection.busy = true
     connection.body = body
     if (socket.timeout) socket.setTimeout(0)
@@ -142,7 +142,7 @@ export class LaneUploads {
   }
 
   async #answer(
-    connection: LaneConnection,
+    connection: FastPathConnection,
     { name, request, stored }: { name: string; request: Buffer; stored: Promise<Stored> },
   ): Promise<void> {
     const { response, write, finish } = this.#parts
@@ -168,7 +168,7 @@ export class LaneUploads {
   }
 
   /** Only a part of the body has come. If it was not too slow, node:http can still take the request. */
-  #refusePart(connection: LaneConnection, error: Error, body: LaneBody): void {
+  #refusePart(connection: FastPathConnection, error: Error, body: FastPathBody): void {
     const { response, write, finish } = this.#parts
     if (!body.isOver) {
       connection.body = undefined
@@ -176,14 +176,14 @@ export class LaneUploads {
       finish(connection, body.received)
       return
     }
-    const refusal = refusalOf(error)
+    const refusal = errorResponseOf(error)
     write(connection, { status: refusal.status, answer: response.refused(refusal, true) }, body.received)
     endAndLinger(connection.socket)
   }
 
   /** If the client made a mistake, node:http answers. If the store failed, this answers, so that the write is not tried again. */
   #refuse(error: Error, name: string): Answer | undefined {
-    const refusal = refusalOf(error)
+    const refusal = errorResponseOf(error)
     if (refusal.status < 500) return undefined
     this.#parts.log.error({ err: error, method: 'PUT', name }, 'request failed')
     return { status: refusal.status, answer: this.#parts.response.refused(refusal) }

@@ -1,5 +1,5 @@
 // The headers of a plain request that only stores know.
-import { LaneRequest, type OwnHeaders } from '@backpack/http-server'
+import { FastPathRequest, type OwnHeaders } from '@backpack/http-server'
 import { parseVersion } from '../../engine/volume/blob-version.js'
 
 const versionHeader = 'x-backpack-version'
@@ -23,7 +23,7 @@ export const storeHeaders: OwnHeaders<StoreHeaders> = {
   },
 }
 
-export class StoreRequest extends LaneRequest<StoreHeaders> {
+export class StoreRequest extends FastPathRequest<StoreHeaders> {
   constructor() {
     super(storeHeaders)
   }

@@ -6,8 +6,8 @@ import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Store } from '../../store.js'
 import { announcedBatchBytes, receiveBatch } from '../batch/receive-batch.js'
-import { headTogether } from '../batch/head-together.js'
-import { readTogether } from '../batch/read-together.js'
+import { headBatch } from '../batch/head-together.js'
+import { readBatch } from '../batch/read-together.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { storeBatch } from '../batch/store-batch.js'
 
@@ -47,7 +47,7 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
     try {
       const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
       reply.header('Content-Type', 'application/octet-stream')
-      return await reply.send(await headTogether({ store, log }, names))
+      return await reply.send(await headBatch({ store, log }, names))
     } finally {
       release()
     }
@@ -63,7 +63,7 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
     )
     try {
       const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
-      const { parts, release } = await readTogether({ store, log }, names, buffers)
+      const { parts, release } = await readBatch({ store, log }, names, buffers)
       // The client may have gone meanwhile.
       if (reply.raw.closed) release()
       else reply.raw.once('close', release)

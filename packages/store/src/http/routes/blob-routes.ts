@@ -1,13 +1,13 @@
 // PUT, GET, HEAD and DELETE of a blob through fastify. These routes can do everything, unlike the fast lane.
 import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/http-server'
 import {
-  detailsOfUpload,
+  metadataOfUpload,
   followsBody,
-  inDoubtHeader,
-  missingKept,
+  unverifiedHeader,
+  missingCacheControl,
   parseHttpDate,
-  photoKept,
-  sealTagBytes,
+  photoCacheControl,
+  macTagBytes,
 } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -25,8 +25,8 @@ import { failsPrecondition, isNotModified, parseRange, rangeStillHolds } from '.
 import { contentTypeFor } from '../guess-content-type.js'
 import { parseLink } from '../auth/redirect-link.js'
 import type { Permit } from '../auth/request-access.js'
-import { blobHeaders, detailsHeaders, unchangedHeaders } from '../response-head.js'
-import { requireSeal, sealedParts } from '../auth/sealed-body.js'
+import { blobHeaders, metadataHeaders, unchangedHeaders } from '../response-head.js'
+import { requireMac, authenticatedChunks } from '../auth/sealed-body.js'
 import { mayWait, type RangeOrder, type RangePart, readRangePart, sendRange } from '../send-range.js'
 
 /** Every target that is not reserved is routed here. A name may contain anything, so fastify's router must not interpret it. */
@@ -52,7 +52,7 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
   const version = requestedVersion(request)
   const isCopy = version !== undefined
   const sizeBytes = announcedLength(request, isCopy)
-  const details = invalidAsOurs(() => detailsOfUpload(request.headers, { isCopy }))
+  const details = invalidAsOurs(() => metadataOfUpload(request.headers, { isCopy }))
   const result = await store.put(name, bodyOf(reply, bodies, sizeBytes), {
     sizeBytes,
     contentType: contentTypeFor(name, request.headers['content-type']),
@@ -66,7 +66,7 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
   reply.code(result.created ? 201 : 204)
   const { etag } = result
   return reply
-    .headers({ ETag: etag, [versionHeader]: formatVersion(result.version), ...detailsHeaders(result) })
+    .headers({ ETag: etag, [versionHeader]: formatVersion(result.version), ...metadataHeaders(result) })
     .send()
 }
 
@@ -79,11 +79,11 @@ export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: numbe
   }
   const collect = async () => {
     goAhead()
-    return requireSeal(await bodies.collect(request.raw, sizeBytes), seal)
+    return requireMac(await bodies.collect(request.raw, sizeBytes), seal)
   }
   const small = sizeBytes <= wholeChecksumBytesMax && !followsBody(seal?.text)
   const parts = startingWith(goAhead, bodies.parts(request.raw))
-  return small ? collect : seal === undefined ? parts : sealedParts(parts, seal, sizeBytes)
+  return small ? collect : seal === undefined ? parts : authenticatedChunks(parts, seal, sizeBytes)
 }
 
 /** Returns what build-app.ts found out about the request before it came here. */
@@ -104,7 +104,7 @@ async function* startingWith(goAhead: () => void, parts: AsyncGenerator<Buffer, 
 export function announcedLength(request: FastifyRequest, isCopy: boolean): number {
   const { headers } = request
   const length = headers['content-length']
-  const sizeBytes = Number(length) - (followsBody(permitOf(request).seal?.text) ? sealTagBytes : 0)
+  const sizeBytes = Number(length) - (followsBody(permitOf(request).seal?.text) ? macTagBytes : 0)
   const isMissing = length === undefined || sizeBytes < 0 || headers['transfer-encoding'] !== undefined
   if (isMissing || (sizeBytes === 0 && !isCopy)) {
     throw new StoreError('LENGTH_REQUIRED', 'A PUT needs a Content-Length of at least 1')
@@ -205,17 +205,17 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
   })
   if (blob === undefined) {
     await sendCode(
-      keep(reply, missingKept),
+      keep(reply, missingCacheControl),
       'NOT_FOUND',
       parseLink(target) === undefined ? noBlob : noBlobNorLink,
     )
     return undefined
   }
-  if (request.headers[inDoubtHeader] === undefined) store.lineage.requireKnown(blob.info.location)
+  if (request.headers[unverifiedHeader] === undefined) store.lineage.requireKnown(blob.info.location)
   if (blob.deleted) {
     // By its end a replicator tells a photo that has ended from one that somebody deleted.
-    reply.headers({ [versionHeader]: formatVersion(blob.info.version), ...detailsHeaders(blob.info) })
-    await sendCode(keep(reply, photoKept), 'DELETED', 'The blob was deleted')
+    reply.headers({ [versionHeader]: formatVersion(blob.info.version), ...metadataHeaders(blob.info) })
+    await sendCode(keep(reply, photoCacheControl), 'DELETED', 'The blob was deleted')
     return undefined
   }
   if (failsPrecondition(request.headers, blob.info)) {

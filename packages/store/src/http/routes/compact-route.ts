@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { CompactedVolume, CompactProgress } from '../../maintenance/compact/compactor.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import { refusalOf } from '../answer-codes.js'
+import { errorResponseOf } from '../answer-codes.js'
 import { type CompactLine, compactRequest, type CompactRequest, compactTarget } from '../compact-lines.js'
 import { readOptions } from './read-options.js'
 import { sendLines } from './send-lines.js'
@@ -67,7 +67,7 @@ async function* compactInLines(
 }
 
 function refusalLine(thrown: Error, log: DaemonLog): CompactLine {
-  const { status, error, code } = refusalOf(thrown)
+  const { status, error, code } = errorResponseOf(thrown)
   if (status >= 500) log.error({ err: thrown }, 'a compaction ended early')
   return { error, code }
 }

@@ -5,7 +5,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import type { DigestOptions } from '../../replication/digest/store-digests.js'
 import type { Store } from '../../store.js'
-import { OpenAnswers } from './open-answers.js'
+import { OpenResponses } from './open-answers.js'
 import { parsedQuery } from './parsed-query.js'
 import { sendLines } from './send-lines.js'
 import { withHeartbeat } from './with-heartbeat.js'
@@ -43,7 +43,7 @@ const listQuery = z
   .refine(({ part = 0, parts = 1 }) => part < parts, 'part must be less than parts')
 
 export function registerDigestRoutes(app: FastifyInstance, { store }: { store: Store }): void {
-  const answers = new OpenAnswers(answersMax)
+  const answers = new OpenResponses(answersMax)
   app.get('/-/digest', (request, reply) => {
     const query = parsedQuery(digestQuery, request)
     const { before: beforeMs, tombstonesFrom: tombstonesFromMs } = query

@@ -23,7 +23,7 @@ import type { Store } from '../../store.js'
 import { sendCode } from '../answer-codes.js'
 import { parsedQuery } from './parsed-query.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
-import { requireSeal } from '../auth/sealed-body.js'
+import { requireMac } from '../auth/sealed-body.js'
 
 const versionQuery = z.strictObject({
   challenge: z.string().regex(challengePattern, 'must be 32 hex digits'),
@@ -51,7 +51,7 @@ export function registerModelRoutes(
       throw new StoreError('BLOB_TOO_LARGE', `A copy of the model may have ${modelCopyBytesMax} bytes`)
     if (expectsContinue(request.raw)) reply.raw.writeContinue()
     const { seal } = request.getDecorator<Permit>('permit')
-    const body = requireSeal(await bodies.collect(request.raw, sizeBytes), seal)
+    const body = requireMac(await bodies.collect(request.raw, sizeBytes), seal)
     const copy = parseModelCopy(decryptMessage(secret, { storeUuid }, body) ?? '')
     if (copy === undefined)
       return sendCode(

@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http'
 import { StoreError } from '../../errors.js'
 
-export class OpenAnswers {
+export class OpenResponses {
   readonly #answersMax: number
   /** In the order in which they began. */
   readonly #open = new Set<ServerResponse>()

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 
 /** `first` was already read to see whether there is any chunk. `chunks` has the rest. */
-export function pacedStream(
+export function throttledStream(
   first: IteratorResult<Buffer, void>,
   chunks: AsyncGenerator<Buffer, void, undefined>,
   response: ServerResponse,

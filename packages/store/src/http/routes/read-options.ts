@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib'
 import type * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import type { Permit } from '../auth/request-access.js'
-import { requireSeal } from '../auth/sealed-body.js'
+import { requireMac } from '../auth/sealed-body.js'
 
 const optionsBytesMax = 4096
 
@@ -46,7 +46,7 @@ async function bodyOf({ request, reply, bodies }: OptionsSource): Promise<Buffer
   if (sizeBytes > optionsBytesMax) throw invalid([`options: may have ${optionsBytesMax} bytes`])
   if (expectsContinue(raw)) reply.raw.writeContinue()
   const { checksum, seal } = request.getDecorator<Permit>('permit')
-  const body = requireSeal(await bodies.collect(raw, sizeBytes), seal)
+  const body = requireMac(await bodies.collect(raw, sizeBytes), seal)
   if (checksum !== undefined && crc32(body) !== checksum) {
     throw new StoreError('CHECKSUM_MISMATCH', 'The body does not have the checksum that was signed')
   }

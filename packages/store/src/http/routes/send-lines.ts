@@ -1,6 +1,6 @@
 // Answers with lines of JSON that are made while the client reads them.
 import type { FastifyReply } from 'fastify'
-import { pacedStream } from './paced-stream.js'
+import { throttledStream } from './paced-stream.js'
 
 /** An error before the first line is answered as a refusal. After a later error, the connection ends without the last chunk. */
 export async function sendLines(
@@ -10,5 +10,5 @@ export async function sendLines(
   const first = await lines.next()
   reply.header('Content-Type', 'application/x-ndjson')
   if (first.done === true) return reply.send(Buffer.alloc(0))
-  return reply.send(pacedStream(first, lines, reply.raw))
+  return reply.send(throttledStream(first, lines, reply.raw))
 }

@@ -1,12 +1,12 @@
 // PUT and GET of /-/sizes/<key>/<name>: the pictures that image servers have made of a photo. See docs/formats/sizes.md.
 import { type BodyReader, clientOfAddress, endUnread } from '@backpack/http-server'
-import { sizesTarget, uncached } from '@backpack/protocol'
+import { variantsTarget, uncached } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { StoreError } from '../../errors.js'
 import type { SizeAddress } from '../../variants/sizes.js'
 import type { Store } from '../../store.js'
-import { refusalOf, sendCode } from '../answer-codes.js'
+import { errorResponseOf, sendCode } from '../answer-codes.js'
 import {
   announcedLength,
   bodyOf,
@@ -20,13 +20,13 @@ import { blobHeaders } from '../response-head.js'
 import { readRangePart } from '../send-range.js'
 
 /** Every target below /-/sizes/ is routed here. */
-export const sizesRoute = '/-/sizes'
+export const variantsRoute = '/-/sizes'
 
-export function registerSizeRoutes(
+export function registerVariantRoutes(
   app: FastifyInstance,
   { store, bodies, log }: { store: Store; bodies: BodyReader; log: DaemonLog },
 ): void {
-  app.get(sizesRoute, async (request, reply) => {
+  app.get(variantsRoute, async (request, reply) => {
     reply.header('Cache-Control', uncached)
     const missing = () => sendCode(reply, 'NOT_FOUND', 'This size is not kept here')
     const blob = await store.sizes.open(addressIn(request))
@@ -40,7 +40,7 @@ export function registerSizeRoutes(
     return sendData(reply.header('Content-Length', String(info.sizeBytes)), { order, first, log })
   })
 
-  app.put(sizesRoute, async (request, reply) => {
+  app.put(variantsRoute, async (request, reply) => {
     const address = addressIn(request)
     const sizeBytes = announcedLength(request, true)
     try {
@@ -54,7 +54,7 @@ export function registerSizeRoutes(
       return await sendCode(reply, 'NOT_FOUND', 'The original is not served here in this version')
     } catch (thrown) {
       // For a size that is no failure, and must not fill the log.
-      const { status, error, code } = refusalOf(thrown as Error)
+      const { status, error, code } = errorResponseOf(thrown as Error)
       if (code !== 'DISK_FULL') throw thrown
       endUnread(request.raw, reply.raw)
       return reply.code(status).send({ error, code })
@@ -66,7 +66,7 @@ function addressIn(request: FastifyRequest): SizeAddress {
   const version = requestedVersion(request)
   if (version === undefined)
     throw new StoreError('VERSION_INVALID', `${versionHeader} must say the version of the original`)
-  const rest = request.originalUrl.slice(sizesTarget.length)
+  const rest = request.originalUrl.slice(variantsTarget.length)
   const [key = ''] = rest.split('/', 1)
   return { name: decodeTarget(rest.slice(key.length)), version, key }
 }

@@ -6,7 +6,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import type { Store } from '../../store.js'
 import { formatVersion, parseVersion } from '../../engine/volume/blob-version.js'
-import { refusalOf } from '../answer-codes.js'
+import { errorResponseOf } from '../answer-codes.js'
 import { preconditionsOf, requestedVersion } from './blob-routes.js'
 import { decodeTarget, undeleteTarget } from '../blob-target.js'
 import { readOptions } from './read-options.js'
@@ -57,7 +57,7 @@ async function sendWhenDone(
   reply.hijack()
   for (const [name, value] of Object.entries(reply.getHeaders())) reply.raw.setHeader(name, value ?? '')
   await sendLateJson(reply.raw, work, (thrown) => {
-    const { status, error, code, version } = refusalOf(thrown as Error)
+    const { status, error, code, version } = errorResponseOf(thrown as Error)
     if (status >= 500) log.error({ err: thrown }, 'a blob was not brought back')
     // What would otherwise be in the head.
     return { error, code, status, ...(version !== undefined && { version: formatVersion(version) }) }

@@ -17,7 +17,7 @@ const wholeLookMsMax = 24 * 3_600_000
 /** A volume that had to stay is not tried again before this time. */
 const retryMs = { damaged: 24 * 3_600_000, 'no-room': 600_000 } as const
 
-export interface AutoCompactionParts {
+export interface AutoCompactionContext {
   readonly compactor: Pick<Compactor, 'run' | 'isRunning' | 'isClosed'>
   readonly garbageRatioMin: number
   readonly everyMs: number
@@ -37,13 +37,13 @@ interface Worth {
 
 /** All its times are those of performance.now(), so it does not matter when somebody sets the clock. */
 export class AutoCompaction {
-  readonly #parts: AutoCompactionParts
+  readonly #parts: AutoCompactionContext
   readonly #timer: NodeJS.Timeout
   readonly #notBeforeMs = new Map<number, number>()
   #dueAtMs = 0
   #wholeLookAtMs = 0
 
-  constructor(parts: AutoCompactionParts) {
+  constructor(parts: AutoCompactionContext) {
     this.#parts = parts
     this.#timer = setInterval(() => void this.#run(), Math.min(parts.everyMs, lookForShortageMs)).unref()
   }

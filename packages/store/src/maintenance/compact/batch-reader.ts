@@ -56,7 +56,7 @@ export class BatchReader {
     while (this.#wanted.length > 0) {
       for (const together of neighboursIn(this.#wanted.splice(0))) {
         try {
-          await this.#readTogether(together)
+          await this.#readBatch(together)
         } catch (error) {
           for (const { reject } of together) reject(error)
         }
@@ -65,7 +65,7 @@ export class BatchReader {
     this.#isReading = false
   }
 
-  async #readTogether(together: readonly Wanted[]): Promise<void> {
+  async #readBatch(together: readonly Wanted[]): Promise<void> {
     const { volume } = together[0] as Wanted
     const { startBytes, bytes, release: releaseAll } = await this.readNeighbours(volume, together)
     let users = together.length

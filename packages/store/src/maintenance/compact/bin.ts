@@ -1,7 +1,7 @@
 // Keeps deleted and overwritten blobs for as long as undelete() should bring them back. Compaction copies them to volumes of their own.
 // Such a volume is not compacted: when the time of its last blob is over, it goes as a whole.
 import { openReplaced } from '../../engine/blob/open-replaced.js'
-import type { DeathTimes } from '../../engine/volume/death-times.js'
+import type { DeletionTimes } from '../../engine/volume/death-times.js'
 import { compareRank } from '../../engine/volume/blob-version.js'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
 import { isReadWhole } from '../../engine/volume/needle-reader.js'
@@ -13,17 +13,17 @@ import { draftOf, type NeedleMover } from './move-needle.js'
 const fillingPart = 1 / 8
 
 /** The writer must not publish what it writes. */
-export interface BinParts extends Omit<NeedleMover, 'keyMap'> {
+export interface TrashContext extends Omit<NeedleMover, 'keyMap'> {
   readonly volumes: VolumeSet
-  readonly deaths: Pick<DeathTimes, 'copy'>
+  readonly deaths: Pick<DeletionTimes, 'copy'>
   /** Undefined: there is no bin any more. */
   readonly keepDeletedMs: number | undefined
 }
 
 export class Bin {
-  readonly #parts: BinParts
+  readonly #parts: TrashContext
 
-  constructor(parts: BinParts) {
+  constructor(parts: TrashContext) {
     this.#parts = parts
   }
 

@@ -2,7 +2,7 @@
 // blobs whose time in the bin is over.
 import { randomBytes } from 'node:crypto'
 import {
-  type CurrentNeedlesParts,
+  type CurrentNeedlesContext,
   indexedNeedles,
   standsAt,
 } from '../../replication/digest/current-needles.js'
@@ -17,7 +17,7 @@ import type { Volume } from '../../engine/volume/volume.js'
 import type { Needs } from './measure-volume.js'
 import { NameSet } from './name-set.js'
 
-export interface CensusParts {
+export interface LivenessScanContext {
   readonly volumes: VolumeSet
   readonly tombstones: Tombstones
   /** Undefined: there is no bin. */
@@ -35,17 +35,17 @@ interface Findings {
 }
 
 export class Census implements Needs {
-  readonly #parts: CensusParts
+  readonly #parts: LivenessScanContext
   #findings: Findings | undefined
   /** Damaged parts may hide older needles that a later repair of the index log finds. */
   #hidesNeedles = false
 
-  constructor(parts: CensusParts) {
+  constructor(parts: LivenessScanContext) {
     this.#parts = parts
   }
 
   /** Throws the errors of the key map. */
-  async take(parts: CurrentNeedlesParts): Promise<void> {
+  async take(parts: CurrentNeedlesContext): Promise<void> {
     const { volumes, keepDeletedMs, tombstones } = this.#parts
     const { safeBeforeMs } = tombstones
     const counted = parts.keyMap.stats()

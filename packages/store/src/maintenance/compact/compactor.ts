@@ -16,7 +16,7 @@ import { garbageOf, planCompaction } from './plan-compaction.js'
 import type { RetiredVolumes } from './retired-volumes.js'
 import type { Bin } from './bin.js'
 import type { Census } from './census.js'
-import { currentParts, type VolumeRemover } from './volume-remover.js'
+import { currentContext, type VolumeRemover } from './volume-remover.js'
 
 /** This many needles are moved at once, so that they share syncs. */
 const movesAtOnce = 32
@@ -64,7 +64,7 @@ export interface CompactResult {
   readonly sizesBytes?: number | undefined
 }
 
-export interface CompactorParts extends Omit<NeedleMover, 'writer'> {
+export interface CompactorContext extends Omit<NeedleMover, 'writer'> {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   /** It must sync each needle before it is acknowledged, whatever the store does with new blobs. */
@@ -86,11 +86,11 @@ interface Selection {
 }
 
 export class Compactor {
-  readonly #parts: CompactorParts
+  readonly #parts: CompactorContext
   #running: Promise<CompactResult> | undefined
   readonly #closing = new AbortController()
 
-  constructor(parts: CompactorParts) {
+  constructor(parts: CompactorContext) {
     this.#parts = parts
   }
 
@@ -132,7 +132,7 @@ export class Compactor {
     const options = { ...given, signal: AbortSignal.any([this.#closing.signal, ...signals]) }
     const uses: VolumeUse[] = []
     const { volumes: all, retired, census, bin, keyMap } = this.#parts
-    const parts = currentParts(keyMap, options.signal)
+    const parts = currentContext(keyMap, options.signal)
     if (!dryRun && mayBeWorthIt === undefined) await census.take(parts)
     for (const volume of all.all()) {
       if (retired.has(volume) || bin.keeps(volume) || mayBeWorthIt?.(volume) === false) continue
@@ -199,7 +199,7 @@ export class Compactor {
     const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
     const { keyMap, census } = this.#parts
-    const parts = currentParts(keyMap, signal)
+    const parts = currentContext(keyMap, signal)
     for await (const { cursor, places } of currentNeedles(parts, volume, census.isNeeded)) {
       const needles = places.map((place) => {
         cursor.at = place
@@ -237,7 +237,7 @@ export class Compactor {
       await pace.moved(volume.id, bytes)
       signal.throwIfAborted()
     }
-    for await (const { cursor, places, present } of replacedNeedles(currentParts(keyMap, signal), volume)) {
+    for await (const { cursor, places, present } of replacedNeedles(currentContext(keyMap, signal), volume)) {
       const records: IndexRecord[] = []
       for (const [at, place] of places.entries()) {
         cursor.at = place

@@ -1,7 +1,7 @@
 // Remembers what the last compaction did, also after a restart, so that statistics can show it without reading a volume.
 import * as z from 'zod'
-import { StateFile, type StateFileParts } from '../../engine/disk/state-file.js'
-import { Compactor, type CompactorParts, type CompactResult } from './compactor.js'
+import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
+import { Compactor, type CompactorContext, type CompactResult } from './compactor.js'
 import { garbageOf } from './plan-compaction.js'
 
 const figuresSchema = z.object({
@@ -20,14 +20,14 @@ export interface LastCompaction {
   readonly removedVolumes: number
 }
 
-export type CountedCompactorParts = CompactorParts & StateFileParts
+export type CountedCompactorContext = CompactorContext & StateFileContext
 
 export class CountedCompactor extends Compactor {
   readonly #file: StateFile<LastCompaction>
   #last: LastCompaction | undefined
   #running: Promise<unknown> = Promise.resolve()
 
-  constructor(parts: CountedCompactorParts) {
+  constructor(parts: CountedCompactorContext) {
     super(parts)
     this.#file = new StateFile(parts, 'compaction.json', figuresSchema)
     this.#last = this.#file.read()

@@ -1,6 +1,6 @@
 // Finds out how much of a volume is still needed.
 import {
-  type CurrentNeedlesParts,
+  type CurrentNeedlesContext,
   indexedNeedles,
   standsAt,
 } from '../../replication/digest/current-needles.js'
@@ -39,7 +39,7 @@ const allCurrent: Needs = { isNeeded: () => true, isKept: () => false, belongsIn
 
 /** Reads the index log, some records at a time. Throws the errors of the key map. */
 export async function measureVolume(
-  parts: CurrentNeedlesParts,
+  parts: CurrentNeedlesContext,
   volume: Volume,
   needs: Needs = allCurrent,
 ): Promise<VolumeUse> {

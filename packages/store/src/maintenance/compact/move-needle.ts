@@ -9,7 +9,7 @@ import {
   chunkBytes,
   chunkChecksum,
   chunkCount,
-  detailsIn,
+  metadataIn,
   headerVersion,
   needleKinds,
 } from '../../engine/volume/needle-format.js'
@@ -130,7 +130,7 @@ export function draftOf({ entry, volume, needle }: FoundNeedle) {
   return {
     name: bytes.subarray(nameAt, typeAt),
     contentType: bytes.subarray(typeAt, typeAt + contentTypeLength),
-    details: detailsIn(bytes, 0, header),
+    details: metadataIn(bytes, 0, header),
     endSeconds: header.endSeconds,
     version: headerVersion(header),
     tombstone: header.tombstone,

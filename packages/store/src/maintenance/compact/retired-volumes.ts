@@ -1,7 +1,7 @@
 // Volumes that compaction has emptied stay for a while, because somebody may be copying the directory: his copy has the new place of a
 // photo only if he began after it was written.
 import * as z from 'zod'
-import { StateFile, type StateFileParts } from '../../engine/disk/state-file.js'
+import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { beginRemoval, endRemoval, isHeld } from './hold.js'
@@ -12,7 +12,7 @@ const retryMs = 60_000
 
 const fileSchema = z.object({ retired: z.record(z.string().regex(/^\d+$/), z.number()) })
 
-export interface RetiredVolumesParts extends StateFileParts {
+export interface RetiredVolumesContext extends StateFileContext {
   readonly volumes: VolumeSet
   readonly readOnly: boolean
   readonly graceMs: number
@@ -25,7 +25,7 @@ export interface RetiredVolumesParts extends StateFileParts {
 }
 
 export class RetiredVolumes {
-  readonly #parts: RetiredVolumesParts
+  readonly #parts: RetiredVolumesContext
   /** Since when, in ms since 1970. */
   readonly #sinceMs = new Map<Volume, number>()
   /** The file only saves work. Without it, the next compaction finds these volumes empty. */
@@ -37,7 +37,7 @@ export class RetiredVolumes {
   /** As in performance.now(). */
   #notBeforeMs = 0
 
-  constructor(parts: RetiredVolumesParts) {
+  constructor(parts: RetiredVolumesContext) {
     this.#parts = parts
     this.#file = new StateFile(parts, 'retired.json', fileSchema)
     if (parts.readOnly) return

@@ -5,7 +5,7 @@ import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import {
   type CurrentNeedles,
   currentNeedles,
-  type CurrentNeedlesParts,
+  type CurrentNeedlesContext,
 } from '../../replication/digest/current-needles.js'
 import { StoreError } from '../../errors.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
@@ -15,7 +15,7 @@ import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { measureVolume } from './measure-volume.js'
 import type { Census } from './census.js'
 
-export interface VolumeRemoverParts {
+export interface VolumeRemoverContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   readonly census: Census
@@ -27,9 +27,9 @@ export interface VolumeRemoverParts {
 }
 
 export class VolumeRemover {
-  readonly #parts: VolumeRemoverParts
+  readonly #parts: VolumeRemoverContext
 
-  constructor(parts: VolumeRemoverParts) {
+  constructor(parts: VolumeRemoverContext) {
     this.#parts = parts
   }
 
@@ -42,7 +42,7 @@ export class VolumeRemover {
     // A Redis that takes no writes may lack the newest needles of this volume.
     keyMap.requireWritable?.()
     if (!keyMap.ready()) throw new StoreError('KEY_MAP_AWAY', 'The key map waits for Redis')
-    const { liveNeedles } = await measureVolume(currentParts(keyMap, signal), volume, this.#parts.census)
+    const { liveNeedles } = await measureVolume(currentContext(keyMap, signal), volume, this.#parts.census)
     if (liveNeedles > 0 || (await this.#hidesBlobs(volume)) || volume.index.isDamaged) return false
     return this.#isReplacedForGood(volume)
   }
@@ -78,7 +78,7 @@ export class VolumeRemover {
     await this.#parts.names.release(volume)
     await keyMap.forgetVolume?.(volume.id)
     // Whoever reads an index log can read it to its end, also after the volume was removed.
-    const tombstones = currentNeedles(currentParts(keyMap), volume, (cursor) => cursor.tombstone)
+    const tombstones = currentNeedles(currentContext(keyMap), volume, (cursor) => cursor.tombstone)
     try {
       const first = await tombstones.next()
       await volumes.remove(volume)
@@ -109,6 +109,6 @@ async function forgetNames(
 }
 
 /** Damaged needles count: what they replaced must not come back. */
-export function currentParts(keyMap: KeyMap, signal?: AbortSignal): CurrentNeedlesParts {
+export function currentContext(keyMap: KeyMap, signal?: AbortSignal): CurrentNeedlesContext {
   return { keyMap, damaged: new DamagedNeedles(), throwIfStopped: () => signal?.throwIfAborted() }
 }

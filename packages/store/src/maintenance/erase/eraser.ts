@@ -1,7 +1,7 @@
 // Overwrites the bytes of deleted and replaced needles where they stand, within the time that was promised.
 import { setTimeout as delay } from 'node:timers/promises'
 import { isHeld } from '../compact/hold.js'
-import type { UpkeepParts } from '../upkeep-parts.js'
+import type { MaintenanceContext } from '../upkeep-parts.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { type ErasureTimes, erasureTimes } from './erasure-times.js'
 import { Pace } from './pace.js'
@@ -12,7 +12,7 @@ const bytesPerSecondMax = 32 * 1024 * 1024
 const firstPassAfterMs = 1_000
 
 export class Eraser {
-  readonly #parts: UpkeepParts
+  readonly #parts: MaintenanceContext
   readonly #eraseAfterMs: number
   readonly #times: ErasureTimes
   readonly #closing = new AbortController()
@@ -20,7 +20,7 @@ export class Eraser {
   readonly #erasures = new WeakMap<Volume, VolumeErasure>()
   readonly #running: Promise<void>
 
-  constructor(parts: UpkeepParts, eraseAfterMs: number) {
+  constructor(parts: MaintenanceContext, eraseAfterMs: number) {
     this.#parts = parts
     this.#eraseAfterMs = eraseAfterMs
     this.#times = erasureTimes({ ...parts.options, eraseAfterMs })

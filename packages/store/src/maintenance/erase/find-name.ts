@@ -9,7 +9,7 @@ import { replacesNeedle } from '../../engine/key-map/newest-needle.js'
 import {
   isUnborn,
   readIdentity,
-  sizesDirectory,
+  variantsDirectory,
   volumesDirectory,
 } from '../../engine/recovery/open-directory.js'
 import { recoverVolume } from '../../engine/recovery/recover-volume.js'
@@ -72,7 +72,8 @@ export async function findName(
   const blobs = await searchFolder(volumesDirectory(directory), names, options)
   const onVolumes = (count: number) => options.onVolumes(blobs.length + count)
   const sizes =
-    (await searchFolder(sizesDirectory(directory), names, { ...options, onVolumes }).catch(ifRemoved)) ?? []
+    (await searchFolder(variantsDirectory(directory), names, { ...options, onVolumes }).catch(ifRemoved)) ??
+    []
   const damaged = DamagedNeedles.open({ files: nodeDiskFiles, path: directory, writable: false, log })
   const all = [...blobs, ...sizes]
   const records = [

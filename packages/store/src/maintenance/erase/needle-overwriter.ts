@@ -11,7 +11,7 @@ import type { Pace } from './pace.js'
 const writeBytesMax = 1024 * 1024
 const nothing = Buffer.alloc(0)
 
-export interface OverwriterParts {
+export interface OverwriterContext {
   readonly files: DiskFiles
   readonly pace: Pace
   readonly onFatal: (error: Error) => void
@@ -19,11 +19,11 @@ export interface OverwriterParts {
 
 export class NeedleOverwriter {
   readonly #volume: Volume
-  readonly #parts: OverwriterParts
+  readonly #parts: OverwriterContext
   /** True once a write failed. What is in the volume can still be moved to another one. */
   #hasFailed = false
 
-  constructor(volume: Volume, parts: OverwriterParts) {
+  constructor(volume: Volume, parts: OverwriterContext) {
     this.#volume = volume
     this.#parts = parts
   }

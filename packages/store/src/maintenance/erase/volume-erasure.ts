@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { isSamePlace, type PresentNeedle } from '../../engine/blob/blob-finder.js'
 import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
-import type { UpkeepParts } from '../upkeep-parts.js'
+import type { MaintenanceContext } from '../upkeep-parts.js'
 import { hasEnded } from '../../engine/volume/blob-details.js'
 import { compareRank } from '../../engine/volume/blob-version.js'
 import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volume/index-format.js'
@@ -24,7 +24,7 @@ const publishedWithinMs = 60_000
 /** The disk writes whole pages. */
 const pageBytes = 4096
 
-export interface ErasureParts extends UpkeepParts {
+export interface ErasureContext extends MaintenanceContext {
   readonly pace: Pace
   readonly signal: AbortSignal
   readonly eraseAfterMs: number
@@ -39,7 +39,7 @@ export interface ErasureResult {
 
 export class VolumeErasure {
   readonly #volume: Volume
-  readonly #parts: ErasureParts
+  readonly #parts: ErasureContext
   readonly #overwriter: NeedleOverwriter
   #scannedAtMs = Number.NEGATIVE_INFINITY
   #scannedBytes = 0
@@ -51,7 +51,7 @@ export class VolumeErasure {
   #recordAtMs = Number.POSITIVE_INFINITY
   #isCut = false
 
-  constructor(volume: Volume, parts: ErasureParts) {
+  constructor(volume: Volume, parts: ErasureContext) {
     this.#volume = volume
     this.#parts = parts
     this.#overwriter = new NeedleOverwriter(volume, { ...parts, files: parts.options.files })

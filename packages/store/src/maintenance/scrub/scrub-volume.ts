@@ -1,13 +1,13 @@
 // Reads the needles of one volume that are still needed, and notes which of them are damaged.
 import type { DaemonLog } from '@backpack/system'
 import { type BlobFinder, isSamePlace } from '../../engine/blob/blob-finder.js'
-import { currentNeedles, type CurrentNeedlesParts } from '../../replication/digest/current-needles.js'
+import { currentNeedles, type CurrentNeedlesContext } from '../../replication/digest/current-needles.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { ScrubPass } from './scrub-pass.js'
 import { hasSuperblock, type ListedNeedle, needleUnder, needleVerifies } from './verify-needle.js'
 
-export interface ScrubParts extends CurrentNeedlesParts {
+export interface ScrubContext extends CurrentNeedlesContext {
   readonly finder: BlobFinder
   readonly log: DaemonLog
   /** Called after each read. It may take its time. */
@@ -18,7 +18,7 @@ export interface ScrubParts extends CurrentNeedlesParts {
  * Begins where the pass is, and moves it on. Throws STORE_CLOSED if the volume was removed meanwhile, and the errors of the key map, of
  * `onRead` and of the index log.
  */
-export async function scrubVolume(parts: ScrubParts, volume: Volume, pass: ScrubPass): Promise<void> {
+export async function scrubVolume(parts: ScrubContext, volume: Volume, pass: ScrubPass): Promise<void> {
   const endBytes = volume.file.committedBytes
   const fromBytes = pass.offsetBytes
   if (fromBytes === superblockBytes && !(await hasSuperblock(volume))) {
@@ -49,6 +49,6 @@ export async function scrubVolume(parts: ScrubParts, volume: Volume, pass: Scrub
 }
 
 /** The needle may have been replaced or moved since it was listed, and its bytes overwritten. */
-async function isCurrent({ keyMap }: ScrubParts, { name, entry }: ListedNeedle): Promise<boolean> {
+async function isCurrent({ keyMap }: ScrubContext, { name, entry }: ListedNeedle): Promise<boolean> {
   return isSamePlace(entry, await keyMap.find(name))
 }

@@ -4,13 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { measureVolume } from '../compact/measure-volume.js'
 import type { StateFile } from '../../engine/disk/state-file.js'
 import { StoreError } from '../../errors.js'
-import type { UpkeepParts } from '../upkeep-parts.js'
+import type { MaintenanceContext } from '../upkeep-parts.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { addRead, newSlice, pauseMs } from './plan-pause.js'
 import { leftIn, newPass, passFile, type ScrubPass } from './scrub-pass.js'
-import { type ScrubParts, scrubVolume } from './scrub-volume.js'
+import { type ScrubContext, scrubVolume } from './scrub-volume.js'
 
 const dayMs = 86_400_000
 /** A pause ends after this time at the latest, because there may be more to read than when it began. */
@@ -32,8 +32,8 @@ export interface ScrubStats {
 }
 
 export class Scrubber {
-  readonly #parts: UpkeepParts
-  readonly #scrubParts: ScrubParts
+  readonly #parts: MaintenanceContext
+  readonly #scrubParts: ScrubContext
   readonly #passMs: number
   readonly #closing = new AbortController()
   readonly #running: Promise<void>
@@ -42,7 +42,7 @@ export class Scrubber {
   #slice = newSlice(performance.now())
   #savedAtMs = Date.now()
 
-  constructor(parts: UpkeepParts, passDays: number) {
+  constructor(parts: MaintenanceContext, passDays: number) {
     const { keyMap, finder, options } = parts
     this.#parts = parts
     this.#file = passFile(options)

@@ -20,7 +20,7 @@ import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
 import { type DeletedVersions, describeEarlier, ListedVersions } from './deleted-versions.js'
 import { type EarlierVersion, earlierVersions } from './earlier-versions.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
-import { VersionSearch, type VersionSearchParts } from './version-search.js'
+import { VersionSearch, type VersionSearchContext } from './version-search.js'
 
 /** Meanwhile somebody may write under the name, or compaction may move what was found. Then it is searched again. */
 const searchesMax = 5
@@ -38,7 +38,7 @@ export interface UndeleteOptions extends Preconditions {
   readonly client?: string | undefined
 }
 
-export interface UndeleterParts extends VersionSearchParts {
+export interface UndeleterContext extends VersionSearchContext {
   readonly finder: BlobFinder
   readonly blobs: BlobWriter
   readonly space: SpaceGuard
@@ -56,10 +56,10 @@ interface Candidates {
 }
 
 export class Undeleter {
-  readonly #parts: UndeleterParts
+  readonly #parts: UndeleterContext
   readonly #search: VersionSearch
 
-  constructor(parts: UndeleterParts) {
+  constructor(parts: UndeleterContext) {
     this.#parts = parts
     this.#search = new VersionSearch(parts)
   }
@@ -89,7 +89,7 @@ export class Undeleter {
       try {
         requireWritable()
         const result = await blobs.holding(name, () =>
-          this.#bringBack(name, { ...candidates, nameBytes }, options),
+          this.#restoreVersion(name, { ...candidates, nameBytes }, options),
         )
         if (result !== undefined) return result
       } finally {
@@ -121,7 +121,7 @@ export class Undeleter {
   }
 
   /** Call it while the name is held. Undefined: what was found is out of date. */
-  async #bringBack(
+  async #restoreVersion(
     name: string,
     { nameBytes, present, earlier }: Candidates & { readonly nameBytes: Buffer },
     options: UndeleteOptions,

@@ -1,7 +1,7 @@
 // Finds all needles of a name, not only the newest, which is all that the key map knows. For that it reads the index logs. Searches that
 // wait for another one are made together, so that bringing back many blobs does not read the logs once for each.
 import { hourOf, slotsPerHour, toBucket } from '../../replication/digest/bucket.js'
-import { currentNeedles, type CurrentNeedlesParts } from '../../replication/digest/current-needles.js'
+import { currentNeedles, type CurrentNeedlesContext } from '../../replication/digest/current-needles.js'
 import type { VolumeHours } from '../../replication/digest/volume-hours.js'
 import { StoreError } from '../../errors.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
@@ -12,7 +12,7 @@ import type { VolumeSet } from '../../engine/volume/volume-set.js'
 /** The oldest needles of a name that was written more often are not found. */
 export const needlesPerNameMax = 1_000
 
-export interface VersionSearchParts {
+export interface VersionSearchContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   readonly hours: VolumeHours
@@ -36,12 +36,12 @@ interface Search extends SearchedName {
 }
 
 export class VersionSearch {
-  readonly #parts: VersionSearchParts
+  readonly #parts: VersionSearchContext
   #waiting: Search[] = []
   #running: Promise<void> | undefined
   #closed = false
 
-  constructor(parts: VersionSearchParts) {
+  constructor(parts: VersionSearchContext) {
     this.#parts = parts
   }
 
@@ -128,7 +128,7 @@ export class VersionSearch {
     hours.done()
   }
 
-  #scanParts(): CurrentNeedlesParts {
+  #scanParts(): CurrentNeedlesContext {
     const { keyMap, volumes } = this.#parts
     return { keyMap, damaged: volumes.damaged, throwIfStopped: () => this.#throwIfClosed() }
   }

@@ -10,7 +10,7 @@ const recordsAtOnce = 256
 /** After this long the event loop handles other work. */
 const sliceMsMax = 4
 
-export interface CurrentNeedlesParts {
+export interface CurrentNeedlesContext {
   readonly keyMap: KeyMap
   readonly damaged: DamagedNeedles
   /** Throws if the rest is not needed any more. */
@@ -34,7 +34,7 @@ export interface IndexedNeedles extends CurrentNeedles {
 
 /** Calls `wanted` for every record that is not damage. Yields the wanted records that are current. */
 export async function* currentNeedles(
-  parts: CurrentNeedlesParts,
+  parts: CurrentNeedlesContext,
   volume: Volume,
   wanted: (cursor: IndexCursor) => boolean,
 ): AsyncGenerator<CurrentNeedles, void, undefined> {
@@ -50,7 +50,7 @@ export async function* currentNeedles(
 
 /** The opposite: yields the wanted records whose names have a newer needle, or the same one in another place. */
 export async function* replacedNeedles(
-  parts: CurrentNeedlesParts,
+  parts: CurrentNeedlesContext,
   volume: Volume,
   wanted: (cursor: IndexCursor) => boolean = () => true,
 ): AsyncGenerator<IndexedNeedles, void, undefined> {
@@ -68,7 +68,7 @@ export async function* replacedNeedles(
 
 /** The wanted records, each with what the key map has for its name. */
 export async function* indexedNeedles(
-  { keyMap, throwIfStopped }: CurrentNeedlesParts,
+  { keyMap, throwIfStopped }: CurrentNeedlesContext,
   volume: Volume,
   wanted: (cursor: IndexCursor) => boolean,
 ): AsyncGenerator<IndexedNeedles, void, undefined> {

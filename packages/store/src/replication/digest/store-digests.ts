@@ -45,7 +45,7 @@ export interface DigestEntry {
   readonly details?: string
 }
 
-export interface StoreDigestsParts {
+export interface StoreDigestsContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   readonly damaged: DamagedNeedles
@@ -57,12 +57,12 @@ const keptMsMax = 60_000
 
 export class StoreDigests {
   readonly hours = new VolumeHours()
-  readonly #parts: StoreDigestsParts
+  readonly #parts: StoreDigestsContext
   readonly #turn = new ScanTurn({ waitMsMax })
   #kept: { readonly key: string; readonly sums: DigestSums; readonly timer: NodeJS.Timeout } | undefined
   #closed = false
 
-  constructor(parts: StoreDigestsParts) {
+  constructor(parts: StoreDigestsContext) {
     this.#parts = parts
   }
 

@@ -3,13 +3,13 @@
 // the shard knows all deletions before it.
 import * as z from 'zod'
 import { writeError } from '../../engine/disk/disk-errors.js'
-import { StateFile, type StateFileParts } from '../../engine/disk/state-file.js'
+import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import { StoreError } from '../../errors.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
 
 const fileSchema = z.object({ safeBeforeMs: z.int().min(0) })
 
-export interface TombstonesParts extends StateFileParts {
+export interface TombstonesContext extends StateFileContext {
   /** No other store has copies of the blobs. */
   readonly standalone: boolean
 }
@@ -22,7 +22,7 @@ export class Tombstones {
   #closed = false
 
   /** If the file cannot be read, all tombstones stay until a replicator gives the time again. */
-  constructor(parts: TombstonesParts) {
+  constructor(parts: TombstonesContext) {
     this.#standalone = parts.standalone
     this.#file = new StateFile(parts, 'tombstones.json', fileSchema)
     this.#toldMs = this.#file.read()?.safeBeforeMs ?? 0

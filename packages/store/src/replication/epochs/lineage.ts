@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { writeError } from '../../engine/disk/disk-errors.js'
-import { StateFile, type StateFileParts } from '../../engine/disk/state-file.js'
+import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import { StoreError } from '../../errors.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
@@ -28,7 +28,7 @@ const stateSchema = z.object({
 
 type LineageState = z.infer<typeof stateSchema>
 
-export interface LineageParts extends StateFileParts {
+export interface LineageContext extends StateFileContext {
   readonly volumes: VolumeSet
   /** As they were before recovery. */
   readonly volumeFiles: VolumeFiles
@@ -54,7 +54,7 @@ export class Lineage {
   #answering = false
   #misplaced = false
 
-  private constructor(parts: LineageParts) {
+  private constructor(parts: LineageContext) {
     const { volumes, volumeFiles, standalone } = parts
     this.#file = new StateFile(parts, 'lineage.json', stateSchema)
     this.#volumes = volumes
@@ -65,7 +65,7 @@ export class Lineage {
   }
 
   /** If the file cannot be read, the store counts as one that no replicator has compared. */
-  static async open(parts: LineageParts): Promise<Lineage> {
+  static async open(parts: LineageContext): Promise<Lineage> {
     const lineage = new Lineage(parts)
     const state = lineage.#file.read()
     if (state === undefined) return lineage

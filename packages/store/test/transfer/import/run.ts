@@ -3,8 +3,8 @@ import {
   type ImportSource,
   type ImportSummary,
   type ImportTarget,
-  noDetails,
-  type PhotoDetails,
+  noMetadata,
+  type PhotoMetadata,
   runImport,
 } from '@backpack/transfer'
 
@@ -18,7 +18,7 @@ export interface ImportRun {
 export async function runToEnd(
   source: ImportSource,
   target: ImportTarget,
-  options: { keep?: boolean; verify?: boolean; signal?: AbortSignal; details?: PhotoDetails } = {},
+  options: { keep?: boolean; verify?: boolean; signal?: AbortSignal; details?: PhotoMetadata } = {},
 ): Promise<ImportRun> {
   const results: ImportResult[] = []
   const summary = await runImport({
@@ -26,7 +26,7 @@ export async function runToEnd(
     target,
     keep: options.keep ?? false,
     verify: options.verify ?? false,
-    details: options.details ?? noDetails,
+    details: options.details ?? noMetadata,
     signal: options.signal ?? new AbortController().signal,
     onResult: (result) => results.push(result),
     onProgress() {},

@@ -1,17 +1,24 @@
 // The way of a request for a picture: who may read it → which size → find the original → find or make the size → answer.
-import { ClusterError, codeOf, detailOf, missingKept, refusalOf, uncached } from '@backpack/protocol'
+import {
+  ClusterError,
+  codeOf,
+  detailOf,
+  missingCacheControl,
+  errorResponseOf,
+  uncached,
+} from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
-import type { CoordinatorParts } from '../../../core/parts.js'
-import { addCorsHeaders, answerPreflight } from '../../s3/access/cors.js'
-import type { AnswerHeaders, S3Answer, S3Request } from '../../s3/wire/messages.js'
+import type { CoordinatorContext } from '../../../core/parts.js'
+import { addCorsHeaders, preflightResponse } from '../../s3/access/cors.js'
+import type { ResponseHeaders, S3Response, S3Request } from '../../s3/wire/messages.js'
 import { S3Error, s3Statuses } from '../../s3/wire/s3-error.js'
 import { parseTarget, type Target } from '../../s3/wire/target.js'
-import type { ImageParts } from '../image-parts.js'
+import type { ImageContext } from '../image-parts.js'
 import { findOriginal } from '../original.js'
 import { accepts, type Size } from '../size.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
-import { type Answering, originalAnswer, sizeAnswer } from './picture-answers.js'
-import { wantedSize } from './wanted-size.js'
+import { type Answering, originalResponse, variantResponse } from './picture-answers.js'
+import { requestedVariant } from './wanted-size.js'
 
 /** The original may be replaced while its size is made. */
 const triesMax = 3
@@ -23,18 +30,18 @@ const codesOfStatus: Readonly<Record<number, string>> = {
 }
 
 /** Never rejects. The caller reads a stream in the answer to its end, or destroys it. */
-export async function answerImage(
-  parts: CoordinatorParts,
-  images: ImageParts,
+export async function handleImageRequest(
+  parts: CoordinatorContext,
+  images: ImageContext,
   request: ImageRequest,
-): Promise<S3Answer> {
+): Promise<S3Response> {
   const { method } = request
   let target: Target | undefined
   const rulesOf = () => parts.watch.snapshot.buckets.get(target?.bucket ?? '')?.cors ?? []
-  let answer: S3Answer
+  let answer: S3Response
   try {
     target = request.s3Target ?? parseTarget(request.target)
-    if (method === 'OPTIONS') answer = answerPreflight(rulesOf(), request.headers)
+    if (method === 'OPTIONS') answer = preflightResponse(rulesOf(), request.headers)
     else if (method === 'GET' || method === 'HEAD') answer = await read(parts, images, { request, target })
     else throw new S3Error('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
   } catch (error) {
@@ -52,18 +59,18 @@ export async function answerImage(
 }
 
 async function read(
-  parts: CoordinatorParts,
-  images: ImageParts,
+  parts: CoordinatorContext,
+  images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
-): Promise<S3Answer> {
+): Promise<S3Response> {
   const reading = checkReader(parts, request, target)
-  const size = wantedSize(images.config, request.target, target.query)
+  const size = requestedVariant(images.config, request.target, target.query)
   for (let tries = 0; tries < triesMax; tries++) {
     const original = await findOriginal(parts, reading)
     const answering = { request, original, isPersonal: reading.isPersonal, version: target.query.get('v') }
     const isStillThere = async () => (await findOriginal(parts, reading)).photo.etag === original.photo.etag
     const answer = await (size === undefined
-      ? originalAnswer(answering)
+      ? originalResponse(answering)
       : sized(images, answering, { size, isStillThere }))
     if (answer !== undefined) return answer
   }
@@ -72,10 +79,10 @@ async function read(
 
 /** Undefined if the original was replaced meanwhile. */
 async function sized(
-  { config, maker }: ImageParts,
+  { config, maker }: ImageContext,
   answering: Answering,
   { size, isStillThere }: { size: Size; isStillThere: () => Promise<boolean> },
-): Promise<S3Answer | undefined> {
+): Promise<S3Response | undefined> {
   const { original, request } = answering
   const { negotiates } = size
   const accept = request.headers.get('accept')
@@ -83,22 +90,22 @@ async function sized(
   // AVIF takes several times as long, so nobody waits for it. The best of an animation is WebP.
   const best = takesWebp && accepts(accept, 'avif') ? ({ ...size, format: 'avif' } as const) : undefined
   const kept = best && (await maker.find(original, best))
-  if (kept !== undefined) return sizeAnswer(answering, kept, { negotiates, isInterim: false })
+  if (kept !== undefined) return variantResponse(answering, kept, { negotiates, isInterim: false })
   try {
     const picture = await maker.get(original, takesWebp ? { ...size, format: 'webp' } : size)
     if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
-    return sizeAnswer(answering, picture, {
+    return variantResponse(answering, picture, {
       negotiates,
       isInterim: best !== undefined && maker.makeLater(original, best),
     })
   } catch (error) {
     if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || config.unresizable === 'refuse') throw error
-    return originalAnswer(answering)
+    return originalResponse(answering)
   }
 }
 
-export function refusal(thrown: unknown, request: S3Request): S3Answer {
-  const said = refusalOf(thrown)
+export function refusal(thrown: unknown, request: S3Request): S3Response {
+  const said = errorResponseOf(thrown)
   let { status, code, error } = said
   if (thrown instanceof S3Error) {
     status = s3Statuses[thrown.s3Code]
@@ -108,9 +115,9 @@ export function refusal(thrown: unknown, request: S3Request): S3Answer {
   if (detailOf(thrown, 'deleted') === true) status = 410
   const isSigned = request.headers.has('authorization') || /signature=/i.test(request.target)
   const isKept = !isSigned && (status === 404 || status === 410)
-  const headers: AnswerHeaders = {
+  const headers: ResponseHeaders = {
     ...said.headers,
-    'Cache-Control': isKept ? missingKept : uncached,
+    'Cache-Control': isKept ? missingCacheControl : uncached,
     'content-type': 'application/json; charset=utf-8',
   }
   if (status === 405) headers['allow'] = 'GET, HEAD, OPTIONS'

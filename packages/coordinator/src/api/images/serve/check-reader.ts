@@ -5,7 +5,7 @@ import { checkAccess, isPersonal, mayAccess, readCredentials } from '@backpack/g
 import { checkName, ClusterError } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
 import { bucketOf, storedNameOf } from '../../../core/bucket/bucket-scope.js'
-import type { CoordinatorParts } from '../../../core/parts.js'
+import type { CoordinatorContext } from '../../../core/parts.js'
 import { shardToRead } from '../../../core/read/shard-to-read.js'
 import { readClaim } from '../../s3/access/read-claim.js'
 import { may } from '../../s3/access/rights.js'
@@ -27,7 +27,7 @@ export interface Reading extends OriginalAddress {
 }
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, the errors of names, and those of a malformed signature of S3. */
-export function checkReader(parts: CoordinatorParts, request: ImageRequest, target: Target): Reading {
+export function checkReader(parts: CoordinatorContext, request: ImageRequest, target: Target): Reading {
   const { access, name, shardId } = addressOf(parts, request, target)
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
@@ -64,7 +64,7 @@ export function checkReader(parts: CoordinatorParts, request: ImageRequest, targ
 
 /** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
 function addressOf(
-  parts: CoordinatorParts,
+  parts: CoordinatorContext,
   { s3Target }: ImageRequest,
   { path, bucket, key }: Target,
 ): OriginalAddress & { access: ShardAccess } {

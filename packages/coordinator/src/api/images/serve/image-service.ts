@@ -1,25 +1,25 @@
 // Serves the images of one listener, within a memory limit for slow clients, and counts the responses.
-import { AnswerCounts, FairShares } from '@backpack/http-server'
+import { ResponseCounts, FairShares } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
-import type { CoordinatorParts } from '../../../core/parts.js'
+import type { CoordinatorContext } from '../../../core/parts.js'
 import { serveHttp } from '../../s3/serve-http.js'
-import type { S3Answer } from '../../s3/wire/messages.js'
+import type { S3Response } from '../../s3/wire/messages.js'
 import type { Target } from '../../s3/wire/target.js'
-import type { ImageParts } from '../image-parts.js'
-import { answerImage, refusal } from './answer-image.js'
+import type { ImageContext } from '../image-parts.js'
+import { handleImageRequest, refusal } from './answer-image.js'
 import type { ImageRequest } from './check-reader.js'
 
 /** For sizes that wait for slow clients. */
 const answersBytesMax = 256 * 1024 ** 2
 
 export class ImageService {
-  readonly answers = new AnswerCounts()
-  readonly images: ImageParts
-  readonly #parts: CoordinatorParts
+  readonly answers = new ResponseCounts()
+  readonly images: ImageContext
+  readonly #parts: CoordinatorContext
   readonly #memory: FairShares
 
-  constructor(parts: CoordinatorParts, images: ImageParts) {
+  constructor(parts: CoordinatorContext, images: ImageContext) {
     this.images = images
     this.#parts = parts
     this.#memory = new FairShares({ max: answersBytesMax, spareRatio: parts.limits.spareRatio })
@@ -32,9 +32,9 @@ export class ImageService {
     this.answers.add(raw.method ?? '', response.statusCode)
   }
 
-  async #respond(request: ImageRequest, response: ServerResponse): Promise<S3Answer> {
+  async #respond(request: ImageRequest, response: ServerResponse): Promise<S3Response> {
     const { client } = request
-    const said = await answerImage(this.#parts, this.images, request)
+    const said = await handleImageRequest(this.#parts, this.images, request)
     const bytes = Buffer.isBuffer(said.body) ? said.body.length : 0
     if (bytes <= this.#parts.limits.answerBufferBytesMax || response.destroyed) return said
     if (!this.#memory.take(client, bytes))

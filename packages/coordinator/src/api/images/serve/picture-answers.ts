@@ -1,11 +1,11 @@
 // The answers that have a size or an original: their headers, conditions and ranges.
-import { crc32, documentPolicyFor, documentPolicyHeader, keptUntil, uncached } from '@backpack/protocol'
+import { crc32, documentPolicyFor, documentPolicyHeader, cachedUntil, uncached } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { Photo } from '../../../core/bucket/bucket.js'
 import { rangeIn } from '../../../core/bucket/read-photo.js'
 import { formatChecksum } from '../../../core/receive/receive-upload.js'
 import { isRangeWanted, isUnchanged, parseRange } from '../../s3/operations/conditions.js'
-import type { AnswerHeaders, S3Answer, S3Request } from '../../s3/wire/messages.js'
+import type { ResponseHeaders, S3Response, S3Request } from '../../s3/wire/messages.js'
 import type { Original } from '../original.js'
 import type { SizedPicture } from '../size-maker.js'
 import { mayHaveExif } from '../stored-variant.js'
@@ -21,11 +21,11 @@ export interface Answering {
   readonly version: string | undefined
 }
 
-export function sizeAnswer(
+export function variantResponse(
   answering: Answering,
   picture: SizedPicture,
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
-): S3Answer {
+): S3Response {
   const { contentType, data, isNew } = picture
   const { photo } = answering.original
   const etag = `"${photo.version}-${formatChecksum(crc32(data))}"`
@@ -33,7 +33,11 @@ export function sizeAnswer(
   if (negotiates) headers['Vary'] = 'Accept'
   if (isInterim) {
     const nowMs = Date.now()
-    headers['cache-control'] = keptUntil(headers['cache-control'] ?? '', nowMs + interimSeconds * 1000, nowMs)
+    headers['cache-control'] = cachedUntil(
+      headers['cache-control'] ?? '',
+      nowMs + interimSeconds * 1000,
+      nowMs,
+    )
   }
   let conditions = answering.request.headers
   // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail.
@@ -46,12 +50,12 @@ export function sizeAnswer(
 }
 
 /** Undefined if it was replaced or deleted meanwhile. */
-export async function originalAnswer(answering: Answering): Promise<S3Answer | undefined> {
+export async function originalResponse(answering: Answering): Promise<S3Response | undefined> {
   const { request, original } = answering
   const { photo } = original
   const common = commonHeaders(answering, photo.etag)
   if (isUnchanged(photo, request.headers)) return { status: 304, headers: common }
-  const headers: AnswerHeaders = {
+  const headers: ResponseHeaders = {
     ...photo.headers,
     ...common,
     'content-type': photo.contentType,
@@ -73,9 +77,9 @@ export async function originalAnswer(answering: Answering): Promise<S3Answer | u
 function commonHeaders(
   { original: { photo, shard }, isPersonal, version }: Answering,
   etag: Photo['etag'],
-): AnswerHeaders {
+): ResponseHeaders {
   const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo
-  const headers: AnswerHeaders = {
+  const headers: ResponseHeaders = {
     etag,
     'last-modified': new Date(photo.modifiedAtMs).toUTCString(),
     'x-backpack-version': photo.version,

@@ -1,6 +1,6 @@
 // Decides whether an S3 signature was made for reading the object that the image server would serve. Pure.
 import type { Target } from '../../s3/wire/target.js'
-import { sizeParameters } from '../size.js'
+import { variantParameters } from '../size.js'
 
 /** `x-amz-` covers the signature itself and the headers that SDKs move into a link. */
 const getObjectPrefix = /^(?:x-amz-|response-)/i
@@ -13,7 +13,7 @@ const getObjectValues: ReadonlyMap<string, readonly string[]> = new Map([
 
 /** Whether a parameter selects a variant, and can therefore be added to a signed link. */
 export function isVariantParameter(name: string): boolean {
-  return sizeParameters.has(name) || name === 'size' || name === 's'
+  return variantParameters.has(name) || name === 'size' || name === 's'
 }
 
 /**

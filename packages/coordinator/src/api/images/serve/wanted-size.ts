@@ -2,17 +2,17 @@
 import { ClusterError } from '@backpack/protocol'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { ImageConfig } from '../config.js'
-import { parseSize, type Size } from '../size.js'
+import { parseVariant, type Size } from '../size.js'
 
 /** Undefined for the original. `target` is as it was sent. Throws SIZE_INVALID and SIZE_REFUSED. */
-export function wantedSize(
+export function requestedVariant(
   config: ImageConfig,
   target: string,
   query: ReadonlyMap<string, string>,
 ): Size | undefined {
   const { sizes, widths } = config
   const name = query.get('size')
-  const size = parseSize(query)
+  const size = parseVariant(query)
   if (name !== undefined) {
     const named = sizes.get(name)
     if (named !== undefined && size === undefined) return named

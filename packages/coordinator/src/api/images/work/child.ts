@@ -1,5 +1,5 @@
 // A child process that works on one picture at a time. Whatever a picture does to a decoder, it does to no daemon.
-import { ClusterError, codeOf, keptSizeBytesMax, messageOf } from '@backpack/protocol'
+import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
 import type { Job, JobEnd } from './jobs.js'
 
 const lookEveryMs = 10
@@ -28,8 +28,11 @@ async function work(job: Job): Promise<JobEnd> {
       throw new ClusterError('NOT_CONFIGURED', `Sizes need sharp: npm install sharp (${firstLineOf(error)})`)
     })
     const result = await render(job)
-    if (!('data' in result) || result.data.length <= keptSizeBytesMax) return { result }
-    return { code: 'IMAGE_TOO_LARGE', message: `This size would have more than ${keptSizeBytesMax} bytes` }
+    if (!('data' in result) || result.data.length <= storedVariantBytesMax) return { result }
+    return {
+      code: 'IMAGE_TOO_LARGE',
+      message: `This size would have more than ${storedVariantBytesMax} bytes`,
+    }
   } catch (error) {
     const code = codeOf(error)
     if (code !== undefined) return { code, message: messageOf(error) }

@@ -3,7 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import sharp, { type Metadata, type Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
 import type { ImageFacts } from '../../../core/image-options.js'
-import { parseSizeText } from '../size.js'
+import { parseVariantText } from '../size.js'
 import { copyrightIn } from './copyright.js'
 import type { Job, Picture } from './jobs.js'
 import { type Header, type PicturePlan, planPicture } from './plan-picture.js'
@@ -16,7 +16,7 @@ sharp.cache(false)
 sharp.concurrency(1)
 
 /** A thumbhash is made of no more. */
-const hashedSize = parseSizeText('w=100&h=100&fm=png')
+const hashedSize = parseVariantText('w=100&h=100&fm=png')
 const clear = { r: 255, g: 255, b: 255, alpha: 0 }
 
 /** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED and the errors of sharp. */

@@ -1,13 +1,13 @@
 // Applies the CORS rules of a bucket: to a preflight, to the headers of an answer, and to changes by pages of other sites. Pure.
 import type { CorsRule } from '@backpack/cluster-model'
 import { isForeignWrite } from '@backpack/http-server'
-import type { AnswerHeaders, RequestHeaders, S3Answer, S3Request } from '../wire/messages.js'
+import type { ResponseHeaders, RequestHeaders, S3Response, S3Request } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
 
 type Asking = Pick<S3Request, 'method' | 'headers'>
 
 /** Throws BadRequest or AccessForbidden. addCorsHeaders() adds the rest. */
-export function answerPreflight(rules: readonly CorsRule[], headers: RequestHeaders): S3Answer {
+export function preflightResponse(rules: readonly CorsRule[], headers: RequestHeaders): S3Response {
   const method = headers.get('access-control-request-method')
   if (!headers.has('origin') || method === undefined)
     throw new S3Error('BadRequest', 'A preflight needs Origin and Access-Control-Request-Method')
@@ -18,7 +18,7 @@ export function answerPreflight(rules: readonly CorsRule[], headers: RequestHead
 }
 
 export function addCorsHeaders(
-  answer: AnswerHeaders,
+  answer: ResponseHeaders,
   rules: readonly CorsRule[],
   { method, headers }: Asking,
 ): void {

@@ -8,7 +8,7 @@ import {
   type UploadSender,
 } from '../../../core/receive/receive-upload.js'
 import type { SignatureChain } from '../access/signature.js'
-import type { AnswerHeaders, HeldBytes, RequestHeaders, S3Request } from '../wire/messages.js'
+import type { ResponseHeaders, HeldBytes, RequestHeaders, S3Request } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
 import { wholeNumberIn } from '../wire/target.js'
 import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
@@ -41,7 +41,7 @@ export class Payload {
   /** Without frames. Undefined if the client does not say. */
   readonly sizeBytes: number | undefined
   /** The checksums that were verified, for the answer. */
-  readonly verified: AnswerHeaders = {}
+  readonly verified: ResponseHeaders = {}
   readonly #request: S3Request
   readonly #decoder: ChunkDecoder | undefined
   readonly #checks: Check[] = []

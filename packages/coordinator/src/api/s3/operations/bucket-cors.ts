@@ -1,22 +1,22 @@
 // GetBucketCors, PutBucketCors and DeleteBucketCors.
 import { type CorsRule, setBucketCors } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
-import type { S3Answer } from '../wire/messages.js'
+import type { S3Response } from '../wire/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
 import { S3Error } from '../wire/s3-error.js'
-import { element, fields, xmlAnswer } from '../wire/write-xml.js'
+import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { allowedBucket, type Call, documentOf } from './call.js'
 import { untilSeen } from './until-seen.js'
 
 const documentBytesMax = 64 * 1024
 
-export function getBucketCors(call: Call): S3Answer {
+export function getBucketCors(call: Call): S3Response {
   const { cors } = allowedBucket(call)
   if (cors.length === 0) throw new S3Error('NoSuchCORSConfiguration', 'The CORS configuration does not exist')
-  return xmlAnswer('CORSConfiguration', writeRules(cors))
+  return xmlResponse('CORSConfiguration', writeRules(cors))
 }
 
-export async function putBucketCors(call: Call): Promise<S3Answer> {
+export async function putBucketCors(call: Call): Promise<S3Response> {
   const document = await documentOf(call, 'CORSConfiguration', { bytesMax: documentBytesMax })
   const cors = childrenOf(document, 'CORSRule').map(readRule)
   if (cors.length === 0) throw malformedXml('it needs a CORSRule')
@@ -24,7 +24,7 @@ export async function putBucketCors(call: Call): Promise<S3Answer> {
   return { status: 200, headers: {} }
 }
 
-export async function deleteBucketCors(call: Call): Promise<S3Answer> {
+export async function deleteBucketCors(call: Call): Promise<S3Response> {
   await setRules(call, [])
   return { status: 204, headers: {} }
 }

@@ -11,10 +11,10 @@ import { bucketNameRule, codeOf, isBucketName, namespaceOf } from '@backpack/pro
 import { listNames } from '../../../core/bucket/list-names.js'
 import { deleteNeedle } from '../../../core/bucket/write-needle.js'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../access/rights.js'
-import type { S3Answer } from '../wire/messages.js'
+import type { S3Response } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
 import { wholeNumberIn } from '../wire/target.js'
-import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
 import { owner } from './fixed-answers.js'
 import { untilSeen } from './until-seen.js'
@@ -24,7 +24,7 @@ const leftPartsMax = 10_000
 const deletesAtOnce = 32
 
 /** Has the buckets that the sender may list. */
-export function listBuckets({ parts, signature, target: { query } }: Call): S3Answer {
+export function listBuckets({ parts, signature, target: { query } }: Call): S3Response {
   const { snapshot } = parts.watch
   const seesAll = isAdmin(snapshot, signature)
   const visible = [...snapshot.buckets.values()].filter(
@@ -43,7 +43,7 @@ export function listBuckets({ parts, signature, target: { query } }: Call): S3An
     element('Bucket', fields({ Name: name, CreationDate: xmlTime(createdAtMs) })),
   )
   const next = page.length < rest.length ? page.at(-1)?.name : undefined
-  return xmlAnswer(
+  return xmlResponse(
     'ListAllMyBucketsResult',
     owner,
     element('Buckets', entries.join('')),
@@ -52,7 +52,7 @@ export function listBuckets({ parts, signature, target: { query } }: Call): S3An
 }
 
 /** checkBody() has read the body. */
-export async function createBucket(call: Call): Promise<S3Answer> {
+export async function createBucket(call: Call): Promise<S3Response> {
   const { parts, signature } = call
   const { snapshot } = parts.watch
   const name = call.target.bucket
@@ -84,7 +84,7 @@ function taken({ signature }: Call, { name, access }: NamedBucket): S3Error {
   return new S3Error(code, 'There is a bucket of this name already', { BucketName: name })
 }
 
-export async function deleteBucket(call: Call): Promise<S3Answer> {
+export async function deleteBucket(call: Call): Promise<S3Response> {
   const name = call.target.bucket
   const scope = { parts: call.parts, bucketName: name }
   // What only a silent node has would belong to the next owner of the name.

@@ -2,7 +2,7 @@
 import type { NamedBucket } from '@backpack/cluster-model'
 import { buffer } from 'node:stream/consumers'
 import { openBucket } from '../../../core/bucket/open-bucket.js'
-import type { CoordinatorParts } from '../../../core/parts.js'
+import type { CoordinatorContext } from '../../../core/parts.js'
 import type { PutRequest } from '../../../core/upload/handle-put.js'
 import { checkRight, type Right, verifiedAnywhere, verifiedIn } from '../access/rights.js'
 import { type Signature, SignatureChain } from '../access/signature.js'
@@ -13,7 +13,7 @@ import { S3Error } from '../wire/s3-error.js'
 import type { Target } from '../wire/target.js'
 
 export interface Call {
-  readonly parts: CoordinatorParts
+  readonly parts: CoordinatorContext
   /** Its headers include those that a link has in its query. */
   readonly request: S3Request
   readonly target: Target

@@ -3,11 +3,11 @@ import { parseEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { checksumKinds, crc32Header, crc32InBase64, decodeDigest } from '../body/checksums.js'
 import { checkWholeChecksum } from '../body/whole-checksum.js'
-import type { RequestHeaders, S3Answer } from '../wire/messages.js'
+import type { RequestHeaders, S3Response } from '../wire/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
 import { S3Error } from '../wire/s3-error.js'
 import { encodePath, wholeNumberIn } from '../wire/target.js'
-import { fields, xmlAnswer } from '../wire/write-xml.js'
+import { fields, xmlResponse } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
 import { quoted, writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'
@@ -25,7 +25,7 @@ interface NamedPart {
   readonly element: XmlElement
 }
 
-export async function completeMultipartUpload(call: Call): Promise<S3Answer> {
+export async function completeMultipartUpload(call: Call): Promise<S3Response> {
   const { headers } = call.request
   const { bucket, key, path } = call.target
   const rules = { bytesMax: documentBytesMax, ignoresChecksums: true }
@@ -55,7 +55,7 @@ export async function completeMultipartUpload(call: Call): Promise<S3Answer> {
     ChecksumType: checksum && 'FULL_OBJECT',
     ...others,
   }
-  return xmlAnswer('CompleteMultipartUploadResult', fields(result))
+  return xmlResponse('CompleteMultipartUploadResult', fields(result))
 }
 
 function readParts(document: XmlElement): NamedPart[] {

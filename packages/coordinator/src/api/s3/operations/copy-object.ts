@@ -4,10 +4,10 @@ import { openBucket } from '../../../core/bucket/open-bucket.js'
 import { refuseForeignPage } from '../access/cors.js'
 import { checkRight } from '../access/rights.js'
 import { crc32InBase64 } from '../body/checksums.js'
-import type { S3Answer } from '../wire/messages.js'
+import type { S3Response } from '../wire/messages.js'
 import { noSuchKey, S3Error } from '../wire/s3-error.js'
 import { parseTarget, type Target } from '../wire/target.js'
-import { fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
 import { checkPartExpiry, partAddressOf } from './multipart.js'
@@ -19,7 +19,7 @@ const copyBytesMax = 5 * 1024 ** 3
 
 type Copy = Pick<ListedPhoto, 'etag' | 'modifiedAtMs' | 'checksum'>
 
-export async function copyObject(call: Call): Promise<S3Answer> {
+export async function copyObject(call: Call): Promise<S3Response> {
   const { headers, client } = call.request
   const { bucket, key } = call.target
   const source = sourceOf(call)
@@ -46,10 +46,10 @@ export async function copyObject(call: Call): Promise<S3Answer> {
       client,
     })
   })
-  return xmlAnswer('CopyObjectResult', result)
+  return xmlResponse('CopyObjectResult', result)
 }
 
-export async function uploadPartCopy(call: Call): Promise<S3Answer> {
+export async function uploadPartCopy(call: Call): Promise<S3Response> {
   const { headers, client } = call.request
   const part = partAddressOf(call)
   await checkPartExpiry(call)
@@ -60,7 +60,7 @@ export async function uploadPartCopy(call: Call): Promise<S3Answer> {
     const sizeBytes = range === undefined ? photo.sizeBytes : range.end - range.start + 1
     return bucketOf(call).uploads.putPart(part, body, { sizeBytes, client })
   })
-  return xmlAnswer('CopyPartResult', result)
+  return xmlResponse('CopyPartResult', result)
 }
 
 /** Returns the elements of the answer. */

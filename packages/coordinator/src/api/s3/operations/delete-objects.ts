@@ -2,10 +2,10 @@
 import { meaningOf } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import type { WriteConditions } from '../../../core/bucket/bucket.js'
-import type { S3Answer } from '../wire/messages.js'
+import type { S3Response } from '../wire/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
 import { asS3Error, isConditionOnMissing, S3Error } from '../wire/s3-error.js'
-import { element, fields, xmlAnswer } from '../wire/write-xml.js'
+import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
 import { checkVersionId, quoted, writeConditionsOf } from './conditions.js'
 
@@ -14,12 +14,12 @@ const objectsMax = 1_000
 const documentBytesMax = 2 * 1024 * 1024
 const deletedAtOnce = 16
 
-export async function deleteObject(call: Call): Promise<S3Answer> {
+export async function deleteObject(call: Call): Promise<S3Response> {
   await deleteKey(call, call.target.key, writeConditionsOf(call.request.headers))
   return { status: 204, headers: {} }
 }
 
-export async function deleteObjects(call: Call): Promise<S3Answer> {
+export async function deleteObjects(call: Call): Promise<S3Response> {
   const document = await documentOf(call, 'Delete', { bytesMax: documentBytesMax })
   const objects = childrenOf(document, 'Object').map(readObject)
   if (objects.length === 0 || objects.length > objectsMax)
@@ -45,7 +45,7 @@ export async function deleteObjects(call: Call): Promise<S3Answer> {
   await Promise.all(Array.from({ length: deletedAtOnce }, work))
   if (failure !== undefined)
     logFailure(call.parts.log, failure, { bucket: call.target.bucket }, 'delete failed')
-  return xmlAnswer('DeleteResult', ...results)
+  return xmlResponse('DeleteResult', ...results)
 }
 
 function readObject(object: XmlElement) {

@@ -1,30 +1,30 @@
 // What tools ask about a bucket or an object before they work, and what is the same for all of them here.
 import { may } from '../access/rights.js'
-import type { S3Answer } from '../wire/messages.js'
+import type { S3Response } from '../wire/messages.js'
 import { noSuchKey } from '../wire/s3-error.js'
-import { element, fields, xmlAnswer } from '../wire/write-xml.js'
+import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { allowedBucket, bucketOf, type Call } from './call.js'
 
 /** Nothing records who uploaded an object. */
 export const ownerFields = fields({ ID: 'backpack', DisplayName: 'backpack' })
 export const owner = element('Owner', ownerFields)
 
-export function headBucket(): S3Answer {
+export function headBucket(): S3Response {
   return { status: 200, headers: { 'x-amz-bucket-region': 'us-east-1' } }
 }
 
 /** Empty means us-east-1. */
-export function getBucketLocation(): S3Answer {
-  return xmlAnswer('LocationConstraint')
+export function getBucketLocation(): S3Response {
+  return xmlResponse('LocationConstraint')
 }
 
 /** Empty means that it was never switched on. */
-export function getBucketVersioning(): S3Answer {
-  return xmlAnswer('VersioningConfiguration')
+export function getBucketVersioning(): S3Response {
+  return xmlResponse('VersioningConfiguration')
 }
 
 /** GetBucketAcl and GetObjectAcl. Libraries learn from it whether an object is public. */
-export async function getAcl(call: Call): Promise<S3Answer> {
+export async function getAcl(call: Call): Promise<S3Response> {
   const { key } = call.target
   if (key !== '' && (await bucketOf(call).head(key)) === undefined) throw noSuchKey(key)
   const isPublic = may(allowedBucket(call).access, undefined, key === '' ? 'list' : 'read')
@@ -33,7 +33,7 @@ export async function getAcl(call: Call): Promise<S3Answer> {
     grant('CanonicalUser', ownerFields, 'FULL_CONTROL'),
     isPublic ? grant('Group', everybody, 'READ') : '',
   ]
-  return xmlAnswer('AccessControlPolicy', owner, element('AccessControlList', ...grants))
+  return xmlResponse('AccessControlPolicy', owner, element('AccessControlList', ...grants))
 }
 
 function grant(type: string, grantee: string, permission: string): string {

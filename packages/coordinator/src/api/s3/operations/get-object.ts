@@ -2,7 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import type { OpenPhoto, Photo, PhotoRange } from '../../../core/bucket/bucket.js'
 import { crc32Header, crc32InBase64 } from '../body/checksums.js'
-import type { AnswerHeaders, S3Answer } from '../wire/messages.js'
+import type { ResponseHeaders, S3Response } from '../wire/messages.js'
 import { noSuchKey, S3Error } from '../wire/s3-error.js'
 import { wholeNumberIn } from '../wire/target.js'
 import { bucketOf, type Call } from './call.js'
@@ -12,7 +12,7 @@ import { objectHeaders, overridesOf, withoutContentHeaders } from './object-head
 /** How often conditions are checked anew because the object was replaced meanwhile. */
 const attemptsMax = 4
 
-export async function getObject(call: Call): Promise<S3Answer> {
+export async function getObject(call: Call): Promise<S3Response> {
   const { method, headers } = call.request
   const { key } = call.target
   const overrides = overridesOf(call)
@@ -24,15 +24,16 @@ export async function getObject(call: Call): Promise<S3Answer> {
   if ((partNumber ?? 1) !== 1)
     throw new S3Error('InvalidPartNumber', 'Every object is read as one part: ask for a range')
   if (method === 'GET' && !hasReadConditions(headers))
-    return answerOf(call, found(await bucket.get(key, { range: asked }), key), overrides)
+    return responseOf(call, found(await bucket.get(key, { range: asked }), key), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const photo = found(await bucket.head(key), key)
     if (isUnchanged(photo, headers))
       return { status: 304, headers: withoutContentHeaders(objectHeaders(call, photo, overrides)) }
     const range = isRangeWanted(photo, headers) ? asked : undefined
-    if (method === 'HEAD') return answerOf(call, { photo, range: range && placeIn(photo, range) }, overrides)
+    if (method === 'HEAD')
+      return responseOf(call, { photo, range: range && placeIn(photo, range) }, overrides)
     const open = found(await bucket.get(key, { range }), key)
-    if (open.photo.etag === photo.etag) return answerOf(call, open, overrides)
+    if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
   }
   throw new S3Error('SlowDown', 'The object is replaced all the time: try again')
@@ -50,11 +51,11 @@ function placeIn({ sizeBytes }: Photo, range: PhotoRange): OpenPhoto['range'] {
   return { start, end: Math.min(('last' in range ? undefined : range.end) ?? sizeBytes, sizeBytes - 1) }
 }
 
-function answerOf(
+function responseOf(
   call: Call,
-  { photo, range, body }: Omit<OpenPhoto, 'body'> & Pick<S3Answer, 'body'>,
-  overrides: AnswerHeaders | undefined,
-): S3Answer {
+  { photo, range, body }: Omit<OpenPhoto, 'body'> & Pick<S3Response, 'body'>,
+  overrides: ResponseHeaders | undefined,
+): S3Response {
   const headers = objectHeaders(call, photo, overrides)
   if (range !== undefined) {
     headers['Content-Range'] = `bytes ${range.start}-${range.end}/${photo.sizeBytes}`

@@ -1,9 +1,9 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in what they call the place to go on.
 import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/bucket/bucket.js'
-import type { S3Answer } from '../wire/messages.js'
+import type { S3Response } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
 import { encodePath, type Target, wholeNumberIn } from '../wire/target.js'
-import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
 import { owner, ownerFields } from './fixed-answers.js'
 
@@ -71,7 +71,7 @@ class Listing {
   }
 }
 
-export async function listObjects(call: Call): Promise<S3Answer> {
+export async function listObjects(call: Call): Promise<S3Response> {
   const { query, bucket } = call.target
   if (query.get('list-type') === '2') return listObjectsV2(call)
   const listing = new Listing(call, 'max-keys')
@@ -84,10 +84,10 @@ export async function listObjects(call: Call): Promise<S3Answer> {
     NextMarker: listing.encode(page.next),
     MaxKeys: listing.limit,
   }
-  return xmlAnswer('ListBucketResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListBucketResult', fields(head), listing.around(entries, page))
 }
 
-async function listObjectsV2(call: Call): Promise<S3Answer> {
+async function listObjectsV2(call: Call): Promise<S3Response> {
   const { query, bucket } = call.target
   const listing = new Listing(call, 'max-keys')
   const token = query.get('continuation-token')
@@ -103,7 +103,7 @@ async function listObjectsV2(call: Call): Promise<S3Answer> {
     KeyCount: page.photos.length + page.prefixes.length,
     MaxKeys: listing.limit,
   }
-  return xmlAnswer('ListBucketResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListBucketResult', fields(head), listing.around(entries, page))
 }
 
 function tokenOf(name: string): string {
@@ -118,7 +118,7 @@ function nameOfToken(token: string): string {
 }
 
 /** Tools that empty a bucket ask for this, also if it never had versions. */
-export async function listObjectVersions(call: Call): Promise<S3Answer> {
+export async function listObjectVersions(call: Call): Promise<S3Response> {
   const { query, bucket } = call.target
   const listing = new Listing(call, 'max-keys')
   const marker = query.get('key-marker') ?? ''
@@ -133,10 +133,10 @@ export async function listObjectVersions(call: Call): Promise<S3Answer> {
     NextVersionIdMarker: page.next && 'null',
     MaxKeys: listing.limit,
   }
-  return xmlAnswer('ListVersionsResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListVersionsResult', fields(head), listing.around(entries, page))
 }
 
-export async function listMultipartUploads(call: Call): Promise<S3Answer> {
+export async function listMultipartUploads(call: Call): Promise<S3Response> {
   const { query, bucket } = call.target
   const listing = new Listing(call, 'max-uploads')
   const marker = query.get('key-marker') ?? ''
@@ -162,5 +162,5 @@ export async function listMultipartUploads(call: Call): Promise<S3Answer> {
     NextUploadIdMarker: page.next?.afterUploadId ?? '',
     MaxUploads: listing.limit,
   }
-  return xmlAnswer('ListMultipartUploadsResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListMultipartUploadsResult', fields(head), listing.around(entries, page))
 }

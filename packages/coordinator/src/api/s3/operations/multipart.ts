@@ -1,10 +1,10 @@
 // An upload in parts, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
 import type { UploadAddress } from '../../../core/bucket/bucket.js'
 import { readUploadOptions, uploadUnknown } from '../../../core/bucket/upload-records.js'
-import type { S3Answer } from '../wire/messages.js'
+import type { S3Response } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
 import { wholeNumberIn } from '../wire/target.js'
-import { element, fields, xmlAnswer, xmlTime } from '../wire/write-xml.js'
+import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { owner, ownerFields } from './fixed-answers.js'
 import { pageSizeIn } from './listings.js'
@@ -37,10 +37,10 @@ export async function checkPartExpiry(call: Call): Promise<void> {
   throw new S3Error('InvalidRequest', message)
 }
 
-export async function createMultipartUpload(call: Call): Promise<S3Answer> {
+export async function createMultipartUpload(call: Call): Promise<S3Response> {
   const { bucket, key } = call.target
   const { uploadId } = await bucketOf(call).uploads.begin(key, photoOptionsOf(call.request.headers))
-  const answer = xmlAnswer(
+  const answer = xmlResponse(
     'InitiateMultipartUploadResult',
     fields({ Bucket: bucket, Key: key, UploadId: uploadId }),
   )
@@ -50,7 +50,7 @@ export async function createMultipartUpload(call: Call): Promise<S3Answer> {
   return answer
 }
 
-export async function uploadPart(call: Call): Promise<S3Answer> {
+export async function uploadPart(call: Call): Promise<S3Response> {
   const part = partAddressOf(call)
   await checkPartExpiry(call)
   const { payload, receive } = uploadOf(call)
@@ -59,7 +59,7 @@ export async function uploadPart(call: Call): Promise<S3Answer> {
   return { status: 200, headers: { ETag: etag, ...payload.verified } }
 }
 
-export async function listParts(call: Call): Promise<S3Answer> {
+export async function listParts(call: Call): Promise<S3Response> {
   const { query, bucket } = call.target
   const upload = uploadAddressOf(call)
   const limit = pageSizeIn(query, 'max-parts')
@@ -82,10 +82,10 @@ export async function listParts(call: Call): Promise<S3Answer> {
       fields({ PartNumber: number, LastModified: xmlTime(modifiedAtMs), ETag: etag, Size: sizeBytes }),
     ),
   )
-  return xmlAnswer('ListPartsResult', fields(head), element('Initiator', ownerFields), owner, ...entries)
+  return xmlResponse('ListPartsResult', fields(head), element('Initiator', ownerFields), owner, ...entries)
 }
 
-export async function abortMultipartUpload(call: Call): Promise<S3Answer> {
+export async function abortMultipartUpload(call: Call): Promise<S3Response> {
   await bucketOf(call).uploads.abort(uploadAddressOf(call))
   return { status: 204, headers: {} }
 }

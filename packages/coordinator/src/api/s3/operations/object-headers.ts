@@ -6,12 +6,12 @@ import {
   documentPolicyFor,
   documentPolicyHeader,
   expiresAtHeader,
-  keptUntil,
+  cachedUntil,
   uncached,
 } from '@backpack/protocol'
 import type { Photo } from '../../../core/bucket/bucket.js'
 import { verifiedIn } from '../access/rights.js'
-import { type AnswerHeaders, asHeaderValue } from '../wire/messages.js'
+import { type ResponseHeaders, asHeaderValue } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
 import { allowedBucket, type Call } from './call.js'
 
@@ -27,8 +27,8 @@ const spellings = new Map(standard.map((name) => [name.toLowerCase(), name]))
 const overriding = new Map(standard.map((name) => [`response-${name.toLowerCase()}`, name]))
 
 /** What the `response-…` parameters ask for. Throws S3Error. */
-export function overridesOf(call: Call): AnswerHeaders | undefined {
-  let overrides: AnswerHeaders | undefined
+export function overridesOf(call: Call): ResponseHeaders | undefined {
+  let overrides: ResponseHeaders | undefined
   for (const [parameter, value] of call.target.query) {
     const name = overriding.get(parameter)
     if (name === undefined) continue
@@ -46,8 +46,12 @@ function isSigned(call: Call): boolean {
   return (access === 'open' ? call.signature : verifiedIn(access, call.signature)) !== undefined
 }
 
-export function objectHeaders(call: Call, photo: Photo, overrides: AnswerHeaders | undefined): AnswerHeaders {
-  const headers: AnswerHeaders = {
+export function objectHeaders(
+  call: Call,
+  photo: Photo,
+  overrides: ResponseHeaders | undefined,
+): ResponseHeaders {
+  const headers: ResponseHeaders = {
     'Content-Type': photo.contentType,
     ETag: photo.etag,
     'Last-Modified': new Date(photo.modifiedAtMs).toUTCString(),
@@ -61,7 +65,7 @@ export function objectHeaders(call: Call, photo: Photo, overrides: AnswerHeaders
   return headers
 }
 
-function addCaching(headers: AnswerHeaders, { signature, parts, target }: Call, photo: Photo): void {
+function addCaching(headers: ResponseHeaders, { signature, parts, target }: Call, photo: Photo): void {
   const { expiresAtMs } = photo
   const own = headers['Cache-Control']
   let control: string | undefined = uncached
@@ -71,7 +75,7 @@ function addCaching(headers: AnswerHeaders, { signature, parts, target }: Call, 
     control = cacheControlOf(200, photo.etag, lifetime, { own, ownExpires: headers['Expires'], expiresAtMs })
   } else if (!signature.claim.isLink) {
     // Programs take Cache-Control for a property of the object, and give it to their copies. So another header keeps caches out.
-    control = own && keptUntil(own, expiresAtMs)
+    control = own && cachedUntil(own, expiresAtMs)
     headers['Vary'] = 'Authorization'
   }
   if (control !== undefined) headers['Cache-Control'] = control
@@ -81,6 +85,6 @@ function addCaching(headers: AnswerHeaders, { signature, parts, target }: Call, 
 }
 
 /** Those that a 304 has, too (RFC 9110, 15.4.5). */
-export function withoutContentHeaders(headers: AnswerHeaders): AnswerHeaders {
+export function withoutContentHeaders(headers: ResponseHeaders): ResponseHeaders {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith('Content-')))
 }

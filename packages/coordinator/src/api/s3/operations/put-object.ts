@@ -1,15 +1,15 @@
 // PutObject, and what an object keeps of the headers of its upload.
-import { detailsOfUpload, isKeptHeader } from '@backpack/protocol'
+import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
 import type { PhotoOptions } from '../../../core/bucket/bucket.js'
 import { headersOfFacts } from '../../../core/image-options.js'
-import type { RequestHeaders, S3Answer } from '../wire/messages.js'
+import type { RequestHeaders, S3Response } from '../wire/messages.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'
 
 const expireAfter = 'x-backpack-expire-after'
 const expiresAt = 'x-backpack-expires-at'
 
-export async function putObject(call: Call): Promise<S3Answer> {
+export async function putObject(call: Call): Promise<S3Response> {
   const { request, target } = call
   const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
   const { ifMatch, ifNoneMatch } = writeConditionsOf(request.headers)
@@ -34,10 +34,10 @@ export function photoOptionsOf(headers: RequestHeaders): PhotoOptions {
   const said: Record<string, string> = {}
   for (const [name, value] of headers) {
     if (name === 'content-encoding') said[name] = withoutFraming(value)
-    else if (isKeptHeader(name) || name === 'pragma' || name.startsWith('x-backpack-')) said[name] = value
+    else if (isStoredHeader(name) || name === 'pragma' || name.startsWith('x-backpack-')) said[name] = value
   }
   if (said[expireAfter] === 'never' && !headers.has(expiresAt)) delete said[expireAfter]
-  const details = detailsOfUpload(said)
+  const details = metadataOfUpload(said)
   const contentType = headers.get('content-type') || undefined
   return { contentType, headers: details?.headers, expiresAtMs: details?.expiresAtMs }
 }

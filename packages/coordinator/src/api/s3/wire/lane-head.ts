@@ -1,7 +1,7 @@
 // Reads the head of a request for the fast lane. In any doubt it is left to node:http. Pure.
 import type { S3Request } from './messages.js'
 
-export interface LaneHead extends Pick<S3Request, 'method' | 'target' | 'headers'> {
+export interface FastPathHead extends Pick<S3Request, 'method' | 'target' | 'headers'> {
   readonly bodyStart: number
   readonly bodyBytes: number
 }
@@ -26,7 +26,7 @@ const forNodeHttp = [
 ]
 
 /** Undefined unless the bytes are a whole, usual head, with nothing behind it but its body or the beginning of that. */
-export function readLaneHead(bytes: Buffer, limits: HeadLimits): LaneHead | undefined {
+export function readFastPathHead(bytes: Buffer, limits: HeadLimits): FastPathHead | undefined {
   const end = bytes.indexOf(headEnd)
   const bodyStart = end + headEnd.length
   if (end < 0 || bodyStart > limits.headerBytesMax) return undefined

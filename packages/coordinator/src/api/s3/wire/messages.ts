@@ -26,12 +26,12 @@ export interface HeldBytes {
   readonly release: () => void
 }
 
-export type AnswerHeaders = Record<string, string>
+export type ResponseHeaders = Record<string, string>
 
-export interface S3Answer {
+export interface S3Response {
   readonly status: number
-  /** The fast lane writes them unchecked. answerRequest() adds Content-Length. */
-  readonly headers: AnswerHeaders
+  /** The fast lane writes them unchecked. handleS3Request() adds Content-Length. */
+  readonly headers: ResponseHeaders
   readonly body?: Buffer | Readable | undefined
   /** Of a stream, or of what a HEAD leaves out. */
   readonly sizeBytes?: number | undefined

@@ -1,5 +1,5 @@
 // The errors of S3, and which of them the errors of the cluster become. Clients decide by these codes.
-import { type ClusterErrorCode, codeOf, detailOf, refusalOf } from '@backpack/protocol'
+import { type ClusterErrorCode, codeOf, detailOf, errorResponseOf } from '@backpack/protocol'
 
 export const s3Statuses = {
   AuthorizationHeaderMalformed: 400,
@@ -93,7 +93,7 @@ export function asS3Error(thrown: unknown): S3Error {
   const code = codeOf(thrown)
   if (code === undefined) return new S3Error('InternalError', 'The request failed; see the log')
   if (isConditionOnMissing(thrown)) return new S3Error('NoSuchKey', keyMissing)
-  const { status, error } = refusalOf(thrown)
+  const { status, error } = errorResponseOf(thrown)
   if (code === 'HEADERS_INVALID' && detailOf(thrown, 'tooLarge') === true)
     return new S3Error('MetadataTooLarge', error)
   // The reasons have the capacities of shards and disks, which only the clients that choose shards need.

@@ -1,7 +1,7 @@
 // Passes the parts of a body on, and does something else if they take too long.
 
 /** Calls `onLate` once if the end does not come within `ms`. No part is passed on while it works, and its error is thrown here. */
-export async function* partsInTime(
+export async function* chunksInTime(
   source: AsyncIterable<Uint8Array>,
   { ms, onLate }: { ms: number; onLate: () => Promise<void> },
 ): AsyncGenerator<Uint8Array, void, undefined> {

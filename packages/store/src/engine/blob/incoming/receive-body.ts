@@ -14,7 +14,7 @@ import type { TakeEnd } from './body-place.js'
 import { BodySums, type Sums } from './body-sums.js'
 import { IncomingFile } from './incoming-file.js'
 import type { MemoryBudget } from './memory-budget.js'
-import { partsInTime } from './parts-in-time.js'
+import { chunksInTime } from './parts-in-time.js'
 
 /** The memory that a body in a file is charged for: one chunk that is collected and one that is written. */
 const streamBytes = 2 * chunkBytes
@@ -146,7 +146,7 @@ async function receiveStream(
   const onLate = () => spill.open()
   const parts =
     (goesStraight || (isHeld && isLarge)) && Symbol.asyncIterator in source
-      ? partsInTime(source, { ms: goesStraight ? quickMsMax : heldMsMax, onLate })
+      ? chunksInTime(source, { ms: goesStraight ? quickMsMax : heldMsMax, onLate })
       : source
   let receivedBytes = 0
   try {
