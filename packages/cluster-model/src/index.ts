@@ -1,5 +1,5 @@
 export { setStoreUuid } from './store-uuid.js'
-export { requestRepair, type RequestedRepair } from './ask-repair.js'
+export { requestRepair, type RequestedRepair } from './request-repair.js'
 export { confirmEdits } from './confirm-edits.js'
 export { describeAdminFlags, describeFlags } from './access-words.js'
 export {
@@ -53,7 +53,7 @@ export {
   restoreModel,
   saveModel,
   serverIdentityPath,
-} from './edit/kept-model.js'
+} from './edit/saved-model.js'
 export { type ShardStore, writeModelForStores } from './edit/model-for-stores.js'
 export { copyQueue } from './queue/copy-queue.js'
 export { LocalQueue } from './queue/local-queue.js'

@@ -4,7 +4,7 @@ import { ClusterError, refuseConditions, uncached } from '@backpack/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { checkAccess, type Credentials, isPersonal } from './access/check-access.js'
 import { readCredentials } from './access/read-credentials.js'
-import type { GatewayContext } from './gateway-parts.js'
+import type { GatewayContext } from './gateway-context.js'
 import { type GatewayTarget, parseGatewayTarget } from './gateway-request.js'
 
 /**

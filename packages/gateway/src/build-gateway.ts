@@ -6,7 +6,7 @@ import type { FastifyInstance, FastifyPluginCallback, FastifyReply, FastifyReque
 import { registerAccess } from './authorize.js'
 import { bulkDelete } from './handlers/bulk-delete.js'
 import { deleteBlob } from './handlers/delete.js'
-import type { GatewayContext } from './gateway-parts.js'
+import type { GatewayContext } from './gateway-context.js'
 import { handlerOf } from './gateway-request.js'
 import type { HandlerName } from './handler-names.js'
 import { getBlob } from './handlers/get.js'

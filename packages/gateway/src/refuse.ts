@@ -3,8 +3,8 @@ import { endUnread } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { missingCacheControl } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
-import { gatewayErrorResponseOf, plainText } from './gateway-answers.js'
-import type { GatewayContext } from './gateway-parts.js'
+import { gatewayErrorResponseOf, plainText } from './gateway-responses.js'
+import type { GatewayContext } from './gateway-context.js'
 
 /** Sends one line of text. With `fields` it sends JSON: the error, its code and these fields. */
 export function refuse(

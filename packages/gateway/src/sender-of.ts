@@ -1,6 +1,6 @@
 import type { BodySender } from '@backpack/http-server'
 import type { IncomingMessage } from 'node:http'
-import type { GatewayContext } from './gateway-parts.js'
+import type { GatewayContext } from './gateway-context.js'
 
 /** Who sends the body of a request, and how long it may be silent. */
 export function senderOf({ clients, config }: GatewayContext, request: IncomingMessage): BodySender {

@@ -6,7 +6,7 @@ import { noteAccepted } from './accepted-first.js'
 import { OpenConnections } from './open-connections.js'
 import type { ServerLog } from './server-limits.js'
 import { alignTick, shareTick } from './share-tick.js'
-import { OverloadHandler, type OverloadContext, type OverloadRules } from './side-door.js'
+import { OverloadHandler, type OverloadContext, type OverloadRules } from './overload-handler.js'
 
 const sweepEveryMs = 100
 const backlog = 2_048

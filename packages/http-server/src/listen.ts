@@ -5,11 +5,11 @@ import type { DaemonLog } from '@backpack/system'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { CountedListener, type ListenAddress } from './counted-listener.js'
-import type { FastPathConnections } from './lane/lane-connections.js'
+import type { FastPathConnections } from './fast-path/fast-path-connections.js'
 import { makeServer, type RequestHandler } from './make-server.js'
 import { type ListenerRules, RequestRules } from './request-rules.js'
 import type { ServerLimits } from './server-limits.js'
-import type { OverloadContext } from './side-door.js'
+import type { OverloadContext } from './overload-handler.js'
 import type { TlsListener, TlsOptions } from './tls/tls-listener.js'
 
 /** If it rejects, the error is logged and the connection is closed. */

@@ -1,6 +1,6 @@
 // Prometheus metrics of a daemon. The counts are kept elsewhere and copied here at each scrape.
 import { collectDefaultMetrics, Counter, Gauge, type Metric, Registry } from 'prom-client'
-import type { ResponseCounts } from './answer-counts.js'
+import type { ResponseCounts } from './response-counts.js'
 import { measureEventLoopLag, neverMs } from './event-loop-lag.js'
 
 let processRegistry: Registry | undefined

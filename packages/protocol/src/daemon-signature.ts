@@ -3,7 +3,7 @@
 // what the request does, and which store it is for. So a request cannot be replayed for another store, blob, version or body.
 // A store that has no UUID gets the first form, `<unix ms>:<checksum>:<128 hex digits>`, without store and seal. The
 // functions are pure except for the clock.
-import { type ExpectedMac, followsBody } from './body-seal.js'
+import { type ExpectedMac, followsBody } from './body-mac.js'
 import { derivedKey } from './derived-key.js'
 import { isSignatureOf, signText } from './hmac.js'
 import type { Secret } from './secret.js'

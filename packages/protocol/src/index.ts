@@ -48,7 +48,7 @@ export {
   messageOf,
 } from './errors.js'
 export { blamesRequest, meaningOf, type ErrorResponse, errorResponseOf } from './error-codes.js'
-export { reasonFields, recordChoice } from './explain-answer.js'
+export { reasonFields, recordChoice } from './explain-response.js'
 export { type BlobTag, formatVersion, msOfVersion, parseEtag, versionBefore, versionPattern } from './etag.js'
 export {
   lineageTarget,
@@ -70,7 +70,7 @@ export { checksumOfBytes, checksumOfFile } from './checksum-of.js'
 export { formatChecksum } from './format-checksum.js'
 export { guessContentType } from './guess-content-type.js'
 export { versionOfTime } from './version-of-time.js'
-export { BodyMac, type ExpectedMac, followsBody, macOfBody, MacCheck, macTagBytes } from './body-seal.js'
+export { BodyMac, type ExpectedMac, followsBody, macOfBody, MacCheck, macTagBytes } from './body-mac.js'
 export { derivedKey, type KeyPurpose } from './derived-key.js'
 export {
   challengePattern,
@@ -105,7 +105,7 @@ export {
   headersInLines,
   headersToStore,
   isStoredHeader,
-} from './kept-headers.js'
+} from './stored-headers.js'
 export { trimHeaderValue } from './trim-header-value.js'
 export {
   type BlobMetadata,
@@ -117,9 +117,9 @@ export {
   expireAfterHeader,
   expiresAtHeader,
   headersOfMetadata,
-} from './blob-details.js'
+} from './blob-metadata.js'
 export { formEncode, signedText, type SignedParts } from './signed-text.js'
-export { storedVariantBytesMax, variantKeyPattern, variantsTarget } from './size-target.js'
+export { storedVariantBytesMax, variantKeyPattern, variantsTarget } from './variant-target.js'
 export {
   checkDaemonSignature,
   type DaemonRequest,

@@ -12,10 +12,10 @@ import { problemsOf } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import * as z from 'zod'
 import { batchedBytesMax, recordOf } from './batch-record.js'
-import { BatchSupport } from './batch-takers.js'
-import { MetadataSupport, ofEarlierRelease } from './details-keepers.js'
-import { hasMetadata } from './details-of-answer.js'
-import { BatchedRequests } from './gathered-requests.js'
+import { BatchSupport } from './batch-support.js'
+import { MetadataSupport, ofEarlierRelease } from './metadata-support.js'
+import { hasMetadata } from './metadata-of-response.js'
+import { BatchedRequests } from './batched-requests.js'
 import { identifyStore } from './identify-store.js'
 import { NameLookups } from './name-lookups.js'
 import {
@@ -28,7 +28,7 @@ import {
   errorIn,
   errorResponseOf,
   versionOf,
-} from './node-answers.js'
+} from './node-responses.js'
 import type {
   Absence,
   DeleteNodeResult,
@@ -48,7 +48,7 @@ import { PhotoBatches } from './photo-batches.js'
 import { sendBatch } from './send-batch.js'
 import { SentBody } from './sent-body.js'
 import { type StoreRequest, StoreRequests } from './store-requests.js'
-import { undeletedIn, undeletePath, versionsIn } from './undelete-answers.js'
+import { undeletedIn, undeletePath, versionsIn } from './undelete-responses.js'
 
 const jsonBytesMax = 16 * 1024 * 1024
 

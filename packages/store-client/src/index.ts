@@ -1,10 +1,10 @@
 export { recordOf } from './batch-record.js'
-export { BatchSupport } from './batch-takers.js'
+export { BatchSupport } from './batch-support.js'
 export { addCacheHeaders } from './cache-headers.js'
-export { metadataOfResponse } from './details-of-answer.js'
-export { needsUpgrade } from './details-keepers.js'
+export { metadataOfResponse } from './metadata-of-response.js'
+export { needsUpgrade } from './metadata-support.js'
 export { exactBody } from './exact-body.js'
-export { BatchedRequests } from './gathered-requests.js'
+export { BatchedRequests } from './batched-requests.js'
 export { HttpNodeClient, type HttpNodeClientOptions } from './http-node-client.js'
 export {
   blobOf,
@@ -14,9 +14,9 @@ export {
   readLate,
   readText,
   errorResponseOf,
-} from './node-answers.js'
+} from './node-responses.js'
 export { identifyStore } from './identify-store.js'
-export { type StoredVariant, StoredVariants, type SizeAddress } from './kept-sizes.js'
+export { type StoredVariant, StoredVariants, type SizeAddress } from './stored-variants.js'
 export {
   compareVersions,
   decryptMessage,
@@ -63,4 +63,4 @@ export {
 export { requestBatched } from './send-batch.js'
 export { SentBody } from './sent-body.js'
 export { type StoreRequest, StoreRequests } from './store-requests.js'
-export { WholeBody } from './plain/opened-answer.js'
+export { WholeBody } from './plain/opened-response.js'

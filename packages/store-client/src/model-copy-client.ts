@@ -9,7 +9,7 @@ import {
   type ModelVersion,
   modelVersionSchema,
 } from './model-copy.js'
-import { drain, readBytes, errorResponseOf, showNode } from './node-answers.js'
+import { drain, readBytes, errorResponseOf, showNode } from './node-responses.js'
 import type { StoreNode } from './node-client.js'
 import { SentBody } from './sent-body.js'
 import { StoreRequests } from './store-requests.js'

@@ -7,8 +7,8 @@ import {
   pathOfName,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import { BatchedRequests } from './gathered-requests.js'
-import { errorIn } from './node-answers.js'
+import { BatchedRequests } from './batched-requests.js'
+import { errorIn } from './node-responses.js'
 import type { HeadResult, NodeClient, StoreNode } from './node-client.js'
 import { requestBatched } from './send-batch.js'
 import type { StoreRequests } from './store-requests.js'

@@ -9,9 +9,9 @@ import {
   passOnBatch,
   statusesIn,
 } from '@backpack/protocol'
-import type { BatchSupport } from './batch-takers.js'
+import type { BatchSupport } from './batch-support.js'
 import type { StoreNode } from './node-client.js'
-import { batchBuffers } from './plain/whole-answer.js'
+import { batchBuffers } from './plain/whole-response.js'
 import { requestBatch, damaged } from './send-batch.js'
 import type { StoreRequests } from './store-requests.js'
 

@@ -1,12 +1,12 @@
 // Does the same as proxyRead() for a client whose request was plain, without undici and node:http. What a store sends goes from the
 // memory to which it was read to the client, behind a head that is written before it.
 import { type PhotoCaching, photoCachingOf, type PhotoLifetime } from '@backpack/protocol'
-import { endsTurn } from './answer-turns.js'
+import { endsTurn } from './response-turns.js'
 import { addCacheHeaders } from './cache-headers.js'
 import type { StoreNode } from './node-client.js'
-import type { ResponseHead } from './plain/answer-head.js'
+import type { ResponseHead } from './plain/response-head.js'
 import type { KnownHead, KnownHeads } from './plain/known-heads.js'
-import type { ResponseChunk, ResponseHandler, NodeConnection } from './plain/node-line.js'
+import type { ResponseChunk, ResponseHandler, NodeConnection } from './plain/node-connection.js'
 import {
   addDocumentPolicy,
   explanationBytesMax,

@@ -10,9 +10,9 @@ import {
 import type { ServerResponse } from 'node:http'
 import type { IncomingHttpHeaders } from 'undici/types/header.js'
 import type { Dispatcher } from 'undici'
-import { endsTurn } from './answer-turns.js'
+import { endsTurn } from './response-turns.js'
 import { addCacheHeaders, type SetHeaders } from './cache-headers.js'
-import { hasMetadata, storedHeadersIn } from './details-of-answer.js'
+import { hasMetadata, storedHeadersIn } from './metadata-of-response.js'
 import type { StoreNode } from './node-client.js'
 import type { PassedOnRequest, StoreRequests } from './store-requests.js'
 

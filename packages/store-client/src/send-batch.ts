@@ -10,10 +10,10 @@ import {
   readBatch,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import { errorResponseBytesMax, errorIn, showNode } from './node-answers.js'
+import { errorResponseBytesMax, errorIn, showNode } from './node-responses.js'
 import type { PutNodeResult, StoreNode } from './node-client.js'
 import { nodeUnreachable } from './node-exchange.js'
-import { batchBuffers, type WholeResponse } from './plain/whole-answer.js'
+import { batchBuffers, type WholeResponse } from './plain/whole-response.js'
 import { SentBody } from './sent-body.js'
 import type { StoreRequests } from './store-requests.js'
 

@@ -2,7 +2,7 @@
 // UUID is valid at every store and has no seal, so only a store that reports having no UUID gets one.
 import { storeUuidPattern } from '@backpack/protocol'
 import * as z from 'zod'
-import { readText, errorIn, showNode } from './node-answers.js'
+import { readText, errorIn, showNode } from './node-responses.js'
 import type { StoreNode } from './node-client.js'
 import { exchange } from './node-exchange.js'
 import { NodePools } from './node-pools.js'

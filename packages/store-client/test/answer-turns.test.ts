@@ -1,6 +1,6 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { endsTurn } from '../src/answer-turns.js'
+import { endsTurn } from '../src/response-turns.js'
 
 const pieceBytes = 65_536
 

@@ -1,6 +1,6 @@
 // Heads for clients that are used again are the same as those that are made for each answer.
 import { expect, test } from 'vitest'
-import { readResponseHead } from '../src/plain/answer-head.js'
+import { readResponseHead } from '../src/plain/response-head.js'
 import { KnownHeads } from '../src/plain/known-heads.js'
 
 interface Photo {

@@ -1,5 +1,5 @@
 // What a store's answers about deleted photos mean, early and late ones. Against node:http; with real stores in the coordinator's tests.
-import { needsUpgrade } from '../src/details-keepers.js'
+import { needsUpgrade } from '../src/metadata-support.js'
 import { describe, expect, test } from 'vitest'
 import { httpNode } from './listening-node.js'
 import { openClient } from './open-client.js'

@@ -2,7 +2,7 @@
 import { encodeBatch } from '@backpack/protocol'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { encodeMetadata } from '../src/engine/volume/blob-details.js'
+import { encodeMetadata } from '../src/engine/volume/blob-metadata.js'
 import { encodeErasedPrefix, readAnyHeader } from '../src/engine/volume/erased-needle.js'
 import { encodeBlock, encodeIndexHeader, encodeRecord } from '../src/engine/volume/index-format.js'
 import {

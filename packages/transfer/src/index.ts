@@ -1,5 +1,5 @@
-export { metadataArguments, metadataOf } from './cli/details-arguments.js'
-export { metadataOptions } from './cli/details-options.js'
+export { metadataArguments, metadataOf } from './cli/metadata-arguments.js'
+export { metadataOptions } from './cli/metadata-options.js'
 export {
   adviceForTwoFolders,
   findSource,
@@ -12,7 +12,7 @@ export { importWithReport, type ReportStyle } from './cli/import-with-report.js'
 export { nameEncodingArgument } from './cli/name-encoding-argument.js'
 export { isInside, realPathOf } from './cli/path-inside.js'
 export { treeOptions } from './cli/tree-options.js'
-export { requestWithRetries, errorBodyBytesMax } from './client/ask-patiently.js'
+export { requestWithRetries, errorBodyBytesMax } from './client/request-with-retries.js'
 export {
   type BlobAddress,
   blobAddress,
@@ -22,9 +22,15 @@ export {
   showAddress,
 } from './client/blob-address.js'
 export { Daemon, type DaemonOptions, type DaemonRequest, systemErrorOf } from './client/daemon.js'
-export { droppedText, hasDropped, headersOf, noMetadata, type PhotoMetadata } from './client/photo-details.js'
+export {
+  droppedText,
+  hasDropped,
+  headersOf,
+  noMetadata,
+  type PhotoMetadata,
+} from './client/photo-metadata.js'
 export { readSteadyFile } from './client/read-steady-file.js'
-export { errorResponseCode, errorResponseText } from './client/refusal-text.js'
+export { errorResponseCode, errorResponseText } from './client/error-response-text.js'
 export { DirectorySink, type DirectorySinkOptions } from './export/directory-sink.js'
 export { ExportList, type ListOptions, listPath } from './export/export-list.js'
 export { escapedSegments } from './export/export-path.js'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { DiskThrottle } from '../src/client/disk-pace.js'
+import { DiskThrottle } from '../src/client/disk-throttle.js'
 
 test('most calls block while the disk is quick, and few while it is slow', () => {
   let nowMs = 0

@@ -4,7 +4,7 @@ import { localHost, type ServerEntry, type ShardEntry } from '../schema/znode-sc
 import { serversMapCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { refuse } from './edit-plan.js'
-import { contentOf, loadModel, type ModelNodes, serverIdentityPath, writeTreeFile } from './kept-model.js'
+import { contentOf, loadModel, type ModelNodes, serverIdentityPath, writeTreeFile } from './saved-model.js'
 
 /** A server entry needs a port. The first start picks another one if this one is in use. */
 const firstPort = 61_001

@@ -14,7 +14,7 @@ import {
   requireRepair,
   retry,
   sign,
-} from './redis-upkeep-scripts.js'
+} from './redis-maintenance-scripts.js'
 
 /**
  * ARGV: maximum of tasks per target, maximum of ms that it may fail, then for each task: to, this server's turn in ms, member.

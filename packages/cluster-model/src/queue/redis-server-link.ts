@@ -5,7 +5,7 @@ import { Redis, ReplyError } from 'ioredis'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
 import type { QueueLog } from './queue-limits.js'
-import { RedisWakeUp } from './redis-bell.js'
+import { RedisWakeUp } from './redis-wake-up.js'
 import { type ScriptName, scriptText } from './redis-scripts.js'
 import { settingsToChange } from './redis-settings.js'
 

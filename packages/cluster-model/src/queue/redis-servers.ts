@@ -2,7 +2,7 @@
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import type { ScriptName } from './redis-scripts.js'
 import { RedisServerLink, type RedisServerLinkOptions, type ScriptArgument } from './redis-server-link.js'
-import { fairOrderOf } from './task-turns.js'
+import { fairOrderOf } from './fair-order.js'
 
 export interface Answer {
   readonly server: number

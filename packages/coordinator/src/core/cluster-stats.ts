@@ -1,6 +1,6 @@
 // Figures of the cluster for `/stats` of 2013, statsd and Prometheus.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import type { CoordinatorContext } from './parts.js'
+import type { CoordinatorContext } from './context.js'
 
 export interface ClusterSizes {
   /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */

@@ -2,7 +2,7 @@
 import { StatsD } from 'hot-shots'
 import { hostname } from 'node:os'
 import { sizesOf } from './cluster-stats.js'
-import type { CoordinatorContext } from './parts.js'
+import type { CoordinatorContext } from './context.js'
 
 /** Metrics are collected into datagrams of this size, which every network delivers in one piece. */
 const datagramBytesMax = 1_400

@@ -1,6 +1,6 @@
 // What `why` says of limits that nobody can hold.
 import { expect, test } from 'vitest'
-import type { CoordinatorResponse, ShardExplanation } from '../../src/admin/why/ask-coordinators.js'
+import type { CoordinatorResponse, ShardExplanation } from '../../src/admin/why/query-coordinators.js'
 import { renderShard } from '../../src/admin/why/render-why.js'
 
 function answerWith(blobsOfNodes: Readonly<Record<string, number | null>>): CoordinatorResponse {

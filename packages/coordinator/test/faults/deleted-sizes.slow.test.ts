@@ -6,7 +6,7 @@ import { faultCount } from '@backpack/test-cluster/fault-count'
 import { send } from '@backpack/test-cluster/http-request'
 import { setTimeout } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { keyOf, parseVariantText } from '../../src/api/images/size.js'
+import { keyOf, parseVariantText } from '../../src/api/images/variant.js'
 import { startTier } from '../cluster-cli/nginx/start-tier.js'
 import { jpegOf, smallImages } from '../images/small-images.js'
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { send } from '@backpack/test-cluster/http-request'
 import { buildGateway } from '../../../gateway/src/build-gateway.js'
-import type { GatewayContext } from '../../../gateway/src/gateway-parts.js'
+import type { GatewayContext } from '../../../gateway/src/gateway-context.js'
 import { type AppContext, buildApp } from '../../src/api/status/own-routes.js'
 import { coordinatorLimits } from '../../src/core/limits.js'
 import type { SmallGateway } from './small-gateway.js'

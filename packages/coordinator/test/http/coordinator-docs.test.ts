@@ -2,7 +2,7 @@
 import { clusterErrorCatalogue } from '@backpack/protocol'
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { responseCatalogue } from '../../src/api/common/answers.js'
+import { responseCatalogue } from '../../src/api/common/responses.js'
 
 /** The coordinator, and the private packages that throw for it. */
 const sources = ['coordinator', 'gateway', 'protocol'].map(

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
 import { readImageConfig } from '../../src/api/images/config.js'
-import { keyOf, parseVariant, variantParameters } from '../../src/api/images/size.js'
+import { keyOf, parseVariant, variantParameters } from '../../src/api/images/variant.js'
 import { copyrightIn } from '../../src/api/images/work/copyright.js'
 import { jpegOf, shown, smallImages, takesWebp } from './small-images.js'
 

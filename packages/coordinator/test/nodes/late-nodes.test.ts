@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Stragglers } from '../../src/core/nodes/late-nodes.js'
+import { Stragglers } from '../../src/core/nodes/stragglers.js'
 
 test('a late node is tried by one upload per period, and by all once it was in time', () => {
   vi.useFakeTimers({ toFake: ['performance'] })

@@ -1,8 +1,8 @@
 // No listener tells its clients where stores, ZooKeeper or files are.
-import { gatewayErrorResponseOf } from '../../../gateway/src/gateway-answers.js'
+import { gatewayErrorResponseOf } from '../../../gateway/src/gateway-responses.js'
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
-import { refusal } from '../../src/api/images/serve/answer-image.js'
+import { refusal } from '../../src/api/images/serve/handle-image-request.js'
 import type { S3Request } from '../../src/api/s3/wire/messages.js'
 import { asS3Error } from '../../src/api/s3/wire/s3-error.js'
 import { smallS3 } from '../s3/small-s3.js'

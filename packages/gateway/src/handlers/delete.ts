@@ -1,8 +1,8 @@
 // POST and PUT /delete/BUCKET/KEY.
 import type { FastifyPluginCallback } from 'fastify'
 import { versionHeader } from '@backpack/protocol'
-import { blobMissing, plainText } from '../gateway-answers.js'
-import type { GatewayContext } from '../gateway-parts.js'
+import { blobMissing, plainText } from '../gateway-responses.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
 
 export const deleteBlob: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {

@@ -2,7 +2,7 @@
 import type { FastifyPluginCallback } from 'fastify'
 import { checkName } from '@backpack/protocol'
 import { requireShard } from '../authorize.js'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
 import { serveRead } from '../read/serve-read.js'
 

@@ -2,7 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
 import { mayWriteWith } from '../access/check-access.js'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { storeUpload } from './store-upload.js'
 
 export const nobucketUpload: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {

@@ -1,6 +1,6 @@
 // GET /ping/: 200 while the process runs.
 import type { FastifyPluginCallback } from 'fastify'
-import { plainText } from '../gateway-answers.js'
+import { plainText } from '../gateway-responses.js'
 
 export const ping: FastifyPluginCallback = (app, _parts, done) => {
   app.route({

@@ -2,7 +2,7 @@
 import type { FastifyPluginCallback } from 'fastify'
 import { hostname } from 'node:os'
 import { describeConfig } from '../config/gateway-config.js'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 
 export const proxyStat: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
   const startedAtMs = Date.now()

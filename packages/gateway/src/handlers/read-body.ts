@@ -2,7 +2,7 @@
 import { announcedBytes, ClusterError } from '@backpack/protocol'
 import { decodeText } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { senderOf } from '../sender-of.js'
 
 interface Exchange {

@@ -2,7 +2,7 @@
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError, showAddress } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { groupOf } from '../read/lookup-result.js'
 
 const nodesAskedAtOnce = 16

@@ -5,7 +5,7 @@ import send from '@fastify/send'
 import type { FastifyPluginCallback } from 'fastify'
 import { access, constants, lstat, realpath } from 'node:fs/promises'
 import { join, relative, sep } from 'node:path'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { staticPathOf } from '../read/static-path.js'
 
 export const staticFiles: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {

@@ -14,7 +14,7 @@ import {
 import { expectsContinue } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
-import type { GatewayContext, StoredUpload } from '../gateway-parts.js'
+import type { GatewayContext, StoredUpload } from '../gateway-context.js'
 import { isSignedByUser } from '../access/check-access.js'
 import { firstOf } from '../access/read-credentials.js'
 import { refuse } from '../refuse.js'

@@ -1,8 +1,8 @@
 // POST or PUT /update_local_config/ replaces the configuration of the file by one in JSON, for a while.
 import type { FastifyPluginCallback } from 'fastify'
 import { configBytesMax } from '../config/read-config-file.js'
-import { plainText } from '../gateway-answers.js'
-import type { GatewayContext } from '../gateway-parts.js'
+import { plainText } from '../gateway-responses.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { parseJson, readBody, textOf } from './read-body.js'
 
 export const updateLocalConfig: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {

@@ -1,7 +1,7 @@
 // POST and PUT /upload/BUCKET/KEY store a blob in the named bucket.
 import type { FastifyPluginCallback } from 'fastify'
 import { mayWriteWith } from '../access/check-access.js'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
 import { storeUpload } from './store-upload.js'
 

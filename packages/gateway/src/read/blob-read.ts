@@ -1,5 +1,5 @@
 // What a request to /get asks for, and how a gateway changes the head of a node's answer.
-import { blobMissing } from '../gateway-answers.js'
+import { blobMissing } from '../gateway-responses.js'
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError, type PhotoLifetime } from '@backpack/protocol'
 import {

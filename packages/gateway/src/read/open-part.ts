@@ -3,7 +3,7 @@ import { pathOfName } from '@backpack/protocol'
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import { drain, type ReadEnd, unwantedResponse } from '@backpack/store-client'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import type { BlobRead } from './blob-read.js'
 import { type ByteRange, parseContentRange, rangeHeaderOf } from './byte-ranges.js'
 

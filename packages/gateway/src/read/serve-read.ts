@@ -4,7 +4,7 @@ import { ClusterError, codeOf, detailOf, forwardedHeaders, pathOfName } from '@b
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { proxyRead } from '@backpack/store-client'
 import { firstOf } from '../access/read-credentials.js'
-import type { GatewayContext } from '../gateway-parts.js'
+import type { GatewayContext } from '../gateway-context.js'
 import type { GatewayTarget } from '../gateway-request.js'
 import { type BlobRead, errorResponseOfRead, shapeFor } from './blob-read.js'
 import {

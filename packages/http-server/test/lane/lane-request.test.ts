@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { FastPathRequest } from '../../src/lane/lane-request.js'
+import { FastPathRequest } from '../../src/fast-path/fast-path-request.js'
 
 const newParser = () => new FastPathRequest({ withBody: new Set(), ignored: new Set(), read: () => true })
 const request = (method: string, target: string, ...headers: string[]) =>

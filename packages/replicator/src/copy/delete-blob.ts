@@ -1,6 +1,6 @@
 // Repeats a delete that its target missed. The tombstone gets the version that the first node gave it.
 import type { ServerNode, Task } from '@backpack/cluster-model'
-import type { CopyContext } from './copy-parts.js'
+import type { CopyContext } from './copy-context.js'
 import { targetFailure } from './target-failure.js'
 import { done, type TaskResult } from './task-result.js'
 

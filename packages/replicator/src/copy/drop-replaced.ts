@@ -2,9 +2,9 @@
 // hint: only a node of the same bucket that has a higher version can make the photo go.
 import type { ClusterSnapshot, ServerNode, Task } from '@backpack/cluster-model'
 import { bucketOfPath, versionBefore } from '@backpack/protocol'
-import type { CopyContext } from './copy-parts.js'
+import type { CopyContext } from './copy-context.js'
 import { deleteBlob } from './delete-blob.js'
-import { probeReplicas } from './look-around.js'
+import { probeReplicas } from './probe-replicas.js'
 import type { TaskPlace } from './place-task.js'
 import { done, failed, type TaskResult } from './task-result.js'
 

@@ -3,7 +3,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, msOfVersion } from '@backpack/protocol'
 import { queryTombstoneTime } from '../tombstone-time.js'
-import type { CopyContext } from './copy-parts.js'
+import type { CopyContext } from './copy-context.js'
 
 /** Call this when no node has anything under the name. Rejects with the signal's reason. */
 export async function isSettled(

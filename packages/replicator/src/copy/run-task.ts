@@ -3,7 +3,7 @@
 // model says which nodes are asked, and these nodes say what is copied or deleted.
 import type { Task } from '@backpack/cluster-model'
 import { codeOf, messageOf, storedNameOfTarget, pathOfName } from '@backpack/protocol'
-import type { CopyContext } from './copy-parts.js'
+import type { CopyContext } from './copy-context.js'
 import { copyBlob } from './copy-blob.js'
 import { deleteBlob } from './delete-blob.js'
 import { dropReplaced, successorsOf } from './drop-replaced.js'

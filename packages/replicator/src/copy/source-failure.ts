@@ -2,7 +2,7 @@
 import type { ServerNode, Task } from '@backpack/cluster-model'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import type { ReplicatorLimits } from '../limits.js'
-import type { CopyContext } from './copy-parts.js'
+import type { CopyContext } from './copy-context.js'
 import { failed, type TaskResult } from './task-result.js'
 
 /**

@@ -2,7 +2,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
-import type { CopyContext } from './copy-parts.js'
+import type { CopyContext } from './copy-context.js'
 import { failed, type TaskResult } from './task-result.js'
 
 export interface UpgradeQuestion {

@@ -3,7 +3,7 @@
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import { bucketOfName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import { type DigestQuery, readDigest, readListing } from './ask-digests.js'
+import { type DigestQuery, readDigest, readListing } from './query-digests.js'
 import type { ComparedBucket } from './compare-digests.js'
 import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
 import { planSlices } from './plan-slices.js'

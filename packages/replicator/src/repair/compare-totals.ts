@@ -1,6 +1,6 @@
 // Most comparisons find nothing. Then one line from each node is enough.
 import type { ServerNode } from '@backpack/cluster-model'
-import { type DigestQuery, readTotal } from './ask-digests.js'
+import { type DigestQuery, readTotal } from './query-digests.js'
 
 /**
  * Returns how many buckets the nodes have if all are equal. Otherwise undefined, also if a node does not answer, or is of an earlier

@@ -9,8 +9,8 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import { EpochRecords } from '../lineage/past-records.js'
-import { ShardEpochs } from '../lineage/shard-past.js'
+import { EpochRecords } from '../epochs/epoch-records.js'
+import { ShardEpochs } from '../epochs/shard-epochs.js'
 import { EndedCoordinators } from './ended-coordinators.js'
 import { RepairRequests, type WaitingRepair } from './repair-requests.js'
 import type { RepairLimits } from './repair-options.js'

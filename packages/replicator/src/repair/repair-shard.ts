@@ -8,7 +8,7 @@ import {
   readDigest,
   readListing,
   readPages,
-} from './ask-digests.js'
+} from './query-digests.js'
 import { DigestComparison } from './compare-digests.js'
 import { compareTotals } from './compare-totals.js'
 import { compareNames, type Listing } from './compare-names.js'

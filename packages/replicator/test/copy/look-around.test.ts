@@ -1,7 +1,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import type { CopyContext } from '../../src/copy/copy-parts.js'
-import { probeReplicas } from '../../src/copy/look-around.js'
+import type { CopyContext } from '../../src/copy/copy-context.js'
+import { probeReplicas } from '../../src/copy/probe-replicas.js'
 import { replicatorLimits } from '../../src/limits.js'
 
 const nodes = ['1', '2', '3'].map((id): ServerNode => ({ id, host: 'h', port: 1, url: `http://h:${id}` }))

@@ -19,7 +19,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'replicator/test/lineage/changed-nodes.slow',
     edits: [
       {
-        file: 'replicator/src/lineage/judge-past.ts',
+        file: 'replicator/src/epochs/judge-epochs.ts',
         text: "if (inDoubt) return 'put back'",
         replacement: 'return undefined',
       },

@@ -3,7 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import { silentLog } from '@backpack/system'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
-import { ShardEpochs } from '../../src/lineage/shard-past.js'
+import { ShardEpochs } from '../../src/epochs/shard-epochs.js'
 import { openHeldClient, startNodes } from '../repair/store-nodes.js'
 
 test('what could not be written to the tree is written at the next look, also if nothing changes', async () => {

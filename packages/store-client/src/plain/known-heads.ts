@@ -1,6 +1,6 @@
 // Most answers of a store begin like an earlier one, except for a few values of the same length. Then the client gets the head that was
 // made for that one, with the new values. To take a head apart and to make another one would cost more than to send the photo.
-import type { ResponseHead } from './answer-head.js'
+import type { ResponseHead } from './response-head.js'
 
 /** Nothing else in the head for the client depends on these. Names in lower case. */
 const valueNames = ['etag', 'last-modified', 'content-length']

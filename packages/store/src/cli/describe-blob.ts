@@ -2,7 +2,7 @@
 import { showName } from '@backpack/command-line'
 import { isUtf8 } from 'node:buffer'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
-import type { BlobHeaders } from '../engine/volume/blob-details.js'
+import type { BlobHeaders } from '../engine/volume/blob-metadata.js'
 import { formatVersion } from '../engine/volume/blob-version.js'
 import { formatChecksum } from '../engine/volume/format-checksum.js'
 

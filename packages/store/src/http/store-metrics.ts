@@ -2,7 +2,7 @@
 import { type ResponseCounts, MetricsRegistry } from '@backpack/http-server'
 import type { LastCompaction } from '../maintenance/compact/counted-compactor.js'
 import type { ScrubStats } from '../maintenance/scrub/scrubber.js'
-import type { SizesStats } from '../variants/sizes.js'
+import type { SizesStats } from '../variants/variants.js'
 import type { VolumeStats } from '../stats.js'
 import type { Store } from '../store.js'
 

@@ -1,6 +1,6 @@
 // Moves expired names out of the way of listings, and back if the clock turns out to have been ahead. The keeper's loop calls it for one
 // piece at a time, so nothing else changes the index during a piece.
-import { hasEnded } from '../engine/volume/blob-details.js'
+import { hasEnded } from '../engine/volume/blob-metadata.js'
 import { keySpaces } from './name-entry.js'
 import { type ExpiredRun, type PageQuery, readPage } from './name-page.js'
 import type { NameTable } from './name-table.js'

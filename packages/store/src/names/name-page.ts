@@ -1,6 +1,6 @@
 // Reads one page of the name index as lines of JSON. With a delimiter, names that go on behind it are one line, as the files of a folder.
 // Names are strings here, since that takes half the time. LevelDB compares their UTF-8.
-import { hasEnded } from '../engine/volume/blob-details.js'
+import { hasEnded } from '../engine/volume/blob-metadata.js'
 import { keySpaces, listedFields } from './name-entry.js'
 import type { NameDatabase } from './name-table.js'
 

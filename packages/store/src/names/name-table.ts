@@ -1,7 +1,7 @@
 // The name index on disk: a LevelDB with an entry for each name, and with how far each index log was read. Both change together, and the
 // writes form a chain, so after a crash it is as it was at some moment, or does not open.
 import type { ClassicLevel } from 'classic-level'
-import { hasEnded } from '../engine/volume/blob-details.js'
+import { hasEnded } from '../engine/volume/blob-metadata.js'
 import { compareRank } from '../engine/volume/blob-version.js'
 import { IndexCursor, type IndexPiece, type IndexRecord, isErased } from '../engine/volume/index-format.js'
 import {

@@ -3,7 +3,7 @@
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { StoreError } from '../errors.js'
 import type { KeyMap } from '../engine/key-map/key-map.js'
-import { hasEnded } from '../engine/volume/blob-details.js'
+import { hasEnded } from '../engine/volume/blob-metadata.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
 import type { Place } from '../engine/volume/needle-location.js'

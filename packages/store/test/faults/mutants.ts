@@ -114,7 +114,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'store/test/faults/any-compaction.slow',
     edits: [
       {
-        file: 'store/src/maintenance/compact/census.ts',
+        file: 'store/src/maintenance/compact/liveness-scan.ts',
         text: 'if (entry.tombstone && !isErased(cursor)) findings.needTombstone.add(cursor)',
         replacement: '',
       },

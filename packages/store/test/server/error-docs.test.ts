@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { errorCatalogue } from '../../src/errors.js'
-import { responseCatalogue } from '../../src/http/answer-codes.js'
+import { responseCatalogue } from '../../src/http/response-codes.js'
 
 const source = new URL('../../src/', import.meta.url)
 /** What is wrong with a request is said by the rules that all listeners share. */

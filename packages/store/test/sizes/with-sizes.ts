@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { expect } from 'vitest'
 import type { Store } from '../../src/index.js'
-import type { SizeAddress } from '../../src/variants/sizes.js'
+import type { SizeAddress } from '../../src/variants/variants.js'
 
 export interface MadeSize extends SizeAddress {
   readonly data: Buffer

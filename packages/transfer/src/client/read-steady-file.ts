@@ -2,7 +2,7 @@
 import { type BigIntStats, closeSync, fstatSync, openSync, type PathLike, readSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { TransferError } from '../transfer-error.js'
-import { DiskThrottle } from './disk-pace.js'
+import { DiskThrottle } from './disk-throttle.js'
 
 const readBytes = 256 * 1024
 const pace = new DiskThrottle()

@@ -1,12 +1,12 @@
 // Imports into a running daemon.
 import { checkName, checksumOfBytes, formatVersion, parseEtag, type Secret } from '@backpack/protocol'
 import { metadataOfResponse, type NodeResponse, readText } from '@backpack/store-client'
-import { requestWithRetries, errorBodyBytesMax } from '../client/ask-patiently.js'
+import { requestWithRetries, errorBodyBytesMax } from '../client/request-with-retries.js'
 import { TransferError } from '../transfer-error.js'
 import { blobAddress } from '../client/blob-address.js'
 import { Daemon, type DaemonRequest, systemErrorOf } from '../client/daemon.js'
-import { droppedText, hasDropped, headersOf } from '../client/photo-details.js'
-import { errorResponseCode, errorResponseText } from '../client/refusal-text.js'
+import { droppedText, hasDropped, headersOf } from '../client/photo-metadata.js'
+import { errorResponseCode, errorResponseText } from '../client/error-response-text.js'
 import { ImportBatches } from './import-batches.js'
 import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from './import-target.js'
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { hasCode, TransferError } from '../transfer-error.js'
 import { crc32, versionOfTime } from '@backpack/protocol'
-import { lacksMetadata, type PhotoMetadata } from '../client/photo-details.js'
+import { lacksMetadata, type PhotoMetadata } from '../client/photo-metadata.js'
 import { type ImportItem, smallBytesMax } from './import-source.js'
 import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './import-target.js'
 

@@ -1,6 +1,6 @@
 // The interface to the target of an import: a data directory, a daemon over HTTP, a bucket.
 import type { PhotoInfo } from '../photo-info.js'
-import type { PhotoMetadata } from '../client/photo-details.js'
+import type { PhotoMetadata } from '../client/photo-metadata.js'
 import type { ImportItem } from './import-source.js'
 
 export interface StoredBlob {

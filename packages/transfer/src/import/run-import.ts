@@ -1,12 +1,12 @@
 // Imports everything that a source finds, several blobs at a time, and counts the results.
 import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
-import { noMetadata, type PhotoMetadata } from '../client/photo-details.js'
+import { noMetadata, type PhotoMetadata } from '../client/photo-metadata.js'
 import { connectionErrors, isUselessTarget } from './http-target.js'
 import { importBlob, verifyBlob } from './import-blob.js'
 import type { ImportItem, ImportRefusal, ImportSource } from './import-source.js'
 import type { ImportTarget, ItemTarget } from './import-target.js'
-import { InFlight } from './under-way.js'
+import { InFlight } from './in-flight.js'
 
 export const importConcurrency = 16
 

@@ -8,7 +8,7 @@ import {
 import { countOf, type Finding } from '@backpack/command-line'
 import { type HostAndPort, messageOf, showAddress } from '@backpack/protocol'
 import type { RedisAccess } from '@backpack/system'
-import { queryZooKeeper, type ZooKeeperState } from './ask-zookeeper.js'
+import { queryZooKeeper, type ZooKeeperState } from './query-zookeeper.js'
 
 const check = 'zookeeper'
 /** A session of a daemon ends after some seconds of silence. */

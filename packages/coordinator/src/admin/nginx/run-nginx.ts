@@ -6,7 +6,7 @@ import { clusterShape, withCluster } from '../cluster-options.js'
 import { type CheckResult, checkText, replaceFile } from './configuration-file.js'
 import { followModel } from './follow-model.js'
 import { generateNginx } from './generate-nginx.js'
-import { InstalledConfiguration } from './kept-configuration.js'
+import { InstalledConfiguration } from './installed-configuration.js'
 import { nginxShape, toNginxOptions } from './nginx-arguments.js'
 
 const schema = z.object({ ...nginxShape, ...clusterShape })

@@ -13,7 +13,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
-import { queryStore } from '../repair/ask-store.js'
+import { queryStore } from '../repair/query-store.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
 

@@ -15,7 +15,7 @@ import {
 import { versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
-import { type ListedPhoto, listVersions, undeletePhoto } from '../ask-undelete.js'
+import { type ListedPhoto, listVersions, undeletePhoto } from '../request-undelete.js'
 import { clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
 

@@ -15,7 +15,7 @@ import * as z from 'zod'
 import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
 import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
-import { queryCoordinators, type CoordinatorResponse } from '../why/ask-coordinators.js'
+import { queryCoordinators, type CoordinatorResponse } from '../why/query-coordinators.js'
 import { renderName, renderShard } from '../why/render-why.js'
 
 const blobBytesMax = 1024 ** 3

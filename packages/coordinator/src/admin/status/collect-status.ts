@@ -3,8 +3,8 @@ import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@back
 import type { ShownRepair } from '../../core/alarms/judge-cluster.js'
 import { countByTarget } from '../../core/alarms/parked-copies.js'
 import type { QueueAccess } from '../queue-access.js'
-import { queryCondition, type ShownAlarm } from './ask-condition.js'
-import type { NodeState } from './ask-nodes.js'
+import { queryCondition, type ShownAlarm } from './query-condition.js'
+import type { NodeState } from './query-nodes.js'
 
 const parkedListedMax = 1_000
 
@@ -67,7 +67,7 @@ export async function collectStatus({
   const { snapshot } = watch
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
-  const { queryNodes } = await import('./ask-nodes.js')
+  const { queryNodes } = await import('./query-nodes.js')
   const [states, { status: queue, parked }, told] = await Promise.all([
     queryNodes(servers.values(), signal),
     readQueue(openQueue),

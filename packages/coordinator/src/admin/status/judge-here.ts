@@ -12,8 +12,8 @@ import { ReplicatorNotes } from '../../core/alarms/replicator-notes.js'
 import { coordinatorLimits } from '../../core/limits.js'
 import type { NodeFigures } from '../../core/nodes/measurements.js'
 import { figuresOf } from '../../core/nodes/read-figures.js'
-import type { ShownCondition } from './ask-condition.js'
-import type { NodeState } from './ask-nodes.js'
+import type { ShownCondition } from './query-condition.js'
+import type { NodeState } from './query-nodes.js'
 
 export interface SeenCluster {
   readonly tree: ClusterTree

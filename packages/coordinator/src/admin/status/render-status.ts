@@ -1,7 +1,7 @@
 // Turns the collected status into the lines of `status`. Pure functions.
 import type { DaemonEntry } from '@backpack/cluster-model'
 import { countOf, formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
-import type { ShownAlarm } from './ask-condition.js'
+import type { ShownAlarm } from './query-condition.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
 import { describeAge, describeFigures } from './describe-figures.js'
 

@@ -3,9 +3,9 @@ import { isStoredHeader, type Secret } from '@backpack/protocol'
 import { type NodeResponse, readText } from '@backpack/store-client'
 import { requestWithRetries, Daemon, type DaemonRequest, errorBodyBytesMax } from '@backpack/transfer'
 import aws4 from 'aws4'
-import { factsOfResponse, md5In } from './answer-facts.js'
+import { factsOfResponse, md5In } from './response-facts.js'
 import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
-import { readS3Page, s3Error, type S3Page } from './s3-answers.js'
+import { readS3Page, s3Error, type S3Page } from './s3-responses.js'
 
 const pageBytesMax = 16 * 1024 * 1024
 const busyStatuses = [429, 500, 502, 503, 504]

@@ -11,7 +11,7 @@ import {
   statusError,
 } from '@backpack/transfer'
 import * as z from 'zod'
-import { factsOfResponse } from './answer-facts.js'
+import { factsOfResponse } from './response-facts.js'
 import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
 
 const pageNames = 1_000

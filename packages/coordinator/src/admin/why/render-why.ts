@@ -1,7 +1,7 @@
 // Turns the collected answers into the lines of `why`. Pure functions.
 import type { Shard } from '@backpack/cluster-model'
 import { formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
-import type { CoordinatorResponse, ShardExplanation } from './ask-coordinators.js'
+import type { CoordinatorResponse, ShardExplanation } from './query-coordinators.js'
 import type { ShardHolders } from './find-holders.js'
 
 /** Shows one shard as each coordinator sees it. */

@@ -2,7 +2,7 @@
 import { MetricsRegistry } from '@backpack/http-server'
 import { imageMetricsPrefix, renderImageMetrics } from '../images/serve/image-metrics.js'
 import type { ImageService } from '../images/serve/image-service.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import { openStatusRoutes, type StatusRoutes } from '../status/status-routes.js'
 
 export function openCombinedStatus(

@@ -1,6 +1,6 @@
 // Opens the port of a listener, with the limits of the coordinator, and counts its connections for the metrics.
 import { type Endpoint, listen, type ListenerOptions, type ListenHandler } from '@backpack/http-server'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 
 export interface ListenOptions {
   readonly host: string

@@ -1,7 +1,7 @@
 // A client of a fast lane that gets a photo part by part.
 import type { FastPathConnection } from '@backpack/http-server'
 import type { PlainClient } from '@backpack/store-client'
-import type { FastPathContext } from './fast-lane-parts.js'
+import type { FastPathContext } from './fast-path-context.js'
 
 type ClientParts = Pick<FastPathContext, 'limits' | 'answers' | 'connections'>
 

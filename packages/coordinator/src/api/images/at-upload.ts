@@ -2,8 +2,8 @@
 import { type BlobMetadata, headersToStore } from '@backpack/protocol'
 import { readBytes } from '@backpack/store-client'
 import { headersOfFacts, type ImageFacts } from '../../core/image-options.js'
-import type { CoordinatorContext, UploadedImage, UploadWatcher } from '../../core/parts.js'
-import type { ImageContext } from './image-parts.js'
+import type { CoordinatorContext, UploadedImage, UploadWatcher } from '../../core/context.js'
+import type { ImageContext } from './image-context.js'
 import { findOriginal } from './original.js'
 
 /** Many clients say nothing, or something wrong, about a picture. But none calls it this. */

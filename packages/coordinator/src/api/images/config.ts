@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/image-options.js'
-import { parseVariantText, type Size } from './size.js'
+import { parseVariantText, type Size } from './variant.js'
 
 export interface ImageConfig {
   readonly sizes: ReadonlyMap<string, Size>

@@ -1,11 +1,11 @@
 // Puts together what works on pictures. Only coordinators that do so import this folder, and only their child processes load sharp.
 import type { Closer } from '@backpack/cluster-model'
 import type { ImageOptions } from '../../core/image-options.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import { watchUploads } from './at-upload.js'
 import { readImageConfig } from './config.js'
-import type { ImageContext } from './image-parts.js'
-import { VariantMaker } from './size-maker.js'
+import type { ImageContext } from './image-context.js'
+import { VariantMaker } from './variant-maker.js'
 import { WorkerPool } from './work/worker-pool.js'
 
 /** Throws INVALID_OPTIONS. */

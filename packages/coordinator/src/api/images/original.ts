@@ -8,7 +8,7 @@ import { readParts } from '../../core/bucket/part-list.js'
 import { photoOf, pointerIn } from '../../core/bucket/photo-of.js'
 import { readNeedle } from '../../core/bucket/read-needle.js'
 import { findLive } from '../../core/bucket/read-photo.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 
 export interface OriginalAddress {
   /** As stores have it. */

@@ -2,12 +2,12 @@
 import { type ListenHandler, MetricsRegistry } from '@backpack/http-server'
 import { uncached } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
-import { sendJson } from '../common/answers.js'
+import { sendJson } from '../common/responses.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
-import type { ImageContext } from './image-parts.js'
+import type { ImageContext } from './image-context.js'
 import { imageMetricsPrefix, renderImageMetrics } from './serve/image-metrics.js'
 import { ImageService } from './serve/image-service.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import { requireAdminKey } from '../auth/admin-key.js'
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */

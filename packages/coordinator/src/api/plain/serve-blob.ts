@@ -4,9 +4,9 @@ import { addressOfTarget, forwardedHeaders, pathOfName } from '@backpack/protoco
 import { proxyRead } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { checkPlainRead } from '@backpack/gateway'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import { shardToRead } from '../../core/read/shard-to-read.js'
-import { sendCode } from '../common/answers.js'
+import { sendCode } from '../common/responses.js'
 import { readFromNodes } from '../../core/read/read-from-nodes.js'
 
 export async function serveBlob(

@@ -17,8 +17,8 @@ import { checkPlainAccess, mayWritePlainly } from '@backpack/gateway'
 import { handlePut, type PutReceipt } from '../../core/upload/handle-put.js'
 import type { ChoiceExplanation } from '../../core/placement/explain-choice.js'
 import { asIn2013 } from '../../core/placement/placement-errors.js'
-import type { CoordinatorContext } from '../../core/parts.js'
-import { type JsonResponse, sendJson, sendThrown } from '../common/answers.js'
+import type { CoordinatorContext } from '../../core/context.js'
+import { type JsonResponse, sendJson, sendThrown } from '../common/responses.js'
 
 export async function servePut(
   parts: CoordinatorContext,

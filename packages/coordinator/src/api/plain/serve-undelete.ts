@@ -15,7 +15,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
 import { bucketOf } from '../../core/bucket/bucket-scope.js'
 import { deletedVersionsOf, undeletePhoto } from '../../core/bucket/undelete-photo.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
 import {
   handleDeletedVersions,
@@ -23,7 +23,7 @@ import {
   type UndeleteReceipt,
 } from '../../core/undelete/handle-undelete.js'
 import type { ShardLook } from '../../core/undelete/look-at-nodes.js'
-import { sendCode, sendJson } from '../common/answers.js'
+import { sendCode, sendJson } from '../common/responses.js'
 
 /** An address follows. */
 export const undeleteTarget = '/-/undelete/'

@@ -4,8 +4,8 @@ import { announcedBytes } from '@backpack/protocol'
 import { WholeBody } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
-import type { CoordinatorContext } from '../../core/parts.js'
-import { logBrokenResponse } from './answer-request.js'
+import type { CoordinatorContext } from '../../core/context.js'
+import { logBrokenResponse } from './handle-s3-request.js'
 import type { RequestBody, RequestHeaders, S3Response, S3Request } from './wire/messages.js'
 
 /** Rejects only if `responseOf` does. */

@@ -1,9 +1,9 @@
 // Serves the S3 API on a port of its own. Only coordinators that do so import this folder.
 import type { ListenerRules, ListenHandler } from '@backpack/http-server'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
-import type { CoordinatorContext } from '../../core/parts.js'
-import { handleS3Request } from './answer-request.js'
-import { S3FastPath } from './s3-lane.js'
+import type { CoordinatorContext } from '../../core/context.js'
+import { handleS3Request } from './handle-s3-request.js'
+import { S3FastPath } from './s3-fast-path.js'
 import { serveHttp } from './serve-http.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
 

@@ -5,7 +5,7 @@ import type { Server } from 'node:http'
 import * as z from 'zod'
 import { weighShards } from '../../core/placement/choose-shard.js'
 import { explainChoice } from '../../core/placement/explain-choice.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 
 /** The default size of the upload. */
 const photoBytes = 64 * 1024

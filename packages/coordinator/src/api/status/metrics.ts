@@ -3,7 +3,7 @@ import { MetricsRegistry } from '@backpack/http-server'
 import { setAlarms } from './alarm-metrics.js'
 import { sizesOf } from '../../core/cluster-stats.js'
 import { measurementsOf } from '../../core/placement/measurements-of.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import { isRated, scoreShards } from '../../core/placement/score-shards.js'
 
 /** The weights of the shards are shown for an upload of this size. */

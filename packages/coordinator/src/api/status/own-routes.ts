@@ -10,7 +10,7 @@ import { statsOf2013 } from '../../core/cluster-stats.js'
 import { readClusterPage } from './cluster-page.js'
 import { describeCluster } from './describe-cluster.js'
 import { registerExplainRoute } from './explain-route.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import type { CoordinatorMetrics } from './metrics.js'
 import { parkedTasksFor } from './parked-tasks.js'
 

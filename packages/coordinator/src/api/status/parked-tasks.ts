@@ -3,7 +3,7 @@ import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/c
 import { plainRights } from '@backpack/gateway'
 import { bucketOfPath } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 
 export async function parkedTasksFor(
   request: IncomingMessage,

@@ -5,8 +5,8 @@ import { detailOf, messageOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { queryShards } from '../../core/bucket/bucket-scope.js'
-import { queryNode } from '../../core/nodes/ask-node.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import { queryNode } from '../../core/nodes/query-node.js'
+import type { CoordinatorContext } from '../../core/context.js'
 
 /** How long a result is reused. Anybody can request one, so this bounds the load on the stores. */
 const reuseMs = { ready: 1_000, notReady: 100 }

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { CoordinatorMetrics } from './metrics.js'
 import { buildApp } from './own-routes.js'
-import type { CoordinatorContext } from '../../core/parts.js'
+import type { CoordinatorContext } from '../../core/context.js'
 import { hasAdminKey } from '../auth/admin-key.js'
 
 export interface StatusRoutes {

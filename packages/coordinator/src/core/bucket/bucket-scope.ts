@@ -1,7 +1,7 @@
 // What every call to a bucket works with, and how the shards of the bucket are asked.
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 
 export interface BucketScope {
   readonly parts: CoordinatorContext

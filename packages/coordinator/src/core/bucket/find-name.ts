@@ -1,8 +1,8 @@
 // Finds a name in the shards of a bucket. Of all that they have, the highest version counts.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
-import { queryNode } from '../nodes/ask-node.js'
-import type { CoordinatorContext } from '../parts.js'
+import { queryNode } from '../nodes/query-node.js'
+import type { CoordinatorContext } from '../context.js'
 import {
   queryShards,
   bucketOf,

@@ -1,5 +1,5 @@
 // Puts the calls of a bucket together, for the library and for the S3 listener.
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import type { Bucket } from './bucket.js'
 import { listPhotos } from './list-names.js'
 import { putInParts } from './put-in-parts.js'

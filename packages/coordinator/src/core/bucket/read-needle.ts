@@ -3,9 +3,9 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
 import { blobOf, drain, type NodeBlob, errorResponseOf } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import { queryNode } from '../nodes/ask-node.js'
+import { queryNode } from '../nodes/query-node.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import type { OpenPhoto } from './bucket.js'
 
 export interface WantedNeedle {

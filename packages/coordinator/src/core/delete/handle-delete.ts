@@ -2,10 +2,10 @@
 import { type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
 import type { DeleteNodeResult, HeadResult } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
-import { queryNode } from '../nodes/ask-node.js'
-import { nodesToQuery } from '../nodes/nodes-to-ask.js'
+import { queryNode } from '../nodes/query-node.js'
+import { nodesToQuery } from '../nodes/nodes-to-query.js'
 import { mintVersion } from '../mint-version.js'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import { shardToRead } from '../read/shard-to-read.js'
 
 export type DeleteReceipt =

@@ -3,7 +3,7 @@
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import { shareTick } from '@backpack/http-server'
 import type { NodeClient } from '@backpack/store-client'
-import { queryNode } from './ask-node.js'
+import { queryNode } from './query-node.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from './node-health.js'
 

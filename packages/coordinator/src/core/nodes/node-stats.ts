@@ -2,7 +2,7 @@
 // then, so that limits also hold between two rounds.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
-import { queryNode } from './ask-node.js'
+import { queryNode } from './query-node.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from './node-health.js'
 import type { NodeFigures } from './measurements.js'

@@ -7,7 +7,7 @@ import {
   type PutNodeResult,
   type ResendableBody,
 } from '@backpack/store-client'
-import { queryNode } from './ask-node.js'
+import { queryNode } from './query-node.js'
 import { blamesRequest, codeOf, detailOf } from '@backpack/protocol'
 import type { NodeHealth } from './node-health.js'
 import type { WriteMeasurements } from './write-measurements.js'

@@ -2,7 +2,7 @@
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { accessDenied } from '@backpack/gateway'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import { type Exclusion, exclusionOf } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
 import { measurementsOf } from './measurements-of.js'

@@ -1,5 +1,5 @@
 // Collects the current measurements from the parts that keep them.
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 
 export type MeasuringContext = Pick<

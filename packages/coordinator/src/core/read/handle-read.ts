@@ -3,9 +3,9 @@ import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import { queryNode } from '../nodes/ask-node.js'
+import { queryNode } from '../nodes/query-node.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import { shardToRead } from './shard-to-read.js'
 
 export interface OpenBlob {

@@ -3,7 +3,7 @@ import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import type { NodeHealth } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import type { ReadEnd } from '@backpack/store-client'
 
 /**

@@ -1,6 +1,6 @@
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 
 /** Undefined if there is no such shard. Throws MODEL_MISSING if there are no shards at all: perhaps they could not be read. */
 export function shardToRead(

@@ -2,9 +2,9 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade } from '@backpack/store-client'
-import { queryNode } from '../nodes/ask-node.js'
-import { nodesToQuery } from '../nodes/nodes-to-ask.js'
-import type { CoordinatorContext } from '../parts.js'
+import { queryNode } from '../nodes/query-node.js'
+import { nodesToQuery } from '../nodes/nodes-to-query.js'
+import type { CoordinatorContext } from '../context.js'
 import { mergeVersions, type NodeSaid, type ShardVersions } from './merge-versions.js'
 
 export interface ShardLook extends ShardVersions {

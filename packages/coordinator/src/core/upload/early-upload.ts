@@ -2,7 +2,7 @@
 // blob is sent again from its spool file.
 import type { Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import { chooseShard, type PlacementRequest } from '../placement/choose-shard.js'
 import type { ArrivingBody } from '../receive/receive-upload.js'
 import { isInShard } from './secure-copies.js'

@@ -2,7 +2,7 @@
 // know that they are missing.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import { sendToNodes, type UploadedBlob } from './send-to-nodes.js'
 import type { StoredBlob } from './upload-blob.js'
 

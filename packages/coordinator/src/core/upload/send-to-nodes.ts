@@ -3,7 +3,7 @@ import type { ServerNode } from '@backpack/cluster-model'
 import { type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { putMeasured } from '../nodes/put-measured.js'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 
 /** Is filled in when the whole blob has come. Until then no node can have all of it. */
 export interface Arrival {

@@ -4,7 +4,7 @@ import { needsUpgrade } from '@backpack/store-client'
 import { blamesRequest, ClusterError } from '@backpack/protocol'
 import { mintVersion } from '../mint-version.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../parts.js'
+import type { CoordinatorContext } from '../context.js'
 import { etagOf, type NodeOutcome, sendToNodes, type UploadedBlob } from './send-to-nodes.js'
 
 export interface UploadOptions {

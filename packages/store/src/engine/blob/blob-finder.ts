@@ -2,7 +2,7 @@
 import { StoreError } from '../../errors.js'
 import { type IndexRecord, isErased } from '../volume/index-format.js'
 import type { KeyMap } from '../key-map/key-map.js'
-import { hasEnded } from '../volume/blob-details.js'
+import { hasEnded } from '../volume/blob-metadata.js'
 import { compareRank, type NeedleRank } from '../volume/blob-version.js'
 import { type NeedleRead, rankOf, type ReadFault, readNeedle } from '../volume/needle-reader.js'
 import type { Volume } from '../volume/volume.js'

@@ -15,7 +15,7 @@ import {
   readChunk,
   readKnown,
 } from '../volume/needle-reader.js'
-import { hasEnded } from '../volume/blob-details.js'
+import { hasEnded } from '../volume/blob-metadata.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { VolumeFile } from '../volume/volume-file.js'
 

@@ -2,7 +2,7 @@
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs } from '../volume/blob-version.js'
 import { formatChecksum } from '../volume/format-checksum.js'
-import { type BlobHeaders, decodeDetails } from '../volume/blob-details.js'
+import { type BlobHeaders, decodeDetails } from '../volume/blob-metadata.js'
 import { detailsChecksum, metadataIn, headerVersion, isServable } from '../volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'
 import type { NeedleLocation } from '../volume/needle-location.js'

@@ -1,7 +1,7 @@
 // Opens a needle that the key map does not point to, if it is a sound blob that this release can serve.
 import type { FoundNeedle } from './blob-finder.js'
 import { chunksVerify } from './chunks-verify.js'
-import { hasEnded } from '../volume/blob-details.js'
+import { hasEnded } from '../volume/blob-metadata.js'
 import { headerVersion, isServable } from '../volume/needle-format.js'
 import type { Place } from '../volume/needle-location.js'
 import { type NeedleRead, type ReadFault, readNeedle } from '../volume/needle-reader.js'

@@ -55,7 +55,7 @@ export const needleKinds = {
 export interface NeedleFields {
   readonly name: Uint8Array
   readonly contentType: Uint8Array
-  /** See blob-details.ts. */
+  /** See blob-metadata.ts. */
   readonly details: Uint8Array
   /** Seconds since 1970 when the blob ends; 0 if it does not. */
   readonly endSeconds: number

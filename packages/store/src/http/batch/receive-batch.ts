@@ -4,7 +4,7 @@ import { batchBytesMax, readBatch, type ReceivedRecord } from '@backpack/protoco
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { StoreError } from '../../errors.js'
 import type { Permit } from '../auth/request-access.js'
-import { requireMac } from '../auth/sealed-body.js'
+import { requireMac } from '../auth/body-mac.js'
 
 /** The length that the head of the request announces. Throws LENGTH_REQUIRED and BLOB_TOO_LARGE. */
 export function announcedBatchBytes({ headers }: FastifyRequest): number {

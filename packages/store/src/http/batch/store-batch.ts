@@ -11,10 +11,10 @@ import type { PutListener } from '../../engine/blob/blob-writer.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import { decodeDetails, encodeMetadata } from '../../engine/volume/blob-details.js'
-import { errorResponseOf } from '../answer-codes.js'
+import { decodeDetails, encodeMetadata } from '../../engine/volume/blob-metadata.js'
+import { errorResponseOf } from '../response-codes.js'
 import { contentTypeFor } from '../guess-content-type.js'
-import { BatchWork } from './work-together.js'
+import { BatchWork } from './batch-work.js'
 
 /**
  * How long the others wait for a photo that takes longer, because somebody else is writing under its name. Then its client is told to try

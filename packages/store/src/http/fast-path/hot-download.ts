@@ -6,7 +6,7 @@ import { inTurn } from '../../engine/disk/long-reads.js'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import { headerVersion } from '../../engine/volume/needle-format.js'
 import { nameOf } from '../../engine/volume/needle-reader.js'
-import { type DownloadContext, sendChunk, sendRest } from './lane-download.js'
+import { type DownloadContext, sendChunk, sendRest } from './large-download.js'
 
 export interface HotDownloadOrder {
   readonly chunks: HotChunks

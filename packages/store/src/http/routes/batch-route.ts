@@ -1,13 +1,13 @@
 // POST /-/blobs stores many small photos that came in one body, POST /-/blobs/read gives them back in one, and POST /-/blobs/head says what
-// there is. So one request, one signature, one write and one sync serve them all. docs/formats/batch.md has the form. Most batches go through batch-lane.ts instead.
+// there is. So one request, one signature, one write and one sync serve them all. docs/formats/batch.md has the form. Most batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress } from '@backpack/http-server'
 import { ReusedBuffers, batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Store } from '../../store.js'
 import { announcedBatchBytes, receiveBatch } from '../batch/receive-batch.js'
-import { headBatch } from '../batch/head-together.js'
-import { readBatch } from '../batch/read-together.js'
+import { headBatch } from '../batch/head-batch.js'
+import { readBatch } from '../batch/read-batch.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { storeBatch } from '../batch/store-batch.js'
 

@@ -20,10 +20,10 @@ import * as z from 'zod'
 import { writeError } from '../../engine/disk/disk-errors.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import { sendCode } from '../answer-codes.js'
+import { sendCode } from '../response-codes.js'
 import { parsedQuery } from './parsed-query.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
-import { requireMac } from '../auth/sealed-body.js'
+import { requireMac } from '../auth/body-mac.js'
 
 const versionQuery = z.strictObject({
   challenge: z.string().regex(challengePattern, 'must be 32 hex digits'),

@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import { challengePattern, identityTarget } from '@backpack/protocol'
 import type { Store } from '../../store.js'
-import { sendCode } from '../answer-codes.js'
+import { sendCode } from '../response-codes.js'
 import type { DaemonMetrics } from '../metrics.js'
 import { packageVersion } from '../../package-version.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib'
 import type * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import type { Permit } from '../auth/request-access.js'
-import { requireMac } from '../auth/sealed-body.js'
+import { requireMac } from '../auth/body-mac.js'
 
 const optionsBytesMax = 4096
 

@@ -1,6 +1,6 @@
 // Answers with lines of JSON that are made while the client reads them.
 import type { FastifyReply } from 'fastify'
-import { throttledStream } from './paced-stream.js'
+import { throttledStream } from './throttled-stream.js'
 
 /** An error before the first line is answered as a refusal. After a later error, the connection ends without the last chunk. */
 export async function sendLines(

@@ -14,8 +14,8 @@ import { measureVolume, type VolumeUse } from './measure-volume.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
 import { garbageOf, planCompaction } from './plan-compaction.js'
 import type { RetiredVolumes } from './retired-volumes.js'
-import type { Bin } from './bin.js'
-import type { Census } from './census.js'
+import type { Bin } from './trash.js'
+import type { Census } from './liveness-scan.js'
 import { currentContext, type VolumeRemover } from './volume-remover.js'
 
 /** This many needles are moved at once, so that they share syncs. */

@@ -4,7 +4,7 @@ import {
   indexedNeedles,
   standsAt,
 } from '../../replication/digest/current-needles.js'
-import { hasEnded } from '../../engine/volume/blob-details.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'

@@ -4,7 +4,7 @@ import { chunksVerify } from '../../engine/blob/chunks-verify.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
-import { hasEnded } from '../../engine/volume/blob-details.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import {
   chunkBytes,
   chunkChecksum,

@@ -13,7 +13,7 @@ import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { measureVolume } from './measure-volume.js'
-import type { Census } from './census.js'
+import type { Census } from './liveness-scan.js'
 
 export interface VolumeRemoverContext {
   readonly volumes: VolumeSet

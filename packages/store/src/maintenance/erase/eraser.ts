@@ -1,10 +1,10 @@
 // Overwrites the bytes of deleted and replaced needles where they stand, within the time that was promised.
 import { setTimeout as delay } from 'node:timers/promises'
 import { isHeld } from '../compact/hold.js'
-import type { MaintenanceContext } from '../upkeep-parts.js'
+import type { MaintenanceContext } from '../maintenance-context.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { type ErasureTimes, erasureTimes } from './erasure-times.js'
-import { Pace } from './pace.js'
+import { Pace } from './throttle.js'
 import { VolumeErasure } from './volume-erasure.js'
 
 const bytesPerSecondMax = 32 * 1024 * 1024

@@ -13,7 +13,7 @@ import {
   volumesDirectory,
 } from '../../engine/recovery/open-directory.js'
 import { recoverVolume } from '../../engine/recovery/recover-volume.js'
-import { hasEnded } from '../../engine/volume/blob-details.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import { compareRank, versionMs } from '../../engine/volume/blob-version.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import { type IndexRecord, isErased } from '../../engine/volume/index-format.js'

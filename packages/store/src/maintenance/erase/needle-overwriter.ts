@@ -6,7 +6,7 @@ import { writeFully, zeros } from '../../engine/disk/whole-io.js'
 import { encodeErasedPrefix, erasingBytes } from '../../engine/volume/erased-needle.js'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
-import type { Pace } from './pace.js'
+import type { Pace } from './throttle.js'
 
 const writeBytesMax = 1024 * 1024
 const nothing = Buffer.alloc(0)

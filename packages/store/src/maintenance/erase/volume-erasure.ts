@@ -3,8 +3,8 @@
 import { join } from 'node:path'
 import { isSamePlace, type PresentNeedle } from '../../engine/blob/blob-finder.js'
 import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
-import type { MaintenanceContext } from '../upkeep-parts.js'
-import { hasEnded } from '../../engine/volume/blob-details.js'
+import type { MaintenanceContext } from '../maintenance-context.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import { compareRank } from '../../engine/volume/blob-version.js'
 import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volume/index-format.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
@@ -13,7 +13,7 @@ import { indexFileName } from '../../engine/volume/volume-file.js'
 import { DamageEraser } from './damage-eraser.js'
 import { diedAtMs, type ErasureTimes } from './erasure-times.js'
 import { NeedleOverwriter } from './needle-overwriter.js'
-import type { Pace } from './pace.js'
+import type { Pace } from './throttle.js'
 
 /** The headers of so many needles are read at once. */
 const atOnce = 32

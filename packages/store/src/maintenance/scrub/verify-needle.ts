@@ -1,7 +1,7 @@
 // Reads one needle where the index log says it is, or the superblock, and compares every checksum there.
 import { chunksVerify } from '../../engine/blob/chunks-verify.js'
 import { StoreError } from '../../errors.js'
-import { hasEnded } from '../../engine/volume/blob-details.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import { isReadWhole, readNeedle } from '../../engine/volume/needle-reader.js'

@@ -1,5 +1,5 @@
 // Chooses among the needles of a name those that can be brought back. Pure, except for the clock that ends blobs.
-import { hasEnded } from '../../engine/volume/blob-details.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
 import { isErased, needsNewerRelease } from '../../engine/volume/index-format.js'
 import type { FoundRecord } from './version-search.js'

@@ -5,7 +5,7 @@ import { checkAccess, isPersonal, mayAccess, readCredentials } from '@backpack/g
 import { checkName, ClusterError } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
 import { bucketOf, storedNameOf } from '../../../core/bucket/bucket-scope.js'
-import type { CoordinatorContext } from '../../../core/parts.js'
+import type { CoordinatorContext } from '../../../core/context.js'
 import { shardToRead } from '../../../core/read/shard-to-read.js'
 import { readClaim } from '../../s3/access/read-claim.js'
 import { may } from '../../s3/access/rights.js'

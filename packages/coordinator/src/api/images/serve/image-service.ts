@@ -2,12 +2,12 @@
 import { ResponseCounts, FairShares } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
-import type { CoordinatorContext } from '../../../core/parts.js'
+import type { CoordinatorContext } from '../../../core/context.js'
 import { serveHttp } from '../../s3/serve-http.js'
 import type { S3Response } from '../../s3/wire/messages.js'
 import type { Target } from '../../s3/wire/target.js'
-import type { ImageContext } from '../image-parts.js'
-import { handleImageRequest, refusal } from './answer-image.js'
+import type { ImageContext } from '../image-context.js'
+import { handleImageRequest, refusal } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 
 /** For sizes that wait for slow clients. */

@@ -1,7 +1,7 @@
 // What the daemon and its child processes say to each other.
 import type { ClusterErrorCode } from '@backpack/protocol'
 import type { ImageFacts, ImageLimits } from '../../../core/image-options.js'
-import type { Size } from '../size.js'
+import type { Size } from '../variant.js'
 
 export interface Picture {
   readonly contentType: string

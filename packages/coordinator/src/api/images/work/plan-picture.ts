@@ -1,7 +1,7 @@
 // Decides from the header of an original what is made of it, before anything is decoded. Pure.
 import { ClusterError } from '@backpack/protocol'
 import type { ImageLimits } from '../../../core/image-options.js'
-import { enlarges, type Format, type Size } from '../size.js'
+import { enlarges, type Format, type Size } from '../variant.js'
 
 export interface Header {
   /** As sharp calls it. */

@@ -16,7 +16,7 @@ import { S3Error } from '../wire/s3-error.js'
 import { wholeNumberIn } from '../wire/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
-import { owner } from './fixed-answers.js'
+import { owner } from './fixed-responses.js'
 import { untilSeen } from './until-seen.js'
 
 /** So many parts of objects that are gone are deleted with their bucket. */

@@ -2,7 +2,7 @@
 import type { NamedBucket } from '@backpack/cluster-model'
 import { buffer } from 'node:stream/consumers'
 import { openBucket } from '../../../core/bucket/open-bucket.js'
-import type { CoordinatorContext } from '../../../core/parts.js'
+import type { CoordinatorContext } from '../../../core/context.js'
 import type { PutRequest } from '../../../core/upload/handle-put.js'
 import { checkRight, type Right, verifiedAnywhere, verifiedIn } from '../access/rights.js'
 import { type Signature, SignatureChain } from '../access/signature.js'

@@ -5,7 +5,7 @@ import { S3Error } from '../wire/s3-error.js'
 import { encodePath, type Target, wholeNumberIn } from '../wire/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
-import { owner, ownerFields } from './fixed-answers.js'
+import { owner, ownerFields } from './fixed-responses.js'
 
 const entriesMax = 1_000
 

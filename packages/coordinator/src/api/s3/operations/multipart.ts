@@ -6,7 +6,7 @@ import { S3Error } from '../wire/s3-error.js'
 import { wholeNumberIn } from '../wire/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
-import { owner, ownerFields } from './fixed-answers.js'
+import { owner, ownerFields } from './fixed-responses.js'
 import { pageSizeIn } from './listings.js'
 import { photoOptionsOf, statedExpiryOf } from './put-object.js'
 

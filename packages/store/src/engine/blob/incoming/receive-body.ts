@@ -14,7 +14,7 @@ import type { TakeEnd } from './body-place.js'
 import { BodySums, type Sums } from './body-sums.js'
 import { IncomingFile } from './incoming-file.js'
 import type { MemoryBudget } from './memory-budget.js'
-import { chunksInTime } from './parts-in-time.js'
+import { chunksInTime } from './chunks-in-time.js'
 
 /** The memory that a body in a file is charged for: one chunk that is collected and one that is written. */
 const streamBytes = 2 * chunkBytes

@@ -1,0 +1,126 @@
+// The way of a request for a picture: who may read it → which size → find the original → find or make the size → answer.
+import {
+  ClusterError,
+  codeOf,
+  detailOf,
+  missingCacheControl,
+  errorResponseOf,
+  uncached,
+} from '@backpack/protocol'
+import { logFailure } from '@backpack/system'
+import type { CoordinatorContext } from '../../../core/context.js'
+import { addCorsHeaders, preflightResponse } from '../../s3/access/cors.js'
+import type { ResponseHeaders, S3Response, S3Request } from '../../s3/wire/messages.js'
+import { S3Error, s3Statuses } from '../../s3/wire/s3-error.js'
+import { parseTarget, type Target } from '../../s3/wire/target.js'
+import type { ImageContext } from '../image-context.js'
+import { findOriginal } from '../original.js'
+import { accepts, type Size } from '../variant.js'
+import { checkReader, type ImageRequest } from './check-reader.js'
+import { type Answering, originalResponse, variantResponse } from './image-responses.js'
+import { requestedVariant } from './requested-variant.js'
+
+/** The original may be replaced while its size is made. */
+const triesMax = 3
+
+const codesOfStatus: Readonly<Record<number, string>> = {
+  403: 'ACCESS_DENIED',
+  405: 'METHOD_NOT_ALLOWED',
+  412: 'PRECONDITION_FAILED',
+}
+
+/** Never rejects. The caller reads a stream in the answer to its end, or destroys it. */
+export async function handleImageRequest(
+  parts: CoordinatorContext,
+  images: ImageContext,
+  request: ImageRequest,
+): Promise<S3Response> {
+  const { method } = request
+  let target: Target | undefined
+  const rulesOf = () => parts.watch.snapshot.buckets.get(target?.bucket ?? '')?.cors ?? []
+  let answer: S3Response
+  try {
+    target = request.s3Target ?? parseTarget(request.target)
+    if (method === 'OPTIONS') answer = preflightResponse(rulesOf(), request.headers)
+    else if (method === 'GET' || method === 'HEAD') answer = await read(parts, images, { request, target })
+    else throw new S3Error('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
+  } catch (error) {
+    answer = refusal(error, request)
+    // The query is left out: it may have a signature.
+    if (answer.status >= 500)
+      logFailure(parts.log, error, { method, target: target?.rawPath }, 'request failed')
+  }
+  const { status, headers, body, sizeBytes } = answer
+  headers['x-content-type-options'] = 'nosniff'
+  addCorsHeaders(headers, rulesOf(), request)
+  if (status !== 304)
+    headers['content-length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
+  return method === 'HEAD' ? { status, headers } : answer
+}
+
+async function read(
+  parts: CoordinatorContext,
+  images: ImageContext,
+  { request, target }: { request: ImageRequest; target: Target },
+): Promise<S3Response> {
+  const reading = checkReader(parts, request, target)
+  const size = requestedVariant(images.config, request.target, target.query)
+  for (let tries = 0; tries < triesMax; tries++) {
+    const original = await findOriginal(parts, reading)
+    const answering = { request, original, isPersonal: reading.isPersonal, version: target.query.get('v') }
+    const isStillThere = async () => (await findOriginal(parts, reading)).photo.etag === original.photo.etag
+    const answer = await (size === undefined
+      ? originalResponse(answering)
+      : sized(images, answering, { size, isStillThere }))
+    if (answer !== undefined) return answer
+  }
+  throw new ClusterError('COORDINATOR_BUSY', 'The photo changes faster than it can be read: try again')
+}
+
+/** Undefined if the original was replaced meanwhile. */
+async function sized(
+  { config, maker }: ImageContext,
+  answering: Answering,
+  { size, isStillThere }: { size: Size; isStillThere: () => Promise<boolean> },
+): Promise<S3Response | undefined> {
+  const { original, request } = answering
+  const { negotiates } = size
+  const accept = request.headers.get('accept')
+  const takesWebp = negotiates && accepts(accept, 'webp')
+  // AVIF takes several times as long, so nobody waits for it. The best of an animation is WebP.
+  const best = takesWebp && accepts(accept, 'avif') ? ({ ...size, format: 'avif' } as const) : undefined
+  const kept = best && (await maker.find(original, best))
+  if (kept !== undefined) return variantResponse(answering, kept, { negotiates, isInterim: false })
+  try {
+    const picture = await maker.get(original, takesWebp ? { ...size, format: 'webp' } : size)
+    if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
+    return variantResponse(answering, picture, {
+      negotiates,
+      isInterim: best !== undefined && maker.makeLater(original, best),
+    })
+  } catch (error) {
+    if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || config.unresizable === 'refuse') throw error
+    return originalResponse(answering)
+  }
+}
+
+export function refusal(thrown: unknown, request: S3Request): S3Response {
+  const said = errorResponseOf(thrown)
+  let { status, code, error } = said
+  if (thrown instanceof S3Error) {
+    status = s3Statuses[thrown.s3Code]
+    code = codesOfStatus[status] ?? 'REQUEST_INVALID'
+    error = thrown.message
+  }
+  if (detailOf(thrown, 'deleted') === true) status = 410
+  const isSigned = request.headers.has('authorization') || /signature=/i.test(request.target)
+  const isKept = !isSigned && (status === 404 || status === 410)
+  const headers: ResponseHeaders = {
+    ...said.headers,
+    'Cache-Control': isKept ? missingCacheControl : uncached,
+    'content-type': 'application/json; charset=utf-8',
+  }
+  if (status === 405) headers['allow'] = 'GET, HEAD, OPTIONS'
+  if (status === 416) headers['content-range'] = `bytes */${Number(detailOf(thrown, 'sizeBytes'))}`
+  return { status, headers, body: Buffer.from(JSON.stringify({ error, code })) }
+}

@@ -1,0 +1,97 @@
+// The answers that have a size or an original: their headers, conditions and ranges.
+import { crc32, documentPolicyFor, documentPolicyHeader, cachedUntil, uncached } from '@backpack/protocol'
+import { addCacheHeaders } from '@backpack/store-client'
+import type { Photo } from '../../../core/bucket/bucket.js'
+import { rangeIn } from '../../../core/bucket/read-photo.js'
+import { formatChecksum } from '../../../core/receive/receive-upload.js'
+import { isRangeWanted, isUnchanged, parseRange } from '../../s3/operations/conditions.js'
+import type { ResponseHeaders, S3Response, S3Request } from '../../s3/wire/messages.js'
+import type { Original } from '../original.js'
+import type { SizedPicture } from '../variant-maker.js'
+import { mayHaveExif } from '../stored-variant.js'
+
+/** So long caches keep a picture whose AVIF is being made. */
+const interimSeconds = 60
+
+export interface Answering {
+  readonly request: S3Request
+  readonly original: Original
+  readonly isPersonal: boolean
+  /** The `v` of the query. */
+  readonly version: string | undefined
+}
+
+export function variantResponse(
+  answering: Answering,
+  picture: SizedPicture,
+  { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
+): S3Response {
+  const { contentType, data, isNew } = picture
+  const { photo } = answering.original
+  const etag = `"${photo.version}-${formatChecksum(crc32(data))}"`
+  const headers = commonHeaders(answering, etag)
+  if (negotiates) headers['Vary'] = 'Accept'
+  if (isInterim) {
+    const nowMs = Date.now()
+    headers['cache-control'] = cachedUntil(
+      headers['cache-control'] ?? '',
+      nowMs + interimSeconds * 1000,
+      nowMs,
+    )
+  }
+  let conditions = answering.request.headers
+  // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail.
+  if (conditions.has('if-modified-since') && mayHaveExif(picture))
+    conditions = new Map([...conditions].filter(([name]) => name !== 'if-modified-since'))
+  if (isUnchanged({ etag, modifiedAtMs: photo.modifiedAtMs }, conditions)) return { status: 304, headers }
+  headers['content-type'] = contentType
+  headers['x-backpack-size'] = isNew ? 'made' : 'kept'
+  return { status: 200, headers, body: data }
+}
+
+/** Undefined if it was replaced or deleted meanwhile. */
+export async function originalResponse(answering: Answering): Promise<S3Response | undefined> {
+  const { request, original } = answering
+  const { photo } = original
+  const common = commonHeaders(answering, photo.etag)
+  if (isUnchanged(photo, request.headers)) return { status: 304, headers: common }
+  const headers: ResponseHeaders = {
+    ...photo.headers,
+    ...common,
+    'content-type': photo.contentType,
+    'accept-ranges': 'bytes',
+  }
+  const policy = documentPolicyFor(photo.contentType)
+  if (policy !== undefined) headers[documentPolicyHeader] = policy
+  if (request.method === 'HEAD') return { status: 200, headers, sizeBytes: photo.sizeBytes }
+  const asked = isRangeWanted(photo, request.headers) ? parseRange(request.headers.get('range')) : undefined
+  const range = asked && rangeIn(photo, asked)
+  const body = await original.open(range)
+  if (body === undefined || range === undefined)
+    return body && { status: 200, headers, body, sizeBytes: photo.sizeBytes }
+  headers['content-range'] = `bytes ${range.start}-${range.end}/${photo.sizeBytes}`
+  return { status: 206, headers, body, sizeBytes: range.end - range.start + 1 }
+}
+
+/** A size may be kept as long as its original. */
+function commonHeaders(
+  { original: { photo, shard }, isPersonal, version }: Answering,
+  etag: Photo['etag'],
+): ResponseHeaders {
+  const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo
+  const headers: ResponseHeaders = {
+    etag,
+    'last-modified': new Date(photo.modifiedAtMs).toUTCString(),
+    'x-backpack-version': photo.version,
+  }
+  if (isPersonal) return { ...headers, 'cache-control': uncached }
+  if (ownExpires !== undefined) headers['expires'] = ownExpires
+  if (expiresAtMs !== undefined) headers['x-backpack-expires-at'] = new Date(expiresAtMs).toUTCString()
+  const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }
+  addCacheHeaders({ getHeader: () => undefined }, headers, {
+    status: 200,
+    lifetime,
+    caching: { own, ownExpires, expiresAtMs },
+  })
+  return headers
+}

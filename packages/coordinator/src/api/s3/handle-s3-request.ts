@@ -1,0 +1,121 @@
+// The way of every request: target → signature → operation → right → answer. Errors become documents here.
+import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
+import { logFailure } from '@backpack/system'
+import { randomBytes } from 'node:crypto'
+import type { CoordinatorContext } from '../../core/context.js'
+import { addCorsHeaders, preflightResponse, refuseForeignPage } from './access/cors.js'
+import { readClaim } from './access/read-claim.js'
+import { noSuchBucket } from './access/rights.js'
+import { Signature } from './access/signature.js'
+import { hasBody, refuseBody } from './body/unexpected-body.js'
+import { allowedBucket, type Call } from './operations/call.js'
+import { checkVersionId } from './operations/conditions.js'
+import { getObject } from './operations/get-object.js'
+import { checkWriteHeaders, refuseObjectLock, withHeadersOfLink } from './request-headers.js'
+import { checkBody, requirePathStyle, routeOf } from './routes.js'
+import type { ResponseHeaders, S3Response, S3Request } from './wire/messages.js'
+import { asS3Error, type S3Error, s3Statuses } from './wire/s3-error.js'
+import { bucketOfHost, invalidUri, parseTarget, type Target } from './wire/target.js'
+import { errorDocument, xmlType } from './wire/write-xml.js'
+
+const idPrefix = randomBytes(4).toString('hex')
+let requests = 0
+
+/** Never rejects. The caller reads a stream in the answer to its end, or destroys it. A `refusal` is sent without looking further. */
+export async function handleS3Request(
+  parts: CoordinatorContext,
+  request: S3Request,
+  refusal?: S3Error,
+): Promise<S3Response> {
+  const requestId = idPrefix + (++requests).toString(16)
+  const { snapshot } = parts.watch
+  let target: Target | undefined
+  let answer: S3Response
+  try {
+    target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
+    if (refusal !== undefined) throw refusal
+    answer = await operate(parts, request, target)
+  } catch (thrown) {
+    // The query is left out: it may have a signature.
+    if (meaningOf(thrown).status >= 500)
+      logFailure(
+        parts.log,
+        thrown,
+        { method: request.method, target: target?.rawPath, requestId },
+        'request failed',
+      )
+    const isAnonymous =
+      !request.headers.has('authorization') && target?.query.has('X-Amz-Signature') === false
+    answer = errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
+  }
+  const { status, headers, body, sizeBytes } = answer
+  const isObject = headers['ETag'] !== undefined
+  // An object says for itself how long it may be kept.
+  if (!isObject) headers['Cache-Control'] ??= uncached
+  headers['X-Content-Type-Options'] = 'nosniff'
+  headers['x-amz-request-id'] = requestId
+  addCorsHeaders(headers, snapshot.buckets.get(target?.bucket ?? '')?.cors ?? [], request)
+  // It comes last: node:http changes the bytes of a Content-Disposition that follows it.
+  if (status !== 204 && status !== 304)
+    headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
+  parts.served.countPhotoAnswer(request.method, status, isObject)
+  return request.method === 'HEAD' ? { status, headers } : answer
+}
+
+export function logBrokenResponse(
+  { log }: CoordinatorContext,
+  { method, target }: Pick<S3Request, 'method' | 'target'>,
+  error: unknown,
+): void {
+  logFailure(log, error, { method, target: target.split('?')[0] }, 'answer broke off')
+}
+
+async function operate(parts: CoordinatorContext, sent: S3Request, target: Target): Promise<S3Response> {
+  const { method, headers } = sent
+  const cors = parts.watch.snapshot.buckets.get(target.bucket)?.cors
+  if (method === 'OPTIONS') {
+    if (cors === undefined) throw noSuchBucket(target.bucket)
+    if (hasBody(sent)) await refuseBody(sent)
+    return preflightResponse(cors, headers)
+  }
+  const claim = readClaim(headers, target, Date.now())
+  const signature = claim && new Signature(claim, sent, target)
+  const [operation, right] = routeOf(method, target)
+  // Others add what they like to the address of a public photo.
+  if (target.isQueryMalformed && (claim !== undefined || operation !== getObject)) throw invalidUri()
+  const request = claim?.isLink === true ? withHeadersOfLink(sent, target) : sent
+  requirePathStyle(request, target)
+  if (hasBody(request)) await checkBody(operation, request)
+  const call: Call = { parts, request, target, signature, right }
+  if (right !== undefined) allowedBucket(call)
+  if (method !== 'GET' && method !== 'HEAD') {
+    // Rules are about objects. A page that they let upload may not change the rules.
+    refuseForeignPage(right === 'write' ? (cors ?? []) : [], request)
+    checkWriteHeaders(request)
+  }
+  refuseObjectLock(sent, target)
+  checkVersionId(target.query.get('versionId') || undefined)
+  return await operation(call)
+}
+
+function errorResponseOf(
+  thrown: unknown,
+  { requestId, resource, isAnonymous }: { requestId: string; resource: string; isAnonymous: boolean },
+): S3Response {
+  const { s3Code, message, fields } = asS3Error(thrown)
+  const status = s3Statuses[s3Code]
+  const headers: ResponseHeaders = { 'Content-Type': xmlType }
+  if (s3Code === 'NoSuchKey' && isAnonymous) headers['Cache-Control'] = missingCacheControl
+  if (status === 405) headers['Allow'] = resource === '/' ? 'GET, HEAD' : 'GET, HEAD, PUT, DELETE, OPTIONS'
+  if (status === 503) headers['Retry-After'] = String(meaningOf(thrown).retryAfterSeconds ?? 1)
+  if (codeOf(thrown) === 'RANGE_INVALID')
+    headers['Content-Range'] = `bytes */${Number(detailOf(thrown, 'sizeBytes'))}`
+  const document = errorDocument({
+    Code: s3Code,
+    Message: message,
+    ...fields,
+    Resource: resource,
+    RequestId: requestId,
+  })
+  return { status, headers, body: Buffer.from(document) }
+}

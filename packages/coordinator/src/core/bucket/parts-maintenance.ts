@@ -1,0 +1,114 @@
+// Decides when parts are looked at: some minutes after their photo or upload has gone, and in a slow sweep. The sweep finds what was
+// abandoned, has ended, or was forgotten because a coordinator stopped.
+import { shareTick } from '@backpack/http-server'
+import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
+import type { CoordinatorContext, PartsOwner } from '../context.js'
+import type { BucketScope } from './bucket-scope.js'
+import { walkNames } from './list-names.js'
+import { removeUnusedParts } from './remove-parts.js'
+
+const waitingMax = 100_000
+const triesMax = 12
+/** Of the photos in parts that a sweep has seen before, it looks at so many again. */
+const revisitedMax = 20_000
+const ticksPerGrace = 5
+
+interface Waiting extends PartsOwner {
+  /** On the clock of performance.now(). */
+  readonly dueAtMs: number
+  readonly tries: number
+}
+
+/** The folders of the last uploads that were looked at. */
+interface Cursors {
+  ended: string
+  revisited: string
+}
+
+export class PartsMaintenance {
+  readonly #parts: CoordinatorContext
+  readonly #leads: () => boolean
+  readonly #waiting: Waiting[] = []
+  /** By bucket. */
+  readonly #cursors = new Map<string, Cursors>()
+  readonly #stopTicks: () => void
+  #sweptAtMs = performance.now()
+  #running: Promise<void> | undefined
+  #closed = false
+
+  constructor(parts: CoordinatorContext, leads: () => boolean) {
+    this.#parts = parts
+    this.#leads = leads
+    this.#stopTicks = shareTick(parts.limits.partsGraceMs / ticksPerGrace, () => {
+      this.#running ??= this.#run().finally(() => {
+        this.#running = undefined
+      })
+    })
+  }
+
+  release(owner: PartsOwner, tries = 0): void {
+    const dueAtMs = performance.now() + this.#parts.limits.partsGraceMs
+    if (this.#waiting.length < waitingMax && tries < triesMax)
+      this.#waiting.push({ ...owner, dueAtMs, tries })
+  }
+
+  /** Idempotent. */
+  async close(): Promise<void> {
+    this.#closed = true
+    this.#stopTicks()
+    await this.#running
+  }
+
+  /** Never rejects. */
+  async #run(): Promise<void> {
+    const parts = this.#parts
+    const due = this.#waiting.findLastIndex(({ dueAtMs }) => dueAtMs <= performance.now()) + 1
+    for (const owner of this.#waiting.splice(0, due)) {
+      if (this.#closed) return
+      const isDone = await removeUnusedParts({ parts, bucketName: owner.bucket }, owner).catch(
+        this.#onFailure,
+      )
+      if (!isDone) this.release(owner, owner.tries + 1)
+    }
+    if (!this.#leads() || performance.now() - this.#sweptAtMs < parts.limits.partsSweepEveryMs) return
+    this.#sweptAtMs = performance.now()
+    for (const bucketName of parts.watch.snapshot.buckets.keys())
+      if (!this.#closed) await this.#sweep({ parts, bucketName }).catch(this.#onFailure)
+  }
+
+  async #sweep(scope: BucketScope): Promise<void> {
+    const { partUploadMs, partsGraceMs } = this.#parts.limits
+    const prefix = namespaceOf(scope.bucketName, 'part')
+    const endedBeforeMs = Date.now() - partUploadMs - partsGraceMs
+    const ended = prefix + formatVersion(BigInt(Math.floor(endedBeforeMs - partUploadMs)) << 16n)
+    const cursors = this.#cursors.get(scope.bucketName) ?? { ended, revisited: '' }
+    this.#cursors.set(scope.bucketName, cursors)
+    // Returns whether it has come to the end.
+    const walk = async (cursor: keyof Cursors, countMax: number) => {
+      let count = 0
+      for await (const { name } of walkNames(scope, {
+        prefix,
+        delimiter: '/',
+        after: cursors[cursor],
+        needs: 'every node',
+      })) {
+        const uploadId = name.slice(prefix.length, -1)
+        if (!(msOfVersion(uploadId) < endedBeforeMs)) break
+        if (this.#closed || count++ === countMax) return false
+        // Before the work, so that one that always fails does not stop the others.
+        cursors[cursor] = name
+        await removeUnusedParts(scope, { uploadId })
+      }
+      return true
+    }
+    await walk('ended', Number.POSITIVE_INFINITY)
+    if (await walk('revisited', revisitedMax)) cursors.revisited = ''
+  }
+
+  /** Returns whether there is nothing more to try. */
+  readonly #onFailure = (err: unknown): boolean => {
+    if (codeOf(err) === 'BUCKET_UNKNOWN') return true
+    this.#parts.log.warn({ err }, 'parts that no photo needs are removed later')
+    return false
+  }
+}

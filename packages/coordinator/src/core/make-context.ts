@@ -1,0 +1,162 @@
+// Puts the parts of a coordinator together, after its tree, model and queue were opened.
+import {
+  type Closer,
+  type ClusterTree,
+  type ClusterWatch,
+  type ReplicationQueue,
+} from '@backpack/cluster-model'
+import { HttpNodeClient, StoreRequests } from '@backpack/store-client'
+import { BodyReader } from '@backpack/http-server'
+import { AlarmWatch } from './alarms/alarm-watch.js'
+import { PartListCache } from './nodes/part-list-cache.js'
+import { PartsMaintenance } from './bucket/parts-maintenance.js'
+import type { CoordinatorContext } from './context.js'
+import { InFlight } from './receive/in-flight.js'
+import { ClockCheck } from './nodes/clock-check.js'
+import { NodeStats } from './nodes/node-stats.js'
+import { WriteMeasurements } from './nodes/write-measurements.js'
+import { SharedDraw } from './nodes/shared-draw.js'
+import { NodeHealth } from './nodes/node-health.js'
+import { KnownPlaces } from './nodes/known-places.js'
+import { Stragglers } from './nodes/stragglers.js'
+import { NodeProbe } from './nodes/node-probe.js'
+import type { ResolvedOptions } from './options.js'
+import { QueueLink } from './queue/queue-link.js'
+import { ReadRepair } from './queue/read-repair.js'
+import { bodyErrors, UploadReceiver } from './receive/receive-upload.js'
+import { ServedCounts } from './served-counts.js'
+import { guardSpool } from './receive/spool-space.js'
+import type { ShardSizes } from './nodes/shard-sizes.js'
+import { StoreUuids } from './nodes/store-uuids.js'
+import { StatsdReporter } from './statsd.js'
+import { OrphanCopies } from './nodes/orphan-copies.js'
+import { UploadCounters } from './receive/upload-counters.js'
+
+/** What was opened before. */
+export interface OpenedResources {
+  readonly tree: ClusterTree
+  readonly watch: ClusterWatch
+  readonly queue: ReplicationQueue
+  readonly sizes: ShardSizes
+}
+
+/** Adds a function to `closers` for everything that it starts. */
+export function makeContext(
+  options: ResolvedOptions,
+  { tree, watch, queue, sizes }: OpenedResources,
+  closers: Closer[],
+): CoordinatorContext {
+  const {
+    limits,
+    log,
+    copies,
+    random,
+    spoolDirectory,
+    spoolReserveBytes,
+    statsd,
+    freeSpaceLimits,
+    clusterSecret,
+  } = options
+  const nodes = new HttpNodeClient({ connectionsPerNodeMax: limits.nodeConnectionsMax, clusterSecret })
+  const reads = new StoreRequests({
+    connectionsPerNodeMax: limits.nodeConnectionsMax,
+    connectMs: limits.connectMs,
+    silenceMsMax: limits.readSilenceMsMax,
+    clusterSecret,
+  })
+  const health = new NodeHealth()
+  const bodies = new BodyReader(limits, bodyErrors)
+  const spoolSpace = guardSpool(spoolDirectory, spoolReserveBytes)
+  const writes = new WriteMeasurements()
+  const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
+  const onRound = () => {
+    alarms.round().catch((err: unknown) => log.error({ err }, 'the alarms cannot be worked out'))
+  }
+  const nodeStats = startNodeStats(options, { watch, nodes, health, writes, sizes, uuids, onRound })
+  const queueLink = new QueueLink(queue, { limits, log })
+  const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits })
+  const givenUp = new OrphanCopies({ nodes, health, limits, log })
+  const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
+  const parts: CoordinatorContext = {
+    tree,
+    watch,
+    nodes,
+    reads,
+    health,
+    images: {},
+    places: new KnownPlaces(limits),
+    partLists: new PartListCache(),
+    releaseParts: (owner) => upkeep.release(owner),
+    lateNodes: new Stragglers(limits.lateNodeTriedEveryMs),
+    isUp: ({ id }) => health.isUp(id),
+    queue: queueLink,
+    readRepair,
+    alarms,
+    receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
+    served: new ServedCounts(),
+    s3Endpoints: new Set(),
+    inFlight: new InFlight(),
+    sharedDraw: new SharedDraw(limits),
+    uploads: new UploadCounters(limits),
+    givenUp,
+    limits,
+    log,
+    copies,
+    random,
+    writes,
+    nodeStats,
+    freeSpaceLimits,
+  }
+  const probe = new NodeProbe(parts)
+  const upkeep = new PartsMaintenance(parts, () => sizes.held)
+  closers.push(
+    () => nodes.close(),
+    () => reads.close(),
+    () => bodies.close(),
+    () => alarms.close(),
+    () => nodeStats.close(),
+    () => probe.close(),
+    () => givenUp.close(),
+    () => readRepair.close(),
+    () => upkeep.close(),
+  )
+  if (statsd !== undefined) {
+    const reporter = new StatsdReporter(parts, statsd)
+    closers.push(() => reporter.close())
+  }
+  return parts
+}
+
+function startNodeStats(
+  { limits, log, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
+  { watch, nodes, health, writes, sizes, uuids, onRound }: StatsParts,
+): NodeStats {
+  const clocks = new ClockCheck({ log, differenceMsMax: limits.clockDifferenceMsMax })
+  return new NodeStats({
+    watch,
+    nodes,
+    health,
+    limits,
+    // The leader publishes the sizes for all coordinators, so its own configuration must not delay them.
+    everyMs: () => (sizes.held ? Math.min(limits.sizesEveryMs, statsEveryMs()) : statsEveryMs()),
+    onRound: async (answered, signal) => {
+      writes.keep(watch.snapshot.servers)
+      clocks.note(answered)
+      onRound()
+      if (!sizes.held) return
+      await sizes.publish(answered, signal)
+      await uuids.publish(answered, signal)
+    },
+  })
+}
+
+interface StatsParts {
+  readonly watch: ClusterWatch
+  readonly nodes: HttpNodeClient
+  readonly health: NodeHealth
+  readonly writes: WriteMeasurements
+  readonly sizes: ShardSizes
+  readonly uuids: StoreUuids
+  /** Called after each round. */
+  readonly onRound: () => void
+}

@@ -1,0 +1,53 @@
+// Sends a HEAD request to the first node that has a blob, with the client's conditions. Keeps the node's headers unchanged.
+import { pathOfName, type PhotoCaching, photoCachingOf } from '@backpack/protocol'
+import {
+  drain,
+  headersToPassOn,
+  type ReadEnd,
+  type StoreNode,
+  unwantedResponse,
+} from '@backpack/store-client'
+import type { GatewayContext } from '../gateway-context.js'
+import { type BlobRead, errorResponseOfRead } from './blob-read.js'
+
+export interface BlobHead {
+  /** 200 or 304. */
+  readonly status: number
+  /** Only those that clients may get, without those about caches. */
+  readonly headers: Readonly<Record<string, string>>
+  readonly caching: PhotoCaching
+  /** In a 304, the ETag may be '' and the size NaN. */
+  readonly etag: string
+  readonly sizeBytes: number
+  /** The node that answered. */
+  readonly node: StoreNode
+}
+
+/** Throws like serveRead(). */
+export async function requestHead(parts: GatewayContext, read: BlobRead): Promise<BlobHead> {
+  let head: BlobHead | undefined
+  const end = await parts.readFromNodes(read, async (node): Promise<ReadEnd> => {
+    try {
+      const path = pathOfName(read.name)
+      const answer = await parts.reads.ask(node, { method: 'HEAD', path, headers: read.conditions })
+      await drain(answer)
+      const { status, headers } = answer
+      const unwanted = unwantedResponse(status)
+      if (unwanted !== undefined) return unwanted
+      const passedOn = headersToPassOn(headers)
+      if (status !== 200 && status !== 304) return { outcome: 'refused', status, headers: passedOn }
+      const { etag = '', 'content-length': length } = passedOn
+      const sizeBytes = Number(length)
+      if (status === 200 && (etag === '' || !Number.isSafeInteger(sizeBytes))) {
+        return { outcome: 'failed', status, cause: new Error('The node does not answer as a store does') }
+      }
+      head = { status, headers: passedOn, caching: photoCachingOf(headers), etag, sizeBytes, node }
+      return { outcome: 'sent', whole: true }
+    } catch (cause) {
+      return { outcome: 'failed', status: undefined, cause }
+    }
+  })
+  if (end.outcome === 'missing' || end.outcome === 'refused') throw errorResponseOfRead(end)
+  if (head === undefined) throw new Error('A node that was asked left nothing')
+  return head
+}

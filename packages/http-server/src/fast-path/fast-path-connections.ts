@@ -1,0 +1,155 @@
+// The connections of a fast lane, from the first byte until they close or go to node:http. A daemon decides what it answers here.
+import type { Server } from 'node:http'
+import type { Socket } from 'node:net'
+import type { ServerLimits } from '../server-limits.js'
+import { shareTick } from '../share-tick.js'
+import { isOverdue, type FastPathConnection } from './fast-path-connection.js'
+import { readShared } from './shared-read.js'
+
+export interface FastPathConnectionsContext {
+  /** Gets the connections that bring something unusual. */
+  readonly server: Server
+  readonly limits: ServerLimits
+  /** Gets what comes, except the rest of a body. The next read overwrites it, so everything that is needed later must be copied. */
+  readonly onBytes: (connection: FastPathConnection, bytes: Buffer) => void
+  /** The error of a body that does not come here any more: its client has gone, or it moved to node:http. */
+  readonly errorOf: (why: 'gone' | 'moved') => Error
+}
+
+export class FastPathConnections {
+  readonly #parts: FastPathConnectionsContext
+  readonly #connections = new Map<Socket, FastPathConnection>()
+  readonly #stopSweeps: () => void
+  #nowMs = Date.now()
+  #draining = false
+
+  constructor(parts: FastPathConnectionsContext) {
+    this.#parts = parts
+    this.#stopSweeps = shareTick(parts.limits.checkEveryMs, () => this.#closeOverdue())
+  }
+
+  get size(): number {
+    return this.#connections.size
+  }
+
+  /** Whether the daemon is stopping. Then node:http answers new requests. */
+  get isDraining(): boolean {
+    return this.#draining
+  }
+
+  /** Whether no request of this connection is under way here. */
+  isIdle(socket: Socket): boolean {
+    return this.#connections.get(socket)?.busy !== true && socket.writableLength === 0
+  }
+
+  /** Takes a new, paused connection. Returns the socket that the connection uses from now on. */
+  accept(accepted: Socket): Socket {
+    const reading = readShared(accepted, {
+      onBytes: (bytes) => {
+        const { body } = connection
+        if (body === undefined) {
+          this.#parts.onBytes(connection, bytes)
+          return
+        }
+        body.add(bytes)
+        if (body.isWhole) reading.hold()
+      },
+      // node:http says what is wrong with a body that breaks off.
+      onEnding: () => this.#handOverPart(connection),
+    })
+    const { socket } = reading
+    const connection: FastPathConnection = {
+      socket,
+      reading,
+      onEnd: () => socket.end(),
+      sinceMs: Date.now(),
+      requests: 0,
+      busy: false,
+      body: undefined,
+    }
+    this.#connections.set(socket, connection)
+    socket.on('error', destroyQuietly)
+    socket.on('timeout', destroyQuietly)
+    socket.on('end', connection.onEnd)
+    socket.on('close', () => {
+      this.#connections.delete(socket)
+      connection.body?.stop(this.#parts.errorOf('gone'))
+    })
+    return socket
+  }
+
+  /** Writes an answer. `onTaken` is called when the kernel has it, or the client is gone. */
+  write(connection: FastPathConnection, answer: Buffer, onTaken?: () => void): void {
+    const { socket } = connection
+    connection.sinceMs = this.#nowMs
+    connection.requests++
+    socket.write(answer, onTaken)
+    // A slow client may go on as long as it reads at all. node:net watches that with this timeout.
+    if (socket.writableLength > 0) socket.setTimeout(this.#parts.limits.stalledMs)
+  }
+
+  /** What the client sends now waits until finish(), even that it has ended its side. node:http could not be given the request after that. */
+  begin(connection: FastPathConnection): void {
+    connection.busy = true
+    connection.reading.hold()
+  }
+
+  /** Continues after an answer. An `unanswered` request goes to node:http. */
+  finish(connection: FastPathConnection, unanswered: Buffer | undefined): void {
+    const { socket } = connection
+    connection.busy = false
+    if (socket.destroyed) return
+    if (unanswered !== undefined) this.handOver(connection, unanswered)
+    else if (this.#draining) socket.destroySoon()
+    else connection.reading.release()
+  }
+
+  /** Gives the connection and its bytes to node:http. It does not come back. */
+  handOver(connection: FastPathConnection, bytes: Buffer): void {
+    const { socket } = connection
+    this.#connections.delete(socket)
+    socket.off('error', destroyQuietly)
+    socket.off('timeout', destroyQuietly)
+    socket.off('end', connection.onEnd)
+    socket.pause()
+    this.#parts.server.emit('connection', socket)
+    socket.unshift(bytes)
+    connection.reading.end()
+    socket.resume()
+  }
+
+  /** Gives a body that is still coming to node:http. */
+  #handOverPart(connection: FastPathConnection): void {
+    const { body } = connection
+    if (body === undefined || body.isOver) return
+    connection.body = undefined
+    body.stop(this.#parts.errorOf('moved'))
+    this.handOver(connection, body.received)
+  }
+
+  #closeOverdue(): void {
+    this.#nowMs = Date.now()
+    const { limits } = this.#parts
+    for (const connection of this.#connections.values()) {
+      if (isOverdue(connection, this.#nowMs, limits)) connection.socket.destroy()
+      else if (connection.body?.isOverdue(this.#nowMs) === true) this.#handOverPart(connection)
+    }
+  }
+
+  /** Closes idle connections now, and the others after their answer. */
+  drain(): void {
+    this.#draining = true
+    for (const { socket, busy } of this.#connections.values()) {
+      if (!busy) socket.destroySoon()
+    }
+  }
+
+  close(): void {
+    this.#stopSweeps()
+    for (const socket of this.#connections.keys()) socket.destroy()
+  }
+}
+
+function destroyQuietly(this: Socket): void {
+  this.destroy()
+}

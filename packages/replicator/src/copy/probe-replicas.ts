@@ -1,0 +1,141 @@
+// Asks nodes what they have of a blob, before it is copied. Only headers are read.
+import type { ServerNode } from '@backpack/cluster-model'
+import { codeOf, detailOf } from '@backpack/protocol'
+import type { HeadResult } from '@backpack/store-client'
+import type { CopyContext } from './copy-context.js'
+import { sourceFailure } from './source-failure.js'
+import { targetFailure } from './target-failure.js'
+import { done, type TaskResult } from './task-result.js'
+
+export interface Around {
+  /** What the target has. Undefined when it does not say. */
+  readonly there?: HeadResult | undefined
+  /** The newest version of a blob or tombstone at the other nodes. */
+  readonly newest?: string | undefined
+  /** The checksum of its details, if a node has any. Another node may have lost them. */
+  readonly details?: string | undefined
+}
+
+export interface LookRequest {
+  readonly path: string
+  /** The version that the task names. */
+  readonly version: string | undefined
+  readonly target: ServerNode
+  /** The node that will be asked for the blob. */
+  readonly source?: ServerNode | undefined
+  /** Further nodes to ask. Those that are away or slow are left out. */
+  readonly others: readonly ServerNode[]
+  readonly signal: AbortSignal
+}
+
+/** Asks all nodes at once. Returns a result instead if no copy is needed or the target fails. */
+export async function probeReplicas(
+  parts: CopyContext,
+  { path, version, target, source, others, signal }: LookRequest,
+): Promise<Around | { readonly result: TaskResult }> {
+  const { breakers, limits } = parts
+  const lookAt = (node: ServerNode) =>
+    breakers.has(node.id) ? undefined : within(limits.compareMs, headAt(parts, node, path, signal))
+  const [looked, ...heads] = await Promise.all([
+    lookAtTarget(parts, target, path, signal),
+    ...others.map(lookAt),
+  ])
+  if ('result' in looked) return looked
+  const { there } = looked
+  const { newest, details } = newestAmong(heads)
+  const around = { there, newest, details }
+  const wanted = newestOf([version, newest])
+  // Without a version in the task, only its source can tell whether the target has enough.
+  if (version === undefined || wanted === undefined) return around
+  if (!hasCopy(there, { version: wanted, details: wanted === newest ? details : undefined })) return around
+  // An earlier release may have copied the blob without its details.
+  const isBare = there?.outcome === 'found' && there.blob.detailsChecksum === undefined
+  const atSource = isBare && source !== undefined ? await lookAt(source) : undefined
+  if (atSource === undefined || isAsGood(there, atSource)) return { result: done('present') }
+  return { there, ...newestAmong([...heads, atSource]) }
+}
+
+/** Whether the target needs nothing of what another node has. Of equal versions a tombstone wins, then the one with details. */
+export function isAsGood(there: HeadResult | undefined, other: HeadResult): boolean {
+  const version = versionIn(other)
+  if (version === undefined) return true
+  if (other.outcome === 'found') return hasCopy(there, { version, details: other.blob.detailsChecksum })
+  const present = versionIn(there)
+  return present !== undefined && (present > version || (present === version && there?.outcome === 'deleted'))
+}
+
+function hasCopy(
+  there: HeadResult | undefined,
+  { version, details = '' }: { readonly version: string; readonly details: string | undefined },
+): boolean {
+  const present = versionIn(there)
+  if (present !== version) return present !== undefined && present > version
+  return there?.outcome !== 'found' || (there.blob.detailsChecksum ?? '') >= details
+}
+
+function newestAmong(heads: readonly (HeadResult | undefined)[]): Pick<Around, 'newest' | 'details'> {
+  const newest = newestOf(heads.map(versionIn))
+  const details = heads.map((head) =>
+    head?.outcome === 'found' && head.blob.version === newest ? head.blob.detailsChecksum : undefined,
+  )
+  return { newest, details: newestOf(details) }
+}
+
+/** Also the highest checksum. Hex digits of equal length compare as text. */
+export function newestOf(versions: readonly (string | undefined)[]): string | undefined {
+  return versions.reduce((newest, version) => {
+    return newest === undefined || (version !== undefined && version > newest) ? version : newest
+  }, undefined)
+}
+
+async function lookAtTarget(
+  parts: CopyContext,
+  target: ServerNode,
+  path: string,
+  signal: AbortSignal,
+): Promise<{ readonly there: HeadResult | undefined } | { readonly result: TaskResult }> {
+  try {
+    return { there: await parts.nodes.head(target, path, signal) }
+  } catch (error) {
+    signal.throwIfAborted()
+    const status = detailOf(error, 'status')
+    // For example, the target's blob is damaged. A good copy replaces it.
+    if (codeOf(error) === 'NODE_REFUSED' && typeof status === 'number' && status >= 500) {
+      return { there: undefined }
+    }
+    return { result: await targetFailure(parts, target, error) }
+  }
+}
+
+/** Undefined when the node does not say. */
+async function headAt(
+  parts: CopyContext,
+  node: ServerNode,
+  path: string,
+  signal: AbortSignal,
+): Promise<HeadResult | undefined> {
+  try {
+    return await parts.nodes.head(node, path, signal)
+  } catch (error) {
+    await sourceFailure(parts, node, error, signal)
+    return undefined
+  }
+}
+
+/** One slow node must not delay all copies of its shard. Undefined when the answer comes later or fails later. */
+async function within<Answer>(waitMs: number, answer: Promise<Answer>): Promise<Answer | undefined> {
+  let timer: NodeJS.Timeout | undefined
+  const late = new Promise<undefined>((resolve) => {
+    timer = setTimeout(() => resolve(undefined), waitMs)
+  })
+  try {
+    return await Promise.race([answer, late])
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+function versionIn(head: HeadResult | undefined): string | undefined {
+  if (head === undefined || head.outcome === 'missing') return undefined
+  return head.outcome === 'found' ? head.blob.version : head.version
+}

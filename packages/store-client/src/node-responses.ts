@@ -1,0 +1,139 @@
+// Interprets a node's answers: headers become a blob, refusals become errors. Pure, apart from reading short bodies.
+import { ClusterError, parseEtag, versionPattern } from '@backpack/protocol'
+import type { Readable } from 'node:stream'
+import * as z from 'zod'
+import { metadataOfResponse, hasMetadata } from './metadata-of-response.js'
+import type { StoreNode } from './node-client.js'
+import type { NodeBlob } from './node-client.js'
+import type { ResponseHeaders, NodeResponse } from './node-exchange.js'
+
+export const errorResponseBytesMax = 64 * 1024
+const lateBytesMax = 64 * 1024 * 1024
+const refusalSchema = z.object({
+  error: z.string().optional(),
+  code: z.string().optional(),
+  /** Only if the answer came late. */
+  status: z.number().optional(),
+  version: z.string().optional(),
+})
+
+/** `4 (http://one:10004)` */
+export function showNode({ id, url }: StoreNode): string {
+  return `${id} (${url})`
+}
+
+/** The blob that the headers of a 200 describe. Throws NODE_REFUSED when they are not those of a store. */
+export function blobOf(node: StoreNode, { status, headers }: NodeResponse): NodeBlob {
+  const { version, etag } = versionOf(node, status, headers)
+  const sizeBytes = Number(textOf(headers, 'content-length') ?? Number.NaN)
+  if (!Number.isSafeInteger(sizeBytes)) throw notAStore(node, status, 'no Content-Length')
+  return {
+    version,
+    etag,
+    sizeBytes,
+    contentType: textOf(headers, 'content-type') ?? 'application/octet-stream',
+    lastModified: textOf(headers, 'last-modified'),
+    ...(hasMetadata(headers) && {
+      ...metadataOfResponse(headers),
+      detailsChecksum: textOf(headers, 'x-backpack-details'),
+    }),
+  }
+}
+
+/** The version in the ETag. Throws NODE_REFUSED when there is none. */
+export function versionOf(
+  node: StoreNode,
+  status: number,
+  headers: ResponseHeaders,
+): { version: string; etag: string } {
+  const etag = textOf(headers, 'etag') ?? ''
+  const version = parseEtag(etag)?.version
+  if (version === undefined) throw notAStore(node, status, `the ETag ${JSON.stringify(etag)}`)
+  return { version, etag }
+}
+
+/** The CRC-32 of a blob's data, as eight hex digits. The ETag ends with it. */
+export function checksumOfEtag(etag: string): string | undefined {
+  return parseEtag(etag)?.checksum
+}
+
+/** X-Backpack-Version: the version of a tombstone, or of a newer blob. */
+export function presentVersion(headers: ResponseHeaders): string | undefined {
+  const text = textOf(headers, 'x-backpack-version')
+  return text !== undefined && versionPattern.test(text) ? text : undefined
+}
+
+/** For an unexpected status. Reads the body, and returns NODE_AWAY for a 503, else NODE_REFUSED. */
+export async function errorResponseOf(
+  node: StoreNode,
+  { status, body }: NodeResponse,
+): Promise<ClusterError> {
+  return errorIn(node, status, await readText(body, errorResponseBytesMax))
+}
+
+/** Like errorResponseOf(), for a body that was read. */
+export function errorIn(node: StoreNode, status: number, text: string): ClusterError {
+  const { error, code } = parseErrorResponse(text)
+  const said = error ?? text.trim().slice(0, 200)
+  if (status === 503) {
+    const away = `Store ${showNode(node)} is away: 503 ${said}`
+    return new ClusterError('NODE_AWAY', away, { nodeId: node.id, status, code })
+  }
+  const message = `Store ${showNode(node)} refused with ${status}${said === '' ? '' : `: ${said}`}`
+  // Clients may get to read details.said, so it never has the error page of a proxy.
+  return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code, said: error ?? '' })
+}
+
+/**
+ * Reads JSON that the store may have needed long to make. Then the status was sent before it, and the status of an error is in the body.
+ */
+export async function readLate({ status, body }: NodeResponse): Promise<{ status: number; text: string }> {
+  const text = await readText(body, lateBytesMax)
+  const late = status === 200 ? parseErrorResponse(text).status : undefined
+  return { status: late ?? status, text }
+}
+
+/** Reads a body that does not matter, so that the connection can be used again. */
+export async function drain({ headers, body }: NodeResponse): Promise<void> {
+  // The connection is free already. To read the end of a stream costs as much as many a request.
+  if (headers['content-length'] === '0') return
+  await readText(body, errorResponseBytesMax)
+}
+
+/** Reads a short body. Of a longer one it returns the beginning, and the connection ends. */
+export async function readText(body: Readable, bytesMax: number): Promise<string> {
+  return (await readBytes(body, bytesMax)).toString('utf8')
+}
+
+/** Like readText(), without decoding. */
+export async function readBytes(body: Readable, bytesMax: number): Promise<Buffer> {
+  const parts: Buffer[] = []
+  let bytes = 0
+  for await (const part of body as AsyncIterable<Buffer>) {
+    parts.push(part)
+    bytes += part.length
+    if (bytes > bytesMax) break
+  }
+  return parts.length === 1 && bytes <= bytesMax
+    ? (parts[0] as Buffer)
+    : Buffer.concat(parts).subarray(0, bytesMax)
+}
+
+export function parseErrorResponse(text: string): z.output<typeof refusalSchema> {
+  try {
+    return refusalSchema.parse(JSON.parse(text))
+  } catch {
+    // The answer comes from a proxy or another server. The caller then uses the plain text.
+    return {}
+  }
+}
+
+export function notAStore(node: StoreNode, status: number, what: string): ClusterError {
+  const message = `${showNode(node)} does not answer as a store does: ${what} in a ${status}`
+  return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code: undefined })
+}
+
+function textOf(headers: ResponseHeaders, name: string): string | undefined {
+  const value = headers[name]
+  return typeof value === 'string' ? value : undefined
+}

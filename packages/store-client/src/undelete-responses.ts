@@ -1,0 +1,69 @@
+// What a store is asked about deleted photos, and what its answers mean.
+import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
+import * as z from 'zod'
+import { ofEarlierRelease } from './metadata-support.js'
+import { notAStore, parseErrorResponse, presentVersion, readLate, errorIn } from './node-responses.js'
+import type { NodeVersions, StoreNode, UndeleteNodeResult } from './node-client.js'
+import type { NodeResponse } from './node-exchange.js'
+
+/** How stores answer that do not know the request. */
+const unknownCodes: ReadonlySet<unknown> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
+
+const versionSchema = z.string().regex(versionPattern)
+
+const versionsSchema = z.object({
+  present: versionSchema.optional(),
+  versions: z.array(
+    z.object({
+      version: versionSchema,
+      etag: z.string(),
+      sizeBytes: z.number(),
+      contentType: z.string().optional(),
+      modifiedAtMs: z.number(),
+      headers: z.record(z.string(), z.string()).optional(),
+      expiresAtMs: z.number().optional(),
+      replacedAtMs: z.number().optional(),
+      deleted: z.boolean(),
+    }),
+  ),
+  keepDeletedMs: z.number().optional(),
+}) satisfies z.ZodType<NodeVersions>
+
+const undeletedSchema = z.object({ version: versionSchema, etag: z.string() })
+
+/** `path` is the target of the photo. */
+export function undeletePath(path: string): string {
+  return `/-/undelete${path}`
+}
+
+/** Throws NODE_REFUSED and NODE_AWAY. */
+export async function versionsIn(node: StoreNode, answer: NodeResponse): Promise<NodeVersions> {
+  const { status, text } = await readLate(answer)
+  if (status !== 200) throw refusal(node, status, text)
+  return parsed(versionsSchema, node, text)
+}
+
+/** Throws NODE_REFUSED and NODE_AWAY. */
+export async function undeletedIn(node: StoreNode, answer: NodeResponse): Promise<UndeleteNodeResult> {
+  const { status, text } = await readLate(answer)
+  if (status === 200) return { outcome: 'stored', ...parsed(undeletedSchema, node, text) }
+  const { code, version } = parseErrorResponse(text)
+  if (status === 409) return { outcome: 'older', version: presentVersion(answer.headers) ?? version }
+  if (code === 'VERSION_GONE') return { outcome: 'missing' }
+  throw refusal(node, status, text)
+}
+
+function refusal(node: StoreNode, status: number, text: string): ClusterError {
+  const error = errorIn(node, status, text)
+  return unknownCodes.has(detailOf(error, 'code'))
+    ? ofEarlierRelease(node, 'cannot bring photos back')
+    : error
+}
+
+function parsed<Schema extends z.ZodType>(schema: Schema, node: StoreNode, text: string): z.output<Schema> {
+  try {
+    return schema.parse(JSON.parse(text))
+  } catch {
+    throw notAStore(node, 200, 'another JSON than expected')
+  }
+}

@@ -1,0 +1,42 @@
+// Answers POST /-/blobs/head: what the answers to a HEAD of each name would say.
+import { type BatchRecord, encodeBatch, type ReceivedRecord } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
+import type { Store } from '../../store.js'
+import { encodeMetadata } from '../../engine/volume/blob-metadata.js'
+import { formatChecksum } from '../../engine/volume/format-checksum.js'
+import { responseCatalogue, errorResponseOf } from '../response-codes.js'
+
+interface HeadParts {
+  readonly store: Store
+  readonly log: DaemonLog
+}
+
+/** Returns the body of the answer. Throws STORE_MISPLACED. */
+export async function headBatch(parts: HeadParts, records: readonly ReceivedRecord[]): Promise<Buffer> {
+  await parts.store.lineage.verdictAwaited
+  parts.store.lineage.requirePlace()
+  const answers = records.map(async (record, place) => ({ place, ...(await headOne(parts, record)) }))
+  return encodeBatch(await Promise.all(answers)).bytes
+}
+
+async function headOne({ store, log }: HeadParts, { name, namespace }: ReceivedRecord): Promise<BatchRecord> {
+  try {
+    const blob = namespace === '' ? await store.openBlob(name, { withData: false }) : undefined
+    if (blob === undefined) return { status: responseCatalogue.NOT_FOUND }
+    store.lineage.requireKnown(blob.info.location)
+    const { sizeBytes, checksum, version, contentType = '', headers, expiresAtMs = 0 } = blob.info
+    const about = { version, endSeconds: expiresAtMs / 1000 }
+    if (blob.deleted) return { status: responseCatalogue.DELETED, ...about }
+    const data = jsonOf({ sizeBytes, checksum: formatChecksum(checksum) })
+    return { status: 200, ...about, contentType, details: encodeMetadata(headers), data }
+  } catch (thrown) {
+    const { status, error, code } = errorResponseOf(thrown as Error)
+    if (status >= 500 && code !== 'STORE_IN_DOUBT')
+      log.error({ err: thrown, method: 'HEAD', name }, 'request failed')
+    return { status, data: jsonOf({ error, code }) }
+  }
+}
+
+function jsonOf(value: object): Buffer {
+  return Buffer.from(JSON.stringify(value))
+}

@@ -1,0 +1,265 @@
+// The fast way for batches. The body goes from the socket into memory that is used again, because node:http takes new memory for every
+// part of it, and that would cost more than to store the photos. Whatever is unusual goes to node:http.
+import { clientOfAddress, type FastPathConnection, readFastPathHeaders } from '@backpack/http-server'
+import {
+  ReusedBuffers,
+  batchBytesMax,
+  batchHeadTarget,
+  batchReadTarget,
+  batchTarget,
+} from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
+import type { Store } from '../../store.js'
+import { errorResponseOf } from '../response-codes.js'
+import { headBatch } from '../batch/head-batch.js'
+import type { HttpLimits } from '../http-limits.js'
+import type { FastPathResponse } from './fast-path-response.js'
+import type { DaemonMetrics } from '../metrics.js'
+import { readBatch } from '../batch/read-batch.js'
+import { recordsIn } from '../batch/receive-batch.js'
+import type { Permit, RequestAccess } from '../auth/request-access.js'
+import type { RequestLog } from '../request-log.js'
+import { storeBatch } from '../batch/store-batch.js'
+import { storeHeaders } from './store-request.js'
+
+const requests = [batchTarget, batchReadTarget, batchHeadTarget].map((target) => ({
+  target,
+  line: Buffer.from(`POST ${target} HTTP/1.1\r\n`),
+}))
+const headEnd = Buffer.from('\r\n\r\n')
+const headBytesMax = 4096
+/** More would keep other clients waiting. */
+const readBytesMax = 512 * 1024
+
+export interface BatchFastPathContext {
+  readonly store: Store
+  readonly limits: HttpLimits
+  readonly metrics: DaemonMetrics
+  readonly log: DaemonLog
+  readonly logRequest: RequestLog | undefined
+  readonly access: RequestAccess
+  readonly response: FastPathResponse
+  /** Called after the answer to a request. Then the connection may bring another one. */
+  readonly onAnswered: (connection: FastPathConnection) => void
+}
+
+/** A body that is on its way. */
+interface Arriving {
+  readonly target: string
+  readonly permit: Permit
+  readonly buffer: Buffer
+  readonly sizeBytes: number
+  readonly release: () => void
+  readonly sinceMs: number
+  receivedBytes: number
+  /** Something came behind it. The connection ends after the answer, so the client sends that again. */
+  isLast: boolean
+}
+
+interface Answer {
+  readonly parts: readonly Buffer[]
+  readonly sizeBytes: number
+  /** Called when the body leaves the memory: the kernel has it, or the client is gone. */
+  readonly onTaken?: () => void
+}
+
+export class BatchFastPath {
+  readonly #parts: BatchFastPathContext
+  readonly #buffers = new ReusedBuffers()
+  readonly #arriving = new WeakMap<FastPathConnection, Arriving>()
+  /** Those that brought a batch before. */
+  readonly #watched = new WeakSet<FastPathConnection>()
+
+  constructor(parts: BatchFastPathContext) {
+    this.#parts = parts
+  }
+
+  /** Takes what arrives on a connection. Returns false if it does not belong to a batch. The bytes are copied, or stand in their place. */
+  take(connection: FastPathConnection, bytes: Buffer): boolean {
+    const arriving = this.#arriving.get(connection)
+    if (arriving !== undefined) {
+      this.#add(connection, arriving, bytes)
+      return true
+    }
+    const asked = requests.find(({ line }) => startsWith(bytes, line))
+    if (asked === undefined || connection.socket.writableLength > 0) return false
+    const bodyStart = bytes.subarray(0, headBytesMax).indexOf(headEnd) + headEnd.length
+    if (bodyStart < headEnd.length) return false
+    const begun = this.#begin(connection, bytes, { ...asked, bodyStart })
+    if (begun === undefined) return false
+    this.#add(connection, begun, bytes.subarray(bodyStart))
+    return true
+  }
+
+  /** Returns undefined if node:http must judge the request, or let it wait for memory. */
+  #begin(
+    connection: FastPathConnection,
+    bytes: Buffer,
+    { target, line, bodyStart }: { target: string; line: Buffer; bodyStart: number },
+  ): Arriving | undefined {
+    const { store, limits } = this.#parts
+    if (store.lineage.isMisplaced) return undefined
+    const { socket } = connection
+    const place = { start: line.length, end: bodyStart - 2, withBody: true }
+    const headers = readFastPathHeaders(bytes, place, storeHeaders)
+    if (headers === undefined || headers.own.version !== undefined || headers.bodyBytes > batchBytesMax)
+      return undefined
+    const { bodyBytes: sizeBytes, contentType } = headers
+    const { signature } = headers.own
+    if (bytes.length - bodyStart > sizeBytes) return undefined
+    const permit = this.#permitOf({ target, sizeBytes, contentType, signature })
+    if (permit === undefined) return undefined
+    const release = store.batches.writes.tryHold(sizeBytes, clientOfAddress(socket.remoteAddress))
+    if (release === undefined) return undefined
+    const arriving = {
+      ...{ target, permit, sizeBytes, release },
+      buffer: this.#buffers.take(sizeBytes),
+      sinceMs: performance.now(),
+      receivedBytes: 0,
+      isLast: false,
+    }
+    this.#arriving.set(connection, arriving)
+    // A connection that is not busy would be closed when the daemon ends, and after the wait for a request.
+    connection.busy = true
+    socket.setTimeout(limits.bodySilenceMs)
+    if (!this.#watched.has(connection)) socket.once('close', () => this.#forget(connection))
+    this.#watched.add(connection)
+    return arriving
+  }
+
+  #permitOf(given: {
+    target: string
+    sizeBytes: number
+    contentType: string
+    signature: string | undefined
+  }): Permit | undefined {
+    const { access } = this.#parts
+    const { target } = given
+    if (access.isOpen) return { target, checksum: undefined }
+    const headers = {
+      'content-length': String(given.sizeBytes),
+      'content-type': given.contentType === '' ? undefined : given.contentType,
+      'x-backpack-signature': given.signature,
+    }
+    try {
+      return access.permit({ method: 'POST', target, headers, rawHeaders: [] })
+    } catch {
+      return undefined
+    }
+  }
+
+  #add(connection: FastPathConnection, arriving: Arriving, bytes: Buffer): void {
+    const { buffer, sizeBytes } = arriving
+    const { socket } = connection
+    if (this.#isTooSlow(arriving)) {
+      socket.destroy()
+      return
+    }
+    const { readInto } = connection.reading
+    const missingBytes = sizeBytes - arriving.receivedBytes
+    if (bytes.buffer !== buffer.buffer) {
+      arriving.isLast = bytes.length > missingBytes
+      buffer.set(arriving.isLast ? bytes.subarray(0, missingBytes) : bytes, arriving.receivedBytes)
+    }
+    arriving.receivedBytes += Math.min(bytes.length, missingBytes)
+    const at = arriving.receivedBytes
+    if (at < sizeBytes) {
+      readInto?.(buffer.subarray(at, Math.min(sizeBytes, at + readBytesMax)))
+      return
+    }
+    readInto?.(undefined)
+    this.#arriving.delete(connection)
+    socket.setTimeout(0)
+    socket.pause()
+    void this.#answer(connection, arriving)
+  }
+
+  #isTooSlow({ sinceMs, receivedBytes }: Arriving): boolean {
+    const { bodyWindowMs, bodyBytesPerSecondMin } = this.#parts.limits
+    return performance.now() - sinceMs > bodyWindowMs + (receivedBytes / bodyBytesPerSecondMin) * 1000
+  }
+
+  async #answer(connection: FastPathConnection, arriving: Arriving): Promise<void> {
+    const { response, log, onAnswered } = this.#parts
+    const { target, release, buffer } = arriving
+    const done = () => {
+      release()
+      this.#buffers.giveBack(buffer)
+    }
+    try {
+      const { parts, sizeBytes, onTaken } = await this.#work(arriving, done)
+      this.#send(connection, arriving, {
+        status: 200,
+        parts: [response.batchHead(sizeBytes), ...parts],
+        onTaken,
+      })
+    } catch (error) {
+      done()
+      const refusal = errorResponseOf(error as Error)
+      const { status } = refusal
+      if (status >= 500) log.error({ err: error, method: 'POST', target }, 'request failed')
+      this.#send(connection, arriving, { status, parts: [response.refused(refusal)] })
+    }
+    onAnswered(connection)
+  }
+
+  /** Calls `done` when the body is not needed any more. If it rejects, the caller does. */
+  async #work({ target, permit, buffer, sizeBytes }: Arriving, done: () => void): Promise<Answer> {
+    const records = recordsIn(buffer.subarray(0, sizeBytes), permit)
+    if (target === batchTarget) {
+      const { answer, settled } = await storeBatch(this.#parts, records, permit.checksum !== undefined)
+      void settled.then(done)
+      return { parts: [answer], sizeBytes: answer.length }
+    }
+    this.#parts.access.requireReader()
+    if (target === batchHeadTarget) {
+      const answer = await headBatch(this.#parts, records)
+      done()
+      return { parts: [answer], sizeBytes: answer.length }
+    }
+    const { release: onTaken, ...answer } = await readBatch(this.#parts, records, this.#buffers)
+    done()
+    return { ...answer, onTaken }
+  }
+
+  #send(
+    connection: FastPathConnection,
+    { target, isLast }: Arriving,
+    {
+      status,
+      parts,
+      onTaken,
+    }: { status: number; parts: readonly Buffer[]; onTaken?: (() => void) | undefined },
+  ): void {
+    const { limits, metrics, logRequest } = this.#parts
+    const { socket } = connection
+    if (socket.destroyed) {
+      onTaken?.()
+      return
+    }
+    connection.requests++
+    connection.sinceMs = Date.now()
+    socket.cork()
+    for (const [at, part] of parts.entries())
+      socket.write(part, at === parts.length - 1 ? onTaken : undefined)
+    socket.uncork()
+    // As for other answers: a slow client may go on as long as it reads at all.
+    if (socket.writableLength > 0) socket.setTimeout(limits.stalledMs)
+    if (isLast) socket.destroySoon()
+    metrics.answers.add('POST', status)
+    logRequest?.({ method: 'POST', target, status, lane: 'fast' }, 'request')
+  }
+
+  /** The client went away before the end of its body. */
+  #forget(connection: FastPathConnection): void {
+    const arriving = this.#arriving.get(connection)
+    if (arriving === undefined) return
+    this.#arriving.delete(connection)
+    arriving.release()
+    this.#buffers.giveBack(arriving.buffer)
+  }
+}
+
+function startsWith(bytes: Buffer, line: Buffer): boolean {
+  return bytes.length >= line.length && bytes.compare(line, 0, line.length, 0, line.length) === 0
+}

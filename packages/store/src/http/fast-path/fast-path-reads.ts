@@ -1,0 +1,138 @@
+// The reads of the fast lane that take longer than a few microseconds: blobs that are large, or may not be in the page cache.
+import type { FastPathConnection, FastPathMethod } from '@backpack/http-server'
+import type { TableEntry } from '../../engine/key-map/table-segments.js'
+import { HotChunks, type NamePlace } from '../../engine/blob/hot-chunks.js'
+import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
+import { inTurn, tryTurn } from '../../engine/disk/long-reads.js'
+import { HotDownload } from './hot-download.js'
+import { sendLarge, type DownloadContext } from './large-download.js'
+import { headRoomBytes, type FastPathNeedle } from './fast-path-response.js'
+import type { StoreRequest } from './store-request.js'
+
+/** An answer to a request. `onTaken` is called when it leaves the memory: the kernel has it, or the client is gone. */
+export interface Answering {
+  readonly method: FastPathMethod
+  readonly request: Buffer
+  readonly onTaken?: (() => void) | undefined
+}
+
+export interface FastPathReadsContext extends DownloadContext {
+  readonly reader: HotReader
+  readonly send: (connection: FastPathConnection, needle: FastPathNeedle, answering: Answering) => void
+  /** Reads no more from the connection until finish(). */
+  readonly begin: (connection: FastPathConnection) => void
+  /** Gives an `unanswered` request to node:http. */
+  readonly finish: (connection: FastPathConnection, unanswered: Buffer | undefined) => void
+}
+
+interface HotOrder {
+  readonly entry: TableEntry
+  readonly name: NamePlace
+  readonly request: Buffer
+  readonly memory: Buffer
+}
+
+export class FastPathReads {
+  readonly #parts: FastPathReadsContext
+
+  constructor(parts: FastPathReadsContext) {
+    this.#parts = parts
+  }
+
+  /** Answers the GET or HEAD that was parsed last. `bytes` is valid only during this call. */
+  answer(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): void {
+    if (request.method === 'GET' && this.#answerHot(connection, bytes, request)) return
+    void this.answerCold(connection, Buffer.from(bytes), request)
+  }
+
+  /** Returns false if the blob is not recent, or if too many answers wait for their clients. */
+  #answerHot(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): boolean {
+    const { reader, store, begin, finish } = this.#parts
+    const name = { bytes: request.name, start: request.nameStart, end: request.nameEnd }
+    const entry = reader.chunks.find(name)
+    const memory = entry && store.downloads.tryLend(HotChunks.firstBytesMax(entry))
+    if (memory === undefined) return false
+    if (tryTurn())
+      return this.#sendHot(connection, { entry: entry as TableEntry, name, request: bytes, memory })
+    const kept = Buffer.from(bytes)
+    const nameBytes = Buffer.from(name.bytes.subarray(name.start, name.end))
+    const keptName = { bytes: nameBytes, start: 0, end: nameBytes.length }
+    begin(connection)
+    inTurn(() => {
+      const present = reader.chunks.find(keptName)
+      const order = present && { entry: present, name: keptName, request: kept, memory }
+      if (order === undefined || connection.socket.destroyed) store.downloads.takeBack(memory)
+      else if (this.#sendHot(connection, order)) return
+      finish(connection, kept)
+    })
+    return true
+  }
+
+  /** Reads and sends the first chunk now, and the others later. Returns false if that is not possible. Then nothing was sent. */
+  #sendHot(connection: FastPathConnection, { entry, name, request, memory }: HotOrder): boolean {
+    const { reader, store, send, begin, finish } = this.#parts
+    const { chunks } = reader
+    const startedAtMs = performance.now()
+    const blob = chunks.readFirst(entry, name, memory, headRoomBytes)
+    if (blob === undefined) {
+      store.downloads.takeBack(memory)
+      return false
+    }
+    const { header, firstBytes } = blob
+    const dataAt = headRoomBytes + header.prefixBytes
+    const needle = { bytes: memory.subarray(0, dataAt + firstBytes), header }
+    if (firstBytes === header.dataLength) {
+      send(connection, needle, { method: 'GET', request, onTaken: () => store.downloads.takeBack(memory) })
+      if (connection.busy) finish(connection, undefined)
+    } else {
+      if (!connection.busy) begin(connection)
+      const prefix = Buffer.from(memory.subarray(headRoomBytes, dataAt))
+      const onEnd = () => {
+        store.downloads.takeBack(memory)
+        finish(connection, undefined)
+      }
+      const rest = new HotDownload(this.#parts, { chunks, connection, blob, prefix, memory, onEnd })
+      send(connection, needle, { method: 'GET', request, onTaken: rest.sendNext })
+    }
+    store.gets.add(header.dataLength, performance.now() - startedAtMs)
+    return true
+  }
+
+  /** Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http answers. */
+  async answerCold(connection: FastPathConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
+    const { store, reader, send, begin, finish } = this.#parts
+    const startedAtMs = performance.now()
+    const { method, name, nameStart, nameEnd } = parsed
+    const nameBytes = Buffer.from(name.subarray(nameStart, nameEnd))
+    const text = parsed.nameText()
+    begin(connection)
+    const { lineage } = store
+    if (lineage.verdictAwaited !== undefined) await lineage.verdictAwaited
+    if (lineage.isSilent || lineage.isMisplaced) {
+      finish(connection, request)
+      return
+    }
+    if (method === 'GET' && text !== undefined && reader.isChunked(nameBytes)) {
+      const sendPart = (needle: FastPathNeedle, onTaken: () => void) =>
+        send(connection, needle, { method, request, onTaken })
+      const isAnswered = await sendLarge({ ...this.#parts, connection, name: text, send: sendPart })
+      finish(connection, isAnswered ? undefined : request)
+      return
+    }
+    const read = await reader.readCold(nameBytes, headRoomBytes).catch(() => undefined)
+    if (connection.socket.destroyed) return
+    const answering = read && this.#mayWait(read.bytes, { method, request })
+    if (read !== undefined && answering !== undefined) {
+      send(connection, read, answering)
+      if (method === 'GET') store.gets.add(read.header.dataLength, performance.now() - startedAtMs)
+    }
+    finish(connection, answering === undefined ? request : undefined)
+  }
+
+  /** A large answer needs memory in which it can wait for its client. Returns undefined if there is none. */
+  #mayWait({ length }: Buffer, answering: Answering): Answering | undefined {
+    const { downloads } = this.#parts.store
+    if (length <= headRoomBytes + hotNeedleBytesMax) return answering
+    return downloads.tryHold(length) ? { ...answering, onTaken: () => downloads.release(length) } : undefined
+  }
+}

@@ -1,0 +1,171 @@
+// Writes the head of a response directly before the data of the blob, over the needle's own prefix. So head and data leave in one
+// write without being copied together. Heads with the same content type differ only in a few fields of fixed width. So a head is
+// copied from a template and patched, because building a string costs several times as much.
+import {
+  metadataHeader,
+  documentPolicyFor,
+  documentPolicyHeader,
+  ownCacheControlHeader,
+  photoCacheControl,
+} from '@backpack/protocol'
+import { STATUS_CODES } from 'node:http'
+import { formatChecksum } from '../../engine/volume/format-checksum.js'
+import { detailsChecksum, type NeedleHeader } from '../../engine/volume/needle-format.js'
+import type { ErrorResponse } from '../response-codes.js'
+import { DateFormatter, defaultContentType } from '../response-head.js'
+
+/**
+ * Room for a head before a needle: fixed text, and a Cache-Control of hotMetadataBytesMax that is there twice. Content type and details
+ * take the place that they have in the needle.
+ */
+export const headRoomBytes = 1024
+/** Clients choose the content types, so only this many are remembered. */
+const templatesMax = 256
+const etagHolder = '0000000000000000-00000000'
+const dateHolder = 'Thu, 01 Jan 1970 00:00:00 GMT'
+const hexDigits = Buffer.from('0123456789abcdef', 'latin1')
+
+/** A needle to answer with. It is in `bytes`, headRoomBytes after their beginning, and may end after its first chunk. */
+export interface FastPathNeedle {
+  readonly bytes: Buffer
+  readonly header: NeedleHeader
+}
+
+interface Template {
+  readonly bytes: Buffer
+  readonly etagAt: number
+  readonly modifiedAt: number
+  readonly dateAt: number
+  dateSecond: number
+}
+
+export class FastPathResponse {
+  readonly #dates = new DateFormatter()
+  readonly #keepAliveSeconds: number
+  readonly #templates = new Map<string, Template>()
+  readonly #default: Template
+  /** The content type and the details of the blob before. */
+  #latest: { readonly texts: Buffer; readonly typeLength: number; readonly template: Template }
+
+  constructor(keepAliveMs: number) {
+    this.#keepAliveSeconds = Math.floor(keepAliveMs / 1000)
+    this.#default = this.#makeTemplate(defaultContentType)
+    this.#latest = { texts: Buffer.alloc(0), typeLength: 0, template: this.#default }
+  }
+
+  /**
+   * Writes the head so that it ends where the data begins. Returns where the head begins. The needle is in `bytes` at `at`, with
+   * at least headRoomBytes before it.
+   */
+  writeHead(bytes: Buffer, at: number, header: NeedleHeader): number {
+    const template = this.#templateFor(bytes, at + header.nameAt + header.nameLength, header)
+    const { versionHigh, versionLow, dataChecksum } = header
+    const length = `${header.dataLength}\r\n\r\n`
+    const start = at + header.prefixBytes - length.length - template.bytes.length
+    bytes.set(this.#dated(template).bytes, start)
+    const etag = start + template.etagAt
+    writeHex(bytes, etag, versionHigh)
+    writeHex(bytes, etag + 8, versionLow)
+    writeHex(bytes, etag + 17, dataChecksum)
+    const modifiedAtMs = versionHigh * 65536 + (versionLow >>> 16)
+    bytes.write(this.#dates.format(modifiedAtMs), start + template.modifiedAt, 'latin1')
+    bytes.write(length, start + template.bytes.length, 'latin1')
+    return start
+  }
+
+  /** The answer to a PUT that was stored. */
+  created(etag: string): Buffer {
+    const version = etag.slice(1, 17)
+    const text =
+      `HTTP/1.1 201 Created\r\nETag: ${etag}\r\nX-Backpack-Version: ${version}\r\nContent-Length: 0\r\nDate: ${this.#dates.format(Date.now())}` +
+      `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\n\r\n`
+    return Buffer.from(text, 'latin1')
+  }
+
+  /** The head of an answer that is a batch. */
+  batchHead(bodyBytes: number): Buffer {
+    const text =
+      `HTTP/1.1 200 OK\r\nContent-Type: application/octet-stream\r\nContent-Length: ${bodyBytes}` +
+      `\r\nDate: ${this.#dates.format(Date.now())}\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\n\r\n`
+    return Buffer.from(text, 'latin1')
+  }
+
+  /** The answer to a PUT that failed. With `closes`, the connection ends after it. */
+  refused({ status, code, error, retryAfterSeconds }: ErrorResponse, closes = false): Buffer {
+    const body = JSON.stringify({ error, code })
+    const retry = retryAfterSeconds === undefined ? '' : `Retry-After: ${retryAfterSeconds}\r\n`
+    const text =
+      `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${retry}Content-Type: application/json; charset=utf-8` +
+      `\r\nContent-Length: ${Buffer.byteLength(body)}\r\nDate: ${this.#dates.format(Date.now())}` +
+      `\r\nConnection: ${closes ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}`}\r\n\r\n${body}`
+    return Buffer.from(text, 'utf8')
+  }
+
+  /** Most blobs have the same type and details as the one before, and comparing is faster than making a string. */
+  #templateFor(bytes: Buffer, start: number, { contentTypeLength, detailsLength }: NeedleHeader): Template {
+    const length = contentTypeLength + detailsLength
+    if (length === 0) return this.#default
+    const { texts, typeLength, template: latest } = this.#latest
+    if (length === texts.length && typeLength === contentTypeLength && startsWith(bytes, start, texts))
+      return latest
+    const text = bytes.toString('latin1', start, start + length)
+    const key = `${contentTypeLength} ${text}`
+    const known = this.#templates.get(key)
+    const template =
+      known ?? this.#makeTemplate(text.slice(0, contentTypeLength), text.slice(contentTypeLength))
+    if (known === undefined) {
+      if (this.#templates.size >= templatesMax) this.#templates.clear()
+      this.#templates.set(key, template)
+    }
+    this.#latest = { texts: Buffer.from(text, 'latin1'), typeLength: contentTypeLength, template }
+    return template
+  }
+
+  #dated(template: Template): Template {
+    const second = Math.floor(Date.now() / 1000)
+    if (second !== template.dateSecond) {
+      template.dateSecond = second
+      template.bytes.write(new Date(second * 1000).toUTCString(), template.dateAt, 'latin1')
+    }
+    return template
+  }
+
+  #makeTemplate(type: string, details = ''): Template {
+    const contentType = type === '' ? defaultContentType : type
+    const policy = documentPolicyFor(contentType)
+    const [, own] = /^cache-control: (.*)\r$/m.exec(details) ?? []
+    // Caches prefer a max-age to the blob's own Expires.
+    const usual = /^expires: /m.test(details) ? '' : `\r\nCache-Control: ${photoCacheControl}`
+    const text =
+      `HTTP/1.1 200 OK\r\nContent-Type: ${contentType}\r\nAccept-Ranges: bytes\r\nX-Content-Type-Options: nosniff` +
+      (own === undefined ? usual : `\r\n${ownCacheControlHeader}: ${own}`) +
+      (details === '' ? '' : `\r\n${details}${metadataHeader}: ${checksumOf(details)}`) +
+      (policy === undefined ? '' : `\r\n${documentPolicyHeader}: ${policy}`) +
+      `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\nETag: "${etagHolder}"` +
+      `\r\nDate: ${dateHolder}\r\nLast-Modified: ${dateHolder}\r\nContent-Length: `
+    const template = {
+      bytes: Buffer.from(text, 'latin1'),
+      etagAt: text.lastIndexOf(etagHolder),
+      modifiedAt: text.lastIndexOf(dateHolder),
+      dateAt: text.lastIndexOf(dateHolder, text.lastIndexOf(dateHolder) - 1),
+      dateSecond: 0,
+    }
+    return template
+  }
+}
+
+function checksumOf(details: string): string {
+  return formatChecksum(detailsChecksum(Buffer.from(details, 'latin1'), 0))
+}
+
+function startsWith(bytes: Buffer, start: number, text: Buffer): boolean {
+  for (let at = 0; at < text.length; at++) if (bytes[start + at] !== text[at]) return false
+  return true
+}
+
+/** Writes eight hex digits. Number.toString(16) uses floating point and costs as much as the rest of the head. */
+function writeHex(bytes: Buffer, at: number, value: number): void {
+  for (let digit = 0; digit < 8; digit++) {
+    bytes[at + digit] = hexDigits[(value >>> (28 - 4 * digit)) & 15] as number
+  }
+}

@@ -1,0 +1,122 @@
+// Walks through all index logs before a compaction, to find what it need not move: tombstones that nobody needs any more, and deleted
+// blobs whose time in the bin is over.
+import { randomBytes } from 'node:crypto'
+import {
+  type CurrentNeedlesContext,
+  indexedNeedles,
+  standsAt,
+} from '../../replication/digest/current-needles.js'
+import type { Tombstones } from '../../replication/digest/tombstones.js'
+import { hashKeyBytes, NameHash } from '../../engine/key-map/name-hash.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
+import type { NeedleLocation, Place } from '../../engine/volume/needle-location.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import type { WriterName } from '../../engine/volume/superblock.js'
+import type { Volume } from '../../engine/volume/volume.js'
+import type { Needs } from './measure-volume.js'
+import { NameSet } from './name-set.js'
+
+export interface LivenessScanContext {
+  readonly volumes: VolumeSet
+  readonly tombstones: Tombstones
+  /** Undefined: there is no bin. */
+  readonly keepDeletedMs: number | undefined
+}
+
+interface Findings {
+  readonly safeBeforeMs: number
+  /** How far each volume went. Of later needles nothing is known. */
+  readonly ends: ReadonlyMap<number, number>
+  /** Deleted names that still have older needles. These would come back when the key map is made anew. */
+  readonly needTombstone: NameSet
+  /** Names that were written or deleted since this time. What they replaced may still belong in the bin. */
+  readonly changed: NameSet
+}
+
+export class Census implements Needs {
+  readonly #parts: LivenessScanContext
+  #findings: Findings | undefined
+  /** Damaged parts may hide older needles that a later repair of the index log finds. */
+  #hidesNeedles = false
+
+  constructor(parts: LivenessScanContext) {
+    this.#parts = parts
+  }
+
+  /** Throws the errors of the key map. */
+  async take(parts: CurrentNeedlesContext): Promise<void> {
+    const { volumes, keepDeletedMs, tombstones } = this.#parts
+    const { safeBeforeMs } = tombstones
+    const counted = parts.keyMap.stats()
+    if (keepDeletedMs === undefined && (safeBeforeMs === 0 || counted.tombstones === 0)) return
+    const changedSinceMs = Date.now() - (keepDeletedMs ?? 0)
+    const hash = new NameHash(randomBytes(hashKeyBytes))
+    const findings = {
+      safeBeforeMs,
+      // Before the walk: whatever changes meanwhile counts as new.
+      ends: new Map(volumes.all().map(({ id, file }) => [id, file.committedBytes])),
+      needTombstone: new NameSet(hash, counted.tombstones),
+      changed: new NameSet(hash, keepDeletedMs === undefined ? 0 : counted.names),
+    }
+    for (const volume of volumes.living()) {
+      for await (const { cursor, places, present } of indexedNeedles(parts, volume, () => true)) {
+        for (const [at, place] of places.entries()) {
+          cursor.at = place
+          const entry = present[at]
+          if (entry === undefined) continue
+          if (!standsAt(cursor, entry)) {
+            if (entry.tombstone && !isErased(cursor)) findings.needTombstone.add(cursor)
+          } else if (cursor.versionMs >= changedSinceMs) findings.changed.add(cursor)
+        }
+      }
+    }
+    this.#findings = findings
+    this.#hidesNeedles = volumes
+      .all()
+      .some(({ damagedRegions, index }) => damagedRegions > 0 || index.isDamaged)
+  }
+
+  /** Whether the newest needle of a name must be kept. */
+  readonly isNeeded = (cursor: IndexCursor): boolean => {
+    const findings = this.#findings
+    if (!cursor.tombstone || findings === undefined || this.#hidesNeedles) return true
+    if (cursor.versionMs >= findings.safeBeforeMs || isLater(findings, cursor)) return true
+    return findings.needTombstone.has(cursor)
+  }
+
+  /** Whether a replaced needle belongs in the bin. `present` is where the newest one of its name is. */
+  isKept(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
+    const findings = this.#findings
+    if (this.#parts.keepDeletedMs === undefined || present === undefined) return false
+    if (cursor.tombstone || isErased(cursor) || hasEnded(cursor.endSeconds)) return false
+    // Once is enough: a volume of the bin stays until the time of all its blobs is over.
+    if (this.#writerOf(cursor) === 'bin') return false
+    if (findings === undefined || findings.changed.has(cursor)) return true
+    return this.#isNew(findings, present)
+  }
+
+  /** Call it before the newest needle of a name moves: in its new place, nobody sees that it is new. */
+  noteMove(cursor: IndexCursor): void {
+    const findings = this.#findings
+    if (findings !== undefined && this.#isNew(findings, cursor)) findings.changed.add(cursor)
+  }
+
+  /** Whether it was written since the walk. What compaction has moved is as old as before. */
+  #isNew(findings: Findings, place: Place): boolean {
+    return this.#writerOf(place) !== 'moved' && isLater(findings, place)
+  }
+
+  #writerOf({ volumeId }: { volumeId: number }): WriterName | undefined {
+    return this.#parts.volumes.get(volumeId)?.file.superblock.writer
+  }
+
+  belongsInBin({ file }: Volume): boolean {
+    const { keepDeletedMs } = this.#parts
+    return keepDeletedMs !== undefined && file.superblock.createdAtMs < Date.now() - keepDeletedMs
+  }
+}
+
+function isLater({ ends }: Findings, { volumeId, offsetBytes }: Place): boolean {
+  return offsetBytes >= (ends.get(volumeId) ?? 0)
+}

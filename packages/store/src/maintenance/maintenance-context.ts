@@ -1,0 +1,19 @@
+import type { SpaceGuard } from '@backpack/system'
+import type { BlobFinder } from '../engine/blob/blob-finder.js'
+import type { Compactor } from './compact/compactor.js'
+import type { DeletionTimes } from '../engine/volume/deletion-times.js'
+import type { StoreContext } from '../open-context.js'
+
+/** What the work needs that a store does by itself. */
+export interface MaintenanceContext extends StoreContext {
+  readonly finder: BlobFinder
+  readonly compactor: Compactor
+  readonly deaths: DeletionTimes
+  readonly space: SpaceGuard
+  /** Runs `work` while nobody else writes under the name. */
+  holding<T>(name: string, work: () => Promise<T>): Promise<T>
+  /** Writes the tombstone of a blob that has ended. It does nothing if the name has something newer. */
+  deleteVersion(name: Buffer, version: bigint): Promise<void>
+  /** Called if the store cannot go on. */
+  readonly onFatal: (error: Error) => void
+}

@@ -1,0 +1,68 @@
+// What a store does by itself while it serves: it compacts, erases and scrubs.
+import { AutoCompaction } from './compact/auto-compaction.js'
+import { isHeld } from './compact/hold.js'
+import { measureVolume } from './compact/measure-volume.js'
+import { currentContext } from './compact/volume-remover.js'
+import { isShortOf } from '../engine/disk/space-guard.js'
+import { Eraser } from './erase/eraser.js'
+import { notePromise } from './erase/promise-file.js'
+import { StoreError } from '../errors.js'
+import { DamageReport } from './scrub/damage-report.js'
+import { Scrubber } from './scrub/scrubber.js'
+import type { MaintenanceContext } from './maintenance-context.js'
+
+export class Upkeep {
+  readonly damage: DamageReport
+  readonly scrubber: Scrubber | undefined
+  readonly #eraser: Eraser | undefined
+  readonly #compaction: AutoCompaction | undefined
+
+  readonly #parts: MaintenanceContext
+  readonly #closing = new AbortController()
+  #measuring: Promise<void> = Promise.resolve()
+  readonly #noting: Promise<void> = Promise.resolve()
+
+  constructor(parts: MaintenanceContext) {
+    this.#parts = parts
+    this.damage = new DamageReport(parts)
+    const { compactor, options } = parts
+    const { compactGarbageRatio, compactIntervalMs, eraseAfterMs, scrubDays, readOnly, log } = options
+    if (readOnly) return
+    if (scrubDays !== undefined) this.scrubber = new Scrubber(parts, scrubDays)
+    this.#noting = notePromise(options.path, options).catch((err: unknown) =>
+      log.warn({ err }, '`backpack erased` does not know when blobs are erased'),
+    )
+    if (eraseAfterMs !== undefined) this.#eraser = new Eraser(parts, eraseAfterMs)
+    if (compactGarbageRatio !== undefined) {
+      const isShort = () => isShortOf(parts.space, options.volumeBytesMax)
+      this.#compaction = new AutoCompaction({
+        ...{ compactor, isShort, log, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
+        isHeld: () => isHeld(options.path),
+        volumeBytesMax: options.volumeBytesMax,
+        keepDeletedMs: options.keepDeletedMs,
+      })
+    }
+  }
+
+  /** Finds out how much garbage the volumes have of which nobody knows it yet. It reads their index logs. */
+  async measure(): Promise<void> {
+    const measuring = this.#measure()
+    this.#measuring = Promise.allSettled([this.#measuring, measuring]).then(() => undefined)
+    await measuring
+  }
+
+  async #measure(): Promise<void> {
+    const { volumes, keyMap } = this.#parts
+    const parts = currentContext(keyMap, this.#closing.signal)
+    for (const volume of volumes.all())
+      if (volume.garbageBytes === undefined) await measureVolume(parts, volume)
+  }
+
+  /** When it resolves, nothing of this touches the directory any more. */
+  async close(): Promise<void> {
+    this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
+    this.#compaction?.stop()
+    await Promise.all([this.#measuring, this.#noting, this.damage.close()])
+    await Promise.all([this.scrubber?.close(), this.#eraser?.close()])
+  }
+}

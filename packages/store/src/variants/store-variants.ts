@@ -1,0 +1,216 @@
+// Keeps pictures that were made from the photos of a store. A size counts only while its original is served in the same version, so
+// nothing has to be told when a photo goes. docs/formats/sizes.md has the rules.
+import { storedVariantBytesMax, variantKeyPattern } from '@backpack/protocol'
+import { existsSync } from 'node:fs'
+import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
+import { BlobHandle } from '../engine/blob/blob-handle.js'
+import { toBlobInfo } from '../engine/blob/blob-info.js'
+import type { DownloadMemory } from '../engine/blob/download-memory.js'
+import type { HotReader } from '../engine/blob/hot-reader.js'
+import type { BodyReceiver, BodySource } from '../engine/blob/incoming/body-receiver.js'
+import { checkChecksum, encodeContentType } from '../engine/blob/put-rules.js'
+import type { CompactOptions } from '../maintenance/compact/compactor.js'
+import { writeError } from '../engine/disk/disk-errors.js'
+import { StoreError } from '../errors.js'
+import type { StoreContext } from '../open-context.js'
+import { variantsDirectory } from '../engine/recovery/open-directory.js'
+import type { StoreState } from '../store-state.js'
+import { encodeName } from '../engine/volume/blob-name.js'
+import { detailsChecksum, metadataIn, headerVersion, needleKinds } from '../engine/volume/needle-format.js'
+import { contentTypeOf, readNeedle } from '../engine/volume/needle-reader.js'
+import { isLiveIn, isUnreadable, markOf } from './originals.js'
+import { variantLimits } from './variant-limits.js'
+import { variantMetadata, whileOpen } from './variant-needles.js'
+import { VariantRing } from './variant-ring.js'
+import { VariantSweeper } from './variant-sweeper.js'
+import type { PutSizeOptions, SizeAddress, Sizes, SizesStats } from './variants.js'
+
+export interface SizesContext extends StoreContext {
+  readonly finder: BlobFinder
+  readonly state: StoreState
+  readonly store: {
+    readonly bodies: BodyReceiver
+    readonly downloads: DownloadMemory
+    readonly hotReader: HotReader | undefined
+  }
+}
+
+export class StoreVariants implements Sizes {
+  readonly #parts: SizesContext
+  readonly #counts = { hits: 0, misses: 0, stored: 0, damagedReads: 0 }
+  /** Both are undefined until there is a size. */
+  #ring: VariantRing | undefined
+  #sweeper: VariantSweeper | undefined
+
+  /** The sizes of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
+  constructor(parts: SizesContext) {
+    this.#parts = parts
+    if (!parts.options.readOnly && existsSync(variantsDirectory(parts.options.path))) this.#begin()
+  }
+
+  /** Returns a size of which every byte has verified. Throws INVALID_OPTIONS, NAME_INVALID, NAME_TOO_LONG, STORE_BUSY and KEY_MAP_AWAY. */
+  async open(address: SizeAddress): Promise<BlobHandle | undefined> {
+    this.#parts.state.requireReadable()
+    const size = await this.#open(address, checkedName(address))
+    this.#counts[size === undefined ? 'misses' : 'hits']++
+    return size
+  }
+
+  /** Returns false if the original is not served in this version. A power cut may lose the size. Throws like open() and Store.put(). */
+  async put(address: SizeAddress, source: BodySource, options: PutSizeOptions = {}): Promise<boolean> {
+    const { state, store } = this.#parts
+    const { version, key } = address
+    state.requireWritable()
+    const name = checkedName(address)
+    const contentType = encodeContentType(options.contentType)
+    checkLength(options.sizeBytes ?? 0)
+    const body = await store.bodies.receive(source, options, async () => undefined)
+    try {
+      checkLength(body.dataLength)
+      checkChecksum(body.dataChecksum, options.checksum)
+      const original = await this.#original(name, version)
+      if (original === undefined) return false
+      state.requireWritable()
+      const { dataChecksum, endSeconds } = original.needle.header
+      const about = { name, version, contentType, endSeconds, details: variantMetadata(key, dataChecksum) }
+      const isKept = await (this.#ring ?? this.#begin())
+        .add({ ...body, ...about, tombstone: false, kind: needleKinds.derived }, markOf(original.entry))
+        .catch((cause: unknown) => Promise.reject(writeError(cause, 'A size could not be written')))
+      if (!isKept)
+        throw new StoreError(
+          'DISK_FULL',
+          'There is no room for this size; see sizesBytesMax (--sizes-bytes-max)',
+        )
+      this.#counts.stored++
+      return true
+    } finally {
+      await body.release()
+    }
+  }
+
+  /** The disk as photos see it: what the sizes have counts as free. If that will soon be needed, sizes go first. */
+  async space(): Promise<{ freeBytes: number; totalBytes: number }> {
+    const { options } = this.#parts
+    let space = await options.files.space(options.path)
+    if (this.#ring === undefined) return space
+    const lackingBytes = variantLimits(space.totalBytes, options).freeBytesMin - space.freeBytes
+    if (lackingBytes > 0) {
+      await this.free(lackingBytes)
+      space = await options.files.space(options.path)
+    }
+    return { ...space, freeBytes: space.freeBytes + this.#ring.sum(({ diskBytes }) => diskBytes) }
+  }
+
+  /** Drops the oldest sizes until so much has come back. */
+  async free(bytes: number): Promise<void> {
+    if (bytes > 0) await this.#ring?.free(bytes)
+  }
+
+  /** Returns the bytes that came back, or would in a dry run. */
+  async compact(options: CompactOptions): Promise<number> {
+    return (await this.#sweeper?.compact(options)) ?? 0
+  }
+
+  /** `totalBytes` is the size of the disk. */
+  stats(totalBytes: number): SizesStats {
+    const ring = this.#ring
+    return {
+      count: ring?.sum(({ marks }) => marks.length) ?? 0,
+      diskBytes: ring?.sum(({ diskBytes }) => diskBytes) ?? 0,
+      bytesMax: variantLimits(totalBytes, this.#parts.options).bytesMax,
+      memoryBytes: ring?.sum(({ memoryBytes }) => memoryBytes) ?? 0,
+      dropped: ring?.dropped ?? 0,
+      ...this.#counts,
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#sweeper?.close()
+    await this.#ring?.close()
+  }
+
+  #begin(): VariantRing {
+    this.#ring = new VariantRing(this.#parts)
+    this.#sweeper = new VariantSweeper(this.#parts, this.#ring)
+    return this.#ring
+  }
+
+  async #original(name: Buffer, version: bigint): Promise<FoundNeedle | undefined> {
+    const { finder, lineage, store } = this.#parts
+    if (lineage.isMisplaced) return undefined
+    try {
+      const wanted = { withData: false }
+      const found = store.hotReader?.find(name, wanted) ?? (await finder.find(name, wanted))
+      if (found === undefined || !isLiveIn(found, version)) return undefined
+      lineage.requireKnown(found.entry)
+      return found
+    } catch (error) {
+      if (isUnreadable(error) || (error as StoreError).code === 'STORE_IN_DOUBT') return undefined
+      throw error
+    }
+  }
+
+  async #open(address: SizeAddress, name: Buffer): Promise<BlobHandle | undefined> {
+    const ring = this.#ring
+    if (ring === undefined) return undefined
+    await ring.loaded
+    const { version, key } = address
+    const original = await this.#original(name, version)
+    if (original === undefined) return undefined
+    const { dataChecksum, endSeconds } = original.needle.header
+    const wanted = { name, version, endSeconds, details: variantMetadata(key, dataChecksum) }
+    const found = await this.#find(ring, wanted, true)
+    if (found === undefined) return undefined
+    const { needle, entry: location } = found
+    const contentType = contentTypeOf(needle)
+    const info = toBlobInfo({ ...needle.header, ...address, contentType, details: undefined, location })
+    const size = new BlobHandle(info, found, {
+      memory: this.#parts.store.downloads,
+      hot: undefined,
+      onDamage: () => this.#counts.damagedReads++,
+      find: () => this.#find(ring, wanted, false),
+    })
+    try {
+      // Damage in a later chunk would otherwise show only when half of the answer has left.
+      if (size.data === undefined) for await (const _ of size.read());
+      return size
+    } catch (error) {
+      if (isUnreadable(error) || (error as StoreError).code === 'STORE_CLOSED') return undefined
+      throw error
+    }
+  }
+
+  async #find(
+    ring: VariantRing,
+    {
+      name,
+      version,
+      details,
+      endSeconds,
+    }: { name: Buffer; version: bigint; details: Buffer; endSeconds: number },
+    withData: boolean,
+  ): Promise<FoundNeedle | undefined> {
+    const place = ring.find({ name, version, detailsChecksum: detailsChecksum(details, endSeconds) })
+    if (place === undefined) return undefined
+    const { file } = place.volume
+    const read = () => readNeedle(file, place.entry, { name, withData })
+    const needle = await whileOpen(file, read).catch(() => 'unreadable' as const)
+    if (typeof needle === 'string') {
+      if (needle !== 'name') this.#counts.damagedReads++
+      return undefined
+    }
+    const { bytes, header } = needle
+    const isWanted = headerVersion(header) === version && details.equals(metadataIn(bytes, 0, header))
+    return isWanted ? { ...place, needle } : undefined
+  }
+}
+
+function checkedName({ name, key }: SizeAddress): Buffer {
+  if (variantKeyPattern.test(key)) return encodeName(name)
+  throw new StoreError('INVALID_OPTIONS', 'The key of a size has 1 to 64 small letters, digits, _, . and -')
+}
+
+function checkLength(bytes: number): void {
+  if (bytes > storedVariantBytesMax)
+    throw new StoreError('BLOB_TOO_LARGE', `A size may have ${storedVariantBytesMax} bytes`)
+}
