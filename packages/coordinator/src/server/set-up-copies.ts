@@ -10,6 +10,7 @@ import {
   parseServerUrl,
   readCluster,
   setLocalStores,
+  setStoreUuid,
   shardSizeCodec,
   treePaths,
   writeNode,
@@ -54,7 +55,7 @@ export async function setUpCopies(
   await adoptEarlierStores(tree, options)
   const snapshot = await readCluster(tree)
   const added = await readAddedPlaces(options.directory)
-  const { disks, replicas, places, warnings } = await findNewCopies(snapshot, added, options)
+  const { disks, replicas, replicaUuids, places, warnings } = await findNewCopies(snapshot, added, options)
   const known = localStoresIn({ snapshot })
   const ids = freeIds(snapshot, disks.length + replicas.length)
   const newStores = disks.map((directory, at) => ({
@@ -77,6 +78,9 @@ export async function setUpCopies(
     await addServer(tree, { id: ids[disks.length + at] as string, url, ifExists: 'refuse' })
   await joinShard(tree, stores, { ...options, places })
   await setLocalStores(tree, stores.running)
+  // A replica gets the buckets and keys only once its UUID is known.
+  for (const [at, uuid] of replicaUuids.entries())
+    await setStoreUuid(tree, ids[disks.length + at] as string, uuid)
   if (places.some((place) => !added.includes(place)))
     await writeAddedPlaces(options.directory, [...new Set([...added, ...places])])
   return warnings
@@ -151,13 +155,13 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
       .filter(isOnRootDisk)
       .map((disk) => `${disk} is on the root file system. Is a disk meant to be mounted there?`),
   )
-  await checkReplicas(replicas, snapshot, options)
+  const replicaUuids = await checkReplicas(replicas, snapshot, options)
   if (servers.length === 0 && disks.length === 0) {
     disks.push(...(isDevelopment ? ['store-1', 'store-2'] : ['store-1']))
     for (const path of disks.map((disk) => join(directory, disk)))
       if (existsSync(join(path, dataFiles.modelCopy))) refuseForeignCopy(path)
   }
-  return { disks, replicas, places, warnings }
+  return { disks, replicas, replicaUuids, places, warnings }
 }
 
 function replicaUrlOf(text: string): string {
@@ -206,13 +210,14 @@ function isOnRootDisk(path: string): boolean {
   return statSync(path).dev === statSync('/').dev
 }
 
-/** A store without the secret would give the photos to everybody. */
+/** Returns their UUIDs. A store without the secret would give the photos to everybody. */
 async function checkReplicas(
   urls: readonly string[],
   { servers }: ClusterSnapshot,
   options: CopyOptions,
-): Promise<void> {
-  if (urls.length === 0) return
+): Promise<string[]> {
+  const uuids: string[] = []
+  if (urls.length === 0) return uuids
   const secretFile = join(options.directory, dataFiles.clusterSecret)
   const advice = `Copy ${secretFile} to that machine, and run there: backpack serve <directory> --host <address> --cluster-secret-file <copy> --refuse-unsigned-reads`
   const seen = new Map([...servers.values()].map(({ storeUuid, url }) => [storeUuid, url]))
@@ -234,11 +239,13 @@ async function checkReplicas(
           'To change its address: backpack-cluster server add <id> <url> --update',
         )
       seen.set(uuid, url)
+      uuids.push(uuid)
       await refuseForeignReplica({ id: 'replica', url, storeUuid: uuid }, options)
     }
   } finally {
     await client.close()
   }
+  return uuids
 }
 
 function freeIds({ servers }: ClusterSnapshot, count: number): string[] {
