@@ -24,10 +24,7 @@ export const backpackCluster: ProgramOfCommands = {
   firstSteps: [
     {
       say: 'For the server of `backpack start ./data`:',
-      lines: [
-        'backpack-cluster status --file ./data',
-        'backpack-cluster key create app --bucket photos --file ./data',
-      ],
+      lines: ['backpack-cluster key create app --bucket photos --file ./data'],
     },
     {
       say: 'To try it, with ZooKeeper and Redis on this machine:',
@@ -36,7 +33,6 @@ export const backpackCluster: ProgramOfCommands = {
         'backpack-cluster init 127.0.0.1:6379',
         'backpack-cluster server add 1 http://127.0.0.1:10001',
         'backpack-cluster shard add 1 1 10gb',
-        'backpack-cluster status',
       ],
     },
   ],

@@ -3,6 +3,7 @@ import { type Command, jsonOption } from '@backpack/command-line'
 export const signCommand: Command = {
   usage: 'sign',
   describe: 'Print a link to one photo, good for a while',
+  isRare: true,
   options: {
     method: {
       type: 'string',

@@ -84,6 +84,7 @@ const options = {
 export const nginxCommand: Command = {
   usage: 'nginx',
   describe: 'Print nginx configuration for the edge',
+  isRare: true,
   options,
   examples: [
     ['$0 nginx --work-dir /srv/edge --output /srv/edge/nginx.conf --check', 'All that one machine needs'],

@@ -2,7 +2,7 @@ import { clusterSecretOption, type Command, jsonOption, quietOption } from '@bac
 
 export const listCommand: Command = {
   usage: 'list [directory]',
-  describe: 'List all names, in the order of storing or by name',
+  describe: 'List all names, as stored or sorted',
   positionals: { directory: { type: 'string', describe: 'The data directory; its daemon may run' } },
   options: {
     long: { type: 'boolean', default: false, describe: 'Also print size and time' },
