@@ -1,4 +1,4 @@
-// An ACL's flags in words, for people.
+// Human-readable descriptions of an ACL's flags.
 import { aclFlags } from './cluster-snapshot.js'
 
 /** The flags in a bucket's list: `read`, `read, write` or `read, write, unsigned`. Every listed user may read. */

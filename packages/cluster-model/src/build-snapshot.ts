@@ -35,20 +35,20 @@ export interface ModelContent {
   readonly problems: readonly string[]
 }
 
-export function buildSnapshot(parts: ModelContent): ClusterSnapshot {
+export function buildSnapshot(content: ModelContent): ClusterSnapshot {
   const servers = new Map(
-    [...parts.servers].map(([id, address]): [string, ServerNode] => {
+    [...content.servers].map(([id, address]): [string, ServerNode] => {
       const { host, port, tls, store_uuid: storeUuid } = address
       const localDirectory = localDirectoryOf(address)
       const url = urlOf({ host, port, tls })
       return [id, Object.freeze({ id, host, port, tls, url, storeUuid, localDirectory })]
     }),
   )
-  const unlisted = unlistedAccessOf(parts)
+  const unlisted = unlistedAccessOf(content)
   const shards = new Map(
-    [...parts.shards].map(([id, { nodes, leaving, read_only, max_age }]): [string, Shard] => {
-      const size = parts.sizes.get(id)
-      const acl = parts.acls.get(id)
+    [...content.shards].map(([id, { nodes, leaving, read_only, max_age }]): [string, Shard] => {
+      const size = content.sizes.get(id)
+      const acl = content.acls.get(id)
       const known = nodes.flatMap((node) => servers.get(node) ?? [])
       const shard: Shard = {
         id,
@@ -71,28 +71,30 @@ export function buildSnapshot(parts: ModelContent): ClusterSnapshot {
     servers,
     shards,
     buckets: new Map(
-      [...(parts.buckets ?? [])].map(([name, entry]) => [name, bucketOf(name, entry, shards)]),
+      [...(content.buckets ?? [])].map(([name, entry]) => [name, bucketOf(name, entry, shards)]),
     ),
-    queue: parts.queue === undefined ? undefined : freezeQueue(parts.queue),
-    daemons: Object.freeze([...parts.daemons]),
-    adminAccess: accessOf(parts.adminAcl, unlisted),
-    requiresKeys: requiresKeys(parts),
-    problems: Object.freeze([...parts.problems, ...findContradictions(parts)]),
+    queue: content.queue === undefined ? undefined : freezeQueue(content.queue),
+    daemons: Object.freeze([...content.daemons]),
+    adminAccess: accessOf(content.adminAcl, unlisted),
+    requiresKeys: requiresKeys(content),
+    problems: Object.freeze([...content.problems, ...findContradictions(content)]),
   })
 }
 
-interface KeyParts {
+interface KeyContent {
   readonly servers: ServersMap | undefined
   readonly adminAcl?: ModelContent['adminAcl']
 }
 
 /** An admin list that cannot be parsed may have had the flag, so it counts for a one-process server. */
-export function requiresKeys(parts: KeyParts): boolean {
-  return parts.adminAcl === 'unreadable' ? hasLocalStores(parts) : parts.adminAcl?.requires_keys === true
+export function requiresKeys(content: KeyContent): boolean {
+  return content.adminAcl === 'unreadable'
+    ? hasLocalStores(content)
+    : content.adminAcl?.requires_keys === true
 }
 
 /** Whether this is the model of a one-process server. */
-export function hasLocalStores({ servers }: KeyParts): boolean {
+export function hasLocalStores({ servers }: KeyContent): boolean {
   return [...(servers?.values() ?? [])].some((server) => localDirectoryOf(server) !== undefined)
 }
 

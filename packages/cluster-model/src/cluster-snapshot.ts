@@ -46,7 +46,7 @@ export interface Shard {
    * Each of these nodes should hold every blob of the shard. Servers that the model does not know are left out (see problems).
    */
   readonly nodes: readonly ServerNode[]
-  /** Servers that leave the shard. They take and serve nothing more, but the others may lack photos that they have. */
+  /** Servers that leave the shard. They no longer accept or serve requests, but the others may lack photos that they have. */
   readonly leaving?: readonly ServerNode[] | undefined
   readonly readOnly: boolean
   /** The capacity of one node, not of all copies together. Undefined while `/shard-size-<id>` is missing or unreadable. */
@@ -55,7 +55,7 @@ export interface Shard {
   readonly followsDisks?: boolean | undefined
   readonly currentBytes: number
   readonly access: ShardAccess
-  /** How long browsers and caches may keep a photo without asking again. Undefined: the default. */
+  /** How long browsers and caches may cache a photo without revalidating it. Undefined: the default. */
   readonly maxAgeSeconds?: number | undefined
   /** The limit for the size of all blobs on one node. Undefined: no limit. */
   readonly usedBytesMax: number | undefined
@@ -65,7 +65,7 @@ export interface Shard {
   readonly blobsMax: number | undefined
 }
 
-/** What pages of other sites may ask of a bucket, as in S3. An origin or header may have one `*`. */
+/** The cross-origin requests that a bucket allows, as in S3. An origin or header may have one `*`. */
 export interface CorsRule {
   readonly id?: string | undefined
   readonly origins: readonly string[]
@@ -75,11 +75,11 @@ export interface CorsRule {
   readonly maxAgeSeconds?: number | undefined
 }
 
-/** Shards with one namespace and one access list. The lists of these shards say nothing about its photos. */
+/** Shards with one namespace and one access list. The lists of these shards do not apply to its photos. */
 export interface NamedBucket {
   readonly name: string
   readonly shards: readonly Shard[]
-  /** For each of its shards by id, also for one that the model has lost: from when on it takes photos, in ms since 1970. */
+  /** For each of its shards by id, also for one that the model has lost: when it starts to accept uploads, in ms since 1970. */
   readonly writableAtMs: ReadonlyMap<string, number>
   readonly access: ShardAccess
   readonly cors: readonly CorsRule[]
@@ -116,7 +116,7 @@ export interface ClusterSnapshot {
   readonly daemons: readonly DaemonEntry[]
   /** Who may administer: 'open' when there is no admin ACL. */
   readonly adminAccess: ShardAccess
-  /** True for good once a one-process server has had a key. Shard addresses and new buckets are then closed. */
+  /** Permanently true once a one-process server has had a key. Shard addresses and new buckets are then closed. */
   readonly requiresKeys: boolean
   /** The parts of the tree that could not be used, in sentences. Their last usable values stay in use. */
   readonly problems: readonly string[]

@@ -4,7 +4,7 @@ import type { ClusterTree } from './tree/cluster-tree.js'
 import { watchCluster } from './watch-cluster.js'
 import { treePaths } from './znode-paths.js'
 
-/** The present model. Throws MODEL_MISSING while it is not initialised, TREE_AWAY, TREE_CLOSED. */
+/** The current model. Throws MODEL_MISSING while it is not initialised, TREE_AWAY, TREE_CLOSED. */
 export async function readCluster(tree: ClusterTree): Promise<ClusterSnapshot> {
   for (const path of [treePaths.serversMap, treePaths.shardsMap]) {
     if ((await tree.get(path)) !== undefined) continue

@@ -16,13 +16,13 @@ export interface RegisterOptions {
 }
 
 export interface Registration {
-  /** Removes the entry. While the tree is away, the entry ends with the session instead. Idempotent. */
+  /** Removes the entry. While the tree is unreachable, the entry ends with the session instead. Idempotent. */
   close(): Promise<void>
 }
 
 /**
- * Resolves when the daemon is registered or the tree is away: nobody has to wait for this entry. It is made when the tree is
- * back, and again whenever it is lost, for example with an expired session. Throws TREE_CLOSED.
+ * Resolves when the daemon is registered or the tree is unreachable: nobody has to wait for this entry. It is created when the tree
+ * is reachable again, and again whenever it is lost, for example with an expired session. Throws TREE_CLOSED.
  */
 export async function registerDaemon(
   tree: ClusterTree,
@@ -44,9 +44,9 @@ export async function registerDaemon(
   } catch (error) {
     if (codeOf(error) !== 'TREE_AWAY') throw error
   }
-  const kept = keepNode(tree, path, data)
-  await kept.tried()
-  return { close: () => kept.release() }
+  const entry = keepNode(tree, path, data)
+  await entry.tried()
+  return { close: () => entry.release() }
 }
 
 /** Others cannot reach 0.0.0.0, so they get this machine's name. */

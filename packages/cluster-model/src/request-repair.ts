@@ -7,18 +7,18 @@ import { repairRequestCodec } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
 export interface RequestOptions {
-  /** Whether the result of the same request by somebody else will do, although it may have begun before. Default: true. */
+  /** Whether an identical request by another caller may be shared, although its repair may have begun earlier. Default: true. */
   readonly mayJoin?: boolean
 }
 
 export interface RequestedRepair {
   readonly path: string
-  /** False for the request of somebody else, who removes it. */
+  /** False if the request belongs to another caller, which removes it. */
   readonly isOwn: boolean
 }
 
 /**
- * The replicator writes the result into the request. Whoever asked removes it then. If he does not, a replicator does it later. Throws
+ * The replicator writes the result into the request. The requester then removes it. Otherwise a replicator removes it later. Throws
  * TREE_AWAY, TREE_CLOSED.
  */
 export async function requestRepair(

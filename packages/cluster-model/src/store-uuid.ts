@@ -1,4 +1,4 @@
-// Notes in the model which store answers at a server's address.
+// Records in the model which store responds at a server's address.
 import { localDirectoryOf } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { serversMapCodec } from './znode-codec.js'

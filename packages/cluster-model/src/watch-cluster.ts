@@ -1,4 +1,4 @@
-// Follows the model in the tree and gives it as frozen snapshots. While the tree is away, the last snapshot stays.
+// Follows the model in the tree and provides it as frozen snapshots. While the tree is unreachable, the last snapshot stays.
 import { buildSnapshot } from './build-snapshot.js'
 import type { ClusterSnapshot } from './cluster-snapshot.js'
 import { ClusterError, isClusterError } from '@backpack/protocol'
@@ -55,8 +55,8 @@ export interface LiveClusterWatch extends ClusterWatch {
 }
 
 /**
- * Resolves after the first complete read. Throws TREE_AWAY or TREE_CLOSED when that fails. A znode that was never there counts as
- * empty. One that is lost or cannot be understood keeps its last value. `snapshot.problems` reports both.
+ * Resolves after the first complete read. Throws TREE_AWAY or TREE_CLOSED when that fails. A znode that has never existed counts as
+ * empty. One that is lost or cannot be parsed keeps its last value. `snapshot.problems` reports both.
  */
 export async function watchCluster(
   tree: ClusterTree,
@@ -186,7 +186,7 @@ class TreeWatch implements LiveClusterWatch {
       await this.#readStale()
     } catch (error) {
       if (!isClusterError(error)) throw error
-      // The tree is away. What is stale stays so, and the last snapshot stays too.
+      // The tree is unreachable. Stale sources stay stale, and the last snapshot stays in use.
       if (error.code === 'TREE_CLOSED') this.close()
       waitMs = retryMs
     } finally {
@@ -201,8 +201,8 @@ class TreeWatch implements LiveClusterWatch {
   }
 
   /**
-   * Reads until nothing has changed meanwhile, so that servers, shards and sizes are of one moment. This works because a tree
-   * reports a change before it gives later data.
+   * Reads until nothing has changed meanwhile, so that servers, shards and sizes are consistent. This works because a tree reports
+   * a change before it returns newer data.
    */
   async #readStale(): Promise<void> {
     const endsAtMs = performance.now() + this.#readingMsMax
@@ -290,7 +290,7 @@ class TreeWatch implements LiveClusterWatch {
   }
 }
 
-/** An ACL that exists but was never understood keeps everybody out. So does one that could not be read. */
+/** An ACL that exists but has never been parsed successfully denies all access. So does one that could not be read. */
 function aclOf({ value, neverThere }: WatchedZnode<ShardAclEntry>): ShardAclEntry | 'unreadable' | undefined {
   return value ?? (neverThere ? undefined : 'unreadable')
 }

@@ -12,7 +12,7 @@ export class WatchedFolder<Value> {
   readonly #children = new Map<string, WatchedZnode<Value>>()
   readonly #stale = new Set<string>()
   #isListStale = true
-  /** Of the last call. Each one waits for the one before, so that nobody gets values that are just being replaced. */
+  /** The latest read. Each read waits for the previous one, so that no caller gets values that are being replaced. */
   #reading: Promise<unknown> = Promise.resolve()
 
   constructor(tree: ClusterTree, path: string, codec: ZnodeCodec<Value>) {
@@ -24,7 +24,10 @@ export class WatchedFolder<Value> {
     })
   }
 
-  /** The values by the names of the children, without those that were never readable. The last known ones while the tree is away. */
+  /**
+   * The values by the names of the children, without those that were never readable. The last known ones while the tree is
+   * unreachable.
+   */
   read(): Promise<ReadonlyMap<string, Value>> {
     const reading = this.#reading.then(() => this.#read())
     this.#reading = reading.catch(() => undefined)

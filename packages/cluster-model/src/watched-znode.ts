@@ -10,10 +10,10 @@ export class WatchedZnode<Value> {
   readonly #stopWatching: () => void
   readonly #optional: boolean
   #value: Value | undefined
-  /** Whether the tree has answered. */
-  #asked = false
+  /** Whether the tree has responded. */
+  #hasResponse = false
   /** Whether the znode has ever existed, readable or not. */
-  #wasThere = false
+  #hasExisted = false
   #problem: string | undefined
   #data: Buffer | undefined
 
@@ -39,12 +39,12 @@ export class WatchedZnode<Value> {
     return this.#value
   }
 
-  /** Whether the tree has answered and the znode has never existed. */
+  /** Whether the tree has responded and the znode has never existed. */
   get neverThere(): boolean {
-    return this.#asked && !this.#wasThere
+    return this.#hasResponse && !this.#hasExisted
   }
 
-  /** A sentence while the znode is missing or cannot be understood. */
+  /** A message while the znode is missing or cannot be parsed. */
   get problem(): string | undefined {
     return this.#problem
   }
@@ -52,16 +52,16 @@ export class WatchedZnode<Value> {
   /** Throws the errors of tree.get(). */
   async read(): Promise<void> {
     const node = await this.#tree.get(this.#path)
-    this.#asked = true
+    this.#hasResponse = true
     if (node === undefined) {
-      if (this.#optional && !this.#wasThere) return
+      if (this.#optional && !this.#hasExisted) return
       // If the tree comes back empty, the photos must neither become unreachable nor open to everybody.
-      const kept = this.#value === undefined ? '' : ' any more: what it held last stays in use'
+      const suffix = this.#value === undefined ? '' : ' any more: what it held last stays in use'
       this.#data = undefined
-      this.#problem = `There is no ${this.#path}${kept}`
+      this.#problem = `There is no ${this.#path}${suffix}`
       return
     }
-    this.#wasThere = true
+    this.#hasExisted = true
     if (this.#data?.equals(node.data) === true) return
     this.#data = node.data
     try {

@@ -1,5 +1,5 @@
 // Converts a znode's bytes to its value and back. Reading accepts what schema/znode-schemas.ts allows and keeps unknown fields.
-// Writing is as in 2013: ids and ports are strings.
+// Writing uses the 2013 format: ids and ports are strings.
 import type { z } from 'zod'
 import { ClusterError } from '@backpack/protocol'
 import { type ShardAclEntry, shardAclSchema } from './schema/acl-schemas.js'

@@ -7,9 +7,9 @@ export const treePaths = {
   shardSize: (shardId: string) => `/shard-size-${shardId}`,
   /** Who may use a shard, and its limits. Without it everybody may use the shard. */
   shardAcl: (shardId: string) => `/shard-acl-${shardId}`,
-  /** The buckets that have a name of their own. */
+  /** The named buckets. */
   bucketsMap: '/buckets-map',
-  /** One ephemeral child for each name that is being written under a condition. */
+  /** One ephemeral child for each name that is being written conditionally. */
   nameLocks: '/name-locks',
   /** Who may administer. */
   adminAcl: '/admin-acl',
@@ -23,12 +23,12 @@ export const treePaths = {
   sizeLeader: '/size-turn',
   /** One ephemeral child per shard: the replicator that compares and repairs it. */
   repairs: '/repairs',
-  /** One child per server: what it was when a replicator last saw it, and what is wrong with it. */
+  /** One child per server: its epoch when a replicator last saw it, and its problem, if any. */
   lineage: '/lineage',
-  /** One child per repair that somebody asked for: `<shard>.<any word>`. The replicator that leads the shard writes the result into it. */
+  /** One child per requested repair: `<shard>.<any word>`. The replicator that leads the shard writes the result into it. */
   repairRequests: '/repair-requests',
   repairStates: '/repair-state',
-  /** How far the repair of a shard is, and how the last one ended. Written by the replicator that leads the shard. */
+  /** The progress of a shard's repair, and the result of the last one. Written by the replicator that leads the shard. */
   repairState: (shardId: string) => `/repair-state/${shardId}`,
   /** The coordinators that the leader of a shard has seen, and how many have ended since it compared the shard. */
   shardCoordinators: (shardId: string) => `/shard-coordinators/${shardId}`,

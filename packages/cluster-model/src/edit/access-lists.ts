@@ -118,7 +118,7 @@ export class AccessLists {
     return list.length > 0 ? list : [{ ...this.#reserved, flags: this.#reserved.flags | flags }]
   }
 
-  /** Records the user's present secrets as revoked, except the one with the digest `except`. Returns whether there were any. */
+  /** Records the user's current secrets as revoked, except the one with the digest `except`. Returns whether there were any. */
   revokeSecrets(user: string, except?: string): boolean {
     const provisioned = (this.admin.provisioned_keys ?? []).filter((key) => key.user === user)
     const digests = [...this.entriesOf(user).map(keyDigest), ...provisioned.map(({ digest }) => digest)]

@@ -7,14 +7,14 @@ import type { ClusterModel, ReadModel } from './cluster-model.js'
 import { takeEditLock } from './edit-lock.js'
 import type { EditPlan, PlannedWrite } from './edit-plan.js'
 
-/** A try fails only when somebody writes without the lock: a tool of 2013 or the publisher of sizes. */
+/** An attempt fails only when somebody writes without the lock: a tool of 2013 or the publisher of sizes. */
 const triesMax = 20
 const retryMs = 50
 /** The session of a killed process ends sooner than this, and its lock with it. */
 const defaultWaitMs = 15_000
 
 export interface EditOptions {
-  /** Makes the plan for the present model, but writes nothing. */
+  /** Makes the plan for the current model, but writes nothing. */
   readonly dryRun?: boolean | undefined
   readonly signal?: AbortSignal | undefined
   /** How long to wait for another admin's edit. Default: 15 s. */
@@ -53,7 +53,7 @@ export async function applyEdit<Model extends ClusterModel>(
       await lock.release()
     }
   } catch (error) {
-    throw explainAbsence(error, progress)
+    throw explainUnreachable(error, progress)
   }
 }
 
@@ -108,8 +108,8 @@ function report({ done, warnings, writes }: EditPlan, written: boolean): EditRep
   return { done, warnings, changed: written || writes.length > 0 }
 }
 
-/** When the tree goes away, an admin first wants to know whether anything was changed. The message says it. */
-function explainAbsence(error: unknown, { attempted }: Progress): unknown {
+/** When the tree becomes unreachable, an admin first wants to know whether anything was changed. The message says it. */
+function explainUnreachable(error: unknown, { attempted }: Progress): unknown {
   if (!isClusterError(error) || error.code !== 'TREE_AWAY') return error
   const outcome = attempted
     ? 'the change may have been made in part, and the model is valid either way: run it again'

@@ -1,4 +1,4 @@
-// The sentences of edits about ACLs. They never show a token.
+// The messages of ACL edits. They never show a token.
 import { describeAdminFlags, describeFlags } from '../access-words.js'
 import { aclFlags } from '../cluster-snapshot.js'
 import type { ShardAclEntry } from '../schema/acl-schemas.js'

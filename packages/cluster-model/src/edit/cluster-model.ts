@@ -33,7 +33,7 @@ export interface ClusterModel {
   readonly adminAcl?: PresentAcl
 }
 
-/** The content of an ACL's znode. Undefined: there is no znode. 'unreadable': it cannot be understood. */
+/** The content of an ACL's znode. Undefined: there is no znode. 'unreadable': it cannot be parsed. */
 export type PresentAcl = ShardAclEntry | 'unreadable' | undefined
 
 /** For edits of many shards. */

@@ -1,4 +1,4 @@
-// Changes the buckets that have a name of their own, in the way and with the errors of edit-cluster.ts.
+// Changes named buckets, in the way and with the errors of edit-cluster.ts.
 import type { AclEntry } from '../cluster-snapshot.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { applyEdit, type EditOptions, type EditReport } from './apply-edit.js'
@@ -24,13 +24,13 @@ type BucketEdit<Request> = (
 
 export const addBucket: BucketEdit<AddBucketRequest> = editBy(planAddBucket)
 
-/** Uploads go on. After some seconds they also go to the new shards. */
+/** Uploads continue. After some seconds they also go to the new shards. */
 export const growBucket: BucketEdit<{ readonly shardIds: readonly string[] }> = editBy(planGrowBucket)
 
 /** Deletes no photos: a new bucket with this name and these shards would have them. */
 export const removeBucket: BucketEdit<BucketRequest> = editBy(planRemoveBucket)
 
-/** Adds a user, or replaces his token and rights. */
+/** Adds a user, or replaces that user's token and rights. */
 export const allowUser: BucketEdit<AclEntry> = editBy(planAllowUser)
 
 /** Refuses to remove the last user, because that would open the bucket. */

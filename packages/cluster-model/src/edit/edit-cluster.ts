@@ -1,8 +1,8 @@
-// Every command changes the model through these functions. Each one plans its change against the present model, and returns what
+// Every command changes the model through these functions. Each one plans its change against the current model, and returns what
 // was done and its warnings. When it returns, the change is in the tree.
 // They throw EDIT_REFUSED (a mistake, with the reasons), MODEL_MISSING (the cluster is not initialised), MODEL_INVALID (a znode
-// cannot be understood; it is not overwritten), EDIT_LOCKED (another admin edits; the message says who), TREE_AWAY (the message
-// says whether anything was changed), TREE_CLOSED, and the signal's reason.
+// cannot be parsed; it is not overwritten), EDIT_LOCKED (another admin edits; the message says who), TREE_AWAY (the message says
+// whether anything was changed), TREE_CLOSED, and the signal's reason.
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { applyEdit, type EditOptions, type EditReport } from './apply-edit.js'
 import { type ClusterModel, readBucketModel, readModel } from './cluster-model.js'

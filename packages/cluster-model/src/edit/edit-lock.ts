@@ -9,7 +9,7 @@ import { treePaths } from '../znode-paths.js'
 const path = treePaths.editLock
 
 /**
- * Waits up to `waitMs` for the present holder. After that it throws EDIT_LOCKED, which names the holder. Also throws TREE_AWAY,
+ * Waits up to `waitMs` for the current holder. After that it throws EDIT_LOCKED, which names the holder. Also throws TREE_AWAY,
  * TREE_CLOSED and the signal's reason.
  */
 export async function takeEditLock(

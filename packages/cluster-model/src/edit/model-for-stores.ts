@@ -28,8 +28,9 @@ export interface ModelForStores {
 }
 
 /**
- * Creates `target` with one atomic write. Buckets, keys, revocations and the settings of shards stay; other servers, lineage and repair
- * state do not. Throws EDIT_REFUSED if `target` exists or the stores do not match the shards, and MODEL_INVALID, TREE_DAMAGED, TREE_AWAY.
+ * Creates `target` with one atomic write. Buckets, keys, revocations and the settings of shards stay; other servers, epoch history
+ * and repair state do not. Throws EDIT_REFUSED if `target` exists or the stores do not match the shards, and MODEL_INVALID,
+ * TREE_DAMAGED, TREE_AWAY.
  */
 export async function writeModelForStores({
   source,

@@ -147,8 +147,8 @@ function sizeWrites(id: string, present: ShardSize | undefined, capacityBytes = 
 function aclWrites(path: string, present: PresentAcl, rules: ShardAclEntry): PlannedWrite[] {
   if (typeof present === 'object' && sameRules(present, rules)) return []
   // Fields that other tools have written stay.
-  const kept = typeof present === 'object' ? present : {}
-  return [{ path, data: shardAclCodec.encode({ ...kept, ...rules }) }]
+  const existing = typeof present === 'object' ? present : {}
+  return [{ path, data: shardAclCodec.encode({ ...existing, ...rules }) }]
 }
 
 function planAdminAcl(present: PresentAcl, admin: BucketFile['admin']): EditPlan {

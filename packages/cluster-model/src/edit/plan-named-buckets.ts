@@ -1,4 +1,4 @@
-// Plans the edits of buckets that have a name of their own. Pure, except for the time.
+// Plans the edits of named buckets. Pure, except for the time.
 import { bucketNameRule, isBucketName } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
@@ -15,9 +15,9 @@ import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.j
 const bucketsMax = 1_000
 /** How far an edit with `leavesReserve` may fill the map. A node of the tree holds 1,000,000 bytes. */
 const clientLimits = { buckets: 900, bytes: 750_000 }
-/** Every shard is asked for every name. */
+/** Every lookup of a name queries every shard. */
 const shardsMax = 100
-/** A shard takes photos of a bucket only when all coordinators have had the time to learn that they must look there. */
+/** A shard accepts uploads for a bucket only after all coordinators have had time to learn that they must query it. */
 const joiningMs = 3_000
 
 const userSchema = z.object(aclEntryShape)
@@ -96,7 +96,7 @@ export function planGrowBucket(
   }
 }
 
-/** For a shard that is enabled: it joins the buckets that lie over all. */
+/** For a shard that is enabled: it joins the buckets that span all shards. */
 export function planJoining(model: ClusterModel, shardId: string): PlannedWrite[] {
   const growing = [...(model.buckets ?? [])].filter(
     ([, { grows, shards }]) => grows && shards.length < shardsMax,

@@ -1,4 +1,4 @@
-// Plans for servers that come in the place of others, and for those that leave. Pure.
+// Plans for replacing and draining servers. Pure.
 import { type HostAndPort, urlOf } from '@backpack/protocol'
 import { hasLocalStores } from '../build-snapshot.js'
 import { parseServerUrl } from '../schema/addresses.js'
@@ -71,7 +71,7 @@ export function planReplaceDisk(model: ClusterModel, { id, directory }: ReplaceD
   }
 }
 
-/** The new machine has another store, so what was noted of the old one goes. */
+/** The new machine has another store, so what was recorded about the old one is dropped. */
 function withAddress(present: ServerEntry, address: HostAndPort): ServerEntry {
   return { ...present, tls: undefined, store_uuid: undefined, ...address }
 }

@@ -47,7 +47,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     return { writes, done: [made], warnings: risks }
   }
   const same = present.nodes.join() === nodes.join() && present.leaving === undefined
-  const kept = `Shard ${id} existed already: only its nodes count, its size stays ${describeSize(model.size)}`
+  const sizeUnchanged = `Shard ${id} existed already: only its nodes count, its size stays ${describeSize(model.size)}`
   const moved = `Its nodes were ${listIds(present.nodes)} and are ${nodes.join(',')} now`
   const dropped = (present.leaving ?? [])
     .filter((other) => !nodes.includes(other))
@@ -58,7 +58,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
   return {
     writes: same ? [] : [writeShard(shards, id, { ...present, nodes: [...nodes], leaving: undefined })],
     done: [`Shard ${id} consists of nodes ${nodes.join(',')}`],
-    warnings: [kept, ...(same ? [] : [moved]), ...dropped, ...risks],
+    warnings: [sizeUnchanged, ...(same ? [] : [moved]), ...dropped, ...risks],
   }
 }
 
@@ -122,7 +122,7 @@ export function planResizeShard(model: ClusterModel, { id, capacityBytes }: Resi
 
 export interface SetMaxAgeRequest {
   readonly id: string
-  /** How long browsers and caches may keep a photo of the shard without asking again. Undefined: the default. */
+  /** How long browsers and caches may cache a photo of the shard without revalidating it. Undefined: the default. */
   readonly maxAgeSeconds: number | undefined
 }
 

@@ -15,7 +15,7 @@ export interface BucketFile {
   readonly buckets: readonly Bucket[]
   /** Undefined: the admin ACL stays as it is. */
   readonly admin: ShardAclEntry | undefined
-  /** One sentence for each mistake, without tokens. After a mistake `buckets` holds only the buckets that have none. */
+  /** One message for each error, without tokens. After an error `buckets` holds only the buckets that have none. */
   readonly faults: readonly string[]
 }
 
@@ -24,7 +24,7 @@ type Rules = NonNullable<BucketFileFields['generic']>
 /** The settings of a bucket replace those of `generic`. */
 export function readBucketFile(json: unknown): BucketFile {
   const parsed = bucketFileSchema.safeParse(json)
-  const { generic = {}, buckets = {}, admin } = parsed.success ? parsed.data : soundPartOf(json)
+  const { generic = {}, buckets = {}, admin } = parsed.success ? parsed.data : validPartOf(json)
   return {
     buckets: Object.entries(buckets).map(([id, { groups, ...own }]) => {
       return { id, nodes: groups, rules: rulesOf(own, generic) }
@@ -36,13 +36,13 @@ export function readBucketFile(json: unknown): BucketFile {
   }
 }
 
-/** The buckets without a mistake. They are still checked against the model, so that all mistakes are reported at once. */
-function soundPartOf(json: unknown): BucketFileFields {
+/** The buckets without errors. They are still checked against the model, so that all errors are reported at once. */
+function validPartOf(json: unknown): BucketFileFields {
   const { data } = z.object({ buckets: z.record(z.string(), z.unknown()) }).safeParse(json)
-  const sound = Object.entries(data?.buckets ?? {}).flatMap(([id, fields]) => {
+  const valid = Object.entries(data?.buckets ?? {}).flatMap(([id, fields]) => {
     return Object.entries(bucketFileSchema.safeParse({ buckets: { [id]: fields } }).data?.buckets ?? {})
   })
-  return { buckets: Object.fromEntries(sound) }
+  return { buckets: Object.fromEntries(valid) }
 }
 
 /** For an invalid id, the message says why it is invalid. */

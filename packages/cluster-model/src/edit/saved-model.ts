@@ -1,5 +1,5 @@
-// The model in a file, for the day on which ZooKeeper is lost. The file has the format of an embedded cluster's, so every command can read
-// it. It has only what people have decided: no daemons, no locks, and nothing that replicators know of the stores.
+// A backup of the model in a file, in case ZooKeeper's data is lost. The file has the format of an embedded cluster's, so every
+// command can read it. It has only the configuration: no daemons, no locks, and nothing that replicators know of the stores.
 import { readFileSync, statSync } from 'node:fs'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
@@ -19,7 +19,7 @@ const sizes = treePaths.shardSize('')
 const acls = treePaths.shardAcl('')
 
 /** In the order in which they are restored: nothing uses a shard before the last one is there. */
-const onlyOnce = [
+const singletonPaths = [
   treePaths.adminAcl,
   treePaths.bucketsMap,
   treePaths.queue,
@@ -50,17 +50,17 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Sa
     if (!content.nodes.has(path))
       throw new ClusterError('MODEL_MISSING', `The cluster is not initialised: there is no ${path}`, { path })
   }
-  const kept = validateModel(content)
-  if (kept.problems.length > 0) {
+  const validated = validateModel(content)
+  if (validated.problems.length > 0) {
     const heading = `The model of the cluster is invalid, so ${filePath} was not written. Correct it first`
-    throw invalid('MODEL_INVALID', heading, kept.problems)
+    throw invalid('MODEL_INVALID', heading, validated.problems)
   }
-  if (isEmpty(kept) && !isEmpty(validateModel(readSaved(filePath) ?? emptyContent)))
+  if (isEmpty(validated) && !isEmpty(validateModel(readSaved(filePath) ?? emptyContent)))
     refuse(
       `The cluster has no servers and no shards, but ${filePath} has. Restore it, or save to another file`,
     )
   await writeTreeFile(filePath, content)
-  return { servers: kept.servers.size, shards: kept.shards.size }
+  return { servers: validated.servers.size, shards: validated.shards.size }
 }
 
 /** The text of each znode that a saved model has, by path. It contains the secret keys. */
@@ -69,7 +69,7 @@ export type ModelNodes = Readonly<Record<string, string>>
 export async function readModelNodes(tree: ClusterTree): Promise<ModelNodes> {
   const ofShards = ((await tree.children('/')) ?? []).map((name) => `/${name}`).filter(isOfShard)
   const nodes: Record<string, string> = {}
-  for (const path of [...ofShards, ...onlyOnce]) {
+  for (const path of [...ofShards, ...singletonPaths]) {
     const node = await tree.get(path)
     if (node !== undefined) nodes[path] = node.data.toString()
   }
@@ -85,7 +85,7 @@ export function loadModel(source: string | ModelNodes, checkJson?: JsonCheck) {
     const heading = typeof source === 'string' ? headingFor(source) : 'The model is invalid'
     throw invalid('MODEL_INVALID', heading, problems)
   }
-  const paths = [...[...content.nodes.keys()].filter(isOfShard), ...onlyOnce]
+  const paths = [...[...content.nodes.keys()].filter(isOfShard), ...singletonPaths]
   const nodes = new Map(
     paths.flatMap((path) => {
       const data = content.nodes.get(path)?.data
@@ -157,9 +157,9 @@ function planWrites(wanted: ReadonlyMap<string, Buffer>, { present, servers, sha
   const writes = [...wanted]
     .map(([path, data]) => ({ path, data }))
     .filter(({ path, data }) => {
-      const there = present.get(path)
+      const existing = present.get(path)
       // Coordinators write the sizes all the time.
-      return there === undefined || (!there.equals(data) && (isNew || !path.startsWith(sizes)))
+      return existing === undefined || (!existing.equals(data) && (isNew || !path.startsWith(sizes)))
     })
   const others = writes.filter(({ path }) => present.has(path)).map(({ path }) => path)
   if (!isNew && others.length > 0)

@@ -3,7 +3,7 @@ import type { LocalQueue } from './local-queue.js'
 import type { RedisQueue } from './redis-queue.js'
 
 const tasksPerPush = 1_000
-const parkedAtOnce = 100
+const parkedPerBatch = 100
 /** A lease keeps a task from being read twice. It is not written to the log. */
 const leaseMs = 24 * 3_600_000
 
@@ -21,11 +21,11 @@ export async function copyQueue(source: LocalQueue, target: RedisQueue, signal?:
     copied += claims.length
   }
   const parked = await source.parked(parkedCount)
-  for (let from = 0; from < parked.length; from += parkedAtOnce) {
+  for (let from = 0; from < parked.length; from += parkedPerBatch) {
     signal?.throwIfAborted()
-    const part = parked.slice(from, from + parkedAtOnce)
-    await target.push(part.map(({ task }) => task))
-    await Promise.all(part.map(({ id, reason }) => target.park(id, reason)))
+    const batch = parked.slice(from, from + parkedPerBatch)
+    await target.push(batch.map(({ task }) => task))
+    await Promise.all(batch.map(({ id, reason }) => target.park(id, reason)))
   }
   // Last, because a queue drops new tasks for a node that needs a repair.
   for (const [to, sinceMs] of Object.entries(needsRepair)) await target.requireRepair(to, sinceMs)

@@ -19,7 +19,7 @@ export class DirectoryLock {
   /** Throws QUEUE_LOCKED with the owner's pid. */
   static take(directory: string): DirectoryLock {
     const formerPath = (id: string) => join(directory, `lock-${id}`)
-    const refusal = (pid: number) =>
+    const lockedError = (pid: number) =>
       new ClusterError('QUEUE_LOCKED', `The queue in ${directory} is in use by process ${pid}`, {
         pid,
         directory,
@@ -27,14 +27,14 @@ export class DirectoryLock {
     const own = ProcessLock.take({
       directory,
       prefix: 'writer',
-      refusal,
+      refusal: lockedError,
       onDead: (id) => fs.rmSync(formerPath(id), { force: true }),
     })
     const lock = new DirectoryLock(own, formerPath(own.id))
     try {
       lock.#writeFormer()
       const pid = formerOwner(directory, lock.#formerPath)
-      if (pid !== undefined) throw refusal(pid)
+      if (pid !== undefined) throw lockedError(pid)
       return lock
     } catch (error) {
       lock.release()
@@ -55,7 +55,7 @@ export class DirectoryLock {
   }
 }
 
-/** The pid of a living process of an earlier release. Removes the files of dead ones. */
+/** The pid of a live process of an earlier release. Removes the files of dead ones. */
 function formerOwner(directory: string, own: string): number | undefined {
   for (const name of fs.readdirSync(directory)) {
     const pid = Number(formerFile.exec(name)?.[1])

@@ -20,7 +20,7 @@ export class DueHeap<Item extends Waiting> {
 
   add(item: Item): void {
     this.#items.push(item)
-    this.#rise(item, this.#items.length - 1)
+    this.#siftUp(item, this.#items.length - 1)
   }
 
   remove(item: Item): void {
@@ -29,11 +29,11 @@ export class DueHeap<Item extends Waiting> {
     item.heapAt = -1
     const last = this.#items.pop() as Item
     if (last === item) return
-    this.#rise(last, at)
-    this.#sink(last, last.heapAt)
+    this.#siftUp(last, at)
+    this.#siftDown(last, last.heapAt)
   }
 
-  #rise(item: Item, from: number): void {
+  #siftUp(item: Item, from: number): void {
     let at = from
     while (at > 0) {
       const above = (at - 1) >> 1
@@ -45,7 +45,7 @@ export class DueHeap<Item extends Waiting> {
     this.#put(item, at)
   }
 
-  #sink(item: Item, from: number): void {
+  #siftDown(item: Item, from: number): void {
     let at = from
     while (true) {
       const left = this.#items[2 * at + 1]

@@ -1,7 +1,7 @@
 // The order in which the servers of the queue hand out a task, by rendezvous hashing. Everybody who knows the same servers finds
-// the same order. A server that comes or goes changes only its own turns.
+// the same order. Adding or removing a server leaves the relative order of the others unchanged.
 
-/** The turn of each server with this member; 0 is the first. Only the names of `servers` matter, not their order. */
+/** The position of each server in the order for this member; 0 is the first. Only the names of `servers` matter, not their order. */
 export function fairOrderOf(member: string, servers: readonly string[]): number[] {
   const weights = servers.map((server) => hash(`${server} ${member}`))
   return servers.map((server, at) => {

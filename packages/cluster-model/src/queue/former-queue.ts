@@ -4,11 +4,11 @@ import { setTimeout as wait } from 'node:timers/promises'
 import type { RedisQueue } from './redis-queue.js'
 import type { Task } from './replication-queue.js'
 
-const tasksPerTurn = 500
+const tasksPerBatch = 500
 const leaseMs = 30_000
-const lookMs = 1_000
-/** A server that does not answer for this long is given up. Most likely it was removed because it no longer exists. */
-const awayMsMax = 10 * 60_000
+const pollMs = 1_000
+/** A server that does not respond for this long is abandoned. Most likely it was removed because it no longer exists. */
+const unreachableMsMax = 10 * 60_000
 
 export interface FormerQueueOptions {
   /** The queue's key and the server. */
@@ -16,11 +16,9 @@ export interface FormerQueueOptions {
   /** The FormerQueue closes it. */
   readonly queue: RedisQueue
   readonly push: (tasks: readonly Task[]) => Promise<void>
-  /**
-   * Whether the queue goes on using the server, under another address. Then its tasks must stay: they are those of the queue.
-   */
+  /** Whether the queue still uses the server, under another address. Then its tasks must stay: they are those of the queue. */
   readonly isStillUsed: (queue: RedisQueue) => Promise<boolean>
-  /** Called once, when nothing is left to move or the server was given up. Not called after close(). */
+  /** Called once, when nothing is left to move or the server was abandoned. Not called after close(). */
   readonly ended: (outcome: FormerOutcome) => void
 }
 
@@ -56,17 +54,17 @@ export class FormerQueue {
     const { signal } = this.#closing
     let moved = 0
     let isEmpty = false
-    let answeredAtMs = performance.now()
+    let respondedAtMs = performance.now()
     let isRetried = false
     let isStillUsed = false
-    while (!signal.aborted && !isEmpty && performance.now() - answeredAtMs < awayMsMax) {
+    while (!signal.aborted && !isEmpty && performance.now() - respondedAtMs < unreachableMsMax) {
       try {
         isStillUsed = await this.#options.isStillUsed(this.queue)
         if (isStillUsed) break
         if (!isRetried) await this.queue.retry()
         isRetried = true
-        const claims = await this.queue.claim({ limit: tasksPerTurn, leaseMs })
-        answeredAtMs = performance.now()
+        const claims = await this.queue.claim({ limit: tasksPerBatch, leaseMs })
+        respondedAtMs = performance.now()
         if (claims.length > 0) {
           await this.#options.push(claims.map(({ task }) => task))
           // The queue may use this server again. Then the tasks here are the ones that were just pushed.
@@ -77,9 +75,9 @@ export class FormerQueue {
         }
         isEmpty = (await this.queue.figures()).total === 0
       } catch {
-        // One of the two sides is away. The claimed tasks are due again when their lease ends.
+        // One of the two sides is unreachable. The claimed tasks are due again when their lease ends.
       }
-      if (!isEmpty) await wait(lookMs, undefined, { signal, ref: false }).catch(() => undefined)
+      if (!isEmpty) await wait(pollMs, undefined, { signal, ref: false }).catch(() => undefined)
     }
     await this.queue.close()
     if (!signal.aborted) this.#options.ended({ moved, isEmpty, isStillUsed })

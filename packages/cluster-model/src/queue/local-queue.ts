@@ -1,5 +1,5 @@
-// The queue of a single process. All tasks are in memory. Every lasting change is in a log. Leases, pauses and backoffs are not
-// lasting: after a restart all tasks are due.
+// The queue of a single process. All tasks are in memory. Every persistent change is in a log. Leases, pauses and backoffs are not
+// persistent: after a restart all tasks are due.
 import fs from 'node:fs/promises'
 import { ClusterError } from '@backpack/protocol'
 import { closeToOthers, privateDirectoryMode } from '@backpack/system'
@@ -45,11 +45,16 @@ export class LocalQueue implements ReplicationQueue {
   readonly #listeners = new TaskListeners()
   #closing: Promise<void> | undefined
 
-  private constructor(parts: { state: LocalState; log: TaskLog; lock: DirectoryLock; limits: QueueLimits }) {
-    this.#state = parts.state
-    this.#log = parts.log
-    this.#lock = parts.lock
-    this.#limits = parts.limits
+  private constructor(context: {
+    state: LocalState
+    log: TaskLog
+    lock: DirectoryLock
+    limits: QueueLimits
+  }) {
+    this.#state = context.state
+    this.#log = context.log
+    this.#lock = context.lock
+    this.#limits = context.limits
   }
 
   /**

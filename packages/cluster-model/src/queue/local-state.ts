@@ -1,5 +1,5 @@
-// The state of a local queue in memory: tasks, parked tasks, and nodes that need a repair. Every lasting change is a record in
-// the log. A record that is applied twice changes nothing more. So a copy of the state may overlap with the records after it.
+// The state of a local queue in memory: tasks, parked tasks, and nodes that need a repair. Every persistent change is a record in
+// the log. Applying a record is idempotent. So a copy of the state may overlap with the records after it.
 import { decodeTask, isTask } from './task-codec.js'
 import { LocalTasks } from './local-tasks.js'
 import type { Task } from './replication-queue.js'
@@ -17,14 +17,14 @@ export class LocalState {
   readonly tasks = new LocalTasks()
   /** By id, in the order in which they were parked. */
   readonly parked = new Map<string, LocalParked>()
-  /** The nodes that need a repair, and since when. Tasks for them are not kept. */
+  /** The nodes that need a repair, and since when. Tasks for them are not stored. */
   readonly needsRepair = new Map<string, number>()
   /** The nodes whose repair has begun, and since when they needed it. */
   readonly repairing = new Map<string, number>()
   readonly #parkedNumbers = new Map<number, LocalParked>()
   #lastNumber = 0
 
-  /** About how many records it takes to make this state again. */
+  /** About how many records it takes to rebuild this state. */
   get size(): number {
     return this.tasks.size + 2 * this.parked.size + this.needsRepair.size + this.repairing.size
   }
@@ -33,12 +33,12 @@ export class LocalState {
     return ++this.#lastNumber
   }
 
-  /** The record that a node needs a repair. Tasks for it are no longer kept. */
+  /** The record that a node needs a repair. Tasks for it are no longer stored. */
   needRepair(to: string, nowMs: number): LogRecord {
     return this.#repairOf(to, { needsRepairMs: this.needsRepair.get(to) ?? nowMs })
   }
 
-  /** The record that the repair of a node begins. Tasks for it are kept again. */
+  /** The record that the repair of a node begins. Tasks for it are stored again. */
   beginRepair(to: string): LogRecord {
     const times = [this.repairing.get(to), this.needsRepair.get(to)].filter((time) => time !== undefined)
     return this.#repairOf(to, { needsRepairMs: 0, repairingMs: times.length === 0 ? 0 : Math.min(...times) })
@@ -93,8 +93,8 @@ export class LocalState {
   }
 
   /**
-   * Records that overlap with a copy may add a task under an old number that was closed since. The present entry can go: its own
-   * record follows.
+   * Records that overlap with a copy may add a task under an old number that was closed since. The current entry can be removed:
+   * its own record follows.
    */
   #forgetOlder(id: string): void {
     const older = this.tasks.find(id)

@@ -56,8 +56,8 @@ export class LocalTasks {
   }
 
   /** The new task is ready at once. */
-  add(parts: Pick<LocalTask, 'number' | 'id' | 'task' | 'queuedAtMs' | 'attempts'>): void {
-    const added: LocalTask = { ...parts, dueMs: 0, heapAt: -1 }
+  add(fields: Pick<LocalTask, 'number' | 'id' | 'task' | 'queuedAtMs' | 'attempts'>): void {
+    const added: LocalTask = { ...fields, dueMs: 0, heapAt: -1 }
     this.#byNumber.set(added.number, added)
     this.#byId.set(added.id, added)
     this.#targetOf(added.task.to).ready.add(added)
@@ -104,7 +104,7 @@ export class LocalTasks {
   }
 
   /**
-   * Takes ready tasks with a lease. First each target gives its share, in random order. Then targets that have more fill the
+   * Takes ready tasks with a lease. First each target contributes its share, in random order. Then targets that have more fill the
    * rest.
    */
   take({ limit, leaseMs, exceptTo, nowMs, random }: TakeOptions): LocalTask[] {

@@ -37,10 +37,10 @@ class FollowingQueue implements ReplicationQueue {
   readonly #stopFollowing: () => void
   readonly #former = new Set<FormerQueue>()
   readonly #listeners = new TaskListeners()
-  /** The queue that tells the listeners. */
-  #heard: RedisQueue | undefined
+  /** The queue that notifies the listeners. */
+  #subscribed: RedisQueue | undefined
   #addresses: QueueAddresses | undefined
-  #present: RedisQueue | undefined
+  #current: RedisQueue | undefined
   #closed = false
 
   constructor(watch: QueueWatch, options: OpenQueueOptions) {
@@ -55,9 +55,9 @@ class FollowingQueue implements ReplicationQueue {
   }
 
   onTask(listener: () => void): () => void {
-    const end = this.#listeners.add(listener)
+    const unsubscribe = this.#listeners.add(listener)
     this.#listen()
-    return end
+    return unsubscribe
   }
 
   claim(options: ClaimOptions): Promise<Claim[]> {
@@ -115,7 +115,7 @@ class FollowingQueue implements ReplicationQueue {
     this.#closed = true
     this.#stopFollowing()
     await Promise.all([...this.#former].map((former) => former.close()))
-    await this.#present?.close()
+    await this.#current?.close()
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -124,10 +124,10 @@ class FollowingQueue implements ReplicationQueue {
 
   async #use<T>(work: (queue: RedisQueue) => Promise<T>): Promise<T> {
     if (this.#closed) throw new ClusterError('QUEUE_CLOSED', 'The queue is closed')
-    if (this.#present === undefined) {
+    if (this.#current === undefined) {
       throw new ClusterError('QUEUE_AWAY', 'The cluster has no queue: name its Redis servers with queue set')
     }
-    return work(this.#present)
+    return work(this.#current)
   }
 
   /** The former servers still know the tasks that were claimed before the queue moved. */
@@ -138,25 +138,25 @@ class FollowingQueue implements ReplicationQueue {
   #follow(addresses: QueueAddresses | undefined): void {
     const before = this.#addresses
     if (this.#closed || addresses === undefined || isSame(before, addresses)) return
-    const present = this.#present
+    const current = this.#current
     this.#addresses = addresses
     if (addresses.servers.length === 0) {
-      this.#present = undefined
-    } else if (present !== undefined && before?.key === addresses.key) {
-      present.useServers(addresses.servers)
+      this.#current = undefined
+    } else if (current !== undefined && before?.key === addresses.key) {
+      current.useServers(addresses.servers)
     } else {
-      this.#present = RedisQueue.open({ ...this.#options, ...addresses })
+      this.#current = RedisQueue.open({ ...this.#options, ...addresses })
     }
     if (before !== undefined) this.#leave(before, addresses)
-    if (this.#present !== present) void present?.close()
+    if (this.#current !== current) void current?.close()
     this.#listen()
   }
 
   #listen(): void {
-    const present = this.#present
-    if (this.#listeners.size === 0 || present === this.#heard) return
-    this.#heard = present
-    present?.onTask(() => this.#listeners.call())
+    const current = this.#current
+    if (this.#listeners.size === 0 || current === this.#subscribed) return
+    this.#subscribed = current
+    current?.onTask(() => this.#listeners.call())
   }
 
   /** Starts to move tasks away from servers that the queue no longer uses. Stops that for servers that it uses again. */
@@ -174,7 +174,7 @@ class FollowingQueue implements ReplicationQueue {
         name,
         queue: RedisQueue.open({ ...this.#options, key: before.key, servers: [server] }),
         push: (tasks) => this.push(tasks),
-        isStillUsed: (queue) => this.#use((present) => present.sharesServerWith(queue)),
+        isStillUsed: (queue) => this.#use((current) => current.sharesServerWith(queue)),
         ended: ({ isStillUsed, ...outcome }) => {
           this.#former.delete(former)
           if (isStillUsed) this.#log.info({ server: name }, 'a server of the queue has another address now')

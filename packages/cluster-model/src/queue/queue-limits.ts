@@ -9,13 +9,13 @@ const minuteMs = 60 * secondMs
 const hourMs = 60 * minuteMs
 
 export interface QueueLimitOptions {
-  /** When a node has this many tasks, it needs a repair and further tasks for it are not kept. Default: 1,000,000. */
+  /** When a node has this many tasks, it needs a repair and further tasks for it are not stored. Default: 1,000,000. */
   tasksPerTargetMax?: number | undefined
   /** A node that has failed for this long needs a repair as soon as another task for it arrives. Default: 3 hours. */
   failingMsMax?: number | undefined
   /** At most this many tasks are parked. Beyond that, the node of a task gets a repair instead. Default: 100,000. */
   parkedMax?: number | undefined
-  /** Only for Redis. Each server hands out a task this long after the server before it in turn. Default: 1 minute. */
+  /** Only for Redis. Each server hands out a task this long after the previous server in the task's order. Default: 1 minute. */
   laterServerMs?: number | undefined
   /** The wait after the first failure. It grows with each further one. Default: 1 second. */
   backoffFirstMs?: number | undefined

@@ -1,11 +1,11 @@
-// Claims tasks from all servers of the queue. Each server gives its share. A task that another server should hand out is given
-// back.
+// Claims tasks from all servers of the queue. Each server contributes its share. A task that another server should hand out is
+// released.
 import { asList, asRows, asTexts } from './redis-replies.js'
 import { noServer, type RedisServers } from './redis-servers.js'
 import type { Claim, ClaimOptions } from './replication-queue.js'
 import { decodeTask, isTask } from './task-codec.js'
 
-/** Rounds in addition to one per server, for tasks that had to be given back. */
+/** Rounds in addition to one per server, for tasks that had to be released. */
 const extraRounds = 2
 const oldMembersMax = 500
 const claimFields = 5
@@ -20,7 +20,7 @@ export interface ClaimResult {
   readonly claims: readonly Claim[]
   /** The caller must park them. */
   readonly unreadable: readonly Unreadable[]
-  /** Members of a set of 2013. The caller must move them. */
+  /** Members of a set in the 2013 format. The caller must move them. */
   readonly oldMembers: readonly string[]
 }
 
@@ -30,7 +30,7 @@ interface Taken {
   readonly isLater: boolean
 }
 
-/** Throws QUEUE_AWAY when no server answers. */
+/** Throws QUEUE_AWAY when no server responds. */
 export async function claimFrom(
   servers: RedisServers,
   { limit, leaseMs, exceptTo = [] }: ClaimOptions,
@@ -41,13 +41,13 @@ export async function claimFrom(
   const oldMembers = new Set<string>()
   const failures: unknown[] = []
   let open = shuffled(servers.links.map((_, server) => server))
-  let answered = false
+  let responded = false
 
-  const askOne = async (server: number, count: number): Promise<Taken[]> => {
+  const claimFromServer = async (server: number, count: number): Promise<Taken[]> => {
     const args = [count, leaseMs, randomSeed(), laterServerMs, oldMembersMax, ...exceptTo]
     try {
       const [taken, old] = asList(await servers.links[server]?.run('claim', args))
-      answered = true
+      responded = true
       for (const member of asTexts(old)) oldMembers.add(member)
       const rows = asRows(taken, claimFields)
       if (rows.length < count) open = open.filter((other) => other !== server)
@@ -69,37 +69,37 @@ export async function claimFrom(
 
   const roundsMax = servers.links.length + extraRounds
   for (let round = 0; round < roundsMax && open.length > 0 && claims.length < limit; round++) {
-    const parts = split(limit - claims.length, open)
-    const taken = await Promise.all(parts.map(({ server, count }) => askOne(server, count)))
-    const kept = await Promise.all(taken.map((each) => giveBack(servers, each, laterServerMs)))
-    claims.push(...kept.flat())
+    const shares = split(limit - claims.length, open)
+    const taken = await Promise.all(shares.map(({ server, count }) => claimFromServer(server, count)))
+    const accepted = await Promise.all(taken.map((each) => releaseToOthers(servers, each, laterServerMs)))
+    claims.push(...accepted.flat())
   }
-  if (!answered) throw noServer(failures)
+  if (!responded) throw noServer(failures)
   return { claims, unreadable, oldMembers: [...oldMembers] }
 }
 
 /**
- * Returns the tasks that their server may hand out. If it is another server's turn first and that server has the task, the task
- * stays there. A server that does not answer loses its turn.
+ * Returns the tasks that their server may hand out. If another server comes earlier in the order and has the task, the task stays
+ * there. A server that does not respond is skipped.
  */
-async function giveBack(
+async function releaseToOthers(
   servers: RedisServers,
   taken: readonly Taken[],
   laterServerMs: number,
 ): Promise<Claim[]> {
-  const asked = taken.filter(({ isLater }) => isLater)
-  const [first] = asked
+  const candidates = taken.filter(({ isLater }) => isLater)
+  const [first] = candidates
   if (first === undefined) return taken.map(({ claim }) => claim)
   const { server } = first
   const elsewhere = await Promise.all(
     servers.links.map(async (link, other) => {
       if (other === server) return []
-      const args = asked.flatMap(({ claim }) => [claim.task.to, claim.id])
+      const args = candidates.flatMap(({ claim }) => [claim.task.to, claim.id])
       return link.run('holds', args).then(asTexts, () => [])
     }),
   )
   const returned = new Map<Claim, number>()
-  for (const [at, { claim }] of asked.entries()) {
+  for (const [at, { claim }] of candidates.entries()) {
     const turns = servers.fairOrderOf(claim.id)
     const own = turns[server] as number
     const isHeld = elsewhere.some((found, other) => {
@@ -121,7 +121,7 @@ function split(count: number, open: readonly number[]): { server: number; count:
   const more = count % open.length
   return open
     .map((server, at) => ({ server, count: least + (at < more ? 1 : 0) }))
-    .filter((part) => part.count > 0)
+    .filter((share) => share.count > 0)
 }
 
 function shuffled<T>(items: readonly T[]): T[] {

@@ -1,10 +1,10 @@
 // Merges the figures of several servers into one set. Every task is on every server, so the numbers cannot simply be added up.
 // Pure.
-// total: for each target the larger of two numbers. One is the sum of the tasks that are each server's turn first. The other is
-// the most tasks on any one server: when a server is away or was emptied, the others have its tasks for later.
+// total: for each target the larger of two numbers. One is the sum of the tasks for which each server is first in order. The other
+// is the most tasks on any one server: when a server is unreachable or was wiped, the others have its tasks as deferred ones.
 // leased: for each target the sum over the servers, because a task is leased only where it was claimed.
-// due: for each target the sum of the due tasks on the servers whose turn is first. Tasks whose first server is away are added:
-// as many as are due for later on any one server.
+// due: for each target the sum of the due tasks on the servers that are first in order. Tasks whose first server is unreachable are
+// added: the largest number of due deferred tasks on any one server.
 // delayed: the rest.
 import { asList, asNumber, asRows, asTexts } from './redis-replies.js'
 import type { QueueFigures } from './replication-queue.js'
@@ -28,7 +28,7 @@ interface TargetFigures {
   readonly leased: number
 }
 
-/** `replies` are the answers of the script `figures`. */
+/** `replies` are the results of the script `figures`. */
 export function mergeFigures(replies: readonly unknown[], servers: number): QueueFigures {
   const all = replies.map(readFigures)
   const old = mostOf(all.map((each) => each.old))

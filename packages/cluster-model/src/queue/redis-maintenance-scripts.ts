@@ -1,5 +1,5 @@
-// The Lua scripts for everything beside a task's normal way from push to complete: parked tasks, targets, repairs, figures, and
-// sets of 2013.
+// The Lua scripts for everything outside a task's normal path from push to complete: parked tasks, targets, repairs, figures, and
+// sets in the 2013 format.
 
 /** ARGV: maximum of parked tasks, reason, 1 to park the task in any case, to, member. */
 export const park = `
@@ -26,7 +26,7 @@ end
 return listed
 `
 
-/** ARGV, for each task: to, this server's turn in ms, member. Returns the members that were parked. */
+/** ARGV, for each task: to, this server's deferral in ms, member. Returns the members that were parked. */
 export const retry = `
 local retried = {}
 for at = 1, #ARGV, 3 do
@@ -76,10 +76,10 @@ return since
 export const endRepair = `return redis.call('HDEL', repairing, ARGV[1])`
 
 /**
- * ARGV: ms between two servers' turns. Returns the age of the oldest task in ms, the numbers of parked tasks and of members of
- * 2013, needs-repair, repairing, and a list. It has for each target: to, tasks that are this server's turn first, tasks for
- * later, the due ones of each, leased tasks. The last is 1 when the server takes new tasks, 0 when it is full, cannot save or is a
- * replica.
+ * ARGV: the deferral in ms between consecutive servers. Returns the age of the oldest task in ms, the numbers of parked tasks and
+ * of members in the 2013 format, needs-repair, repairing, and a list. It has for each target: to, tasks for which this server is
+ * first in order, deferred tasks, the due ones of each, leased tasks. The last is 1 when the server accepts new tasks, 0 when it is
+ * full, cannot save or is a replica.
  */
 export const figures = `
 local oldest = redis.call('ZRANGE', begun, 0, 0, 'WITHSCORES')[2]
@@ -111,7 +111,7 @@ return {
 }
 `
 
-/** ARGV: the members of 2013 that are tasks now. */
+/** ARGV: the members in the 2013 format that are tasks now. */
 export const dropOld = `
 for at = 1, #ARGV do redis.call('SREM', key, ARGV[at]) end
 return 1

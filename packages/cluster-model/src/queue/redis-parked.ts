@@ -12,11 +12,11 @@ const parkedFields = 3
 export async function listParked(servers: RedisServers, limit: number): Promise<ParkedTask[]> {
   const byId = new Map<string, ParkedTask>()
   for (let from = 0; from < limit; from += tasksPerScriptMax) {
-    const answers = await servers.runOnAll('listParked', () => [
+    const responses = await servers.runOnAll('listParked', () => [
       from,
       Math.min(tasksPerScriptMax, limit - from),
     ])
-    const rows = answers.flatMap(({ reply }) => asRows(reply, parkedFields))
+    const rows = responses.flatMap(({ reply }) => asRows(reply, parkedFields))
     for (const [id = '', parkedAtMs, reason = ''] of rows) {
       const task = decodeTask(id)
       const shown = isTask(task) ? task : unreadableTask(id)
@@ -40,11 +40,11 @@ export async function retryParked(
   })
   const retried = new Set<string>()
   for (let from = 0; from < members.length; from += tasksPerScriptMax) {
-    const part = members.slice(from, from + tasksPerScriptMax)
-    const answers = await servers.runOnAll('retry', (server) => {
-      return part.flatMap(({ id, to, turns }) => [to, (turns[server] as number) * laterServerMs, id])
+    const batch = members.slice(from, from + tasksPerScriptMax)
+    const responses = await servers.runOnAll('retry', (server) => {
+      return batch.flatMap(({ id, to, turns }) => [to, (turns[server] as number) * laterServerMs, id])
     })
-    for (const id of answers.flatMap(({ reply }) => asTexts(reply))) retried.add(id)
+    for (const id of responses.flatMap(({ reply }) => asTexts(reply))) retried.add(id)
   }
   return retried.size
 }

@@ -11,13 +11,13 @@ export const tasksPerScriptMax = 1_000
 interface Member {
   readonly id: string
   readonly to: string
-  /** One turn for each server. */
+  /** The position of each server in the task's order. */
   readonly turns: readonly number[]
 }
 
 /**
- * Takes one round trip to each server for every thousand tasks. Full servers take only tasks that they have already in another
- * form: use `move` for these. Throws QUEUE_AWAY when no server took all of them.
+ * Takes one round trip to each server for every thousand tasks. Full servers accept only tasks that they have already in another
+ * form: use `move` for these. Throws QUEUE_AWAY when no server accepted all of them.
  */
 export async function pushTasks(
   servers: RedisServers,
@@ -29,35 +29,35 @@ export async function pushTasks(
     const id = encodeTask(task)
     return { id, to: task.to, turns: servers.turnsNow(id) }
   })
-  let took = servers.links.map((_, server) => server)
+  let accepted = servers.links.map((_, server) => server)
   for (let from = 0; from < members.length; from += tasksPerScriptMax) {
-    const part = members.slice(from, from + tasksPerScriptMax)
-    const answers = await servers.runOnAll(script, (server) => [
+    const batch = members.slice(from, from + tasksPerScriptMax)
+    const responses = await servers.runOnAll(script, (server) => [
       tasksPerTargetMax,
       failingMsMax,
-      ...part.flatMap(({ id, to, turns }) => [to, (turns[server] as number) * laterServerMs, id]),
+      ...batch.flatMap(({ id, to, turns }) => [to, (turns[server] as number) * laterServerMs, id]),
     ])
-    const answered = answers.map(({ server }) => server)
-    if (answered.length < servers.links.length) await hasten(servers, part, answered, laterServerMs)
-    took = took.filter((server) => answered.includes(server))
+    const responded = responses.map(({ server }) => server)
+    if (responded.length < servers.links.length) await hasten(servers, batch, responded, laterServerMs)
+    accepted = accepted.filter((server) => responded.includes(server))
   }
-  if (took.length === 0) throw new ClusterError('QUEUE_AWAY', 'No server of the queue took all tasks')
+  if (accepted.length === 0) throw new ClusterError('QUEUE_AWAY', 'No server of the queue took all tasks')
 }
 
 /**
- * The first server of some tasks did not answer. The next one that did hands them out at once, too. If this fails, they are due
- * when its turn comes.
+ * The first server of some tasks did not respond. The next one that did hands them out at once, too. If this fails, they are due
+ * after its deferral.
  */
 async function hasten(
   servers: RedisServers,
   members: readonly Member[],
-  answered: readonly number[],
+  responded: readonly number[],
   laterServerMs: number,
 ): Promise<void> {
   const argsOf = new Map<number, (string | number)[]>()
   for (const { id, to, turns } of members) {
     const turnOf = (server: number) => turns[server] as number
-    const next = answered.reduce((one, other) => (turnOf(other) < turnOf(one) ? other : one))
+    const next = responded.reduce((one, other) => (turnOf(other) < turnOf(one) ? other : one))
     if (turnOf(next) === 0) continue
     const args = argsOf.get(next) ?? []
     args.push(to, turnOf(next) * laterServerMs, id)

@@ -1,5 +1,5 @@
-// The queue of a cluster. Every task is on each of N independent Redis servers, so that any one of them may fail. A task is due
-// at once on one server and later on the others. Before a later server hands it out, the others are asked. docs/formats/queue.md
+// The queue of a cluster. Every task is on each of N independent Redis servers, so that any one of them may fail. A task is due at
+// once on one server and later on the others. Before a later server hands it out, the others are queried. docs/formats/queue.md
 // describes the keys.
 import { randomUUID } from 'node:crypto'
 import { ClusterError, type HostAndPort } from '@backpack/protocol'
@@ -40,15 +40,15 @@ export interface RedisQueueOptions {
   readonly limits?: QueueLimitOptions | undefined
   /** Default: 1,000. No call waits longer for a server. */
   readonly commandTimeoutMs?: number | undefined
-  /** How often a silent server is tried again. Until it answers, it is skipped. Default: 1,000. */
+  /** How often an unreachable server is retried. Until it responds, it is skipped. Default: 1,000. */
   readonly silentMs?: number | undefined
   /** How to log in at the servers. Default: without a password and TLS. */
   readonly access?: RedisAccess | undefined
-  /** Told when a server cannot be used, and when it can again. */
+  /** Receives a message when a server cannot be used, and when it can again. */
   readonly log?: QueueLog | undefined
 }
 
-interface RedisQueueParts {
+interface RedisQueueContext {
   readonly linkOptions: RedisServerLinkOptions
   readonly limits: QueueLimits
   readonly listeners: TaskListeners
@@ -57,7 +57,7 @@ interface RedisQueueParts {
 interface Member {
   readonly id: string
   readonly to: string
-  /** One turn for each server. */
+  /** The position of each server in the task's order. */
   readonly turns: readonly number[]
 }
 
@@ -68,14 +68,14 @@ export class RedisQueue implements ReplicationQueue {
   #servers: RedisServers
   #closed = false
 
-  private constructor(servers: RedisServers, { linkOptions, limits, listeners }: RedisQueueParts) {
+  private constructor(servers: RedisServers, { linkOptions, limits, listeners }: RedisQueueContext) {
     this.#servers = servers
     this.#linkOptions = linkOptions
     this.#limits = limits
     this.#listeners = listeners
   }
 
-  /** Starts to connect. Only the first call finds out whether the servers answer. Throws INVALID_OPTIONS. */
+  /** Starts to connect. Only the first call finds out whether the servers respond. Throws INVALID_OPTIONS. */
   static open(options: RedisQueueOptions): RedisQueue {
     const { key, servers, commandTimeoutMs = defaultTimeoutMs, silentMs = defaultTimeoutMs } = options
     const { access = {}, log = silentLog } = options
@@ -105,13 +105,13 @@ export class RedisQueue implements ReplicationQueue {
 
   /**
    * Whether both queues have the same tasks on the same server, whatever address each has for it. Throws QUEUE_AWAY when no server
-   * of one queue answers.
+   * of one queue responds.
    */
   async sharesServerWith(other: RedisQueue): Promise<boolean> {
     const token = randomUUID()
     await other.#run('sign', () => [token])
-    const answers = await this.#run('isSigned', () => [token])
-    return answers.some(({ reply }) => reply === 1)
+    const responses = await this.#run('isSigned', () => [token])
+    return responses.some(({ reply }) => reply === 1)
   }
 
   async push(tasks: readonly Task[]): Promise<void> {
@@ -187,14 +187,14 @@ export class RedisQueue implements ReplicationQueue {
     return retryParked(this.#servers, ids, this.#limits)
   }
 
-  /** Notes that a node needs a repair since `sinceMs`, unless that is noted already. */
+  /** Records that a node needs a repair since `sinceMs`, unless that is recorded already. */
   async requireRepair(to: string, sinceMs: number): Promise<void> {
     await this.#run('requireRepair', () => [to, sinceMs])
   }
 
   async beginRepair(to: string): Promise<number | undefined> {
-    const answers = await this.#run('beginRepair', () => [to])
-    const times = answers.flatMap(({ reply }) => (reply === null ? [] : [Number(reply)]))
+    const responses = await this.#run('beginRepair', () => [to])
+    const times = responses.flatMap(({ reply }) => (reply === null ? [] : [Number(reply)]))
     return times.length === 0 ? undefined : Math.min(...times)
   }
 
@@ -203,9 +203,9 @@ export class RedisQueue implements ReplicationQueue {
   }
 
   async figures(): Promise<QueueFigures> {
-    const answers = await this.#run('figures', () => [this.#limits.laterServerMs])
+    const responses = await this.#run('figures', () => [this.#limits.laterServerMs])
     return mergeFigures(
-      answers.map(({ reply }) => reply),
+      responses.map(({ reply }) => reply),
       this.#servers.links.length,
     )
   }
@@ -234,9 +234,9 @@ export class RedisQueue implements ReplicationQueue {
       return isTask(task) ? [{ id, to: task.to, turns: servers.fairOrderOf(id) }] : []
     })
     for (let from = 0; from < members.length; from += tasksPerScriptMax) {
-      const part = members.slice(from, from + tasksPerScriptMax)
+      const batch = members.slice(from, from + tasksPerScriptMax)
       await servers.runOnAll(script, (server) => {
-        return [...before, ...part.flatMap((member) => argsFor(member, server))]
+        return [...before, ...batch.flatMap((member) => argsFor(member, server))]
       })
     }
   }
@@ -264,7 +264,7 @@ export class RedisQueue implements ReplicationQueue {
     }
   }
 
-  /** Turns members of a set of 2013 into tasks. They are removed from the set only after that. */
+  /** Turns members of a set in the 2013 format into tasks. They are removed from the set only after that. */
   async #moveOld(members: readonly string[]): Promise<void> {
     const decoded = members.map((member) => ({ member, task: decodeTask(member) }))
     const tasks = decoded.flatMap(({ task }) => (isTask(task) ? [task] : []))

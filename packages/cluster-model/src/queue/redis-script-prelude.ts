@@ -60,9 +60,9 @@ local function unpark(member)
 end
 `
 
-// A server that has reached `maxmemory` looks only at the first write of a script. If that one could take memory, the script fails.
-// Otherwise everything after it is allowed. Both lines below change nothing: there is no such key. Redis 7 has flags for this
-// (`#!lua flags=allow-oom`), but Redis 6 takes them for a mistake in the script.
+// A server that has reached `maxmemory` looks only at the first write of a script. If that one could allocate memory, the script
+// fails. Otherwise everything after it is allowed. Both lines below change nothing: there is no such key. Redis 7 has flags for
+// this (`#!lua flags=allow-oom`), but Redis 6 treats them as an error in the script.
 
 export const writesUnlessFull = `redis.call('ZADD', key .. ':none', 'XX', 0, '')\n`
 

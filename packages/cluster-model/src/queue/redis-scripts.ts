@@ -16,9 +16,7 @@ import {
   sign,
 } from './redis-maintenance-scripts.js'
 
-/**
- * ARGV: maximum of tasks per target, maximum of ms that it may fail, then for each task: to, this server's turn in ms, member.
- */
+/** ARGV: maximum of tasks per target, maximum of ms that it may fail, then for each task: to, this server's deferral in ms, member. */
 const push = `
 for at = 3, #ARGV, 3 do
   local to, turnMs, member = ARGV[at], tonumber(ARGV[at + 1]), ARGV[at + 2]
@@ -37,8 +35,8 @@ return 1
 `
 
 /**
- * After a push that the first server did not answer. ARGV, for each task: to, this server's turn in ms, member. A task that waits
- * for its turn is due now. One that was claimed before is left alone.
+ * After a push that the first server did not respond to. ARGV, for each task: to, this server's deferral in ms, member. A deferred
+ * task becomes due now. One that was claimed before is left alone.
  */
 const hasten = `
 for at = 1, #ARGV, 3 do
@@ -54,10 +52,10 @@ return 1
 `
 
 /**
- * ARGV: limit, lease in ms, a random seed, ms between two servers' turns, maximum of members of a set of 2013, then the targets
- * to leave alone.
- * Returns two lists. The first has for each task: member, to, attempts, queued at, 1 when it is another server's turn first. The
- * second has members of a set of 2013.
+ * ARGV: limit, lease in ms, a random seed, the deferral in ms between consecutive servers, maximum of members of a set in the 2013
+ * format, then the targets to skip.
+ * Returns two lists. The first has for each task: member, to, attempts, queued at, 1 when another server is first in order. The
+ * second has members of a set in the 2013 format.
  */
 const claim = `
 local except = {}
@@ -117,8 +115,8 @@ return { taken, old }
 `
 
 /**
- * ARGV, for each task: to, member. Returns for each task 2 when it is parked here or this server's turn is first, 1 when it is
- * here for later, else 0.
+ * ARGV, for each task: to, member. Returns for each task 2 when it is parked here or this server is first in order, 1 when it is
+ * deferred here, else 0.
  */
 const holds = `
 local found = {}
@@ -131,8 +129,8 @@ return found
 `
 
 /**
- * ARGV: failures so far or '', then for each task: to, delay in ms, this server's turn in ms, member. The task is due again after
- * both times.
+ * ARGV: failures so far or '', then for each task: to, delay in ms, this server's deferral in ms, member. The task is due again
+ * after both times.
  */
 const release = `
 for at = 2, #ARGV, 4 do
@@ -150,8 +148,8 @@ return 1
 `
 
 /**
- * ARGV: lease in ms, then for each task: to, this server's turn in ms, member. A server where it was not claimed holds it back as
- * well.
+ * ARGV: lease in ms, then for each task: to, this server's deferral in ms, member. A server where it was not claimed holds it back
+ * as well.
  */
 const renew = `
 for at = 2, #ARGV, 3 do
@@ -183,9 +181,9 @@ return 1
 /** These add something that was not there. So a full server must refuse them. */
 const adding = { push }
 
-/** These must go on when the server is full, because only they make room. What they write in addition is small. */
+/** These must still run when the server is full, because only they make room. What they write in addition is small. */
 const working = {
-  /** As `push`, for tasks of 2013 that are on this server already. */
+  /** As `push`, for tasks in the 2013 format that are on this server already. */
   move: push,
   hasten,
   claim,
@@ -206,9 +204,9 @@ const working = {
 const reading = { holds, listParked, figures, isSigned }
 
 const texts = {
-  ...withBeginning(scriptPrelude + writesUnlessFull, adding),
-  ...withBeginning(scriptPrelude + writesAlways, working),
-  ...withBeginning(scriptPrelude, reading),
+  ...withPrelude(scriptPrelude + writesUnlessFull, adding),
+  ...withPrelude(scriptPrelude + writesAlways, working),
+  ...withPrelude(scriptPrelude, reading),
 }
 
 export type ScriptName = keyof typeof texts
@@ -217,10 +215,10 @@ export function scriptText(name: ScriptName): string {
   return texts[name]
 }
 
-function withBeginning<Name extends string>(
-  beginning: string,
+function withPrelude<Name extends string>(
+  prelude: string,
   bodies: Readonly<Record<Name, string>>,
 ): Record<Name, string> {
-  const found = Object.entries<string>(bodies).map(([name, body]) => [name, beginning + body])
+  const found = Object.entries<string>(bodies).map(([name, body]) => [name, prelude + body])
   return Object.fromEntries(found) as Record<Name, string>
 }

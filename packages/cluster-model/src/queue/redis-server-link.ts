@@ -1,5 +1,5 @@
-// One Redis server of the queue. Only this file of the queue imports the Redis client. No command waits long: it is answered, or
-// it fails within the command timeout. After a failure the server is skipped until it answers again.
+// One Redis server of the queue. Only this file of the queue imports the Redis client. No command waits long: it gets a reply, or
+// it fails within the command timeout. After a failure the server is skipped until it responds again.
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
@@ -11,13 +11,13 @@ import { settingsToChange } from './redis-settings.js'
 
 const firstRetryMs = 50
 const lingerMs = 200
-/** ioredis would take a stall of this process for one of the server. So its own timeout is longer, and only ends handshakes. */
+/** ioredis would mistake a stall of this process for a stall of the server. So its own timeout is longer, and only ends handshakes. */
 const handshakeTimeoutFactor = 10
 
 export interface RedisServerLinkOptions {
   readonly key: string
   readonly commandTimeoutMs: number
-  /** How long a failed server is left alone before the next attempt in the background. */
+  /** How long a failed server is skipped before the next attempt in the background. */
   readonly silentMs: number
   readonly access: RedisAccess
   readonly log: QueueLog
@@ -37,15 +37,15 @@ export class RedisServerLink {
   /** Resolves when the state is no longer 'opening'. */
   #opened: Promise<void> = Promise.resolve()
   #endOpening: () => void = () => {}
-  #passOverUntilMs = 0
+  #skipUntilMs = 0
   #lastError: unknown
   /** What was logged last. Undefined while the server is in use. */
-  #said: string | undefined
-  /** Whether it took no task the last time. It still hands out those that it has. */
+  #loggedProblem: string | undefined
+  /** Whether it accepted no task the last time. It still hands out those that it has. */
   #isFull = false
   /** The settings that were logged. */
-  #saidSettings = ''
-  #bell: RedisWakeUp | undefined
+  #loggedSettings = ''
+  #wakeUp: RedisWakeUp | undefined
 
   /** Connects by itself, and again after every failure. */
   constructor(address: HostAndPort, options: RedisServerLinkOptions) {
@@ -70,21 +70,22 @@ export class RedisServerLink {
       this.#lastError = error
     })
     this.#redis.on('ready', () => {
-      this.#turn('up')
+      this.#setState('up')
       void this.#checkSettings()
     })
-    // After a working connection is lost, commands wait for the first attempt to reconnect. If that fails, the server is silent.
+    // After a working connection is lost, commands wait for the first attempt to reconnect. If that fails, the server is
+    // unreachable ('silent').
     this.#redis.on('close', () => {
-      this.#turn(this.#state === 'up' ? 'opening' : 'silent')
-      if (this.#state === 'silent') this.#noteTrouble()
+      this.#setState(this.#state === 'up' ? 'opening' : 'silent')
+      if (this.#state === 'silent') this.#logProblem()
     })
-    this.#turn('opening')
+    this.#setState('opening')
     this.#redis.connect().catch(() => undefined)
   }
 
   /** Whether run() would try a command. */
   get isUsable(): boolean {
-    if (performance.now() < this.#passOverUntilMs) return false
+    if (performance.now() < this.#skipUntilMs) return false
     return this.#state === 'up' || this.#state === 'opening'
   }
 
@@ -93,32 +94,32 @@ export class RedisServerLink {
    */
   async run(script: ScriptName, args: readonly ScriptArgument[]): Promise<unknown> {
     if (this.#state === 'opening') await this.#opened
-    if (this.#state !== 'up' || !this.isUsable) throw this.#away(this.#lastError)
+    if (this.#state !== 'up' || !this.isUsable) throw this.#unreachableError(this.#lastError)
     try {
-      const reply = await answerWithin(this.#options.commandTimeoutMs, this.#evaluate(script, args))
-      this.#noteUse()
-      if (script === 'push') this.#noteRoom(true)
+      const reply = await replyWithin(this.#options.commandTimeoutMs, this.#evaluate(script, args))
+      this.#logRecovery()
+      if (script === 'push') this.#setHasRoom(true)
       return reply
     } catch (error) {
       const { noWrites } = explainRedisError(error, this.#options.access)
-      if (noWrites === 'full') this.#noteRoom(false)
-      else this.#passOver(error)
+      if (noWrites === 'full') this.#setHasRoom(false)
+      else this.#skip(error)
       // After a failover the address leads to another server, but this connection does not.
       if (noWrites === 'replica') this.#redis.disconnect(true)
-      throw this.#away(error)
+      throw this.#unreachableError(error)
     }
   }
 
   /** Idempotent. */
   listen(): void {
     const { key, onTask } = this.#options
-    this.#bell ??= new RedisWakeUp(this.#redis, key, onTask)
+    this.#wakeUp ??= new RedisWakeUp(this.#redis, key, onTask)
   }
 
-  /** Idempotent. Commands under way fail. */
+  /** Idempotent. Commands in flight fail. */
   close(): void {
-    this.#turn('closed')
-    this.#bell?.close()
+    this.#setState('closed')
+    this.#wakeUp?.close()
     this.#redis.disconnect()
   }
 
@@ -132,25 +133,25 @@ export class RedisServerLink {
     }
   }
 
-  #passOver(error: unknown): void {
+  #skip(error: unknown): void {
     this.#lastError = error
-    this.#noteTrouble()
+    this.#logProblem()
     if (isReplyError(error)) {
-      // The server answers, but cannot serve now: it is loading, busy, or a replica.
-      this.#passOverUntilMs = performance.now() + this.#options.silentMs
+      // The server responds, but cannot serve now: it is loading, busy, or a replica.
+      this.#skipUntilMs = performance.now() + this.#options.silentMs
     } else if (this.#state === 'up') {
-      this.#turn('silent')
+      this.#setState('silent')
       this.#redis.disconnect(true)
     }
   }
 
-  #turn(state: 'opening' | 'up' | 'silent' | 'closed'): void {
+  #setState(state: 'opening' | 'up' | 'silent' | 'closed'): void {
     if (this.#state === 'closed') return
     this.#state = state
     this.#endOpening()
     if (state !== 'opening') return
     this.#opened = new Promise((resolve) => {
-      const timer = setTimeout(() => this.#turn('silent'), this.#options.commandTimeoutMs)
+      const timer = setTimeout(() => this.#setState('silent'), this.#options.commandTimeoutMs)
       this.#endOpening = () => {
         clearTimeout(timer)
         this.#endOpening = () => {}
@@ -159,37 +160,37 @@ export class RedisServerLink {
     })
   }
 
-  #away(error: unknown): ClusterError {
+  #unreachableError(error: unknown): ClusterError {
     const { why, cause } = explainRedisError(error, this.#options.access)
     return new ClusterError('QUEUE_AWAY', `Redis at ${this.name} ${why}`, { cause })
   }
 
   /**
-   * The queue goes on with the other servers, so nobody else may notice. However often the server is tried, this logs once that it
-   * is away, and each of its refusals.
+   * The queue continues with the other servers, so nobody else may notice. However often the server is tried, this logs once that
+   * it is unreachable, and each distinct error response.
    */
-  #noteTrouble(): void {
+  #logProblem(): void {
     const { why, isRefusal } = explainRedisError(this.#lastError, this.#options.access)
-    const trouble = isRefusal ? why : 'away'
-    if (trouble === this.#said) return
-    this.#said = trouble
+    const problem = isRefusal ? why : 'away'
+    if (problem === this.#loggedProblem) return
+    this.#loggedProblem = problem
     this.#options.log.warn({ server: this.name }, `a Redis server of the queue cannot be used: it ${why}`)
   }
 
-  /** Many managed servers do not tell their settings. Then nothing is said. */
+  /** Many managed servers do not disclose their settings. Then nothing is logged. */
   async #checkSettings(): Promise<void> {
     const info = await this.#redis.info().catch(() => '')
-    const answer: unknown = await this.#redis.config('GET', 'appendfsync').catch(() => undefined)
-    const [, appendfsync] = Array.isArray(answer) ? (answer as string[]) : []
+    const reply: unknown = await this.#redis.config('GET', 'appendfsync').catch(() => undefined)
+    const [, appendfsync] = Array.isArray(reply) ? (reply as string[]) : []
     const settings = settingsToChange(info, appendfsync).join(', ')
-    if (settings === this.#saidSettings) return
-    this.#saidSettings = settings
+    if (settings === this.#loggedSettings) return
+    this.#loggedSettings = settings
     if (settings === '') return
     const message = `a Redis server of the queue may lose tasks: set ${settings} with CONFIG SET and in redis.conf`
     this.#options.log.warn({ server: this.name }, message)
   }
 
-  #noteRoom(hasRoom: boolean): void {
+  #setHasRoom(hasRoom: boolean): void {
     if (this.#isFull !== hasRoom) return
     this.#isFull = !hasRoom
     const { log } = this.#options
@@ -201,9 +202,9 @@ export class RedisServerLink {
       )
   }
 
-  #noteUse(): void {
-    if (this.#said === undefined) return
-    this.#said = undefined
+  #logRecovery(): void {
+    if (this.#loggedProblem === undefined) return
+    this.#loggedProblem = undefined
     this.#options.log.info({ server: this.name }, 'a Redis server of the queue can be used again')
   }
 }
@@ -220,13 +221,13 @@ function isReplyError(error: unknown): error is Error {
   return error instanceof (ReplyError as new () => Error)
 }
 
-/** Rejects after this time. If this process was busy for so long, the answer may still wait to be read. It is read first. */
-function answerWithin<Answer>(timeoutMs: number, answer: Promise<Answer>): Promise<Answer> {
+/** Rejects after this time. If this process was busy for so long, the reply may still wait to be read. It is read first. */
+function replyWithin<Reply>(timeoutMs: number, reply: Promise<Reply>): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(
       () => setImmediate(() => reject(new Error(`no answer within ${timeoutMs} ms`))),
       timeoutMs,
     )
-    void answer.then(resolve, reject).finally(() => clearTimeout(timer))
+    void reply.then(resolve, reject).finally(() => clearTimeout(timer))
   })
 }

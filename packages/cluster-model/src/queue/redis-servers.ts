@@ -1,4 +1,4 @@
-// The Redis servers of the queue. All are asked at once, so a slow one delays the others by its own timeout at most.
+// The Redis servers of the queue. All are queried concurrently, so a slow one delays the others by its own timeout at most.
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import type { ScriptName } from './redis-scripts.js'
 import { RedisServerLink, type RedisServerLinkOptions, type ScriptArgument } from './redis-server-link.js'
@@ -38,12 +38,12 @@ export class RedisServers {
     return new RedisServers(links)
   }
 
-  /** The turn of each server with this member, in the order of `links`. 0 is the first. */
+  /** The position of each server in the order for this member, indexed like `links`. 0 is the first. */
   fairOrderOf(member: string): number[] {
     return fairOrderOf(member, this.#names)
   }
 
-  /** As fairOrderOf(), for a new task. Silent servers come last, so that the task does not wait for one of them. */
+  /** As fairOrderOf(), for a new task. Unreachable servers come last, so that the task does not wait for one of them. */
   turnsNow(member: string): number[] {
     const turns = this.fairOrderOf(member)
     const usable = this.links.map(({ isUsable }) => isUsable)
@@ -55,7 +55,7 @@ export class RedisServers {
     })
   }
 
-  /** Runs a script on every server and returns the answers that came. Throws QUEUE_AWAY when there was none. */
+  /** Runs a script on every server and returns the responses that arrived. Throws QUEUE_AWAY when there was none. */
   async runOnAll(
     script: ScriptName,
     argsFor: (server: number) => readonly ScriptArgument[],
@@ -69,8 +69,8 @@ export class RedisServers {
         }
       }),
     )
-    const answers = results.filter((result) => 'reply' in result)
-    if (answers.length > 0) return answers
+    const responses = results.filter((result) => 'reply' in result)
+    if (responses.length > 0) return responses
     throw noServer(results.filter((result) => 'error' in result).map(({ error }) => error))
   }
 

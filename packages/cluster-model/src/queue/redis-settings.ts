@@ -1,9 +1,9 @@
-// Which settings of a Redis server can cost the queue tasks.
+// Which settings of a Redis server can cause the queue to lose tasks.
 import { evictionPolicyOf } from '@backpack/system'
 
 /**
- * What to set instead, as in redis.conf. `info` is the answer to INFO, `appendfsync` that setting. What is unknown is taken to be
- * right.
+ * What to set instead, as in redis.conf. `info` is the reply to INFO, `appendfsync` that setting. Unknown settings are assumed to
+ * be correct.
  */
 export function settingsToChange(info: string, appendfsync: string | undefined): string[] {
   const changes: string[] = []

@@ -1,5 +1,5 @@
-// Learns from a Redis server of the queue that a task is due there, so that a replicator at rest need not ask all the time. Who pushes a
-// task adds an element to a list, and this takes it away.
+// Learns from a Redis server of the queue that a task is due there, so that an idle replicator need not poll constantly. Pushing a
+// task adds an element to a list, and this class pops it.
 import type { Redis } from 'ioredis'
 import { setTimeout as delay } from 'node:timers/promises'
 
@@ -10,24 +10,24 @@ export class RedisWakeUp {
   readonly #redis: Redis
   readonly #closed = new AbortController()
 
-  /** It needs a connection of its own, because Redis answers nothing else while it waits. */
-  constructor(redis: Redis, key: string, onRing: () => void) {
+  /** It needs a connection of its own, because Redis serves no other command on a blocked connection. */
+  constructor(redis: Redis, key: string, onWakeUp: () => void) {
     this.#redis = redis.duplicate({
       lazyConnect: false,
       enableOfflineQueue: true,
       commandTimeout: waitSeconds * 1_000 + retryMs,
     })
     this.#redis.on('error', () => undefined)
-    void this.#run(`${key}:bell`, onRing)
+    void this.#run(`${key}:bell`, onWakeUp)
   }
 
-  async #run(key: string, onRing: () => void): Promise<void> {
+  async #run(key: string, onWakeUp: () => void): Promise<void> {
     const { signal } = this.#closed
     while (!signal.aborted) {
       try {
-        if ((await this.#redis.blpop(key, waitSeconds)) !== null) onRing()
+        if ((await this.#redis.blpop(key, waitSeconds)) !== null) onWakeUp()
       } catch {
-        // Replicators also ask the queue from time to time. So nothing is lost if this server cannot be waited for.
+        // Replicators also poll the queue from time to time. So nothing is lost if this server cannot be waited for.
         if (!signal.aborted) this.#redis.disconnect(true)
         await delay(retryMs, undefined, { signal, ref: false }).catch(() => undefined)
       }

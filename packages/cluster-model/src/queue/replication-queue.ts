@@ -5,7 +5,7 @@
 /** Something to do at the node `to`. */
 export interface Task {
   readonly op: 'copy' | 'delete'
-  /** Undefined in tasks of 2013 and in tasks pushed by hand. */
+  /** Undefined for tasks in the 2013 format and for tasks pushed by hand. */
   readonly shard: string | undefined
   /** The blob's target on its nodes: `/` and the percent-encoded name. */
   readonly path: string
@@ -38,7 +38,7 @@ export interface ParkedTask {
 export interface QueueFigures {
   /** Due now and not leased. */
   readonly due: number
-  /** Tasks that wait for their backoff, their server's turn, or a paused target. */
+  /** Tasks that wait for their backoff, their server's deferral, or a paused target. */
   readonly delayed: number
   readonly leased: number
   readonly parked: number
@@ -46,13 +46,13 @@ export interface QueueFigures {
   readonly total: number
   /** The age of the oldest task that is not parked. 0: there is none. */
   readonly oldestAgeMs: number
-  /** How many of the tasks in `total` each node waits for, by its id. Tasks of 2013 are left out. */
+  /** How many of the tasks in `total` each node waits for, by its id. Tasks in the 2013 format are left out. */
   readonly byTarget?: Readonly<Record<string, number>> | undefined
   /** Nodes that need a repair or are under repair, and since when (ms since 1970). A repair must compare all their blobs. */
   readonly needsRepair: Readonly<Record<string, number>>
-  /** How many servers of the queue answer, and how many there are. A local queue has 1 of 1. */
+  /** How many servers of the queue respond, and how many there are. A local queue has 1 of 1. */
   readonly serversUp: number
-  /** How many of those that answer take new tasks; by default all. Others are full, cannot save, or are replicas. */
+  /** How many of those that respond accept new tasks; by default all. Others are full, cannot save, or are replicas. */
   readonly serversTaking?: number | undefined
   readonly servers: number
 }
@@ -67,26 +67,28 @@ export interface ClaimOptions {
 
 export interface ReplicationQueue extends AsyncDisposable {
   /**
-   * Queues tasks. Resolves when at least one server has all of them. A task that is already queued stays as it is. A parked one
-   * is due again. A task whose node needs a repair is not kept, but counts as queued. Throws QUEUE_AWAY (it is unknown which
-   * tasks were queued), QUEUE_CLOSED, TASK_INVALID.
+   * Queues tasks. Resolves when at least one server has all of them. A task that is already queued stays as it is. A parked one is
+   * due again. A task whose node needs a repair is not stored, but counts as queued. Throws QUEUE_AWAY (it is unknown which tasks
+   * were queued), QUEUE_CLOSED, TASK_INVALID.
    */
   push(tasks: readonly Task[]): Promise<void>
 
-  /** Takes due tasks. Returns an empty list when nothing is due; it never waits. Throws QUEUE_AWAY when no server answers. */
+  /** Takes due tasks. Returns an empty list when nothing is due; it never waits. Throws QUEUE_AWAY when no server responds. */
   claim(options: ClaimOptions): Promise<Claim[]>
 
   /**
-   * Calls the listener soon after a task has come that is due at once. One of the processes that listen is told, and others if there is more
-   * to do than it claims. Ask from time to time all the same: tasks that waited become due without a call. Returns a function that ends it.
+   * Calls the listener soon after a task arrives that is due at once. One of the listening processes is notified, and others if
+   * there is more to do than it claims. Poll periodically anyway: tasks that waited become due without a call. Returns a function
+   * that removes the listener.
    */
   onTask?(listener: () => void): () => void
 
-  /** Prolongs leases, but not those that were taken over or ended by a pause. */
+  /** Extends leases, but not those that were taken over or ended by a pause. */
   renew(ids: readonly string[], leaseMs: number): Promise<void>
 
   /**
-   * Closes tasks on all servers. A server that is away hands them out again later. That is harmless, because they are idempotent.
+   * Closes tasks on all servers. A server that is unreachable hands them out again later. That is harmless, because they are
+   * idempotent.
    */
   complete(ids: readonly string[]): Promise<void>
 
@@ -97,14 +99,14 @@ export interface ReplicationQueue extends AsyncDisposable {
   fail(id: string, attempts: number): Promise<void>
 
   /**
-   * Call this when the target is away, which is no fault of its tasks. For this long none of them are claimed. Leased ones are
-   * due again at the end of the pause, and no failure is counted. 0 ends a pause.
+   * Call this when the target is unreachable, which is no fault of its tasks. For this long none of them are claimed. Leased ones
+   * are due again at the end of the pause, and no failure is counted. 0 ends a pause.
    */
   pauseTarget(to: string, pauseMs: number): Promise<void>
 
   /**
-   * Notes whether the target answers. When 'failing' is repeated, the first time counts. After hours of failures the tasks of a
-   * target are no longer kept: it needs a repair. complete() for one of its tasks and beginRepair() also mean that it answers.
+   * Records whether the target responds. When 'failing' is repeated, the first time counts. After hours of failures the tasks of a
+   * target are no longer stored: it needs a repair. complete() for one of its tasks and beginRepair() also mean that it responds.
    */
   markTarget(to: string, state: 'failing' | 'answering'): Promise<void>
 
@@ -116,7 +118,7 @@ export interface ReplicationQueue extends AsyncDisposable {
   /** Makes parked tasks due now and forgets their attempts. Undefined: all of them. Returns how many. */
   retry(ids?: readonly string[]): Promise<number>
 
-  /** Tasks for this node are kept again from now on. Returns since when it needed a repair. Undefined: it needed none. */
+  /** Tasks for this node are stored again from now on. Returns since when it needed a repair. Undefined: it needed none. */
   beginRepair(to: string): Promise<number | undefined>
 
   /** The repair is over. If the node has come to need another one since beginRepair(), it still does. */

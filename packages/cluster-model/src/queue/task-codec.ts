@@ -19,7 +19,7 @@ const pathSchema = z
   .regex(/^\/[^\p{Cc}]+$/u, 'must be / and a name without control characters')
 
 const taskSchema = z.object({
-  // Tasks of 2013 are copies. They have no `op`, no shard and no version.
+  // Tasks in the 2013 format are copies. They have no `op`, no shard and no version.
   op: z.enum(['copy', 'delete']).default('copy'),
   shard: idSchema.optional(),
   path: pathSchema,
@@ -63,13 +63,13 @@ export function isTask(decoded: Task | { readonly reason: string }): decoded is 
   return 'op' in decoded
 }
 
-/** Stands in the list of parked tasks for a member that cannot be read. Its path is the beginning of the member's text. */
+/** The placeholder in the list of parked tasks for a member that cannot be read. Its path is the beginning of the member's text. */
 export function unreadableTask(member: string): Task {
   const path = member.slice(0, shownCharactersMax)
   return Object.freeze({ op: 'copy', shard: undefined, path, version: undefined, from: [], to: '?' })
 }
 
-/** Cuts the reason to the length that a queue keeps. */
+/** Truncates the reason to the length that a queue stores. */
 export function cutReason(reason: string): string {
   return reason.slice(0, reasonCharactersMax)
 }

@@ -1,4 +1,4 @@
-// Those who want to know that a task is due.
+// The listeners that are notified when a task is due.
 
 export class TaskListeners {
   readonly #listeners = new Set<() => void>()

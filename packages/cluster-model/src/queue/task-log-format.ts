@@ -16,7 +16,7 @@ const recordSchema = z.union([
   z.tuple([z.literal('parked'), number, number, z.string()]),
   /** number, queued again at */
   z.tuple([z.literal('retried'), number, number]),
-  /** node, since when its tasks are not kept, since when it needed the repair that has begun. 0: no such time. */
+  /** node, since when its tasks are not stored, since when it needed the repair that has begun. 0: no such time. */
   z.tuple([z.literal('repair'), z.string(), number, number]),
 ])
 

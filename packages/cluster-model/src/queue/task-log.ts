@@ -1,5 +1,5 @@
-// The file of a local queue. Records of many callers share one write and one sync (group commit): the next batch gathers while
-// the present one is written. The file is written anew when most of it is about closed tasks.
+// The file of a local queue. Records of many callers share one write and one sync (group commit): the next batch accumulates while
+// the current one is written. The file is rewritten when most of it is about closed tasks.
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
@@ -15,11 +15,11 @@ export interface TaskLogOptions {
   readonly directory: string
   /** Called with each record of the file. */
   readonly apply: (record: LogRecord) => void
-  /** The records of the present state. Others may be applied while these are read. */
+  /** The records of the current state. Others may be applied while these are read. */
   readonly records: () => Iterable<LogRecord>
   /** About how many records() there are. */
   readonly liveRecords: () => number
-  /** A file with fewer records is never written anew. */
+  /** A file with fewer records is never rewritten. */
   readonly rewriteRecordsMin: number
   readonly log: QueueLog
 }
@@ -38,7 +38,7 @@ export class TaskLog {
   #sizeBytes: number
   #recordCount: number
   #rewriteAboveRecords: number
-  /** Set after a failed write or sync. Nobody knows then what is in the file, so it is written anew from memory. */
+  /** Set after a failed write or sync. The content of the file is then unknown, so it is rewritten from memory. */
   #broken = false
   #pending: Append[] = []
   #pendingBytes = 0
@@ -57,7 +57,7 @@ export class TaskLog {
   }
 
   /**
-   * Reads the existing file. Cuts off what a killed process left half-written at the end. Throws as readTaskLog(), and errors of
+   * Reads the existing file. Truncates what a killed process left half-written at the end. Throws as readTaskLog(), and errors of
    * the file system.
    */
   static async open(options: TaskLogOptions): Promise<TaskLog> {
@@ -93,12 +93,12 @@ export class TaskLog {
 
   /**
    * The records must already be applied. Resolves when they are written, with `durable` when they are on disk. Throws QUEUE_AWAY
-   * when the disk does not take them.
+   * when the disk does not accept them.
    */
   append(records: readonly LogRecord[], { durable }: { durable: boolean }): Promise<void> {
     const bytes = Buffer.concat(records.map(encodeRecord))
     if (this.#pendingBytes + bytes.length > pendingBytesMax) {
-      // The records are already applied, so now only a file written anew can contain them.
+      // The records are already applied, so now only a rewritten file can contain them.
       this.#broken = true
       return Promise.reject(new ClusterError('QUEUE_AWAY', 'The disk of the queue is too slow'))
     }
@@ -161,7 +161,7 @@ export class TaskLog {
     this.#rewriteAboveRecords = Math.max(rewriteRecordsMin, 2 * this.#recordCount)
   }
 
-  /** Replaces the file with one of the present state, and syncs it. The old file stays until the new one is complete. */
+  /** Replaces the file with one of the current state, and syncs it. The old file stays until the new one is complete. */
   async #rewrite(): Promise<void> {
     const { directory, records } = this.#options
     const file = await fs.open(newPathIn(directory), 'w', privateFileMode)

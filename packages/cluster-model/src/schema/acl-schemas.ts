@@ -51,9 +51,9 @@ export const bucketLimitShape = {
 export const shardAclSchema = z.looseObject({
   acl: aclListOf(z.looseObject(aclEntryShape)),
   ...bucketLimitShape,
-  /** Only in `/admin-acl`, like the next two. Set for good once a one-process server has had a key. */
+  /** Only in `/admin-acl`, like the next two. Set permanently once a one-process server has had a key. */
   requires_keys: z.boolean().optional(),
-  /** The keys that starts of a one-process server have created, each with the digest of its present secret. */
+  /** The keys that starts of a one-process server have created, each with the digest of its current secret. */
   provisioned_keys: z.array(z.looseObject({ user: userSchema, digest: z.string() })).optional(),
   /** The digests of the keys that no start may create again. */
   revoked_keys: z.array(z.string()).optional(),

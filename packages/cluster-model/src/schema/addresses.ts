@@ -1,4 +1,4 @@
-// Addresses as people give them: `http://one:10001`, `one:13001,two:13002`, `[::1]:6379`.
+// Addresses as users enter them: `http://one:10001`, `one:13001,two:13002`, `[::1]:6379`.
 import type { HostAndPort } from '@backpack/protocol'
 import * as z from 'zod'
 

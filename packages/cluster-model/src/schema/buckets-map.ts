@@ -1,4 +1,4 @@
-// `/buckets-map`: the buckets that have a name of their own, with their shards, users and rules for browsers.
+// `/buckets-map`: the named buckets, with their shards, users and CORS rules.
 import { bucketNameRule, isBucketName } from '@backpack/protocol'
 import * as z from 'zod'
 import { aclEntryShape, aclListOf } from './acl-schemas.js'
@@ -22,7 +22,7 @@ export const corsRulesSchema = z
   .max(100)
 
 const bucketSchema = z.looseObject({
-  /** In the order in which they came. None ever leaves, because it may have photos. */
+  /** In the order in which they were added. None is ever removed, because it may have photos. */
   shards: z.array(z.looseObject({ id: idSchema, writableAtMs: z.number().optional() })),
   /** Whether each shard that is enabled joins it. */
   grows: z.boolean(),

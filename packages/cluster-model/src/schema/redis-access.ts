@@ -9,7 +9,7 @@ export interface RedisAccessOptions {
   user?: string | undefined
   /** It is wrapped at once and never logged. */
   password?: string | undefined
-  /** Talks over TLS. With `ca` that is the default. */
+  /** Connects over TLS. With `ca` that is the default. */
   tls?: boolean | undefined
   /** The certificates of the authorities to trust, as PEM. Default: those that Node trusts. */
   ca?: string | undefined

@@ -1,4 +1,4 @@
-// What admins ask of the replicators, and what these say about the repair of a shard.
+// Repair requests from admins, and the repair state that replicators report for a shard.
 import * as z from 'zod'
 import { idTextSchema } from './znode-schemas.js'
 
@@ -7,7 +7,7 @@ const processSchema = z.looseObject({ hostname: z.string(), pid: z.int() })
 const differencesSchema = z.looseObject({
   /** Photos that the node does not have. */
   missing: z.number(),
-  /** Photos that were deleted, but not there. */
+  /** Photos that were deleted, but not on this node. */
   extra: z.number(),
   /** Photos of which it has another version. */
   different: z.number(),
@@ -23,7 +23,7 @@ const resultSchema = z.looseObject({
   endedAtMs: z.number(),
   /** Whether the nodes have the same photos now. */
   equal: z.boolean(),
-  /** Photos, and deletes, that nodes were given, and those that failed. */
+  /** The copies and deletes that were applied to nodes, and those that failed. */
   copied: z.number(),
   deleted: z.number(),
   failed: z.number(),
@@ -31,7 +31,7 @@ const resultSchema = z.looseObject({
   nodes: nodesSchema,
   /** Why the nodes may still differ, in sentences without a full stop. */
   problems: z.array(z.string()),
-  /** Only this server was mended. */
+  /** Only this server was repaired. */
   node: idTextSchema.optional(),
 })
 
@@ -52,15 +52,15 @@ export const repairStateSchema = z.looseObject({
   phase: z.enum(['comparing', 'copying', 'done']),
   /** Who repairs the shard, or did so last. */
   by: processSchema,
-  /** Of the present repair, or the last one. Times are in ms since 1970. */
+  /** Of the current repair, or the last one. Times are in ms since 1970. */
   startedAtMs: z.number(),
   updatedAtMs: z.number(),
-  /** Whether the present one only compares. */
+  /** Whether the current repair only compares. */
   dryRun: z.boolean().default(false),
   /** Copies and deletes that are done, and how many there will probably be. */
   done: z.number(),
   total: z.number(),
-  /** How much longer it will probably take. Missing while nobody can say. */
+  /** The estimated remaining time. Missing while it is unknown. */
   restMs: z.number().optional(),
   nodes: nodesSchema,
   /** The last repair that ended, and the last one that only compared. */

@@ -1,5 +1,5 @@
 // The content of the znodes: the JSON of 2013. Reading is lenient: numbers may be strings, and unknown fields are kept. Writing
-// is as in 2013: ids and ports are strings.
+// uses the 2013 format: ids and ports are strings.
 import { storeUuidPattern } from '@backpack/protocol'
 import * as z from 'zod'
 
@@ -38,7 +38,7 @@ export const addressSchema = z.looseObject({ host: hostSchema, port: portSchema 
 const serverSchema = addressSchema.extend({
   /** Whether the store is reached by HTTPS. Earlier releases do not know this, and use HTTP. */
   tls: z.boolean().optional(),
-  /** The UUID of the store that answers there. Coordinators write it when they see the store. */
+  /** The UUID of the store that responds at this address. Coordinators write it when they see the store. */
   store_uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
   /** Set if a one-process server runs the store: its directory, and the port that this server last gave it. */
   local: z
@@ -59,7 +59,10 @@ export const maxAgeSecondsMax = 365 * 86_400
 
 const shardSchema = z.looseObject({
   nodes: z.array(idSchema),
-  /** Servers that leave the shard: they take nothing more, but the others may still copy from them. Earlier releases do not do that. */
+  /**
+   * Servers that leave the shard: they accept no more writes, but the others may still copy from them. Earlier releases do not do
+   * that.
+   */
   leaving: z.array(idSchema).optional().catch(undefined),
   read_only: z.boolean().optional(),
   /** In seconds. Releases that do not know this use their default. */
@@ -92,10 +95,10 @@ export const queueSchema = z.looseObject({
 
 /** A child of `/lineage`. */
 export const epochRecordSchema = z.looseObject({
-  /** The last sound run of the store, and its last change by then in ms since 1970. Missing before the first comparison. */
+  /** The last healthy epoch of the store, and its last change by then in ms since 1970. Missing before the first comparison. */
   run: z.string().optional(),
   changedAtMs: z.number().optional(),
-  /** Why the node must be compared. Missing if it is sound. */
+  /** Why the node must be compared. Missing if it is healthy. */
   problem: z.enum(['new', 'emptied', 'put back', 'misplaced']).optional(),
   /** When the problem was noticed, in ms since 1970. */
   sinceMs: z.number().optional(),

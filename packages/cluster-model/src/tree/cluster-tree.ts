@@ -21,14 +21,14 @@ export interface ClusterTree extends AsyncDisposable {
    * Undefined when there is no such node.
    * Every operation throws TREE_AWAY within 5 s, or sooner while the connection is known to be lost. Then a change may have been
    * made or not, but an ephemeral node will not stay. Every operation also throws TREE_CLOSED after close(), TypeError for an
-   * invalid path or a child of an ephemeral node, and TREE_DAMAGED when the tree's file cannot be understood.
+   * invalid path or a child of an ephemeral node, and TREE_DAMAGED when the tree's file cannot be parsed.
    */
   get(path: string): Promise<TreeNode | undefined>
 
   /**
    * Compare-and-set. Returns the new version. Throws VERSION_MISMATCH when the node has another version, NODE_MISSING,
-   * NODE_TOO_LARGE. If the connection was lost on the way and the next version has exactly these data, the call counts as
-   * successful. So data that others may write as well, such as a counter, must say who wrote it.
+   * NODE_TOO_LARGE. If the connection was lost while the request was in flight and the next version has exactly these data, the
+   * call counts as successful. So data that others may write as well, such as a counter, must identify its writer.
    */
   set(path: string, data: Buffer, version: number): Promise<number>
 

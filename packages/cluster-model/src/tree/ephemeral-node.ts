@@ -1,4 +1,4 @@
-// An ephemeral node by which a process shows that it has a turn or a lock, or only that it is running.
+// An ephemeral node by which a process shows that it is the leader or holds a lock, or only that it is running.
 import { codeOf, isClusterError } from '@backpack/protocol'
 import type { ClusterTree } from './cluster-tree.js'
 import { makeFolder } from './write-node.js'
@@ -25,7 +25,7 @@ export async function makeEphemeral(tree: ClusterTree, path: string, data: Buffe
 }
 
 /**
- * Removes the node if this session made it with these data. Resolves when it is gone or the tree does not answer. In the second
+ * Removes the node if this session made it with these data. Resolves when it is gone or the tree does not respond. In the second
  * case it keeps trying: the session may live on, and its node would keep everybody else out.
  */
 export async function removeOwn(tree: ClusterTree, path: string, data: Buffer): Promise<void> {

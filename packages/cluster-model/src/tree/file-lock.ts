@@ -1,6 +1,6 @@
-// Lets one process at a time change the tree's file. Each one makes its own lock file, whose name says who it is, and goes on when
-// it sees no other living process. Of several, the one whose name sorts first stays and the others
-// retreat. Anybody may remove the file of a dead process, because no name is used twice.
+// Lets one process at a time change the tree's file. Each one makes its own lock file, whose name identifies it, and proceeds when
+// it sees no other live process. Of several, the one whose name sorts first stays and the others back off. Anybody may remove the
+// file of a dead process, because no name is used twice.
 import fs from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@backpack/protocol'
@@ -8,15 +8,15 @@ import { privateFileMode } from '@backpack/system'
 import { identitiesBeside, pidOf } from './process-identity.js'
 import type { TreeProcesses } from './tree-processes.js'
 
-const lookAgainMs = 3
-const retreatMs = 15
-/** Locks are held for milliseconds. A holder of an earlier release on another host or container is believed dead after this long. */
+const pollMs = 3
+const backoffMs = 15
+/** Locks are held for milliseconds. A holder of an earlier release on another host or container is presumed dead after this long. */
 const foreignStaleMs = 10_000
 
 export interface FileLock {
   /** A file beside the locked one, only for this holder. If the holder dies, the next one removes it. */
   readonly temporaryPath: string
-  /** False when another process believed this one dead. */
+  /** False when another process presumed this one dead. */
   isHeld(): boolean
   release(): void
 }
@@ -31,21 +31,21 @@ export async function takeFileLock(processes: TreeProcesses, deadlineMs: number)
     try {
       let holder = otherHolder(processes, own)
       while (holder !== undefined && rank(own) < rank(holder)) {
-        throwIfLate(deadlineMs, path, holder)
-        await sleep(lookAgainMs)
+        throwIfTimedOut(deadlineMs, path, holder)
+        await sleep(pollMs)
         holder = otherHolder(processes, own)
       }
       if (holder === undefined) {
         removeLeftTemporaries(path)
         return lock
       }
-      throwIfLate(deadlineMs, path, holder)
+      throwIfTimedOut(deadlineMs, path, holder)
     } catch (error) {
       lock.release()
       throw error
     }
     lock.release()
-    await sleep(Math.random() * retreatMs)
+    await sleep(Math.random() * backoffMs)
   }
 }
 
@@ -66,7 +66,7 @@ function rank(identity: string): string {
   return identity.slice(identity.lastIndexOf('-'))
 }
 
-/** The first in rank of the living processes, without `own`. */
+/** The first in rank of the live processes, without `own`. */
 function otherHolder(processes: TreeProcesses, own: string): string | undefined {
   const others = identitiesBeside(processes.path, 'lock').filter(
     (each) => each !== own && isAlive(processes, each),
@@ -75,12 +75,12 @@ function otherHolder(processes: TreeProcesses, own: string): string | undefined 
 }
 
 function isAlive(processes: TreeProcesses, identity: string): boolean {
-  const life = processes.lifeOf(identity)
-  if (life === 'alive') return true
+  const liveness = processes.lifeOf(identity)
+  if (liveness === 'alive') return true
   const path = lockPath(processes.path, identity)
   const stat = fs.statSync(path, { throwIfNoEntry: false })
   if (stat === undefined) return false
-  if (life === 'foreign' && Date.now() - stat.mtimeMs < foreignStaleMs) return true
+  if (liveness === 'foreign' && Date.now() - stat.mtimeMs < foreignStaleMs) return true
   fs.rmSync(path, { force: true })
   return false
 }
@@ -90,7 +90,7 @@ function removeLeftTemporaries(path: string): void {
   for (const identity of identitiesBeside(path, 'tmp')) fs.rmSync(`${path}.tmp-${identity}`, { force: true })
 }
 
-function throwIfLate(deadlineMs: number, path: string, holder: string): void {
+function throwIfTimedOut(deadlineMs: number, path: string, holder: string): void {
   if (performance.now() < deadlineMs) return
   const pid = pidOf(holder)
   throw new ClusterError('TREE_AWAY', `${path} is being changed by process ${pid}, for too long`, {

@@ -4,7 +4,7 @@ import { checkPathBelowRoot, nameOf, parentOf, treeErrors } from './tree-rules.j
 export interface FileNode {
   readonly data: Buffer
   readonly version: number
-  /** The revision that made the node. It tells the node from an earlier one at the same path. */
+  /** The revision that made the node. It distinguishes the node from an earlier one at the same path. */
   readonly created: number
   /** The tree that made an ephemeral node. */
   readonly owner: string | undefined
@@ -39,8 +39,8 @@ export function childrenOf({ nodes }: TreeContent, path: string): string[] | und
 /** Leaves out the ephemeral nodes whose owner is gone. */
 export function withoutOwners(content: TreeContent, isGone: (owner: string) => boolean): TreeContent {
   const entries = [...content.nodes]
-  const kept = entries.filter(([, { owner }]) => owner === undefined || !isGone(owner))
-  return kept.length === entries.length ? content : { ...content, nodes: new Map(kept) }
+  const remaining = entries.filter(([, { owner }]) => owner === undefined || !isGone(owner))
+  return remaining.length === entries.length ? content : { ...content, nodes: new Map(remaining) }
 }
 
 export function createNode(

@@ -1,4 +1,4 @@
-// The file format of a FileTree: JSON that a person can read. Data that is UTF-8 is kept as text, other data as base64.
+// The file format of a FileTree: JSON that a person can read. Data that is UTF-8 is stored as text, other data as base64.
 import * as z from 'zod'
 import { ClusterError } from '@backpack/protocol'
 import { emptyContent, type FileNode, type TreeContent } from './file-tree-content.js'

@@ -1,5 +1,5 @@
 // The model of a cluster on one machine: one JSON file, replaced as a whole at each change. Several processes may have it open,
-// such as an admin command beside the server. They see each other's changes when they read, and they look for changes regularly.
+// such as an admin command beside the server. They see each other's changes when they read, and they poll for changes.
 import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
@@ -26,7 +26,7 @@ import { TreeProcesses } from './tree-processes.js'
 import { checkData, checkPath, operationMs, treeErrors } from './tree-rules.js'
 
 /** How soon changes by other processes are noticed. */
-const lookMs = 200
+const pollMs = 200
 /** How many changes of this tree may wait. */
 const changesMax = 1_000
 
@@ -34,7 +34,7 @@ export class FileTree implements ClusterTree {
   readonly #file: TreeFile
   readonly #processes: TreeProcesses
   readonly #listeners = new TreeListeners()
-  readonly #looks = new SerialReads(() => this.#look())
+  readonly #refreshes = new SerialReads(() => this.#refresh())
   #view: TreeContent = emptyContent
   #state: TreeState = 'connected'
   #owner: TreeOwner | undefined
@@ -133,11 +133,11 @@ export class FileTree implements ClusterTree {
     const found = this.#file.read()
     if (found === undefined) await this.#makeFile()
     else this.#view = this.#visible(found)
-    await this.#looks.next()
+    await this.#refreshes.next()
     this.#timer = setInterval(() => {
       // The state shows the problem, and the next reader gets the error.
-      this.#looks.next().catch(() => undefined)
-    }, lookMs).unref()
+      this.#refreshes.next().catch(() => undefined)
+    }, pollMs).unref()
   }
 
   async #makeFile(): Promise<void> {
@@ -151,21 +151,21 @@ export class FileTree implements ClusterTree {
 
   async #read(): Promise<TreeContent> {
     this.#throwIfClosed()
-    return this.#looks.next()
+    return this.#refreshes.next()
   }
 
-  /** Reads the file. Listeners hear of a change before the caller gets it. */
-  async #look(): Promise<TreeContent> {
+  /** Reads the file. Listeners are notified of a change before the caller gets it. */
+  async #refresh(): Promise<TreeContent> {
     // A caller may read in a loop until something changes. It must leave time for that change.
     await setImmediate()
     try {
       const view = this.#visible(this.#readFile())
       const { nodes, children } = differences(this.#view, view)
       this.#view = view
-      const back = this.#setState('connected')
-      if (back) this.#listeners.callAll()
-      for (const path of back ? [] : nodes) this.#listeners.call('node', path)
-      for (const path of back ? [] : children) this.#listeners.call('children', path)
+      const reconnected = this.#setState('connected')
+      if (reconnected) this.#listeners.callAll()
+      for (const path of reconnected ? [] : nodes) this.#listeners.call('node', path)
+      for (const path of reconnected ? [] : children) this.#listeners.call('children', path)
       return view
     } catch (error) {
       this.#setState('away')
@@ -185,7 +185,7 @@ export class FileTree implements ClusterTree {
     })
   }
 
-  /** Makes one change after the other. The lock keeps out other changes of this process as well. */
+  /** Serializes changes. The lock keeps out other changes of this process as well. */
   async #change<Result>(plan: (content: TreeContent) => Changed<Result>): Promise<Result> {
     this.#throwIfClosed()
     if (this.#changesWaiting >= changesMax) {
@@ -215,8 +215,8 @@ export class FileTree implements ClusterTree {
       return result
     } finally {
       lock.release()
-      // Listeners hear of the change before the caller does. If the file cannot be read, the next reader gets the error.
-      await this.#looks.next().catch(() => undefined)
+      // Listeners are notified of the change before the caller is. If the file cannot be read, the next reader gets the error.
+      await this.#refreshes.next().catch(() => undefined)
     }
   }
 
@@ -229,7 +229,7 @@ export class FileTree implements ClusterTree {
   #loseOwner(): void {
     this.#owner = undefined
     this.#setState('away')
-    this.#looks.next().catch(() => undefined)
+    this.#refreshes.next().catch(() => undefined)
   }
 
   async #close(): Promise<void> {

@@ -1,6 +1,6 @@
-// Keeps descriptor numbers from being used again for a while. When a request meets a broken connection, npm `zookeeper` closes
-// the socket. But the number stays in its poll handle until it looks for a server again. If the number is free or reused
-// meanwhile, the event loop aborts, another client crashes the process, or a socket of Node gets no more events.
+// Prevents the reuse of descriptor numbers for a while. When a request meets a broken connection, npm `zookeeper` closes the
+// socket. But the number stays in its poll handle until it looks for a server again. If the number is free or reused meanwhile, the
+// event loop aborts, another client crashes the process, or a socket of Node gets no more events.
 import fs from 'node:fs'
 
 /**

@@ -9,7 +9,8 @@ export interface KeepOptions {
   /** Releases the node when it aborts. */
   readonly signal?: AbortSignal | undefined
   /**
-   * How long to leave a free path to others, in ms, asked each time. So whoever leads least can be quickest. Default: not at all.
+   * How long to leave a free path to others, in ms; called each time. So the process with the fewest leader roles can be first.
+   * Default: not at all.
    */
   readonly leaveToOthersMs?: (() => number) | undefined
   /** Called when this process has got the node after somebody else had it, or after it was lost. It must not throw. */
@@ -18,8 +19,8 @@ export interface KeepOptions {
 
 export interface KeptNode {
   /**
-   * Whether this process has the node now. False while the tree is away, and then until the node is known to exist in the present
-   * session. A leader asks again before each action that only one process may do.
+   * Whether this process has the node now. False while the tree is unreachable, and then until the node is known to exist in the
+   * current session. A leader checks again before each action that only one process may do.
    */
   held(): boolean
 
@@ -27,15 +28,15 @@ export interface KeptNode {
   tried(): Promise<void>
 
   /**
-   * Lets others have the node. Resolves when it is gone or the tree does not answer. In the second case it ends with the session,
-   * or is removed as soon as the tree answers again. Idempotent.
+   * Lets others have the node. Resolves when it is gone or the tree does not respond. In the second case it ends with the session,
+   * or is removed as soon as the tree responds again. Idempotent.
    */
   release(): Promise<void>
 }
 
 /**
- * Makes the node as soon as `path` is free, and again after it was lost, until it is released or the tree is closed. Never
- * throws: while the tree is away, the node is not held. Use one keeper per path on one tree.
+ * Makes the node as soon as `path` is free, and again after it was lost, until it is released or the tree is closed. Never throws:
+ * while the tree is unreachable, the node is not held. Use one keeper per path on one tree.
  */
 export function keepNode(
   tree: ClusterTree,
@@ -62,17 +63,17 @@ class NodeKeeper implements KeptNode {
   readonly #data: Buffer
   #stop: (() => void)[] = []
   /** Whether this process made the node that was seen last. */
-  #made = false
+  #created = false
   #held = false
   /** Counts the losses of the connection. What was seen before a loss is not trusted. */
   #losses = 0
   #timer: NodeJS.Timeout | undefined
-  #looks: Promise<void> = Promise.resolve()
-  #lookWaiting = false
+  #checks: Promise<void> = Promise.resolve()
+  #checkPending = false
   #released: Promise<void> | undefined
   readonly #leaveToOthersMs: () => number
   readonly #onTakenOver: () => void
-  #hasLooked = false
+  #hasChecked = false
   readonly #releasing = new AbortController()
 
   constructor({ tree, path, leaveToOthersMs, onTakenOver }: KeeperContext, data: Buffer) {
@@ -86,14 +87,14 @@ class NodeKeeper implements KeptNode {
   start(): void {
     const stopState = this.#tree.onState((state) => {
       if (state === 'connected') {
-        this.#lookSoon()
+        this.#checkSoon()
         return
       }
       this.#held = false
       this.#losses++
     })
-    this.#stop = [stopState, this.#tree.watchNode(this.#path, () => this.#lookSoon())]
-    this.#lookSoon()
+    this.#stop = [stopState, this.#tree.watchNode(this.#path, () => this.#checkSoon())]
+    this.#checkSoon()
   }
 
   held(): boolean {
@@ -101,7 +102,7 @@ class NodeKeeper implements KeptNode {
   }
 
   tried(): Promise<void> {
-    return this.#looks
+    return this.#checks
   }
 
   release(): Promise<void> {
@@ -113,49 +114,49 @@ class NodeKeeper implements KeptNode {
     for (const stop of this.#stop) stop()
     clearTimeout(this.#timer)
     this.#releasing.abort()
-    await this.#looks
-    if (this.#made) await removeOwn(this.#tree, this.#path, this.#data)
+    await this.#checks
+    if (this.#created) await removeOwn(this.#tree, this.#path, this.#data)
   }
 
-  /** One look at a time. Many changes during a look cause one more. */
-  #lookSoon(): void {
-    if (this.#lookWaiting || this.#released !== undefined) return
-    this.#lookWaiting = true
-    this.#looks = this.#looks.then(async () => {
-      this.#lookWaiting = false
+  /** One check at a time. Any number of changes during a check cause one more check. */
+  #checkSoon(): void {
+    if (this.#checkPending || this.#released !== undefined) return
+    this.#checkPending = true
+    this.#checks = this.#checks.then(async () => {
+      this.#checkPending = false
       if (this.#released !== undefined) return
       try {
-        await this.#look()
+        await this.#check()
       } catch (error) {
         if (!isClusterError(error)) throw error
         this.#held = false
-        if (error.code !== 'TREE_CLOSED') this.#lookLater()
+        if (error.code !== 'TREE_CLOSED') this.#checkLater()
       }
     })
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const losses = this.#losses
-    const node = await this.#present()
+    const node = await this.#readNode()
     if (this.#releasing.signal.aborted) return
-    this.#made &&= node?.ephemeral === 'own'
+    this.#created &&= node?.ephemeral === 'own'
     if (node === undefined) {
-      // If the answer is lost, the node may exist nevertheless. Then the next look finds it, and it is ours.
-      this.#made = true
-      this.#made = await makeEphemeral(this.#tree, this.#path, this.#data)
+      // If the response is lost, the node may exist nevertheless. Then the next check finds it, and it is ours.
+      this.#created = true
+      this.#created = await makeEphemeral(this.#tree, this.#path, this.#data)
     }
-    const wasWithout = this.#hasLooked && !this.#held
-    this.#hasLooked = true
-    this.#held = this.#made && losses === this.#losses
+    const wasWithout = this.#hasChecked && !this.#held
+    this.#hasChecked = true
+    this.#held = this.#created && losses === this.#losses
     if (wasWithout && this.#held) this.#onTakenOver()
     // Somebody else was quicker. The tree reports the end of a node only if it was seen, and this one may have come and gone
-    // between two looks. Or the connection was lost meanwhile, and may be back already.
-    const missed = node === undefined && !this.#made
-    if (missed || losses !== this.#losses) this.#lookSoon()
+    // between two checks. Or the connection was lost meanwhile, and may be back already.
+    const missed = node === undefined && !this.#created
+    if (missed || losses !== this.#losses) this.#checkSoon()
   }
 
-  /** Looks again after others had their chance. */
-  async #present(): Promise<TreeNode | undefined> {
+  /** Reads the node again after other processes have had a chance to create it. */
+  async #readNode(): Promise<TreeNode | undefined> {
     const node = await this.#tree.get(this.#path)
     const waitMs = node === undefined ? this.#leaveToOthersMs() : 0
     if (waitMs === 0) return node
@@ -163,8 +164,8 @@ class NodeKeeper implements KeptNode {
     return this.#tree.get(this.#path)
   }
 
-  #lookLater(): void {
+  #checkLater(): void {
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.#lookSoon(), retryMs).unref()
+    this.#timer = setTimeout(() => this.#checkSoon(), retryMs).unref()
   }
 }

@@ -1,5 +1,5 @@
 // The names by which all releases know the processes that write to a tree's file: `<pid>-<start>-<place>-<random>`. The start time
-// shows whether the pid was reused. The place says where the pid is valid.
+// shows whether the pid was reused. The place identifies the host, boot and namespace in which the pid is valid.
 import { createHash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { hostname } from 'node:os'
@@ -46,12 +46,12 @@ function ownStart(): string {
 }
 
 function describePlace(): string {
-  const parts = [
+  const components = [
     hostname(),
     readOr('', () => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8')),
     readOr('', () => fs.readlinkSync('/proc/self/ns/pid')),
   ]
-  return createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 12)
+  return createHash('sha256').update(components.join('\n')).digest('hex').slice(0, 12)
 }
 
 /**

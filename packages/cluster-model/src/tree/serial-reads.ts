@@ -1,5 +1,5 @@
 /**
- * Runs a read one at a time. next() gives a read that begins after the call, so it sees everything done before. Callers that wait
+ * Runs a read one at a time. next() returns a read that begins after the call, so it sees everything done before. Callers that wait
  * for the same read share it.
  */
 export class SerialReads<Result> {

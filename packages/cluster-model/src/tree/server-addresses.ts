@@ -38,7 +38,7 @@ export class ServerAddresses {
           const addresses = found.map(({ address }) => address)
           this.#known.set(name, addresses)
         },
-        // Another server may do. If none does, the caller reports it.
+        // Another server may be usable. If none is, the caller reports it.
         () => undefined,
       )
       .then(() => {

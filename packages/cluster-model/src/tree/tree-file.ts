@@ -26,7 +26,7 @@ export class TreeFile {
     this.path = path
   }
 
-  /** The present content. Undefined when there is no file. Throws TREE_DAMAGED, and TREE_AWAY when the file cannot be read. */
+  /** The current content. Undefined when there is no file. Throws TREE_DAMAGED, and TREE_AWAY when the file cannot be read. */
   read(): TreeContent | undefined {
     try {
       const now = fs.statSync(this.path, { bigint: true })
@@ -46,7 +46,7 @@ export class TreeFile {
     } catch (error) {
       if (isClusterError(error)) throw error
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-      throw this.#away('read', error)
+      throw this.#unreachableError('read', error)
     }
   }
 
@@ -62,13 +62,13 @@ export class TreeFile {
     }
     try {
       await writeSynced(lock.temporaryPath, bytes, fs.statSync(this.path, { throwIfNoEntry: false }))
-      // Another process may have believed this one dead, and may be writing by now.
+      // Another process may have presumed this one dead, and may be writing by now.
       if (!lock.isHeld()) throw new Error('The lock was taken away')
       fs.renameSync(lock.temporaryPath, this.path)
       await syncDirectory(dirname(this.path))
     } catch (error) {
       removeIfPossible(lock.temporaryPath)
-      throw this.#away('written', error)
+      throw this.#unreachableError('written', error)
     }
   }
 
@@ -79,7 +79,7 @@ export class TreeFile {
     this.#bytes = bytes
   }
 
-  #away(what: string, cause: unknown): ClusterError {
+  #unreachableError(what: string, cause: unknown): ClusterError {
     const message = `${this.path} cannot be ${what}: ${(cause as Error).message}`
     return new ClusterError('TREE_AWAY', message, { path: this.path, cause })
   }

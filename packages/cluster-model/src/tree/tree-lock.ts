@@ -4,15 +4,15 @@ import type { ClusterTree } from './cluster-tree.js'
 import { makeEphemeral, removeOwn } from './ephemeral-node.js'
 
 export interface TreeLock {
-  /** Throws TREE_AWAY if the lock has ended with its session, or if the tree does not tell. */
+  /** Throws TREE_AWAY if the lock has ended with its session, or if the tree does not respond. */
   requireHeld(): Promise<void>
-  /** Never throws: when the tree is away, the lock ends with the session. */
+  /** Never throws: when the tree is unreachable, the lock ends with the session. */
   release(): Promise<void>
 }
 
 export interface LockRequest {
   readonly path: string
-  /** Tells this holder from others of the same session. */
+  /** Distinguishes this holder from others of the same session. */
   readonly data: Buffer
   readonly waitMs: number
   readonly signal?: AbortSignal | undefined
@@ -60,7 +60,7 @@ function untilReleased(tree: ClusterTree, limitMs: number, { path, signal }: Loc
       signal?.removeEventListener('abort', onAbort)
       settle()
     }
-    const look = () => {
+    const check = () => {
       tree.get(path).then(
         (node) => {
           if (node === undefined) end(resolve)
@@ -70,10 +70,10 @@ function untilReleased(tree: ClusterTree, limitMs: number, { path, signal }: Loc
     }
     const onAbort = () => end(() => reject(signal?.reason as Error))
     const timer = setTimeout(() => end(resolve), limitMs)
-    const stopWatching = tree.watchNode(path, look)
+    const stopWatching = tree.watchNode(path, check)
     signal?.addEventListener('abort', onAbort, { once: true })
     // Either may have happened before the listeners were added.
     if (signal?.aborted === true) onAbort()
-    else look()
+    else check()
   })
 }

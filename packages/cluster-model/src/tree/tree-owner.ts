@@ -5,34 +5,37 @@ import fs from 'node:fs'
 import { identitiesBeside } from './process-identity.js'
 import type { TreeProcesses } from './tree-processes.js'
 
-const beatMs = 5_000
-/** An owner of an earlier release on another host or in another container is believed dead when its file was not touched for this long. */
+const heartbeatMs = 5_000
+/**
+ * An owner of an earlier release on another host or in another container is presumed dead when its file was not touched for this
+ * long.
+ */
 const foreignStaleMs = 30_000
 
 export class TreeOwner {
   readonly identity: string
   readonly #path: string
-  readonly #beat: NodeJS.Timeout
+  readonly #heartbeat: NodeJS.Timeout
   #released = false
 
-  /** `lost` is called when another process believed this one dead and removed its nodes. */
+  /** `lost` is called when another process presumed this one dead and removed its nodes. */
   constructor(processes: TreeProcesses, lost: () => void) {
     this.identity = processes.newIdentity()
     this.#path = ownerPath(processes.path, this.identity)
     fs.writeFileSync(this.#path, '', { flag: 'wx', mode: privateFileMode })
-    this.#beat = setInterval(() => {
+    this.#heartbeat = setInterval(() => {
       const now = new Date()
       fs.utimes(this.#path, now, now, (error) => {
         if (error?.code !== 'ENOENT' || this.#released) return
         this.release()
         lost()
       })
-    }, beatMs).unref()
+    }, heartbeatMs).unref()
   }
 
   release(): void {
     this.#released = true
-    clearInterval(this.#beat)
+    clearInterval(this.#heartbeat)
     fs.rmSync(this.#path, { force: true })
   }
 }
@@ -40,9 +43,9 @@ export class TreeOwner {
 export function isOwnerGone(processes: TreeProcesses, identity: string): boolean {
   const stat = fs.statSync(ownerPath(processes.path, identity), { throwIfNoEntry: false })
   if (stat === undefined) return true
-  const life = processes.lifeOf(identity)
-  if (life === 'foreign') return Date.now() - stat.mtimeMs > foreignStaleMs
-  return life === 'dead'
+  const liveness = processes.lifeOf(identity)
+  if (liveness === 'foreign') return Date.now() - stat.mtimeMs > foreignStaleMs
+  return liveness === 'dead'
 }
 
 /** Call this under the file's lock, after the nodes of these owners were removed. */

@@ -1,21 +1,23 @@
 // The processes that write to a tree's file. Each open tree that writes has a file of the kind that guards stores and local queues:
 // `<file>.writer-<pid>-<random>`. Earlier releases look only at the names of locks and owners. So these names end with the same
-// random part, and tell this release whose they are.
+// random part, from which this release identifies their process.
 import { ClusterError } from '@backpack/protocol'
 import { findProcessFiles, isFlocked, livingOwnerOf, ProcessFile } from '@backpack/system'
 import fs from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { identitiesBeside, lifeOf, newIdentity, pidOf } from './process-identity.js'
 
-/** Only a command tells whether a process in another container is alive. So one that was is asked for again after this long. */
-const askAgainMs = 1_000
-const rememberedMax = 100
+/**
+ * Checking whether a process in another container is alive needs an external command. So a positive result is cached for this long.
+ */
+const recheckMs = 1_000
+const cachedMax = 100
 
 export class TreeProcesses {
   /** The tree's file. */
   readonly path: string
   #own: ProcessFile | undefined
-  /** When the files of living processes in other containers were looked at, in ms of performance.now(). */
+  /** When the files of live processes in other containers were checked, in ms of performance.now(). */
   readonly #heldAtMs = new Map<string, number>()
 
   constructor(path: string) {
@@ -30,9 +32,9 @@ export class TreeProcesses {
 
   /** 'foreign': a process of an earlier release on another host or in another container. Nothing is known about it. */
   lifeOf(identity: string): 'alive' | 'dead' | 'foreign' {
-    const life = lifeOf(identity)
+    const liveness = lifeOf(identity)
     const id = writerOf(identity)
-    if (life === 'dead' || !fs.existsSync(this.#writerPath(id))) return life
+    if (liveness === 'dead' || !fs.existsSync(this.#writerPath(id))) return liveness
     return this.#isAlive(id) ? 'alive' : 'dead'
   }
 
@@ -44,7 +46,7 @@ export class TreeProcesses {
         const left = identitiesBeside(this.path, kind).filter((identity) => writerOf(identity) === id)
         for (const identity of left) fs.rmSync(`${this.path}.${kind}-${identity}`, { force: true })
       }
-      // Last, because it tells that the others are from a dead process.
+      // Last, because it shows that the others are from a dead process.
       fs.rmSync(path, { force: true })
     }
   }
@@ -82,10 +84,10 @@ export class TreeProcesses {
 
   #isHeld(path: string): boolean | undefined {
     const nowMs = performance.now()
-    if (nowMs - (this.#heldAtMs.get(path) ?? -askAgainMs) < askAgainMs) return true
+    if (nowMs - (this.#heldAtMs.get(path) ?? -recheckMs) < recheckMs) return true
     this.#heldAtMs.delete(path)
     const held = isFlocked(path)
-    if (this.#heldAtMs.size >= rememberedMax) this.#heldAtMs.clear()
+    if (this.#heldAtMs.size >= cachedMax) this.#heldAtMs.clear()
     if (held === true) this.#heldAtMs.set(path, nowMs)
     return held
   }

@@ -1,7 +1,7 @@
-// Rules for both kinds of tree. They accept only paths and data that ZooKeeper takes, so that a model can move there from a file.
+// Rules for both kinds of tree. They accept only paths and data that ZooKeeper accepts, so that a model can move there from a file.
 import { ClusterError } from '@backpack/protocol'
 
-/** ZooKeeper takes 1 MiB for a whole request. This leaves room for the path. */
+/** ZooKeeper accepts 1 MiB for a whole request. This leaves room for the path. */
 export const nodeBytesMax = 1_000_000
 /** The whole time of a call, including waits for the connection or the lock. */
 export const operationMs = 5_000
@@ -13,12 +13,12 @@ const refusedCharacters = /[\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff
 /** Throws TypeError: our own code makes the paths, and ids are checked where they enter. */
 export function checkPath(path: string): void {
   if (path === '/') return
-  const parts = path.split('/')
-  const sound =
-    parts.length > 1 &&
-    parts[0] === '' &&
-    parts.slice(1).every((part) => part !== '' && part !== '.' && part !== '..')
-  if (!sound || path.length > pathCharactersMax || refusedCharacters.test(path)) {
+  const segments = path.split('/')
+  const isValid =
+    segments.length > 1 &&
+    segments[0] === '' &&
+    segments.slice(1).every((segment) => segment !== '' && segment !== '.' && segment !== '..')
+  if (!isValid || path.length > pathCharactersMax || refusedCharacters.test(path)) {
     throw new TypeError(`Not a path of the tree: ${JSON.stringify(path)}`)
   }
 }

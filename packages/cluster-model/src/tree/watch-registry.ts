@@ -1,10 +1,13 @@
 // The watches at the ZooKeeper server. Each one ends with the change that it reports, and is set again before the listeners are
-// called. Requests of one session run in order, so what a listener reads is at least as new as the watch. The answer to the new
+// called. Requests of one session run in order, so what a listener reads is at least as new as the watch. The response to the new
 // watch shows whether there were more changes meanwhile. Then the listeners are called again.
 import type { TreeListeners, WatchKind } from './tree-listeners.js'
 import type { ChangeEvent, ZooKeeperClient } from './zookeeper-client.js'
 
-/** Limits the tries for a node that comes and goes while its children are watched. The next change reports it anyway. */
+/**
+ * Limits the tries for a node that is repeatedly created and deleted while its children are watched. The next change reports it
+ * anyway.
+ */
 const armingsMax = 8
 
 const kindsOfEvent: Readonly<Record<ChangeEvent, readonly WatchKind[]>> = {
@@ -20,7 +23,7 @@ type Mark = { readonly czxid: number; readonly changes: number } | 'missing'
 export class WatchRegistry {
   readonly #listeners: TreeListeners
   readonly #absolute: (path: string) => string
-  /** `kind path` of the watches that are set or being set at the present client. */
+  /** `kind path` of the watches that are set or being set on the current client. */
   readonly #armed = new Set<string>()
   /** By `kind path`: the state on which the watch was last set. */
   readonly #marks = new Map<string, Mark>()
@@ -38,7 +41,7 @@ export class WatchRegistry {
     return remove
   }
 
-  /** The connection is there, for the first time or again. `client` is new, or has reconnected. */
+  /** The connection is established, for the first time or again. `client` is new, or has reconnected. */
   connected(client: ZooKeeperClient): void {
     if (client !== this.#client || !client.restoresWatches) this.#armed.clear()
     this.#client = client

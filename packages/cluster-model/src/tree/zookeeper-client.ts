@@ -5,7 +5,7 @@ export interface ZooKeeperStat {
   readonly version: number
   /** Each child that is created or removed adds one. */
   readonly cversion: number
-  /** The transaction that created the node. It tells the node from an earlier one at the same path. */
+  /** The transaction that created the node. It distinguishes the node from an earlier one at the same path. */
   readonly czxid: number
   /** The id of the session that owns the node. '0': it is not ephemeral. */
   readonly ephemeralOwner: string
@@ -22,7 +22,7 @@ export interface ZooKeeperChildren {
 }
 
 export interface ClientEvents {
-  /** The connection is there, for the first time or again. */
+  /** The connection is established, for the first time or again. */
   connected(): void
   /** The connection is lost. May be called more than once. The client looks for another server by itself. */
   lost(): void

@@ -43,7 +43,7 @@ export function responseOf<Value>(code: number, value?: Value): Answer<Value> {
   return { outcome, code, value: outcome === 'done' ? value : undefined }
 }
 
-/** For answers that are neither done nor lost. `path` is that of the request. */
+/** For responses that are neither done nor lost. `path` is that of the request. */
 export function errorOf({ outcome, code }: Answer<unknown>, path: string): Error {
   switch (outcome) {
     case 'missing':

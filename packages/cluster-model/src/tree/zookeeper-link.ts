@@ -9,12 +9,12 @@ import { treeErrors } from './tree-rules.js'
 import type { ChangeEvent, ZooKeeperClient } from './zookeeper-client.js'
 
 /** How long an operation waits for a connection that was just lost. It does not wait when the loss was longer ago. */
-const patienceMs = 3_000
+const reconnectWaitMs = 3_000
 /** The wait between attempts to begin a session. */
 const pauseMs = 200
 const attemptMsMin = 2_000
 const resolveMsMax = 2_000
-const beatsPerSession = 8
+const heartbeatsPerSession = 8
 
 /** Where the tree logs events of its connection. A pino logger fits. */
 export interface TreeLog {
@@ -31,7 +31,7 @@ export interface LinkOptions {
 
 export interface LinkEvents {
   stateChanged(state: TreeState): void
-  /** Called after each return of the connection, before stateChanged(). A new client needs its watches set again. */
+  /** Called whenever the connection is established, before stateChanged(). A new client needs its watches set again. */
   connected(client: ZooKeeperClient): void
   changed(event: ChangeEvent, path: string): void
 }
@@ -44,9 +44,9 @@ export class ZooKeeperLink {
   #state: TreeState = 'away'
   #lostAtMs = performance.now()
   #expiry: NodeJS.Timeout | undefined
-  /** Beats during a session. A missing beat shows that the process was stopped. */
-  #pulse: NodeJS.Timeout | undefined
-  #pulseAtMs = 0
+  /** Fires periodically during a session. A missed heartbeat shows that the process was stopped. */
+  #heartbeat: NodeJS.Timeout | undefined
+  #heartbeatAtMs = 0
   #sessionMs = 0
   #waiters = new Set<() => void>()
   #connecting: Promise<void> | undefined
@@ -70,7 +70,7 @@ export class ZooKeeperLink {
     throw new ClusterError('TREE_AWAY', message, { servers: names })
   }
 
-  /** Also 'away' after the process was stopped for so long that its session may be over, until the server has answered. */
+  /** Also 'away' after the process was stopped for so long that its session may be over, until the server has responded. */
   get state(): TreeState {
     return this.#state === 'connected' && this.#wasStopped() ? 'away' : this.#state
   }
@@ -80,7 +80,7 @@ export class ZooKeeperLink {
    * performance.now(). Throws TREE_AWAY, TREE_CLOSED.
    */
   async client(deadlineMs: number): Promise<ZooKeeperClient> {
-    const untilMs = Math.min(deadlineMs, this.#lostAtMs + patienceMs)
+    const untilMs = Math.min(deadlineMs, this.#lostAtMs + reconnectWaitMs)
     while (true) {
       if (this.#state === 'closed') throw treeErrors.closed()
       if (this.state === 'connected' && this.#client !== undefined) return this.#client
@@ -94,10 +94,10 @@ export class ZooKeeperLink {
   async close(): Promise<void> {
     if (this.#state === 'closed') return
     clearTimeout(this.#expiry)
-    clearInterval(this.#pulse)
+    clearInterval(this.#heartbeat)
     this.#setState('closed')
     this.#closing.abort()
-    // The client may still be in the callback of an answer, where it must not be closed.
+    // The client may still be in the callback of a response, where it must not be closed.
     await macrotask()
     await this.#client?.close()
     await this.#connecting?.catch(() => undefined)
@@ -129,7 +129,7 @@ export class ZooKeeperLink {
     const client = this.#options.choice.start(
       { addresses, timeoutMs: sessionTimeoutMs },
       {
-        connected: () => (isCurrent() ? this.#returned() : attempt.abort()),
+        connected: () => (isCurrent() ? this.#reconnected() : attempt.abort()),
         lost: () => {
           if (isCurrent()) this.#lost()
         },
@@ -143,15 +143,15 @@ export class ZooKeeperLink {
     )
     if (client === undefined) return undefined
     holder.client = client
-    // A single server that does not answer takes two thirds of the session timeout.
+    // A single server that does not respond takes two thirds of the session timeout.
     const attemptMs = Math.max(attemptMsMin, addresses.split(',').length * sessionTimeoutMs)
     const limit = AbortSignal.any([attempt.signal, this.#closing.signal, AbortSignal.timeout(attemptMs)])
     await aborted(limit)
     // A new session must not see an older state than the session before it.
-    const answer = attempt.signal.aborted
+    const response = attempt.signal.aborted
       ? await Promise.race([client.sync(), this.#pause(attemptMs).then(() => undefined)])
       : undefined
-    begun = answer?.outcome === 'done' && !this.#closing.signal.aborted
+    begun = response?.outcome === 'done' && !this.#closing.signal.aborted
     if (begun) return client
     await macrotask()
     await client.close()
@@ -162,33 +162,34 @@ export class ZooKeeperLink {
     this.#client = client
     this.#connecting = undefined
     this.#sessionMs = client.timeoutMs
-    this.#pulseAtMs = performance.now()
-    clearInterval(this.#pulse)
-    this.#pulse = setInterval(() => this.#beat(client), this.#sessionMs / beatsPerSession).unref()
+    this.#heartbeatAtMs = performance.now()
+    clearInterval(this.#heartbeat)
+    this.#heartbeat = setInterval(
+      () => this.#onHeartbeat(client),
+      this.#sessionMs / heartbeatsPerSession,
+    ).unref()
     const { name, reason } = this.#options.choice
     this.#options.log.info({ session: client.sessionId, client: name, reason }, 'connected to ZooKeeper')
     this.#connected(client)
   }
 
-  #beat(client: ZooKeeperClient): void {
-    const doubtful = this.#state === 'connected' && this.#wasStopped()
-    this.#pulseAtMs = performance.now()
-    if (!doubtful) return
+  #onHeartbeat(client: ZooKeeperClient): void {
+    const mayHaveExpired = this.#state === 'connected' && this.#wasStopped()
+    this.#heartbeatAtMs = performance.now()
+    if (!mayHaveExpired) return
     this.#options.log.warn({}, 'this process stood still; asking ZooKeeper whether the session is alive')
     this.#lost()
     void client.sync().then(({ outcome }) => {
-      if (outcome === 'done' && client === this.#client && this.#state === 'away') this.#returned()
+      if (outcome === 'done' && client === this.#client && this.#state === 'away') this.#reconnected()
     })
   }
 
-  /**
-   * The server ends a session when it hears nothing for the whole timeout. The last message may be a third of the timeout old.
-   */
+  /** The server ends a session when it receives nothing for the whole timeout. The last message may be a third of the timeout old. */
   #wasStopped(): boolean {
-    return performance.now() - this.#pulseAtMs > this.#sessionMs / 2
+    return performance.now() - this.#heartbeatAtMs > this.#sessionMs / 2
   }
 
-  #returned(): void {
+  #reconnected(): void {
     clearTimeout(this.#expiry)
     if (this.#client !== undefined) this.#connected(this.#client)
   }
@@ -215,7 +216,7 @@ export class ZooKeeperLink {
     this.#renew('ended')
   }
 
-  /** Replaces the present client object with a new one. */
+  /** Replaces the current client object with a new one. */
   #renew(reason: string): void {
     if (this.#state === 'closed' || this.#connecting !== undefined) return
     clearTimeout(this.#expiry)

@@ -17,7 +17,7 @@ const ephemeralFlag = 1
 const anyVersion = -1
 const connectingState = 1
 const connectedState = 3
-/** The client ends the session after this many reads without a whole answer. Its default of 10 is too low for a large node. */
+/** The client ends the session after this many reads without a complete response. Its default of 10 is too low for a large node. */
 const partialReadsMax = 10_000
 
 type Callback<Values extends unknown[]> = (code: number, text: string, ...values: Values) => void
@@ -100,13 +100,13 @@ class NativeZooKeeperClient implements ZooKeeperClient {
   }
 
   sync(): Promise<Answer<void>> {
-    return this.#ask((done) => {
+    return this.#request((done) => {
       return this.#native.a_sync('/', (code) => done(code))
     })
   }
 
   get(path: string): Promise<Answer<ZooKeeperNode>> {
-    return this.#ask((done) => {
+    return this.#request((done) => {
       return this.#native.a_get(path, false, (code, _, stat, data) => {
         done(code, { stat, data: data ?? Buffer.alloc(0) })
       })
@@ -114,31 +114,31 @@ class NativeZooKeeperClient implements ZooKeeperClient {
   }
 
   exists(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperStat>> {
-    return this.#ask((done) => {
+    return this.#request((done) => {
       return this.#native.a_exists(path, watch, (code, _, stat) => done(code, stat))
     })
   }
 
   children(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperChildren>> {
-    return this.#ask((done) => {
+    return this.#request((done) => {
       return this.#native.a_get_children2(path, watch, (code, _, names, stat) => done(code, { names, stat }))
     })
   }
 
   create(path: string, data: Buffer, { ephemeral }: { readonly ephemeral: boolean }): Promise<Answer<void>> {
-    return this.#ask((done) => {
+    return this.#request((done) => {
       return this.#native.a_create(path, data, ephemeral ? ephemeralFlag : 0, (code) => done(code))
     })
   }
 
   set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>> {
-    return this.#ask((done) => {
+    return this.#request((done) => {
       return this.#native.a_set(path, data, version, (code, _, stat) => done(code, stat))
     })
   }
 
   delete(path: string, version = anyVersion): Promise<Answer<void>> {
-    return this.#ask((done) => this.#native.a_delete_(path, version, (code) => done(code)))
+    return this.#request((done) => this.#native.a_delete_(path, version, (code) => done(code)))
   }
 
   /** Blocks the process until the server has ended the session: 4.5 s with one that hangs. */
@@ -148,14 +148,14 @@ class NativeZooKeeperClient implements ZooKeeperClient {
     this.#native.close()
   }
 
-  #ask<Value>(request: (done: (code: number, value?: Value) => void) => number): Promise<Answer<Value>> {
+  #request<Value>(request: (done: (code: number, value?: Value) => void) => number): Promise<Answer<Value>> {
     const invalidState = -9
     return new Promise((resolve) => {
       if (this.#closed) {
         resolve(responseOf(invalidState))
         return
       }
-      const code = request((answerCode, value) => resolve(responseOf(answerCode, value)))
+      const code = request((responseCode, value) => resolve(responseOf(responseCode, value)))
       // In this case the client never calls back.
       if (code < 0) resolve(responseOf(code))
       // A request that meets a broken connection closes it, and the client does not report that.

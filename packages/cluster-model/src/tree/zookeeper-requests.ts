@@ -8,7 +8,7 @@ import { type Answer, errorOf } from './zookeeper-errors.js'
 import type { ZooKeeperLink } from './zookeeper-link.js'
 
 /** The wait after a lost request. The client reports the request before it reports the lost connection. */
-const againMs = 20
+const retryMs = 20
 
 /** What an attempt gets: the client, whether an earlier attempt was lost, and whether the deadline has passed. */
 export interface Attempt {
@@ -20,7 +20,7 @@ export interface Attempt {
 export class ZooKeeperRequests {
   readonly #link: ZooKeeperLink
   /** Ephemeral nodes whose creation took too long, so that the caller got an error. By path: the session's id. */
-  readonly #doubts = new Map<string, string>()
+  readonly #unconfirmed = new Map<string, string>()
 
   constructor(link: ZooKeeperLink) {
     this.#link = link
@@ -28,36 +28,36 @@ export class ZooKeeperRequests {
 
   async get(path: string): Promise<(ZooKeeperNode & { readonly own: boolean }) | undefined> {
     return this.#run(path, async ({ client }) => {
-      const answer = await client.get(path)
-      if (answer.outcome === 'missing') return done(undefined)
-      const node = answer.value
-      if (node === undefined) return failed(answer)
-      // A node in doubt will soon be removed.
-      const own = node.stat.ephemeralOwner === client.sessionId && !this.#doubts.has(path)
+      const response = await client.get(path)
+      if (response.outcome === 'missing') return done(undefined)
+      const node = response.value
+      if (node === undefined) return failed(response)
+      // A node whose creation is unconfirmed will soon be removed.
+      const own = node.stat.ephemeralOwner === client.sessionId && !this.#unconfirmed.has(path)
       return done({ ...node, own })
     })
   }
 
   async children(path: string): Promise<string[] | undefined> {
     return this.#run(path, async ({ client }) => {
-      const answer = await client.children(path)
-      if (answer.outcome === 'missing') return done(undefined)
-      return answer.value === undefined ? failed(answer) : done([...answer.value.names])
+      const response = await client.children(path)
+      if (response.outcome === 'missing') return done(undefined)
+      return response.value === undefined ? failed(response) : done([...response.value.names])
     })
   }
 
   async set(path: string, data: Buffer, version: number): Promise<number> {
     return this.#run(path, async ({ client, wasLost }) => {
-      const answer = await client.set(path, data, version)
-      if (answer.value !== undefined) return done(answer.value.version)
-      if (answer.outcome !== 'mismatch' || !wasLost) return failed(answer)
+      const response = await client.set(path, data, version)
+      if (response.value !== undefined) return done(response.value.version)
+      if (response.outcome !== 'mismatch' || !wasLost) return failed(response)
       const node = await client.get(path)
       if (node.value === undefined) return failed(node)
       const { stat, data: present } = node.value
-      if (stat.version === version + 1) return present.equals(data) ? done(stat.version) : failed(answer)
+      if (stat.version === version + 1) return present.equals(data) ? done(stat.version) : failed(response)
       // The next version may have been ours, with somebody else's after it.
       if (stat.version > version + 1) throw unknown(path)
-      return failed(answer)
+      return failed(response)
     })
   }
 
@@ -66,30 +66,30 @@ export class ZooKeeperRequests {
     let session = ''
     try {
       await this.#run(path, async ({ client, wasLost, isLate }) => {
-        await this.#settleDoubt(client, path)
-        if (isLate()) return failed(lostAnswer)
+        await this.#removeUnconfirmed(client, path)
+        if (isLate()) return failed(lostResponse)
         session = client.sessionId
         last = client.create(path, data, { ephemeral })
-        const answer = await last
-        if (answer.outcome !== 'exists' || !wasLost) return answer
+        const response = await last
+        if (response.outcome !== 'exists' || !wasLost) return response
         const node = await client.get(path)
         if (node.value === undefined) return failed(node)
         const { stat, data: present } = node.value
-        if (stat.ephemeralOwner !== (ephemeral ? client.sessionId : '0')) return answer
+        if (stat.ephemeralOwner !== (ephemeral ? client.sessionId : '0')) return response
         if (stat.version > 0 && !ephemeral) throw unknown(path)
-        return present.equals(data) ? done(undefined) : answer
+        return present.equals(data) ? done(undefined) : response
       })
     } catch (error) {
       const unknownToCaller = codeOf(error) === 'TREE_AWAY'
       if (ephemeral && unknownToCaller && last !== undefined) {
-        this.#doubts.set(path, session)
+        this.#unconfirmed.set(path, session)
         void last.then(() => this.settleDoubts())
       }
       throw error
     }
   }
 
-  /** Removes the present node, never one that somebody makes after it. */
+  /** Removes the current node, never one that is created after it. */
   async remove(path: string, version?: number): Promise<void> {
     let made: number | undefined
     return this.#run(path, async ({ client, wasLost, isLate }) => {
@@ -101,24 +101,24 @@ export class ZooKeeperRequests {
       if (wasLost && czxid !== made) return done(undefined)
       // The node belongs to a lost session and ends with it. Somebody may then make another one at once.
       if (wasLost && ephemeralOwner !== '0' && ephemeralOwner !== client.sessionId) return done(undefined)
-      if (isLate()) return failed(lostAnswer)
+      if (isLate()) return failed(lostResponse)
       return client.delete(path, version)
     })
   }
 
   /** Call this when the connection is back. Never throws. */
   settleDoubts(): void {
-    for (const path of this.#doubts.keys()) {
+    for (const path of this.#unconfirmed.keys()) {
       this.#link.client(performance.now() + operationMs).then(
-        (client) => this.#settleDoubt(client, path),
+        (client) => this.#removeUnconfirmed(client, path),
         () => undefined,
       )
     }
   }
 
-  /** Removes the node of a creation that was given up, unless it ended with its session or was never made. */
-  async #settleDoubt(client: ZooKeeperClient, path: string): Promise<void> {
-    const session = this.#doubts.get(path)
+  /** Removes the node of an abandoned create request, unless it ended with its session or was never made. */
+  async #removeUnconfirmed(client: ZooKeeperClient, path: string): Promise<void> {
+    const session = this.#unconfirmed.get(path)
     if (session === undefined) return
     if (session === client.sessionId) {
       const node = await client.exists(path)
@@ -128,7 +128,7 @@ export class ZooKeeperRequests {
         if (outcome === 'lost') return
       }
     }
-    this.#doubts.delete(path)
+    this.#unconfirmed.delete(path)
   }
 
   async #run<Value>(path: string, attempt: (given: Attempt) => Promise<Answer<Value>>): Promise<Value> {
@@ -137,27 +137,27 @@ export class ZooKeeperRequests {
     let wasLost = false
     while (true) {
       const client = await this.#link.client(deadlineMs)
-      const answer = await withDeadline(attempt({ client, wasLost, isLate }), deadlineMs)
-      if (answer === undefined) {
+      const response = await withDeadline(attempt({ client, wasLost, isLate }), deadlineMs)
+      if (response === undefined) {
         if (this.#link.state === 'closed') throw treeErrors.closed()
         const message = `ZooKeeper did not answer within ${operationMs} ms; whether a change was made is not known`
         throw new ClusterError('TREE_AWAY', message, { path })
       }
-      if (answer.outcome === 'done') return answer.value as Value
-      if (answer.outcome !== 'lost') throw errorOf(answer, path)
+      if (response.outcome === 'done') return response.value as Value
+      if (response.outcome !== 'lost') throw errorOf(response, path)
       wasLost = true
-      if (!isLate()) await sleep(againMs)
+      if (!isLate()) await sleep(retryMs)
     }
   }
 }
 
-const lostAnswer: Answer<undefined> = { outcome: 'lost', code: -4, value: undefined }
+const lostResponse: Answer<undefined> = { outcome: 'lost', code: -4, value: undefined }
 
 function done<Value>(value: Value): Answer<Value> {
   return { outcome: 'done', code: 0, value }
 }
 
-/** The same answer without its value. */
+/** The same response without its value. */
 function failed({ outcome, code }: Answer<unknown>): Answer<never> {
   return { outcome, code, value: undefined }
 }
@@ -170,11 +170,11 @@ function unknown(path: string): ClusterError {
 /** Undefined when the deadline has passed. */
 async function withDeadline<Value>(promise: Promise<Value>, deadlineMs: number): Promise<Value | undefined> {
   const stop = new AbortController()
-  const late = sleep(Math.max(0, deadlineMs - performance.now()), undefined, { signal: stop.signal })
+  const timeout = sleep(Math.max(0, deadlineMs - performance.now()), undefined, { signal: stop.signal })
   try {
-    return await Promise.race([promise, late])
+    return await Promise.race([promise, timeout])
   } finally {
     stop.abort()
-    await late.catch(() => undefined)
+    await timeout.catch(() => undefined)
   }
 }

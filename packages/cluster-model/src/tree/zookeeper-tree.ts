@@ -61,8 +61,8 @@ export class ZooKeeperTree implements ClusterTree {
   }
 
   /**
-   * Resolves when there is a session and the root exists. Throws INVALID_OPTIONS, CLIENT_MISSING (the native client is
-   * required and does not load), TREE_AWAY when no server answers within `connectTimeoutMs`.
+   * Resolves when there is a session and the root exists. Throws INVALID_OPTIONS, CLIENT_MISSING (the native client is required and
+   * does not load), TREE_AWAY when no server responds within `connectTimeoutMs`.
    */
   static async open(options: ZooKeeperTreeOptions): Promise<ZooKeeperTree> {
     const { root, connectTimeoutMs, ...linkOptions } = resolveOptions(options)
@@ -143,8 +143,8 @@ export class ZooKeeperTree implements ClusterTree {
 
   async #makeRoot(root: string): Promise<void> {
     let path = ''
-    for (const part of root.split('/').filter((each) => each !== '')) {
-      path += `/${part}`
+    for (const segment of root.split('/').filter((each) => each !== '')) {
+      path += `/${segment}`
       try {
         await this.#requests.create(path, Buffer.alloc(0), { ephemeral: false })
       } catch (error) {

@@ -22,8 +22,8 @@ export type Field = number | bigint | boolean | string | Buffer
 
 /** The fields in their order, preceded by their total length. */
 export function encodeFrame(fields: readonly Field[]): Buffer {
-  const parts = fields.flatMap(encodeField)
-  return Buffer.concat([encodeInt(parts.reduce((sum, part) => sum + part.length, 0)), ...parts])
+  const buffers = fields.flatMap(encodeField)
+  return Buffer.concat([encodeInt(buffers.reduce((sum, buffer) => sum + buffer.length, 0)), ...buffers])
 }
 
 function encodeField(field: Field): Buffer[] {
@@ -46,14 +46,14 @@ function encodeInt(value: number): Buffer {
 
 /** Yields each complete frame of a stream. Throws RangeError for a length that no frame has. */
 export async function* readFrames(chunks: AsyncIterable<Buffer>): AsyncGenerator<FrameReader> {
-  let parts: Buffer[] = []
+  let buffers: Buffer[] = []
   let receivedBytes = 0
   let neededBytes = 4
   for await (const chunk of chunks) {
-    parts.push(chunk)
+    buffers.push(chunk)
     receivedBytes += chunk.length
     if (receivedBytes < neededBytes) continue
-    let rest = Buffer.concat(parts)
+    let rest = Buffer.concat(buffers)
     while (true) {
       neededBytes = rest.length < 4 ? 4 : 4 + rest.readUInt32BE(0)
       if (neededBytes > frameBytesMax) throw new RangeError('The frame is too long')
@@ -61,7 +61,7 @@ export async function* readFrames(chunks: AsyncIterable<Buffer>): AsyncGenerator
       yield new FrameReader(rest.subarray(4, neededBytes))
       rest = rest.subarray(neededBytes)
     }
-    parts = [rest]
+    buffers = [rest]
     receivedBytes = rest.length
   }
 }
