@@ -4,7 +4,7 @@ import { batchTarget, bucketOfPath, variantsTarget, storedNameBytesMax } from '@
 import { StoreError } from '../errors.js'
 import { nameBytesMax } from '../engine/volume/blob-name.js'
 
-/** Whether the daemon answers this target itself. */
+/** Whether the daemon handles this target itself. */
 export function isReservedTarget(target: string): boolean {
   if (target.startsWith('/-/')) return bucketOfPath(target) === undefined
   return target === '/stats' || target.startsWith('/stats?')
@@ -18,7 +18,7 @@ export function isAboutBlobs(target: string): boolean {
   return !isReservedTarget(target) || target.startsWith(undeleteTarget) || target.startsWith(batchTarget)
 }
 
-/** Whether a GET of it shows blobs, their sizes or their names. */
+/** Whether a GET of it exposes blobs, their variants or their names. */
 export function showsBlobs(target: string): boolean {
   return !isReservedTarget(target) || target.startsWith(variantsTarget) || target.startsWith('/-/names')
 }

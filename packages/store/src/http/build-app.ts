@@ -49,15 +49,15 @@ export const storeRules: Partial<ListenerRules> = {
   s3Endpoint: () => undefined,
 }
 
-export function buildApp(parts: AppContext): FastifyInstance<Server> {
-  const { log, access, store } = parts
+export function buildApp(context: AppContext): FastifyInstance<Server> {
+  const { log, access, store } = context
   const app = makeApp({
     rewriteUrl: ({ url = '/' }) => routeOf(url),
-    frameworkErrors: (error, request, reply) => answerError(error, request, reply, log),
+    frameworkErrors: (error, request, reply) => handleError(error, request, reply, log),
     unreadMethods: ['PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'],
   })
-  app.setErrorHandler((error: FastifyError, request, reply) => answerError(error, request, reply, log))
-  app.setNotFoundHandler((request, reply) => answerUnknown(request, reply))
+  app.setErrorHandler((error: FastifyError, request, reply) => handleError(error, request, reply, log))
+  app.setNotFoundHandler((request, reply) => handleUnknown(request, reply))
   app.decorateRequest('permit')
   app.addHook('onRequest', (request, reply, done) => {
     const { method, originalUrl: target, raw } = request
@@ -73,16 +73,16 @@ export function buildApp(parts: AppContext): FastifyInstance<Server> {
     if (isAboutBlobs(originalUrl)) store.lineage.requirePlace()
     done()
   })
-  registerOwnRoutes(app, parts)
-  registerDigestRoutes(app, parts)
-  registerNamesRoute(app, parts)
-  registerLineageRoutes(app, parts)
-  registerModelRoutes(app, parts)
-  registerCompactRoute(app, parts)
-  registerUndeleteRoute(app, parts)
-  registerVariantRoutes(app, parts)
-  registerBatchRoute(app, parts)
-  registerBlobRoutes(app, parts)
+  registerOwnRoutes(app, context)
+  registerDigestRoutes(app, context)
+  registerNamesRoute(app, context)
+  registerLineageRoutes(app, context)
+  registerModelRoutes(app, context)
+  registerCompactRoute(app, context)
+  registerUndeleteRoute(app, context)
+  registerVariantRoutes(app, context)
+  registerBatchRoute(app, context)
+  registerBlobRoutes(app, context)
   return app
 }
 
@@ -93,10 +93,10 @@ function routeOf(target: string): string {
   return isReservedTarget(target) ? target : blobRoute
 }
 
-/** What the store is, not what a request did. Every read could get it, and the log has it once. */
-const saidOnce: ReadonlySet<string> = new Set(['STORE_IN_DOUBT', 'STORE_MISPLACED'])
+/** These describe the state of the store, not a failed request. Every read could get them, so the state is logged only once. */
+const loggedOnce: ReadonlySet<string> = new Set(['STORE_IN_DOUBT', 'STORE_MISPLACED'])
 
-function answerError(
+function handleError(
   thrown: FastifyError,
   request: FastifyRequest,
   reply: FastifyReply,
@@ -106,7 +106,7 @@ function answerError(
     thrown,
     () => thrown.statusCode ?? responseCatalogue.INTERNAL,
   )
-  if (status >= 500 && !saidOnce.has(code))
+  if (status >= 500 && !loggedOnce.has(code))
     log.error({ err: thrown, method: request.method, target: request.originalUrl }, 'request failed')
   if (retryAfterSeconds !== undefined) reply.header('Retry-After', String(retryAfterSeconds))
   if (version !== undefined) reply.header(versionHeader, formatVersion(version))
@@ -115,7 +115,7 @@ function answerError(
   reply.code(status).send({ error, code })
 }
 
-function answerUnknown(request: FastifyRequest, reply: FastifyReply): void {
+function handleUnknown(request: FastifyRequest, reply: FastifyReply): void {
   endUnread(request.raw, reply.raw)
   if (!isReservedTarget(request.originalUrl)) {
     reply.header('Allow', 'GET, HEAD, PUT, DELETE')

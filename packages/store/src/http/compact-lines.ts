@@ -1,4 +1,4 @@
-// What `POST /-/compact` is asked with, and the lines that it answers with.
+// The request body of `POST /-/compact`, and the lines of its response.
 import * as z from 'zod'
 import type { CompactedVolume, CompactProgress, CompactResult } from '../maintenance/compact/compactor.js'
 
@@ -19,7 +19,7 @@ export type CompactLine =
   | { readonly result: CompactResult }
   | { readonly error: string; readonly code: string }
 
-/** A later release may say more. */
+/** A later release may add fields. */
 const volume = z.looseObject({
   volumeId: z.number(),
   usedBytes: z.number(),

@@ -8,7 +8,7 @@ const formType = 'application/x-www-form-urlencoded'
 /** Clients send these if they do not know the type: Android for a shared picture, and clients of S3. */
 const vagueType = /^(?:[^/]+\/\*|binary\/octet-stream)$/i
 
-/** The last type that needed no guess. Most photos of one sender have the same. */
+/** The last type that needed no guess. Most photos of one sender have the same type. */
 let lastClear: string | undefined
 
 /** Returns the type to store: the given one if it can be used, otherwise a guess from the name. */

@@ -7,23 +7,23 @@ export const httpLimits = {
   keepAliveMs: 72_000,
   /** How long a response may make no progress at all. */
   stalledMs: 60_000,
-  /** How long an upload may bring nothing: a phone loses its signal for minutes. */
+  /** How long an upload may send nothing: a phone loses its signal for minutes. */
   bodySilenceMs: 180_000,
   /** The slowest upload that is accepted, measured over each window. */
   bodyBytesPerSecondMin: 1024,
   bodyWindowMs: 300_000,
-  /** The slowest reader that is accepted, measured over each window in which an answer waits for it. */
+  /** The slowest reader that is accepted, measured over each window in which a response waits for it. */
   answerBytesPerSecondMin: 1024,
   answerWindowMs: 60_000,
   /** Request line and headers together. */
   headerBytesMax: 16 * 1024,
   headersCountMax: 100,
   connectionsMax: 4096,
-  /** How many requests of a connection may wait for answers to earlier ones. Nothing is read behind them. */
+  /** How many requests of a connection may wait for responses to earlier ones. Nothing is read beyond them. */
   pipelinedMax: 16,
-  /** How many requests of a client may begin together. The next ones wait for new connections and for the requests of others. */
+  /** How many requests of a client may start at once. The next ones wait for new connections and for the requests of others. */
   begunTogetherMax: 1,
-  /** One client may use all connections. This part of them is there in addition, for clients that have few. */
+  /** One client may use all connections. This fraction is available in addition, for clients that have few. */
   spareRatio: 0.25,
   /** How often the deadlines are checked. Each of them may be exceeded by this long. */
   checkEveryMs: 1_000,

@@ -6,7 +6,7 @@ import type { StoreMetrics } from './store-metrics.js'
 export class DaemonMetrics {
   readonly #store: Store
   #metrics: Promise<StoreMetrics> | undefined
-  /** The answers of both lanes. */
+  /** The responses of both paths. */
   readonly answers = new ResponseCounts()
   connections = () => 0
 

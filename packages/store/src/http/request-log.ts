@@ -1,6 +1,6 @@
 import type { DaemonLog } from '@backpack/system'
 
-export type RequestLog = (details: object, message: string) => void
+export type RequestLog = (fields: object, message: string) => void
 
 interface LeveledLog extends DaemonLog {
   debug?: RequestLog
@@ -10,5 +10,5 @@ interface LeveledLog extends DaemonLog {
 /** Where every request is logged: a pino logger at the level `debug`. Undefined for all other logs. */
 export function requestLogOf(log: LeveledLog): RequestLog | undefined {
   if (log.isLevelEnabled?.('debug') !== true) return undefined
-  return (details, message) => log.debug?.(details, message)
+  return (fields, message) => log.debug?.(fields, message)
 }

@@ -13,7 +13,7 @@ export const responseCatalogue = {
 
 export type ResponseCode = keyof typeof responseCatalogue
 
-/** Answers with the JSON format of every refusal. */
+/** Sends the JSON format that all error responses have. */
 export function sendCode(reply: FastifyReply, code: ResponseCode, error: string): FastifyReply {
   return reply.code(responseCatalogue[code]).send({ error, code })
 }
@@ -24,7 +24,7 @@ export interface ErrorResponse {
   readonly code: string
   readonly error: string
   readonly retryAfterSeconds: number | undefined
-  /** The present version, if it is the reason. */
+  /** The current version, if it is the reason. */
   readonly version: bigint | undefined
 }
 

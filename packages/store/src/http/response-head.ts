@@ -1,4 +1,4 @@
-// The headers of a blob's response, the same in both lanes.
+// The headers of a blob's response, the same in both paths.
 import {
   accelExpiresHeader,
   accelExpiresOf,
@@ -17,7 +17,7 @@ export const defaultContentType = 'application/octet-stream'
 const datesMax = 4096
 
 /**
- * The headers of every answer about a blob that exists. `personal`: the answer is for its client alone. They must come before
+ * The headers of every response about a blob that exists. `personal`: the response is private to its client. They must come before
  * Content-Length: after it, node:http garbles a Content-Disposition that is not ASCII.
  */
 export function blobHeaders(info: BlobInfo, personal: boolean): Record<string, string> {
@@ -37,7 +37,7 @@ export function blobHeaders(info: BlobInfo, personal: boolean): Record<string, s
   }
 }
 
-/** For a 304: what a cache already has need not be said again (RFC 9110, 15.4.5). */
+/** For a 304: what a cache already has need not be repeated (RFC 9110, 15.4.5). */
 export function unchangedHeaders(info: BlobInfo, personal: boolean): Record<string, string> {
   const headers = blobHeaders(info, personal)
   delete headers['Content-Type']
@@ -45,7 +45,7 @@ export function unchangedHeaders(info: BlobInfo, personal: boolean): Record<stri
   return headers
 }
 
-/** Undefined: the blob's own Expires says how long it may be kept. */
+/** Undefined: the blob's own Expires says how long it may be cached. */
 function cacheControlOf({ headers, expiresAtMs }: BlobInfo): string | undefined {
   return ownControlOf(
     { own: headers?.['cache-control'], ownExpires: headers?.['expires'], expiresAtMs },
@@ -53,7 +53,7 @@ function cacheControlOf({ headers, expiresAtMs }: BlobInfo): string | undefined 
   )
 }
 
-/** What is different for a blob that has headers of its own or an end. */
+/** What is different for a blob that has headers of its own or an expiry. */
 function ownHeaders(info: BlobInfo): Record<string, string> {
   const { 'cache-control': own, ...others } = info.headers ?? {}
   return {
@@ -63,14 +63,14 @@ function ownHeaders(info: BlobInfo): Record<string, string> {
   }
 }
 
-/** By these a client sees that the store has kept everything. Empty for most blobs. */
+/** These headers show a client that the store has stored all the metadata. Empty for most blobs. */
 export function metadataHeaders({ detailsChecksum, expiresAtMs }: BlobInfo): Record<string, string> {
   if (detailsChecksum === undefined) return {}
-  const end = expiresAtMs === undefined ? {} : { [expiresAtHeader]: new Date(expiresAtMs).toUTCString() }
-  return { [metadataHeader]: detailsChecksum, ...end }
+  const expiry = expiresAtMs === undefined ? {} : { [expiresAtHeader]: new Date(expiresAtMs).toUTCString() }
+  return { [metadataHeader]: detailsChecksum, ...expiry }
 }
 
-/** Formats dates (RFC 9110, 5.6.7). It remembers a few thousand seconds, because many blobs are uploaded close together. */
+/** Formats dates (RFC 9110, 5.6.7). It caches a few thousand seconds, because many blobs are uploaded close together. */
 export class DateFormatter {
   readonly #texts = new Map<number, string>()
 

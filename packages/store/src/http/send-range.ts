@@ -1,12 +1,12 @@
-// Sends the data of a blob as fast as the client reads. While the client does not, a small piece waits for it here, or more if
-// there is memory. The rest is read from the disk again when the client goes on.
+// Sends the data of a blob as fast as the client reads. While the client does not, a small piece is buffered here, or more if there is
+// memory. The rest is read from the disk again when the client resumes.
 import type { ServerResponse } from 'node:http'
 import { crc32 } from '@backpack/protocol'
 import type { BlobHandle } from '../engine/blob/blob-handle.js'
 import type { DownloadMemory } from '../engine/blob/download-memory.js'
 import type { ByteRange } from '../engine/volume/needle-reader.js'
 
-/** This much may wait for every client. */
+/** This much may be buffered for each client. */
 const pieceBytes = 64 * 1024
 
 export interface RangeOrder {
@@ -18,11 +18,11 @@ export interface RangeOrder {
 /** The verified beginning of a range. */
 export interface RangePart {
   readonly bytes: Buffer
-  /** The memory in which they are. It must be given back when the kernel has them. */
+  /** The borrowed buffer that holds the bytes. It must be returned when the kernel has them. */
   readonly lent?: Buffer
 }
 
-/** Reads to lent memory if there is any. Throws the errors of readPart(). */
+/** Reads into a borrowed buffer if one is available. Throws the errors of readPart(). */
 export async function readRangePart({ blob, range, memory }: RangeOrder): Promise<RangePart> {
   const lent = blob.data === undefined ? memory.tryLend(blob.partBytes(range.start)) : undefined
   if (lent === undefined) return { bytes: await blob.readPart(range) }
@@ -30,7 +30,7 @@ export async function readRangePart({ blob, range, memory }: RangeOrder): Promis
   try {
     bytes = await blob.readInto(range, lent)
     if (bytes.length > pieceBytes) return { bytes, lent }
-    // A short range does not hold a whole chunk.
+    // A short range must not pin the buffer of a whole chunk.
     bytes = Buffer.from(bytes)
   } finally {
     if (bytes === undefined || bytes.length <= pieceBytes) memory.takeBack(lent)
@@ -38,7 +38,7 @@ export async function readRangePart({ blob, range, memory }: RangeOrder): Promis
   return { bytes }
 }
 
-/** Whether this is the whole answer, and may wait here for its client. */
+/** Whether this is the whole response, and may be buffered here for its client. */
 export function mayWait(
   response: ServerResponse,
   { bytes: { length }, lent }: RangePart,
@@ -56,7 +56,7 @@ export function mayWait(
  * readPart(). It is not async, because nothing may refer to `first` while the client is waited for.
  */
 export function sendRange(response: ServerResponse, order: RangeOrder, first: RangePart): Promise<void> {
-  return sendRest(response, order, sendPart(response, order, first))
+  return sendRest(response, order, sendChunk(response, order, first))
 }
 
 interface Sent {
@@ -67,7 +67,7 @@ interface Sent {
   readonly dropped: readonly DroppedPiece[]
 }
 
-/** It is read again alone: to verify it with its chunk would take several times as long. */
+/** It is reread by itself: verifying it with its chunk would take several times as long. */
 interface DroppedPiece {
   readonly bytes: number
   readonly checksum: number
@@ -91,7 +91,7 @@ async function sendRest(response: ServerResponse, order: RangeOrder, first: Sent
 }
 
 async function sendNext(response: ServerResponse, order: RangeOrder): Promise<Sent> {
-  return sendPart(response, order, await readRangePart(order))
+  return sendChunk(response, order, await readRangePart(order))
 }
 
 async function sendAgain(
@@ -103,39 +103,39 @@ async function sendAgain(
   await write(response, await blob.readAgain(range, checksum))
 }
 
-function sendPart(
+function sendChunk(
   response: ServerResponse,
   { blob, memory }: RangeOrder,
-  { bytes: part, lent }: RangePart,
+  { bytes: chunk, lent }: RangePart,
 ): Sent {
-  const bytes = part.length
+  const bytes = chunk.length
   if (lent !== undefined) {
-    const taken = write(response, part).then(() => memory.takeBack(lent))
+    const taken = write(response, chunk).then(() => memory.takeBack(lent))
     return { bytes, taken, dropped: [] }
   }
   if (memory.tryHold(bytes)) {
-    const taken = write(response, part).then(() => memory.release(bytes))
+    const taken = write(response, chunk).then(() => memory.release(bytes))
     return { bytes, taken, dropped: [] }
   }
   blob.dropData()
-  return sendPieces(response, part)
+  return sendPieces(response, chunk)
 }
 
-/** Sends what the kernel takes of the part, and at most one piece more. */
-function sendPieces(response: ServerResponse, part: Buffer): Sent {
+/** Sends what the kernel takes of the chunk, and at most one piece more. */
+function sendPieces(response: ServerResponse, chunk: Buffer): Sent {
   let bytes = 0
   let taken = Promise.resolve()
   do {
-    // A view would hold the whole part.
-    const piece = Buffer.from(part.subarray(bytes, bytes + pieceBytes))
+    // A view would pin the whole chunk.
+    const piece = Buffer.from(chunk.subarray(bytes, bytes + pieceBytes))
     bytes += piece.length
     taken = write(response, piece)
-    // node:http collects what is written in one turn. Only the kernel can tell whether it takes more.
+    // node:http collects what is written in one tick. Only the kernel can tell whether it takes more.
     response.socket?.uncork()
-  } while (bytes < part.length && response.writableLength === 0)
+  } while (bytes < chunk.length && response.writableLength === 0)
   const dropped: DroppedPiece[] = []
-  for (let at = bytes; at < part.length; at += pieceBytes) {
-    const piece = part.subarray(at, at + pieceBytes)
+  for (let at = bytes; at < chunk.length; at += pieceBytes) {
+    const piece = chunk.subarray(at, at + pieceBytes)
     dropped.push({ bytes: piece.length, checksum: crc32(piece) })
   }
   return { bytes, taken, dropped }

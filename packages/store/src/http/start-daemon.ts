@@ -1,4 +1,4 @@
-// Starts the daemon. A net server accepts the connections, the fast lane comes second, and node:http with fastify last.
+// Starts the daemon. A net server accepts the connections, the fast path comes second, and node:http with fastify last.
 import { type BodyErrors, BodyReader, listen } from '@backpack/http-server'
 import { isReachable } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -31,7 +31,7 @@ export interface DaemonOptions {
   readonly redirectToken?: string
   /** Serves blobs and digests only to signed requests and links. This needs one of the two options above. */
   readonly refuseUnsignedReads?: boolean
-  /** False sends every request through node:http, so that the two lanes can be compared. */
+  /** False sends every request through node:http, so that the two paths can be compared. */
   readonly fastLane?: boolean
 }
 
@@ -64,8 +64,8 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const logRequest = requestLogOf(log)
   const bodies = new BodyReader(limits, bodyErrors)
   const draining = new AbortController()
-  const parts = { store, log, logRequest, limits, metrics, bodies, access }
-  const app = buildApp({ ...parts, draining: () => draining.signal.aborted, drainSignal: draining.signal })
+  const context = { store, log, logRequest, limits, metrics, bodies, access }
+  const app = buildApp({ ...context, draining: () => draining.signal.aborted, drainSignal: draining.signal })
   await app.ready()
   const reader = options.fastLane === false ? undefined : store.hotReader
   store.lineage.expectVerdict(limits.firstVerdictMs)
@@ -74,7 +74,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     limits,
     log,
     rules: storeRules,
-    fastPath: reader && (({ server }) => new FastPath({ ...parts, reader, server })),
+    fastPath: reader && (({ server }) => new FastPath({ ...context, reader, server })),
     onRequest: ({ method = '', url: target }, response) => {
       const startedAtMs = performance.now()
       response.once('close', () => {

@@ -18,9 +18,9 @@ export class StoreMetrics {
     return this.#registry.contentType
   }
 
-  async render(answers: ResponseCounts, connections: number): Promise<string> {
+  async render(responses: ResponseCounts, connections: number): Promise<string> {
     const stats = await this.#store.stats()
-    this.#registry.setRequests(answers)
+    this.#registry.setRequests(responses)
     this.#registry.set('ready', 'Whether requests are served', this.#store.ready() ? 1 : 0)
     this.#registry.set('connections', 'Open connections', connections)
     this.#registry.set('names', 'Names in the key map, tombstones included', stats.keyMap.names)
@@ -53,21 +53,21 @@ export class StoreMetrics {
     this.#setUse(stats.volumes)
     this.#setCompaction(stats.lastCompaction)
     this.#setScrub(stats.scrub)
-    this.#setSizes(stats.sizes)
+    this.#setVariants(stats.sizes)
     return this.#registry.render()
   }
 
-  #setSizes(sizes: SizesStats): void {
+  #setVariants(variants: SizesStats): void {
     const registry = this.#registry
-    registry.set('sizes', 'Kept sizes, with those that wait for compaction', sizes.count)
-    registry.set('sizes_disk_bytes', 'Bytes of the volumes and index logs of sizes', sizes.diskBytes)
-    registry.set('sizes_limit_bytes', 'Bytes that sizes may take', sizes.bytesMax)
-    registry.set('sizes_memory_bytes', 'Memory of the tables of sizes', sizes.memoryBytes)
-    registry.total('sizes_hits', 'Sizes served since the start', sizes.hits)
-    registry.total('sizes_misses', 'Sizes asked for in vain since the start', sizes.misses)
-    registry.total('sizes_stored', 'Sizes stored since the start', sizes.stored)
-    registry.total('sizes_dropped', 'Sizes dropped to make room since the start', sizes.dropped)
-    registry.total('sizes_damaged_reads', 'Reads of damaged sizes since the start', sizes.damagedReads)
+    registry.set('sizes', 'Kept sizes, with those that wait for compaction', variants.count)
+    registry.set('sizes_disk_bytes', 'Bytes of the volumes and index logs of sizes', variants.diskBytes)
+    registry.set('sizes_limit_bytes', 'Bytes that sizes may take', variants.bytesMax)
+    registry.set('sizes_memory_bytes', 'Memory of the tables of sizes', variants.memoryBytes)
+    registry.total('sizes_hits', 'Sizes served since the start', variants.hits)
+    registry.total('sizes_misses', 'Sizes asked for in vain since the start', variants.misses)
+    registry.total('sizes_stored', 'Sizes stored since the start', variants.stored)
+    registry.total('sizes_dropped', 'Sizes dropped to make room since the start', variants.dropped)
+    registry.total('sizes_damaged_reads', 'Reads of damaged sizes since the start', variants.damagedReads)
   }
 
   #setCompaction(last: LastCompaction | undefined): void {
@@ -79,7 +79,7 @@ export class StoreMetrics {
     set('removed_volumes', 'Volumes that the last compaction removed', last?.removedVolumes)
   }
 
-  /** A sum is left out as long as a volume is missing in it. */
+  /** A sum is omitted while the value of any volume is unknown. */
   #setUse(volumes: readonly VolumeStats[]): void {
     const sumOf = (field: 'liveBytes' | 'garbageBytes' | 'tombstones') =>
       volumes.reduce<number | undefined>((sum, volume) => {

@@ -43,22 +43,22 @@ export interface AccessRequest {
 export interface Permit {
   /** The target without the query of a link. */
   readonly target: string
-  /** The CRC-32 of the body according to the signer; undefined if nobody gave one. */
+  /** The CRC-32 of the body according to the signer; undefined if none was given. */
   readonly checksum: number | undefined
-  /** The seal of the body according to the signer; undefined if nobody gave one. */
+  /** The MAC of the body according to the signer; undefined if none was given. */
   readonly seal?: ExpectedMac | undefined
-  /** The answer is for this client alone: a link or a signature opened it. */
+  /** The response is private to this client: a link or a signature authorized it. */
   readonly personal?: boolean
-  /** An open target must not name any blob. */
+  /** The response of an open target must not name any blob. */
   readonly withoutNames?: boolean
 }
 
-/** A PUT as the fast lane reads it. */
+/** A PUT as the fast path reads it. */
 export interface PlainPut extends Omit<DaemonRequest, 'method' | 'checksum' | 'seal' | 'storeUuid'> {
   readonly signature: string | undefined
 }
 
-/** Also the photos of buckets begin so. */
+/** The targets of photos in buckets also have this prefix. */
 const reservedSpelling = /^\/(?:-|%2d)(?:\/|%2f)/i
 
 export class RequestAccess {
@@ -100,8 +100,8 @@ export class RequestAccess {
     const { checksum, seal } = this.#checkSignature(this.#clusterSecret, request)
     const hasBody =
       method === 'PUT' || (method === 'POST' && Number(request.headers['content-length'] ?? 0) > 0)
-    const isSealedBehind = method === 'PUT' && followsBody(seal?.text)
-    if (hasBody && checksum === undefined && !isSealedBehind) {
+    const hasTrailingMac = method === 'PUT' && followsBody(seal?.text)
+    if (hasBody && checksum === undefined && !hasTrailingMac) {
       throw new StoreError(
         'SIGNATURE_INVALID',
         `The signature of a ${method} must hold the checksum of its body`,
@@ -129,7 +129,7 @@ export class RequestAccess {
     return { secret, storeUuid }
   }
 
-  /** Who this store is. The proof is missing if there is no cluster secret. */
+  /** The identity of this store. The proof is missing if there is no cluster secret. */
   identity(challenge: string): { uuid: string | undefined; proof: string | undefined } {
     const [uuid, secret] = [this.#storeUuid, this.#clusterSecret]
     const proof =
@@ -137,13 +137,13 @@ export class RequestAccess {
     return { uuid, proof }
   }
 
-  /** Whether the fast lane may answer a GET or HEAD of this target. It may not answer a link. */
+  /** Whether the fast path may serve a GET or HEAD of this target. It may not serve a link. */
   mayReadPlain(target: string): boolean {
     if (this.#clusterSecret !== undefined && reservedSpelling.test(target)) return false
     return !this.#refuseUnsignedReads && (this.#linkKeys === undefined || !target.includes('?'))
   }
 
-  /** For the fast lane. Returns undefined if the request is refused or needs the full check. */
+  /** For the fast path. Returns undefined if the request is refused or needs the full check. */
   permitPlainPut({ signature, ...request }: PlainPut): Permit | undefined {
     const { target } = request
     if (this.#clusterSecret === undefined) return { target, checksum: undefined }
@@ -158,33 +158,33 @@ export class RequestAccess {
 
   #permitRead(request: AccessRequest): Permit {
     const { target } = request
-    const everybodys = { target, checksum: undefined }
+    const publicPermit = { target, checksum: undefined }
     const [path = ''] = target.split('?', 1)
-    if (openTargets.has(path)) return { ...everybodys, ...this.#permitNames(request) }
+    if (openTargets.has(path)) return { ...publicPermit, ...this.#permitNames(request) }
     const reserved = reservedSpelling.test(target)
     if (this.#linkKeys !== undefined && !reserved) {
       const link = parseLink(target)
       if (link !== undefined) {
         requireGood(checkLink(this.#linkKeys, link, Date.now()))
-        return { ...everybodys, target: link.target, personal: true }
+        return { ...publicPermit, target: link.target, personal: true }
       }
       const headers = pairsOf(request.rawHeaders)
       const state = checkRedirectHeaders(this.#linkKeys, { target, headers }, Date.now())
       if (state !== undefined) {
         requireGood(state)
-        return { ...everybodys, personal: true }
+        return { ...publicPermit, personal: true }
       }
     }
-    // Who does not have the secret may read a blob by its name, but not list all names. Routes decode a target, so the digests
-    // have many spellings. Everything reserved is closed that is not listed as open.
+    // A client without the secret may read a blob by name, but not list all names. Routes decode a target, so the digests have many
+    // spellings. Every reserved target is protected unless it is listed as open.
     const isClosed = this.#refuseUnsignedReads || (reserved && this.#clusterSecret !== undefined)
-    if (!isClosed) return everybodys
+    if (!isClosed) return publicPermit
     if (this.#clusterSecret === undefined) throw unsigned('Only signed links are served here')
     this.#checkSignature(this.#clusterSecret, request)
-    return { ...everybodys, personal: true }
+    return { ...publicPermit, personal: true }
   }
 
-  /** Who may not list the names in a digest does not see them elsewhere either. */
+  /** A client that may not list the names in a digest does not see them elsewhere either. */
   #permitNames(request: AccessRequest): Pick<Permit, 'personal' | 'withoutNames'> {
     if (this.#clusterSecret === undefined) return { withoutNames: this.#refuseUnsignedReads }
     try {

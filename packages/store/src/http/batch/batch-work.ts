@@ -1,4 +1,4 @@
-// Counts pieces of work that usually end together. Nobody waits long for the last of them.
+// Counts tasks that usually finish together, so that callers need not wait long for a straggler.
 
 export class BatchWork {
   /** Resolves when all have ended. */
@@ -19,7 +19,7 @@ export class BatchWork {
     if (count === 0) this.#end()
   }
 
-  /** Call it once for each piece. */
+  /** Call it once for each task. */
   done(): void {
     if (--this.#left === 0) this.#end()
     else this.#timer ??= setTimeout(this.#resolveMost, this.#graceMs)

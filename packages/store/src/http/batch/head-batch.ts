@@ -1,4 +1,4 @@
-// Answers POST /-/blobs/head: what the answers to a HEAD of each name would say.
+// Handles POST /-/blobs/head: returns for each name what the response to a HEAD would contain.
 import { type BatchRecord, encodeBatch, type ReceivedRecord } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { Store } from '../../store.js'
@@ -6,20 +6,23 @@ import { encodeMetadata } from '../../engine/volume/blob-metadata.js'
 import { formatChecksum } from '../../engine/volume/format-checksum.js'
 import { responseCatalogue, errorResponseOf } from '../response-codes.js'
 
-interface HeadParts {
+interface HeadContext {
   readonly store: Store
   readonly log: DaemonLog
 }
 
-/** Returns the body of the answer. Throws STORE_MISPLACED. */
-export async function headBatch(parts: HeadParts, records: readonly ReceivedRecord[]): Promise<Buffer> {
-  await parts.store.lineage.verdictAwaited
-  parts.store.lineage.requirePlace()
-  const answers = records.map(async (record, place) => ({ place, ...(await headOne(parts, record)) }))
-  return encodeBatch(await Promise.all(answers)).bytes
+/** Returns the body of the response. Throws STORE_MISPLACED. */
+export async function headBatch(context: HeadContext, records: readonly ReceivedRecord[]): Promise<Buffer> {
+  await context.store.lineage.verdictAwaited
+  context.store.lineage.requirePlace()
+  const responses = records.map(async (record, place) => ({ place, ...(await headOne(context, record)) }))
+  return encodeBatch(await Promise.all(responses)).bytes
 }
 
-async function headOne({ store, log }: HeadParts, { name, namespace }: ReceivedRecord): Promise<BatchRecord> {
+async function headOne(
+  { store, log }: HeadContext,
+  { name, namespace }: ReceivedRecord,
+): Promise<BatchRecord> {
   try {
     const blob = namespace === '' ? await store.openBlob(name, { withData: false }) : undefined
     if (blob === undefined) return { status: responseCatalogue.NOT_FOUND }

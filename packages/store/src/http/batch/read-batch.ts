@@ -1,4 +1,4 @@
-// Answers POST /-/blobs/read: many photos in one body. Each of them is verified, and says what the answer to a GET of its own would say.
+// Handles POST /-/blobs/read: many photos in one body. Each is verified, and its record has what the response to a single GET would.
 import {
   type ReusedBuffers,
   batchBlobBytesMax,
@@ -16,20 +16,20 @@ import { metadataIn, headerVersion, isServable } from '../../engine/volume/needl
 import { contentTypeOf, type NeedleRead } from '../../engine/volume/needle-reader.js'
 import { responseCatalogue, errorResponseOf } from '../response-codes.js'
 
-/** What one answer may have. The client asks again for the rest. */
-const answerBytesMax = 2 * 1024 * 1024
-/** The same while there is no memory in which an answer can wait for its client. */
-const shortAnswerBytesMax = 64 * 1024
-/** What the photos of an answer were read into, with what stands between them. */
+/** The maximum size of one response. The client requests the rest again. */
+const responseBytesMax = 2 * 1024 * 1024
+/** The same limit while there is no memory to buffer a response for its client. */
+const shortResponseBytesMax = 64 * 1024
+/** Limits the buffers that the photos of a response were read into, including the bytes between the photos. */
 const readBytesMax = 3 * 1024 * 1024
-/** On average. Smaller ones cost less to copy together than to send as parts of their own. */
-const partBytesMin = 8 * 1024
+/** The minimum average. Smaller photos are cheaper to copy into one buffer than to send as separate chunks. */
+const chunkBytesMin = 8 * 1024
 
 export interface BatchReadRequest {
-  /** The heads of the answer, and the data as it was read. */
+  /** The heads of the response, and the data as it was read. */
   readonly parts: readonly Buffer[]
   readonly sizeBytes: number
-  /** Call it when the answer has left the memory. */
+  /** Call it when the response is no longer buffered. */
   readonly release: () => void
 }
 
@@ -51,38 +51,38 @@ export async function readBatch(
   }
   try {
     const names = records.map(({ name }) => name)
-    read = await store.batches.reads.read(names, mayWait ? answerBytesMax : shortAnswerBytesMax)
+    read = await store.batches.reads.read(names, mayWait ? responseBytesMax : shortResponseBytesMax)
     const { blobs } = read
-    const answers = blobs.map((each) => responseOf(each, records[each.place] as ReceivedRecord, log))
+    const responses = blobs.map((each) => responseOf(each, records[each.place] as ReceivedRecord, log))
     const tookMs = performance.now() - startedAtMs
-    for (const { status, data } of answers)
+    for (const { status, data } of responses)
       if (status === 200) store.gets.add(data?.length ?? 0, tookMs / blobs.length)
-    const data = answers.flatMap((answer) => answer.data ?? [])
-    if (!mayWait || !canWaitApart(data)) {
-      const { bytes, memory: copied } = encodeBatch(answers, buffers)
+    const data = responses.flatMap((response) => response.data ?? [])
+    if (!mayWait || !canSendInPlace(data)) {
+      const { bytes, memory: copied } = encodeBatch(responses, buffers)
       memory = copied
       read.release()
       return { parts: [bytes], sizeBytes: bytes.length, release }
     }
-    const heads = encodeHeads(answers, { buffers })
+    const heads = encodeHeads(responses, { buffers })
     memory = heads.memory
-    const parts = [heads.bytes, ...data]
-    return { parts, sizeBytes: bytesIn(parts), release }
+    const chunks = [heads.bytes, ...data]
+    return { parts: chunks, sizeBytes: bytesIn(chunks), release }
   } catch (error) {
     release()
     throw error
   }
 }
 
-/** Whether the photos can leave from where they were read. */
-function canWaitApart(data: readonly Buffer[]): boolean {
+/** Whether the photos can be sent directly from the buffers they were read into. */
+function canSendInPlace(data: readonly Buffer[]): boolean {
   let readBytes = 0
   for (const memory of new Set(data.map(({ buffer }) => buffer))) readBytes += memory.byteLength
-  return readBytes <= readBytesMax && bytesIn(data) >= data.length * partBytesMin
+  return readBytes <= readBytesMax && bytesIn(data) >= data.length * chunkBytesMin
 }
 
-function bytesIn(parts: readonly Buffer[]): number {
-  return parts.reduce((sum, { length }) => sum + length, 0)
+function bytesIn(chunks: readonly Buffer[]): number {
+  return chunks.reduce((sum, { length }) => sum + length, 0)
 }
 
 function responseOf(
@@ -90,16 +90,16 @@ function responseOf(
   { name, namespace, version: atLeast }: ReceivedRecord,
   log: DaemonLog,
 ): BatchRecord {
-  if (error !== undefined) return refusalAt(place, error as Error, { name, log })
+  if (error !== undefined) return errorResponseAt(place, error as Error, { name, log })
   try {
     if (needle === undefined || namespace !== '') return { status: responseCatalogue.NOT_FOUND, place }
     return contentsOf(needle, { place, atLeast })
   } catch (thrown) {
-    return refusalAt(place, thrown as Error, { name, log })
+    return errorResponseAt(place, thrown as Error, { name, log })
   }
 }
 
-function refusalAt(
+function errorResponseAt(
   place: number,
   thrown: Error,
   { name, log }: { readonly name: string; readonly log: DaemonLog },

@@ -1,4 +1,4 @@
-// Stores the photos of a batch, and says for each of them what the answer to a PUT of its own would say.
+// Stores the photos of a batch, and reports for each what the response to a single PUT would contain.
 import {
   batchBlobBytesMax,
   type BatchRecord,
@@ -17,13 +17,13 @@ import { contentTypeFor } from '../guess-content-type.js'
 import { BatchWork } from './batch-work.js'
 
 /**
- * How long the others wait for a photo that takes longer, because somebody else is writing under its name. Then its client is told to try
- * again, which is safe.
+ * How long the batch waits for a photo that is delayed by a concurrent write to its name. Then its client is told to retry, which is
+ * safe.
  */
 const stragglerMs = 2_000
 
 export interface StoredBatch {
-  /** The body of the answer. */
+  /** The body of the response. */
   readonly answer: Buffer
   /** Never rejects. Until then the store needs the data. */
   readonly settled: Promise<unknown>
@@ -36,15 +36,15 @@ export async function storeBatch(
   isSigned: boolean,
 ): Promise<StoredBatch> {
   await store.batches.writes.begin()
-  const answers: BatchRecord[] = []
+  const responses: BatchRecord[] = []
   const work = new BatchWork(records.length, stragglerMs)
   for (const [place, record] of records.entries()) {
     const onPut: PutListener = (error, result) => {
-      answers[place] =
+      responses[place] =
         result === undefined
-          ? refusal(error as Error, place)
+          ? errorRecord(error as Error, place)
           : { status: result.created ? 201 : 204, place, version: result.version }
-      if ((answers[place].status ?? 0) >= 500)
+      if ((responses[place].status ?? 0) >= 500)
         log.error({ err: error, method: 'PUT', name: record.name }, 'request failed')
       work.done()
     }
@@ -55,11 +55,11 @@ export async function storeBatch(
     }
   }
   await work.most
-  for (let place = 0; place < records.length; place++) answers[place] ??= refusal(late, place)
-  return { answer: encodeBatch(answers).bytes, settled: work.all }
+  for (let place = 0; place < records.length; place++) responses[place] ??= errorRecord(stragglerError, place)
+  return { answer: encodeBatch(responses).bytes, settled: work.all }
 }
 
-const late = new StoreError('STORE_BUSY', 'Somebody else is writing under this name')
+const stragglerError = new StoreError('STORE_BUSY', 'Somebody else is writing under this name')
 
 /** Applies what node:http and the route of a PUT check, and throws the same errors. */
 function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
@@ -77,20 +77,20 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
   const ifNoneMatch = record.status === onlyNewStatus ? '*' : undefined
   if (details.length === 0 && endSeconds === 0) return { contentType, version, checksum, ifNoneMatch }
   const headers = decodeDetails(details)
-  // Otherwise something of them would be lost.
+  // Otherwise some of the headers would be lost.
   if (!encodeMetadata(headers).equals(details))
     throw new StoreError(
       'HEADERS_INVALID',
       'The headers of the blob are not in the form in which it keeps them',
     )
   const expiresAtMs = endSeconds === 0 ? undefined : endSeconds * 1000
-  // A copy may come after the end of its blob: it still replaces what was there before.
+  // A copy may arrive after its blob has expired: it still replaces the previous version.
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now() && version === undefined)
     throw new StoreError('HEADERS_INVALID', 'The time at which the blob ends has passed')
   return { contentType, version, checksum, headers, expiresAtMs, ifNoneMatch }
 }
 
-function refusal(thrown: Error, place: number): BatchRecord {
+function errorRecord(thrown: Error, place: number): BatchRecord {
   const { status, error, code, version = 0n } = errorResponseOf(thrown)
   return { status, place, version, data: Buffer.from(JSON.stringify({ error, code })) }
 }

@@ -1,5 +1,5 @@
-// The fast way for batches. The body goes from the socket into memory that is used again, because node:http takes new memory for every
-// part of it, and that would cost more than to store the photos. Whatever is unusual goes to node:http.
+// The fast path for batches. The body is read from the socket into reused buffers, because node:http allocates memory for every chunk,
+// which would cost more than storing the photos. Anything unusual goes to node:http.
 import { clientOfAddress, type FastPathConnection, readFastPathHeaders } from '@backpack/http-server'
 import {
   ReusedBuffers,
@@ -39,11 +39,11 @@ export interface BatchFastPathContext {
   readonly logRequest: RequestLog | undefined
   readonly access: RequestAccess
   readonly response: FastPathResponse
-  /** Called after the answer to a request. Then the connection may bring another one. */
+  /** Called after the response to a request. Then the connection may send another one. */
   readonly onAnswered: (connection: FastPathConnection) => void
 }
 
-/** A body that is on its way. */
+/** A body that is still being received. */
 interface Arriving {
   readonly target: string
   readonly permit: Permit
@@ -52,52 +52,55 @@ interface Arriving {
   readonly release: () => void
   readonly sinceMs: number
   receivedBytes: number
-  /** Something came behind it. The connection ends after the answer, so the client sends that again. */
+  /** More bytes followed the body. The connection is closed after the response, so the client sends them again. */
   isLast: boolean
 }
 
-interface Answer {
+interface BatchResponse {
   readonly parts: readonly Buffer[]
   readonly sizeBytes: number
-  /** Called when the body leaves the memory: the kernel has it, or the client is gone. */
+  /** Called when the body is no longer buffered: the kernel has it, or the client is gone. */
   readonly onTaken?: () => void
 }
 
 export class BatchFastPath {
-  readonly #parts: BatchFastPathContext
+  readonly #context: BatchFastPathContext
   readonly #buffers = new ReusedBuffers()
   readonly #arriving = new WeakMap<FastPathConnection, Arriving>()
-  /** Those that brought a batch before. */
+  /** Connections that have sent a batch before. */
   readonly #watched = new WeakSet<FastPathConnection>()
 
-  constructor(parts: BatchFastPathContext) {
-    this.#parts = parts
+  constructor(context: BatchFastPathContext) {
+    this.#context = context
   }
 
-  /** Takes what arrives on a connection. Returns false if it does not belong to a batch. The bytes are copied, or stand in their place. */
+  /**
+   * Handles bytes that arrive on a connection. Returns false if they do not belong to a batch. The bytes are copied, unless they were
+   * read in place.
+   */
   take(connection: FastPathConnection, bytes: Buffer): boolean {
     const arriving = this.#arriving.get(connection)
     if (arriving !== undefined) {
       this.#add(connection, arriving, bytes)
       return true
     }
-    const asked = requests.find(({ line }) => startsWith(bytes, line))
-    if (asked === undefined || connection.socket.writableLength > 0) return false
+    const request = requests.find(({ line }) => startsWith(bytes, line))
+    if (request === undefined || connection.socket.writableLength > 0) return false
     const bodyStart = bytes.subarray(0, headBytesMax).indexOf(headEnd) + headEnd.length
     if (bodyStart < headEnd.length) return false
-    const begun = this.#begin(connection, bytes, { ...asked, bodyStart })
+    const begun = this.#begin(connection, bytes, { ...request, bodyStart })
     if (begun === undefined) return false
     this.#add(connection, begun, bytes.subarray(bodyStart))
     return true
   }
 
-  /** Returns undefined if node:http must judge the request, or let it wait for memory. */
+  /** Returns undefined if node:http must validate the request, or let it wait for memory. */
   #begin(
     connection: FastPathConnection,
     bytes: Buffer,
     { target, line, bodyStart }: { target: string; line: Buffer; bodyStart: number },
   ): Arriving | undefined {
-    const { store, limits } = this.#parts
+    const { store, limits } = this.#context
     if (store.lineage.isMisplaced) return undefined
     const { socket } = connection
     const place = { start: line.length, end: bodyStart - 2, withBody: true }
@@ -119,7 +122,7 @@ export class BatchFastPath {
       isLast: false,
     }
     this.#arriving.set(connection, arriving)
-    // A connection that is not busy would be closed when the daemon ends, and after the wait for a request.
+    // A connection that is not busy would be closed when the daemon shuts down, and after the idle timeout.
     connection.busy = true
     socket.setTimeout(limits.bodySilenceMs)
     if (!this.#watched.has(connection)) socket.once('close', () => this.#forget(connection))
@@ -133,7 +136,7 @@ export class BatchFastPath {
     contentType: string
     signature: string | undefined
   }): Permit | undefined {
-    const { access } = this.#parts
+    const { access } = this.#context
     const { target } = given
     if (access.isOpen) return { target, checksum: undefined }
     const headers = {
@@ -171,16 +174,16 @@ export class BatchFastPath {
     this.#arriving.delete(connection)
     socket.setTimeout(0)
     socket.pause()
-    void this.#answer(connection, arriving)
+    void this.#respond(connection, arriving)
   }
 
   #isTooSlow({ sinceMs, receivedBytes }: Arriving): boolean {
-    const { bodyWindowMs, bodyBytesPerSecondMin } = this.#parts.limits
+    const { bodyWindowMs, bodyBytesPerSecondMin } = this.#context.limits
     return performance.now() - sinceMs > bodyWindowMs + (receivedBytes / bodyBytesPerSecondMin) * 1000
   }
 
-  async #answer(connection: FastPathConnection, arriving: Arriving): Promise<void> {
-    const { response, log, onAnswered } = this.#parts
+  async #respond(connection: FastPathConnection, arriving: Arriving): Promise<void> {
+    const { response, log, onAnswered } = this.#context
     const { target, release, buffer } = arriving
     const done = () => {
       release()
@@ -195,29 +198,29 @@ export class BatchFastPath {
       })
     } catch (error) {
       done()
-      const refusal = errorResponseOf(error as Error)
-      const { status } = refusal
+      const errorResponse = errorResponseOf(error as Error)
+      const { status } = errorResponse
       if (status >= 500) log.error({ err: error, method: 'POST', target }, 'request failed')
-      this.#send(connection, arriving, { status, parts: [response.refused(refusal)] })
+      this.#send(connection, arriving, { status, parts: [response.refused(errorResponse)] })
     }
     onAnswered(connection)
   }
 
   /** Calls `done` when the body is not needed any more. If it rejects, the caller does. */
-  async #work({ target, permit, buffer, sizeBytes }: Arriving, done: () => void): Promise<Answer> {
+  async #work({ target, permit, buffer, sizeBytes }: Arriving, done: () => void): Promise<BatchResponse> {
     const records = recordsIn(buffer.subarray(0, sizeBytes), permit)
     if (target === batchTarget) {
-      const { answer, settled } = await storeBatch(this.#parts, records, permit.checksum !== undefined)
+      const { answer, settled } = await storeBatch(this.#context, records, permit.checksum !== undefined)
       void settled.then(done)
       return { parts: [answer], sizeBytes: answer.length }
     }
-    this.#parts.access.requireReader()
+    this.#context.access.requireReader()
     if (target === batchHeadTarget) {
-      const answer = await headBatch(this.#parts, records)
+      const answer = await headBatch(this.#context, records)
       done()
       return { parts: [answer], sizeBytes: answer.length }
     }
-    const { release: onTaken, ...answer } = await readBatch(this.#parts, records, this.#buffers)
+    const { release: onTaken, ...answer } = await readBatch(this.#context, records, this.#buffers)
     done()
     return { ...answer, onTaken }
   }
@@ -231,7 +234,7 @@ export class BatchFastPath {
       onTaken,
     }: { status: number; parts: readonly Buffer[]; onTaken?: (() => void) | undefined },
   ): void {
-    const { limits, metrics, logRequest } = this.#parts
+    const { limits, metrics, logRequest } = this.#context
     const { socket } = connection
     if (socket.destroyed) {
       onTaken?.()
@@ -240,17 +243,17 @@ export class BatchFastPath {
     connection.requests++
     connection.sinceMs = Date.now()
     socket.cork()
-    for (const [at, part] of parts.entries())
-      socket.write(part, at === parts.length - 1 ? onTaken : undefined)
+    for (const [at, chunk] of parts.entries())
+      socket.write(chunk, at === parts.length - 1 ? onTaken : undefined)
     socket.uncork()
-    // As for other answers: a slow client may go on as long as it reads at all.
+    // As for other responses: a slow client may go on as long as it reads at all.
     if (socket.writableLength > 0) socket.setTimeout(limits.stalledMs)
     if (isLast) socket.destroySoon()
     metrics.answers.add('POST', status)
     logRequest?.({ method: 'POST', target, status, lane: 'fast' }, 'request')
   }
 
-  /** The client went away before the end of its body. */
+  /** The client disconnected before the end of its body. */
   #forget(connection: FastPathConnection): void {
     const arriving = this.#arriving.get(connection)
     if (arriving === undefined) return

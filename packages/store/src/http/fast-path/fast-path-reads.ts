@@ -1,4 +1,4 @@
-// The reads of the fast lane that take longer than a few microseconds: blobs that are large, or may not be in the page cache.
+// The reads of the fast path that take longer than a few microseconds: blobs that are large, or may not be in the page cache.
 import type { FastPathConnection, FastPathMethod } from '@backpack/http-server'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
 import { HotChunks, type NamePlace } from '../../engine/blob/hot-chunks.js'
@@ -9,7 +9,7 @@ import { sendLarge, type DownloadContext } from './large-download.js'
 import { headRoomBytes, type FastPathNeedle } from './fast-path-response.js'
 import type { StoreRequest } from './store-request.js'
 
-/** An answer to a request. `onTaken` is called when it leaves the memory: the kernel has it, or the client is gone. */
+/** A response in progress. `onTaken` is called when it is no longer buffered: the kernel has it, or the client is gone. */
 export interface Answering {
   readonly method: FastPathMethod
   readonly request: Buffer
@@ -18,7 +18,7 @@ export interface Answering {
 
 export interface FastPathReadsContext extends DownloadContext {
   readonly reader: HotReader
-  readonly send: (connection: FastPathConnection, needle: FastPathNeedle, answering: Answering) => void
+  readonly send: (connection: FastPathConnection, needle: FastPathNeedle, responding: Answering) => void
   /** Reads no more from the connection until finish(). */
   readonly begin: (connection: FastPathConnection) => void
   /** Gives an `unanswered` request to node:http. */
@@ -33,44 +33,44 @@ interface HotOrder {
 }
 
 export class FastPathReads {
-  readonly #parts: FastPathReadsContext
+  readonly #context: FastPathReadsContext
 
-  constructor(parts: FastPathReadsContext) {
-    this.#parts = parts
+  constructor(context: FastPathReadsContext) {
+    this.#context = context
   }
 
-  /** Answers the GET or HEAD that was parsed last. `bytes` is valid only during this call. */
+  /** Handles the GET or HEAD that was parsed last. `bytes` is valid only during this call. */
   answer(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): void {
-    if (request.method === 'GET' && this.#answerHot(connection, bytes, request)) return
+    if (request.method === 'GET' && this.#respondHot(connection, bytes, request)) return
     void this.answerCold(connection, Buffer.from(bytes), request)
   }
 
-  /** Returns false if the blob is not recent, or if too many answers wait for their clients. */
-  #answerHot(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): boolean {
-    const { reader, store, begin, finish } = this.#parts
+  /** Returns false if the blob is not recent, or if too many responses wait for their clients. */
+  #respondHot(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): boolean {
+    const { reader, store, begin, finish } = this.#context
     const name = { bytes: request.name, start: request.nameStart, end: request.nameEnd }
     const entry = reader.chunks.find(name)
     const memory = entry && store.downloads.tryLend(HotChunks.firstBytesMax(entry))
     if (memory === undefined) return false
     if (tryTurn())
       return this.#sendHot(connection, { entry: entry as TableEntry, name, request: bytes, memory })
-    const kept = Buffer.from(bytes)
+    const requestCopy = Buffer.from(bytes)
     const nameBytes = Buffer.from(name.bytes.subarray(name.start, name.end))
-    const keptName = { bytes: nameBytes, start: 0, end: nameBytes.length }
+    const nameCopy = { bytes: nameBytes, start: 0, end: nameBytes.length }
     begin(connection)
     inTurn(() => {
-      const present = reader.chunks.find(keptName)
-      const order = present && { entry: present, name: keptName, request: kept, memory }
+      const present = reader.chunks.find(nameCopy)
+      const order = present && { entry: present, name: nameCopy, request: requestCopy, memory }
       if (order === undefined || connection.socket.destroyed) store.downloads.takeBack(memory)
       else if (this.#sendHot(connection, order)) return
-      finish(connection, kept)
+      finish(connection, requestCopy)
     })
     return true
   }
 
   /** Reads and sends the first chunk now, and the others later. Returns false if that is not possible. Then nothing was sent. */
   #sendHot(connection: FastPathConnection, { entry, name, request, memory }: HotOrder): boolean {
-    const { reader, store, send, begin, finish } = this.#parts
+    const { reader, store, send, begin, finish } = this.#context
     const { chunks } = reader
     const startedAtMs = performance.now()
     const blob = chunks.readFirst(entry, name, memory, headRoomBytes)
@@ -91,16 +91,16 @@ export class FastPathReads {
         store.downloads.takeBack(memory)
         finish(connection, undefined)
       }
-      const rest = new HotDownload(this.#parts, { chunks, connection, blob, prefix, memory, onEnd })
+      const rest = new HotDownload(this.#context, { chunks, connection, blob, prefix, memory, onEnd })
       send(connection, needle, { method: 'GET', request, onTaken: rest.sendNext })
     }
     store.gets.add(header.dataLength, performance.now() - startedAtMs)
     return true
   }
 
-  /** Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http answers. */
+  /** Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http responds. */
   async answerCold(connection: FastPathConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
-    const { store, reader, send, begin, finish } = this.#parts
+    const { store, reader, send, begin, finish } = this.#context
     const startedAtMs = performance.now()
     const { method, name, nameStart, nameEnd } = parsed
     const nameBytes = Buffer.from(name.subarray(nameStart, nameEnd))
@@ -113,26 +113,26 @@ export class FastPathReads {
       return
     }
     if (method === 'GET' && text !== undefined && reader.isChunked(nameBytes)) {
-      const sendPart = (needle: FastPathNeedle, onTaken: () => void) =>
+      const sendChunk = (needle: FastPathNeedle, onTaken: () => void) =>
         send(connection, needle, { method, request, onTaken })
-      const isAnswered = await sendLarge({ ...this.#parts, connection, name: text, send: sendPart })
-      finish(connection, isAnswered ? undefined : request)
+      const hasResponded = await sendLarge({ ...this.#context, connection, name: text, send: sendChunk })
+      finish(connection, hasResponded ? undefined : request)
       return
     }
     const read = await reader.readCold(nameBytes, headRoomBytes).catch(() => undefined)
     if (connection.socket.destroyed) return
-    const answering = read && this.#mayWait(read.bytes, { method, request })
-    if (read !== undefined && answering !== undefined) {
-      send(connection, read, answering)
+    const responding = read && this.#mayWait(read.bytes, { method, request })
+    if (read !== undefined && responding !== undefined) {
+      send(connection, read, responding)
       if (method === 'GET') store.gets.add(read.header.dataLength, performance.now() - startedAtMs)
     }
-    finish(connection, answering === undefined ? request : undefined)
+    finish(connection, responding === undefined ? request : undefined)
   }
 
-  /** A large answer needs memory in which it can wait for its client. Returns undefined if there is none. */
-  #mayWait({ length }: Buffer, answering: Answering): Answering | undefined {
-    const { downloads } = this.#parts.store
-    if (length <= headRoomBytes + hotNeedleBytesMax) return answering
-    return downloads.tryHold(length) ? { ...answering, onTaken: () => downloads.release(length) } : undefined
+  /** A large response needs memory to be buffered for its client. Returns undefined if there is none. */
+  #mayWait({ length }: Buffer, responding: Answering): Answering | undefined {
+    const { downloads } = this.#context.store
+    if (length <= headRoomBytes + hotNeedleBytesMax) return responding
+    return downloads.tryHold(length) ? { ...responding, onTaken: () => downloads.release(length) } : undefined
   }
 }

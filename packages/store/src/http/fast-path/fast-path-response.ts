@@ -15,17 +15,17 @@ import type { ErrorResponse } from '../response-codes.js'
 import { DateFormatter, defaultContentType } from '../response-head.js'
 
 /**
- * Room for a head before a needle: fixed text, and a Cache-Control of hotMetadataBytesMax that is there twice. Content type and details
- * take the place that they have in the needle.
+ * Room for a head before a needle: fixed text, and a Cache-Control of hotMetadataBytesMax that is there twice. Content type and
+ * metadata reuse the space that they occupy in the needle.
  */
 export const headRoomBytes = 1024
-/** Clients choose the content types, so only this many are remembered. */
+/** Clients choose the content types, so only this many are cached. */
 const templatesMax = 256
 const etagHolder = '0000000000000000-00000000'
 const dateHolder = 'Thu, 01 Jan 1970 00:00:00 GMT'
 const hexDigits = Buffer.from('0123456789abcdef', 'latin1')
 
-/** A needle to answer with. It is in `bytes`, headRoomBytes after their beginning, and may end after its first chunk. */
+/** A needle to respond with. It is in `bytes`, headRoomBytes after their beginning, and may end after its first chunk. */
 export interface FastPathNeedle {
   readonly bytes: Buffer
   readonly header: NeedleHeader
@@ -44,7 +44,7 @@ export class FastPathResponse {
   readonly #keepAliveSeconds: number
   readonly #templates = new Map<string, Template>()
   readonly #default: Template
-  /** The content type and the details of the blob before. */
+  /** The content type and the metadata of the previous blob. */
   #latest: { readonly texts: Buffer; readonly typeLength: number; readonly template: Template }
 
   constructor(keepAliveMs: number) {
@@ -73,7 +73,7 @@ export class FastPathResponse {
     return start
   }
 
-  /** The answer to a PUT that was stored. */
+  /** The response to a PUT that was stored. */
   created(etag: string): Buffer {
     const version = etag.slice(1, 17)
     const text =
@@ -82,7 +82,7 @@ export class FastPathResponse {
     return Buffer.from(text, 'latin1')
   }
 
-  /** The head of an answer that is a batch. */
+  /** The head of a response that is a batch. */
   batchHead(bodyBytes: number): Buffer {
     const text =
       `HTTP/1.1 200 OK\r\nContent-Type: application/octet-stream\r\nContent-Length: ${bodyBytes}` +
@@ -90,7 +90,7 @@ export class FastPathResponse {
     return Buffer.from(text, 'latin1')
   }
 
-  /** The answer to a PUT that failed. With `closes`, the connection ends after it. */
+  /** The response to a PUT that failed. With `closes`, the connection ends after it. */
   refused({ status, code, error, retryAfterSeconds }: ErrorResponse, closes = false): Buffer {
     const body = JSON.stringify({ error, code })
     const retry = retryAfterSeconds === undefined ? '' : `Retry-After: ${retryAfterSeconds}\r\n`
@@ -101,7 +101,7 @@ export class FastPathResponse {
     return Buffer.from(text, 'utf8')
   }
 
-  /** Most blobs have the same type and details as the one before, and comparing is faster than making a string. */
+  /** Most blobs have the same type and metadata as the one before, and comparing is faster than making a string. */
   #templateFor(bytes: Buffer, start: number, { contentTypeLength, detailsLength }: NeedleHeader): Template {
     const length = contentTypeLength + detailsLength
     if (length === 0) return this.#default

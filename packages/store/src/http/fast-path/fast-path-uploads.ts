@@ -1,5 +1,4 @@
-// Stores what a plain PUT brings to the fast lane. If its client made a mistake, node:http answers, as long as it can still read the
-// body.
+// Stores the body of a plain PUT on the fast path. On a client error, node:http responds, as long as it can still read the body.
 import {
   type BodyReader,
   clientOfAddress,
@@ -26,7 +25,7 @@ import type { StoreRequest } from './store-request.js'
 
 export type UploadPermit = Pick<Permit, 'checksum' | 'seal'>
 
-interface Answer {
+interface UploadResponse {
   readonly status: number
   readonly answer: Buffer
 }
@@ -38,17 +37,17 @@ export interface FastPathUploadsContext {
   readonly response: FastPathResponse
   /** Reads no more from the connection. */
   begin(connection: FastPathConnection): void
-  /** Goes on after an answer. An `unanswered` request goes to node:http. */
+  /** Resumes after a response. An `unanswered` request goes to node:http. */
   finish(connection: FastPathConnection, unanswered: Buffer | undefined): void
-  write(connection: FastPathConnection, answer: Answer, request: Buffer): void
+  write(connection: FastPathConnection, response: UploadResponse, request: Buffer): void
 }
 
 export class FastPathUploads {
-  readonly #parts: FastPathUploadsContext
+  readonly #context: FastPathUploadsContext
   readonly #buffers = new ReusedBuffers({ freeMax: 32 })
 
-  constructor(parts: FastPathUploadsContext) {
-    this.#parts = parts
+  constructor(context: FastPathUploadsContext) {
+    this.#context = context
   }
 
   /** `bytes` begin with the request that was parsed last. Returns false if node:http must take it. */
@@ -68,17 +67,17 @@ export class FastPathUploads {
     if (missingBytes === 0) {
       if (!matchesMac(bytes.subarray(bodyStart), permit.seal)) return false
       const whole = this.#copy(bytes)
-      this.#parts.begin(connection)
+      this.#context.begin(connection)
       const stored = this.#putSmall(name, whole.subarray(bodyStart), put)
-      void this.#answer(connection, { name, request: whole, stored })
+      void this.#respond(connection, { name, request: whole, stored })
       return true
     }
     return this.#receive(connection, request, { name, bytes, seal: permit.seal, put })
   }
 
-  /** The way of the photos of a batch, which waits for less than Store.put(). */
+  /** Uses the write path of batches, which has fewer waits than Store.put(). */
   #putSmall(name: string, data: Buffer, options: PutOptions): Promise<Stored> {
-    const { store } = this.#parts
+    const { store } = this.#context
     const release = store.batches.writes.tryBegin(data.length)
     if (release === undefined) return store.put(name, data, options)
     return new Promise((resolve, reject) => {
@@ -102,13 +101,13 @@ export class FastPathUploads {
     return copy
   }
 
-  /** Takes a PUT of which only a part has come. */
+  /** Handles a PUT whose body has arrived only partially. */
   #receive(
     connection: FastPathConnection,
     { bodyStart, bodyBytes }: StoreRequest,
     { name, bytes, seal, put }: { name: string; bytes: Buffer; seal: UploadPermit['seal']; put: PutOptions },
   ): boolean {
-    const { store, bodies } = this.#parts
+    const { store, bodies } = this.#context
     const { socket } = connection
     const { readInto } = connection.reading
     const uploads = store.bodies.budget
@@ -120,9 +119,9 @@ export class FastPathUploads {
     const whole = this.#copy(bytes, bodyStart + bodyBytes)
     const sums = new BodySums()
     const check = seal && new MacCheck(seal)
-    const onPart = (part: Buffer) => {
-      sums.add(part)
-      check?.add(part)
+    const onPart = (chunk: Buffer) => {
+      sums.add(chunk)
+      check?.add(chunk)
     }
     onPart(whole.subarray(bodyStart, bytes.length))
     const receivedBytes = bytes.length
@@ -137,55 +136,59 @@ export class FastPathUploads {
       return new SummedBody(whole.subarray(bodyStart), sums.finish())
     }
     const stored = store.put(name, source, { ...put, sizeBytes: bodyBytes, client })
-    void this.#answer(connection, { name, request: whole, stored })
+    void this.#respond(connection, { name, request: whole, stored })
     return true
   }
 
-  async #answer(
+  async #respond(
     connection: FastPathConnection,
     { name, request, stored }: { name: string; request: Buffer; stored: Promise<Stored> },
   ): Promise<void> {
-    const { response, write, finish } = this.#parts
+    const { response, write, finish } = this.#context
     const { body, socket } = connection
-    let answer: Answer | undefined
+    let result: UploadResponse | undefined
     try {
       const { version, checksum, created } = await stored
-      // If exactly this needle was already stored, node:http answers. It finds the needle there again.
-      if (created) answer = { status: 201, answer: response.created(formatEtag(version, checksum)) }
+      // If exactly this needle was already stored, node:http responds. It finds the needle there again.
+      if (created) result = { status: 201, answer: response.created(formatEtag(version, checksum)) }
     } catch (error) {
       // The connection may have gone to node:http, or closed.
       if (connection.body !== body || socket.destroyed) return
       if (body?.isWhole === false) {
-        this.#refusePart(connection, error as Error, body)
+        this.#rejectPartial(connection, error as Error, body)
         return
       }
-      answer = this.#refuse(error as Error, name)
+      result = this.#reject(error as Error, name)
     }
     connection.body = undefined
-    if (answer !== undefined && !socket.destroyed) write(connection, answer, request)
-    finish(connection, answer === undefined ? request : undefined)
-    if (answer !== undefined) this.#buffers.giveBack(request)
+    if (result !== undefined && !socket.destroyed) write(connection, result, request)
+    finish(connection, result === undefined ? request : undefined)
+    if (result !== undefined) this.#buffers.giveBack(request)
   }
 
-  /** Only a part of the body has come. If it was not too slow, node:http can still take the request. */
-  #refusePart(connection: FastPathConnection, error: Error, body: FastPathBody): void {
-    const { response, write, finish } = this.#parts
+  /** Only a part of the body has arrived. If it was not too slow, node:http can still handle the request. */
+  #rejectPartial(connection: FastPathConnection, error: Error, body: FastPathBody): void {
+    const { response, write, finish } = this.#context
     if (!body.isOver) {
       connection.body = undefined
       body.stop()
       finish(connection, body.received)
       return
     }
-    const refusal = errorResponseOf(error)
-    write(connection, { status: refusal.status, answer: response.refused(refusal, true) }, body.received)
+    const errorResponse = errorResponseOf(error)
+    write(
+      connection,
+      { status: errorResponse.status, answer: response.refused(errorResponse, true) },
+      body.received,
+    )
     endAndLinger(connection.socket)
   }
 
-  /** If the client made a mistake, node:http answers. If the store failed, this answers, so that the write is not tried again. */
-  #refuse(error: Error, name: string): Answer | undefined {
-    const refusal = errorResponseOf(error)
-    if (refusal.status < 500) return undefined
-    this.#parts.log.error({ err: error, method: 'PUT', name }, 'request failed')
-    return { status: refusal.status, answer: this.#parts.response.refused(refusal) }
+  /** On a client error, node:http responds. If the store failed, this responds, so that the write is not retried. */
+  #reject(error: Error, name: string): UploadResponse | undefined {
+    const errorResponse = errorResponseOf(error)
+    if (errorResponse.status < 500) return undefined
+    this.#context.log.error({ err: error, method: 'PUT', name }, 'request failed')
+    return { status: errorResponse.status, answer: this.#context.response.refused(errorResponse) }
   }
 }

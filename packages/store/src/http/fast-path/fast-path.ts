@@ -1,5 +1,5 @@
-// The fast way for the most important requests: a GET or HEAD of a blob that is small enough to be read at once, and a plain PUT.
-// They are answered on the socket, without node:http and fastify. If a connection brings anything else, it goes to node:http with its
+// The fast path for the most important requests: a GET or HEAD of a blob that is small enough to be read at once, and a plain PUT.
+// They are served on the socket, without node:http and fastify. If a connection sends anything else, it goes to node:http with its
 // bytes and stays there.
 import { type BodyReader, type FastPathConnection, FastPathConnections } from '@backpack/http-server'
 import type { Server } from 'node:http'
@@ -35,7 +35,7 @@ export interface FastPathContext {
 }
 
 export class FastPath {
-  readonly #parts: FastPathContext
+  readonly #context: FastPathContext
   readonly #connections: FastPathConnections
   readonly #request = new StoreRequest()
   readonly #response: FastPathResponse
@@ -44,46 +44,46 @@ export class FastPath {
   readonly #reads: FastPathReads
   /** Undefined if everybody may do everything. Then the requests need no check. */
   readonly #access: RequestAccess | undefined
-  /** Used again for every answer that the kernel takes at once. */
+  /** Reused for every response that the kernel takes at once. */
   #scratch = Buffer.allocUnsafeSlow(headRoomBytes + hotNeedleBytesMax)
 
-  constructor(parts: FastPathContext) {
-    this.#parts = parts
-    const response = new FastPathResponse(parts.limits.keepAliveMs)
+  constructor(context: FastPathContext) {
+    this.#context = context
+    const response = new FastPathResponse(context.limits.keepAliveMs)
     this.#response = response
     const connections = new FastPathConnections({
-      ...parts,
+      ...context,
       onBytes: (connection, bytes) => this.#onBytes(connection, bytes),
       errorOf: () => new StoreError('ABORTED', 'The client has gone'),
     })
     this.#connections = connections
     const onAnswered = (connection: FastPathConnection) => connections.finish(connection, undefined)
-    this.#batches = new BatchFastPath({ ...parts, response, onAnswered })
-    const turns = {
+    this.#batches = new BatchFastPath({ ...context, response, onAnswered })
+    const flowControl = {
       begin: (connection: FastPathConnection) => connections.begin(connection),
       finish: (connection: FastPathConnection, unanswered: Buffer | undefined) =>
         connections.finish(connection, unanswered),
     }
     this.#reads = new FastPathReads({
-      ...parts,
-      ...turns,
-      send: (connection, needle, answering) => this.#send(connection, needle, answering),
+      ...context,
+      ...flowControl,
+      send: (connection, needle, responding) => this.#send(connection, needle, responding),
     })
     this.#uploads = new FastPathUploads({
-      ...parts,
-      ...turns,
+      ...context,
+      ...flowControl,
       response,
-      write: (connection, { answer, status }, request) =>
-        this.#write(connection, answer, status, { method: 'PUT', request }),
+      write: (connection, { answer: response, status }, request) =>
+        this.#write(connection, response, status, { method: 'PUT', request }),
     })
-    this.#access = parts.access.isOpen ? undefined : parts.access
+    this.#access = context.access.isOpen ? undefined : context.access
   }
 
   get connections(): number {
     return this.#connections.size
   }
 
-  /** Whether no request of this connection is under way here. */
+  /** Whether no request of this connection is in flight here. */
   isIdle(socket: Socket): boolean {
     return this.#connections.isIdle(socket)
   }
@@ -97,7 +97,7 @@ export class FastPath {
   #onBytes(connection: FastPathConnection, bytes: Buffer): void {
     const { socket } = connection
     const request = this.#request
-    const { store, reader } = this.#parts
+    const { store, reader } = this.#context
     if (this.#batches.take(connection, bytes)) return
     const isUnusual = this.#connections.isDraining || store.lineage.isMisplaced || socket.writableLength > 0
     if (isUnusual || !request.parse(bytes)) {
@@ -138,7 +138,7 @@ export class FastPath {
     if (method === 'GET') store.gets.add(header.dataLength, performance.now() - startedAtMs)
   }
 
-  /** Returns undefined if node:http must judge the request and say what is wrong with it. */
+  /** Returns undefined if node:http must validate the request and report the error. */
   #permitOf(access: RequestAccess, bytes: Buffer): UploadPermit | undefined {
     const { method, contentType, own, bodyBytes } = this.#request
     const target = this.#request.targetText(bytes)
@@ -152,32 +152,32 @@ export class FastPath {
     })
   }
 
-  #send(connection: FastPathConnection, { bytes, header }: FastPathNeedle, answering: Answering): void {
+  #send(connection: FastPathConnection, { bytes, header }: FastPathNeedle, responding: Answering): void {
     const start = this.#response.writeHead(bytes, headRoomBytes, header)
     const dataStart = headRoomBytes + header.prefixBytes
-    const answer = bytes.subarray(
+    const response = bytes.subarray(
       start,
-      answering.method === 'HEAD' ? dataStart : dataStart + header.dataLength,
+      responding.method === 'HEAD' ? dataStart : dataStart + header.dataLength,
     )
-    this.#write(connection, answer, 200, answering)
+    this.#write(connection, response, 200, responding)
   }
 
   #write(
     connection: FastPathConnection,
-    answer: Buffer,
+    response: Buffer,
     status: number,
     { method, request, onTaken }: Answering,
   ): void {
-    this.#connections.write(connection, answer, onTaken)
-    this.#parts.metrics.answers.add(method, status)
-    const { logRequest } = this.#parts
+    this.#connections.write(connection, response, onTaken)
+    this.#context.metrics.answers.add(method, status)
+    const { logRequest } = this.#context
     if (logRequest !== undefined) {
       const [, target] = request.toString('latin1', 0, headBytesMax).split(' ', 2)
       logRequest({ method, target, status, lane: 'fast' }, 'request')
     }
   }
 
-  /** Closes idle connections now, and the others after their answer. */
+  /** Closes idle connections now, and the others after their response. */
   drain(): void {
     this.#connections.drain()
   }

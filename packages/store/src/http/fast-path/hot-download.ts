@@ -1,5 +1,5 @@
-// Sends the chunks of a recent blob after the first one. They are read on this thread, one in each round of the event loop. This does
-// the same as sendRest() with callbacks in place of promises, because for a chunk in the page cache those cost a part of the whole.
+// Sends the chunks of a recent blob after the first one. They are read on this thread, one per iteration of the event loop. This does
+// the same as sendRest() with callbacks instead of promises, whose overhead is noticeable for a chunk in the page cache.
 import type { FastPathConnection } from '@backpack/http-server'
 import type { HotBlob, HotChunks } from '../../engine/blob/hot-chunks.js'
 import { inTurn } from '../../engine/disk/long-reads.js'
@@ -12,26 +12,26 @@ export interface HotDownloadOrder {
   readonly chunks: HotChunks
   readonly connection: FastPathConnection
   readonly blob: HotBlob
-  /** A copy of what stands before the data in the needle. */
+  /** A copy of the bytes before the data in the needle. */
   readonly prefix: Buffer
-  /** Every chunk is read to it. */
+  /** Every chunk is read into this buffer. */
   readonly memory: Buffer
   /** Called when the kernel has taken everything, or the client is gone. */
   readonly onEnd: () => void
 }
 
 export class HotDownload {
-  readonly #parts: DownloadContext
+  readonly #context: DownloadContext
   readonly #order: HotDownloadOrder
   #at: number
 
-  constructor(parts: DownloadContext, order: HotDownloadOrder) {
-    this.#parts = parts
+  constructor(context: DownloadContext, order: HotDownloadOrder) {
+    this.#context = context
     this.#order = order
     this.#at = order.blob.firstBytes
   }
 
-  /** To be called when the kernel has taken the chunk before. */
+  /** To be called when the kernel has taken the previous chunk. */
   readonly sendNext = (): void => {
     const { connection, blob, onEnd } = this.#order
     if (connection.socket.destroyed || this.#at === blob.header.dataLength) onEnd()
@@ -50,12 +50,12 @@ export class HotDownload {
       return
     }
     this.#at += chunk.length
-    sendChunk(connection, this.#parts.limits, chunk, this.sendNext)
+    sendChunk(connection, this.#context.limits, chunk, this.sendNext)
   }
 
-  /** The blob may have been moved. If it is damaged, the normal way reports it. */
+  /** The blob may have been moved. If it is damaged, the regular read path reports it. */
   async #goOnNormally(): Promise<void> {
-    const { store, log, limits } = this.#parts
+    const { store, log, limits } = this.#context
     const { connection, blob, prefix: bytes, memory } = this.#order
     const { header } = blob
     const name = nameOf({ bytes, header, dataVerified: false }).toString()

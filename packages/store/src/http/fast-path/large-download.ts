@@ -1,4 +1,4 @@
-// Answers a GET of a large blob on the socket, chunk by chunk. Each chunk is read to the same memory, verified, and sent when the
+// Serves a GET of a large blob on the socket, chunk by chunk. Each chunk is read into the same buffer, verified, and sent when the
 // kernel has taken the one before.
 import type { FastPathConnection } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/system'
@@ -22,11 +22,11 @@ export interface LargeResponse extends DownloadContext {
 }
 
 /**
- * Resolves when the kernel has taken the whole answer, or when the client is gone. Returns false if node:http must answer. Then
+ * Resolves when the kernel has taken the whole response, or when the client is gone. Returns false if node:http must respond. Then
  * nothing was sent.
  */
-export async function sendLarge(answer: LargeResponse): Promise<boolean> {
-  const { store, name, connection } = answer
+export async function sendLarge(response: LargeResponse): Promise<boolean> {
+  const { store, name, connection } = response
   const startedAtMs = performance.now()
   const blob = await store.openBlob(name, { withData: false }).catch(() => undefined)
   if (blob === undefined || !isPlain(blob.needle.bytes, 0, blob.needle.header)) return false
@@ -35,10 +35,10 @@ export async function sendLarge(answer: LargeResponse): Promise<boolean> {
   try {
     const first = await readFirst(blob, memory)
     if (first === undefined || connection.socket.destroyed) return connection.socket.destroyed
-    const taken = new Promise<void>((resolve) => answer.send(first, resolve))
+    const taken = new Promise<void>((resolve) => response.send(first, resolve))
     store.gets.add(blob.info.sizeBytes, performance.now() - startedAtMs)
     await taken
-    await sendRest(answer, { blob, memory, start: blob.partBytes(0) })
+    await sendRest(response, { blob, memory, start: blob.partBytes(0) })
   } finally {
     store.downloads.takeBack(memory)
   }

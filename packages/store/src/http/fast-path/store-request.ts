@@ -3,7 +3,7 @@ import { FastPathRequest, type OwnHeaders } from '@backpack/http-server'
 import { parseVersion } from '../../engine/volume/blob-version.js'
 
 const versionHeader = 'x-backpack-version'
-/** The signature of a daemon. It does not change an answer, so it matters only for a request with a body. */
+/** The signature of a daemon. It does not change a response, so it matters only for a request with a body. */
 const signatureHeader = 'x-backpack-signature'
 
 export interface StoreHeaders {

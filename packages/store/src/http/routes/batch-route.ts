@@ -1,5 +1,6 @@
-// POST /-/blobs stores many small photos that came in one body, POST /-/blobs/read gives them back in one, and POST /-/blobs/head says what
-// there is. So one request, one signature, one write and one sync serve them all. docs/formats/batch.md has the form. Most batches go through batch-fast-path.ts instead.
+// POST /-/blobs stores many small photos that came in one body, POST /-/blobs/read returns them in one, and POST /-/blobs/head reports
+// which exist. So one request, one signature, one write and one sync serve them all. docs/formats/batch.md has the format. Most
+// batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress } from '@backpack/http-server'
 import { ReusedBuffers, batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -11,14 +12,14 @@ import { readBatch } from '../batch/read-batch.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { storeBatch } from '../batch/store-batch.js'
 
-interface RouteParts {
+interface RouteContext {
   readonly store: Store
   readonly bodies: BodyReader
   readonly log: DaemonLog
   readonly access: RequestAccess
 }
 
-export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, access }: RouteParts): void {
+export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, access }: RouteContext): void {
   app.post(batchTarget, async (request, reply) => {
     const sizeBytes = announcedBatchBytes(request)
     const isSigned = request.getDecorator<Permit>('permit').checksum !== undefined

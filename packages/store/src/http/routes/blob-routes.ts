@@ -1,4 +1,4 @@
-// PUT, GET, HEAD and DELETE of a blob through fastify. These routes can do everything, unlike the fast lane.
+// PUT, GET, HEAD and DELETE of a blob through fastify. These routes can do everything, unlike the fast path.
 import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/http-server'
 import {
   metadataOfUpload,
@@ -52,12 +52,12 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
   const version = requestedVersion(request)
   const isCopy = version !== undefined
   const sizeBytes = announcedLength(request, isCopy)
-  const details = invalidAsOurs(() => metadataOfUpload(request.headers, { isCopy }))
+  const metadata = invalidAsOurs(() => metadataOfUpload(request.headers, { isCopy }))
   const result = await store.put(name, bodyOf(reply, bodies, sizeBytes), {
     sizeBytes,
     contentType: contentTypeFor(name, request.headers['content-type']),
-    headers: details?.headers,
-    expiresAtMs: details?.expiresAtMs,
+    headers: metadata?.headers,
+    expiresAtMs: metadata?.expiresAtMs,
     version,
     checksum,
     client: clientOfAddress(request.raw.socket.remoteAddress),
@@ -70,7 +70,7 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
     .send()
 }
 
-/** The body of a PUT. It is read when the store has memory for it, and compared with its seal. */
+/** The body of a PUT. It is read when the store has memory for it, and verified against its MAC. */
 export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: number): BodySource {
   const { request } = reply
   const { seal } = permitOf(request)
@@ -82,8 +82,8 @@ export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: numbe
     return requireMac(await bodies.collect(request.raw, sizeBytes), seal)
   }
   const small = sizeBytes <= wholeChecksumBytesMax && !followsBody(seal?.text)
-  const parts = startingWith(goAhead, bodies.parts(request.raw))
-  return small ? collect : seal === undefined ? parts : authenticatedChunks(parts, seal, sizeBytes)
+  const chunks = startingWith(goAhead, bodies.parts(request.raw))
+  return small ? collect : seal === undefined ? chunks : authenticatedChunks(chunks, seal, sizeBytes)
 }
 
 /** Returns what build-app.ts found out about the request before it came here. */
@@ -92,9 +92,9 @@ export function permitOf(request: FastifyRequest): Permit {
 }
 
 /** Tells the client to send its body when the rest of its request was accepted (RFC 9110, 10.1.1). */
-async function* startingWith(goAhead: () => void, parts: AsyncGenerator<Buffer, void, undefined>) {
+async function* startingWith(goAhead: () => void, chunks: AsyncGenerator<Buffer, void, undefined>) {
   goAhead()
-  yield* parts
+  yield* chunks
 }
 
 /**
@@ -150,7 +150,7 @@ async function serveGet(
   const range = wanted === 'whole' ? { start: 0, end: info.sizeBytes - 1 } : wanted
   const headers = blobHeaders(info, isPersonal(reply))
   const order = { blob, range, memory: store.downloads }
-  // The beginning is verified before any header is sent. If a later part is damaged, the connection is ended.
+  // The beginning is verified before any header is sent. If a later chunk is damaged, the connection is closed.
   const first = await readRangePart(order)
   const sizeBytes = range.end - range.start + 1
   reply.headers(headers).header('Content-Length', String(sizeBytes))
@@ -177,12 +177,12 @@ export function sendData(
   return reply
 }
 
-/** Whether build-app.ts has said already that the answer is for its client alone. */
+/** Whether build-app.ts has already marked the response as private to its client. */
 function isPersonal(reply: FastifyReply): boolean {
   return reply.hasHeader('Cache-Control')
 }
 
-function keep(reply: FastifyReply, cacheControl: string): FastifyReply {
+function setCacheControl(reply: FastifyReply, cacheControl: string): FastifyReply {
   return isPersonal(reply) ? reply : reply.header('Cache-Control', cacheControl)
 }
 
@@ -195,17 +195,17 @@ async function serveHead(store: Store, request: FastifyRequest, reply: FastifyRe
     .send()
 }
 
-/** Returns the live blob of the request, or undefined if the request was already answered with 404, 410 or 304. */
+/** Returns the live blob of the request, or undefined if a 404, 410 or 304 response was already sent. */
 async function openPresent(store: Store, request: FastifyRequest, reply: FastifyReply, withData: boolean) {
   const { target } = permitOf(request)
   const name = decodeTarget(target)
-  // The data of a recent large blob is read to memory that is used again.
+  // The data of a recent large blob is read into a reused buffer.
   const blob = await store.openBlob(name, {
     withData: withData && store.hotReader?.isRecentLarge(name) !== true,
   })
   if (blob === undefined) {
     await sendCode(
-      keep(reply, missingCacheControl),
+      setCacheControl(reply, missingCacheControl),
       'NOT_FOUND',
       parseLink(target) === undefined ? noBlob : noBlobNorLink,
     )
@@ -213,9 +213,9 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
   }
   if (request.headers[unverifiedHeader] === undefined) store.lineage.requireKnown(blob.info.location)
   if (blob.deleted) {
-    // By its end a replicator tells a photo that has ended from one that somebody deleted.
+    // The expiry lets a replicator distinguish an expired photo from a deleted one.
     reply.headers({ [versionHeader]: formatVersion(blob.info.version), ...metadataHeaders(blob.info) })
-    await sendCode(keep(reply, photoCacheControl), 'DELETED', 'The blob was deleted')
+    await sendCode(setCacheControl(reply, photoCacheControl), 'DELETED', 'The blob was deleted')
     return undefined
   }
   if (failsPrecondition(request.headers, blob.info)) {

@@ -1,5 +1,5 @@
-// POST /-/compact gives back the space of deleted and overwritten blobs, and says in lines of JSON how far it is. It ends when its
-// client goes away.
+// POST /-/compact reclaims the space of deleted and overwritten blobs, and reports its progress in lines of JSON. It ends when its
+// client disconnects.
 import type { BodyReader } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
@@ -15,23 +15,23 @@ import { sendLines } from './send-lines.js'
 /** How often a client gets a line. Without news it is an empty one, which shows that the work continues. */
 const lineEveryMs = 250
 
-interface RouteParts {
+interface RouteContext {
   readonly store: Store
   readonly bodies: BodyReader
   readonly log: DaemonLog
   readonly draining: () => boolean
 }
 
-export function registerCompactRoute(app: FastifyInstance, parts: RouteParts): void {
+export function registerCompactRoute(app: FastifyInstance, context: RouteContext): void {
   app.post(compactTarget, async (request, reply) => {
-    const options = await readOptions(compactRequest, { request, reply, bodies: parts.bodies })
-    return sendLines(reply, compactInLines(parts, options))
+    const options = await readOptions(compactRequest, { request, reply, bodies: context.bodies })
+    return sendLines(reply, compactInLines(context, options))
   })
 }
 
 /** Only the latest progress is kept for a client that reads slowly. */
 async function* compactInLines(
-  { store, log, draining }: RouteParts,
+  { store, log, draining }: RouteContext,
   options: CompactRequest,
 ): AsyncGenerator<Buffer, void, undefined> {
   const abort = new AbortController()
@@ -55,7 +55,7 @@ async function* compactInLines(
       if (progress !== undefined) lines.push({ progress })
       volumes = []
       progress = undefined
-      if (end !== undefined) lines.push('error' in end ? refusalLine(end.error, log) : end)
+      if (end !== undefined) lines.push('error' in end ? errorLine(end.error, log) : end)
       yield Buffer.from(lines.length === 0 ? '\n' : lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
       if (end !== undefined) return
       if (draining()) abort.abort(new StoreError('STORE_CLOSED', 'The store is closing'))
@@ -66,7 +66,7 @@ async function* compactInLines(
   }
 }
 
-function refusalLine(thrown: Error, log: DaemonLog): CompactLine {
+function errorLine(thrown: Error, log: DaemonLog): CompactLine {
   const { status, error, code } = errorResponseOf(thrown)
   if (status >= 500) log.error({ err: thrown }, 'a compaction ended early')
   return { error, code }

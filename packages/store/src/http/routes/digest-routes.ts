@@ -1,5 +1,5 @@
-// Serves digests to the other nodes of the shard as NDJSON: all buckets in order, or every needle of a range of buckets. A
-// replicator that has compared them all says here which tombstones may go.
+// Serves digests to the other nodes of the shard as NDJSON: all buckets in order, or every needle of a range of buckets. A replicator
+// that has compared them all reports here which tombstones may be dropped.
 import { endUnread } from '@backpack/http-server'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import * as z from 'zod'
@@ -12,7 +12,7 @@ import { withHeartbeat } from './with-heartbeat.js'
 
 const linesBytes = 16 * 1024
 /** Each of them may hold some megabytes. */
-const answersMax = 16
+const responsesMax = 16
 const partsMax = 65_536
 
 const wholeNumber = z
@@ -43,11 +43,11 @@ const listQuery = z
   .refine(({ part = 0, parts = 1 }) => part < parts, 'part must be less than parts')
 
 export function registerDigestRoutes(app: FastifyInstance, { store }: { store: Store }): void {
-  const answers = new OpenResponses(answersMax)
+  const responses = new OpenResponses(responsesMax)
   app.get('/-/digest', (request, reply) => {
     const query = parsedQuery(digestQuery, request)
     const { before: beforeMs, tombstonesFrom: tombstonesFromMs } = query
-    answers.add(reply.raw)
+    responses.add(reply.raw)
     return sendLines(
       reply,
       withHeartbeat((signal) => {
@@ -60,7 +60,7 @@ export function registerDigestRoutes(app: FastifyInstance, { store }: { store: S
   app.get('/-/digest/:bucket', (request: FastifyRequest<{ Params: { bucket: string } }>, reply) => {
     const { before, ...range } = parsedQuery(listQuery, request)
     const { bucket } = request.params
-    answers.add(reply.raw)
+    responses.add(reply.raw)
     return sendLines(
       reply,
       withHeartbeat((signal) =>

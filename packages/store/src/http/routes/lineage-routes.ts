@@ -1,4 +1,4 @@
-// A replicator learns here whether the store is what it was, and says what came out.
+// A replicator reads the epoch history here to detect a wiped or restored store, and reports its verdict.
 import { endUnread } from '@backpack/http-server'
 import { lineageTarget, type LineageVerdict, lineageVerdicts } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -8,9 +8,9 @@ import * as z from 'zod'
 import type { Store } from '../../store.js'
 import { parsedQuery } from './parsed-query.js'
 
-/** Shorter than a client waits for an answer. */
+/** Shorter than a client's response timeout. */
 const waitMsMax = 4_000
-/** While reads wait for the verdict of the one who asks. */
+/** Applies while reads are waiting for the requester's verdict. */
 const urgentWaitMs = 100
 
 const reportQuery = z.strictObject({
@@ -42,8 +42,8 @@ export function registerLineageRoutes(
   app: FastifyInstance,
   { store, drainSignal, log }: { store: Store; drainSignal: AbortSignal; log: DaemonLog },
 ): void {
-  let said: LineageVerdict = 'sound'
-  // With `wait` the answer comes later. Whoever waits for it notices at once when the process ends.
+  let lastVerdict: LineageVerdict = 'sound'
+  // With `wait` the response is delayed (long polling). The waiting client notices at once when the process exits.
   app.get(lineageTarget, async (request) => {
     const { wait = 0 } = parsedQuery(reportQuery, request)
     const waitMs = store.lineage.verdictAwaited === undefined ? wait : Math.min(wait, urgentWaitMs)
@@ -55,8 +55,8 @@ export function registerLineageRoutes(
     const { node, verdict, run } = parsedQuery(verdictQuery, request)
     if (verdict === 'known') store.lineage.recognize(run)
     else {
-      if (verdict !== said) log[verdict === 'sound' ? 'info' : 'warn']({ node }, meanings[verdict])
-      said = verdict
+      if (verdict !== lastVerdict) log[verdict === 'sound' ? 'info' : 'warn']({ node }, meanings[verdict])
+      lastVerdict = verdict
       const doubt = { answering: verdict === 'alone', misplaced: verdict === 'misplaced' }
       await (verdict === 'sound' ? store.lineage.settle(node) : store.lineage.doubt(node, doubt))
     }

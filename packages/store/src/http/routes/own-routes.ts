@@ -9,9 +9,9 @@ import type { Permit, RequestAccess } from '../auth/request-access.js'
 
 export function registerOwnRoutes(
   app: FastifyInstance,
-  parts: { store: Store; metrics: DaemonMetrics; access: RequestAccess; draining: () => boolean },
+  context: { store: Store; metrics: DaemonMetrics; access: RequestAccess; draining: () => boolean },
 ): void {
-  const { store, metrics, access, draining } = parts
+  const { store, metrics, access, draining } = context
   const options = { exposeHeadRoute: true }
   const version = packageVersion()
   const isReady = () => store.ready() && !draining()
@@ -35,16 +35,16 @@ export function registerOwnRoutes(
     const { damagedBlobs, ...stats } = await store.stats()
     const { withoutNames = false } = request.getDecorator<Permit>('permit')
     const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs
-    // Daemons send a photo with headers or an end only to a store that says this. Earlier releases would drop them,
-    // and know no batches.
-    const said = { keepsDetails: true, takesBatches: true, packageVersion: version }
+    // Daemons send a photo with headers or an expiry only to a store that advertises this. Earlier releases would drop them, and do
+    // not support batches.
+    const capabilities = { keepsDetails: true, takesBatches: true, packageVersion: version }
     return {
       ...stats,
       damagedBlobs: damaged,
       recovery: store.recovery,
       ready: isReady(),
       clockMs: Date.now(),
-      ...said,
+      ...capabilities,
     }
   })
 

@@ -17,7 +17,7 @@ interface OptionsSource {
 }
 
 /**
- * Without a body, the defaults count. Throws LENGTH_REQUIRED, INVALID_OPTIONS, CHECKSUM_MISMATCH, SIGNATURE_INVALID and the errors of
+ * Without a body, the defaults apply. Throws LENGTH_REQUIRED, INVALID_OPTIONS, CHECKSUM_MISMATCH, SIGNATURE_INVALID and the errors of
  * the reader.
  */
 export async function readOptions<Schema extends z.ZodType>(

@@ -1,8 +1,8 @@
-// Answers with lines of JSON that are made while the client reads them.
+// Responds with lines of JSON that are generated while the client reads them.
 import type { FastifyReply } from 'fastify'
 import { throttledStream } from './throttled-stream.js'
 
-/** An error before the first line is answered as a refusal. After a later error, the connection ends without the last chunk. */
+/** An error before the first line is sent as an error response. After a later error, the connection ends without the last chunk. */
 export async function sendLines(
   reply: FastifyReply,
   lines: AsyncGenerator<Buffer, void, undefined>,

@@ -1,4 +1,4 @@
-// Makes the body of a response only as fast as the client takes it.
+// Produces the body of a response only as fast as the client reads it.
 import type { ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 
@@ -8,14 +8,14 @@ export function throttledStream(
   chunks: AsyncGenerator<Buffer, void, undefined>,
   response: ServerResponse,
 ): Readable {
-  return Readable.from(paced(first, chunks, response), { objectMode: false, highWaterMark: 1 })
+  return Readable.from(throttled(first, chunks, response), { objectMode: false, highWaterMark: 1 })
 }
 
 /**
  * Reads a chunk only when the one before has been sent, so that a download holds one chunk. This is not a generator, because a
  * generator that was never read ends without telling `chunks`. And `chunks` holds memory and a volume.
  */
-function paced(
+function throttled(
   first: IteratorResult<Buffer, void>,
   chunks: AsyncGenerator<Buffer, void, undefined>,
   response: ServerResponse,

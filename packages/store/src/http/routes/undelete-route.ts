@@ -1,5 +1,5 @@
-// POST /-/undelete/<name> brings back a deleted or overwritten blob. GET says what there is. Both may have to read all index logs, and
-// a large blob takes a while to copy, so their answers may come late.
+// POST /-/undelete/<name> restores a deleted or overwritten blob. GET lists the available versions. Both may have to read all index
+// logs, and a large blob takes a while to copy, so their responses may be delayed.
 import { type BodyReader, clientOfAddress, sendLateJson, withinHeartbeat } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -15,7 +15,7 @@ import { readOptions } from './read-options.js'
 export const undeleteRoute = '/-/undelete'
 
 const undeleteOptions = z.strictObject({
-  /** The version to bring back. Default: the newest that is older than the present one. */
+  /** The version to restore. Default: the newest that is older than the current one. */
   version: z
     .string('must be 16 hex digits')
     .transform(parseVersion)
@@ -23,13 +23,13 @@ const undeleteOptions = z.strictObject({
     .optional(),
 })
 
-interface RouteParts {
+interface RouteContext {
   readonly store: Store
   readonly bodies: BodyReader
   readonly log: DaemonLog
 }
 
-export function registerUndeleteRoute(app: FastifyInstance, { store, bodies, log }: RouteParts): void {
+export function registerUndeleteRoute(app: FastifyInstance, { store, bodies, log }: RouteContext): void {
   app.get(undeleteRoute, (request, reply) => sendWhenDone(reply, store.deletedVersions(nameIn(request)), log))
 
   app.post(undeleteRoute, async (request, reply) => {

@@ -1,4 +1,4 @@
-// PUT and GET of /-/sizes/<key>/<name>: the pictures that image servers have made of a photo. See docs/formats/sizes.md.
+// PUT and GET of /-/sizes/<key>/<name>: the variants that image servers have made of a photo. See docs/formats/sizes.md.
 import { type BodyReader, clientOfAddress, endUnread } from '@backpack/http-server'
 import { variantsTarget, uncached } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -33,7 +33,7 @@ export function registerVariantRoutes(
     if (blob === undefined) return missing()
     const { info } = blob
     const order = { blob, range: { start: 0, end: info.sizeBytes - 1 }, memory: store.downloads }
-    // A large size may have been dropped since it was verified.
+    // A large variant may have been evicted since it was verified.
     const first = await readRangePart(order).catch(() => undefined)
     if (first === undefined) return missing()
     reply.headers(blobHeaders(info, true)).removeHeader('Accept-Ranges')
@@ -53,7 +53,7 @@ export function registerVariantRoutes(
       if (isKept) return await reply.code(201).send()
       return await sendCode(reply, 'NOT_FOUND', 'The original is not served here in this version')
     } catch (thrown) {
-      // For a size that is no failure, and must not fill the log.
+      // For a variant this is not a failure, and it must not flood the log.
       const { status, error, code } = errorResponseOf(thrown as Error)
       if (code !== 'DISK_FULL') throw thrown
       endUnread(request.raw, reply.raw)

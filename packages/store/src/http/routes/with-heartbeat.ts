@@ -1,4 +1,4 @@
-// Keeps an answer alive if its next piece takes long. An empty line every second shows that the work continues.
+// Keeps a response alive if its next chunk takes long. An empty line every second shows that the work continues.
 import { withinHeartbeat } from '@backpack/http-server'
 
 const heartbeat = Buffer.from('\n')
