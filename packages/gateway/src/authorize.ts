@@ -25,7 +25,7 @@ declare module 'fastify' {
   }
 }
 
-export function registerAccess(app: FastifyInstance, parts: GatewayContext): void {
+export function registerAccess(app: FastifyInstance, context: GatewayContext): void {
   app.decorateRequest('target')
   app.decorateRequest('credentials')
   app.decorateRequest('shard', undefined)
@@ -33,14 +33,14 @@ export function registerAccess(app: FastifyInstance, parts: GatewayContext): voi
     if (config?.access === undefined) throw new Error(`The route ${url} does not say who may use it`)
   })
   app.addHook('onRequest', (request, reply, done) => {
-    // No route fits, so the method is wrong. That error takes precedence over missing rights.
+    // No route matches, so the method is wrong. That error takes precedence over missing rights.
     if (request.is404) return done()
-    authorize(parts, request, reply)
+    authorize(context, request, reply)
     done()
   })
 }
 
-function authorize(parts: GatewayContext, request: FastifyRequest, { raw }: FastifyReply): void {
+function authorize(context: GatewayContext, request: FastifyRequest, { raw }: FastifyReply): void {
   request.target = parseGatewayTarget(request.originalUrl)
   const credentials = readCredentials(request.raw, request.target)
   request.credentials = credentials
@@ -51,12 +51,12 @@ function authorize(parts: GatewayContext, request: FastifyRequest, { raw }: Fast
     case 'write': {
       const right = request.routeOptions.config.access
       if (right === 'write') refuseConditions(request.headers)
-      request.shard = shardOf(parts, request.target)
+      request.shard = shardOf(context, request.target)
       checkAccess(request.shard?.access ?? 'closed', { credentials, right })
       return
     }
     case 'admin': {
-      const { adminAccess } = parts.snapshot()
+      const { adminAccess } = context.snapshot()
       if (adminAccess === 'open') {
         throw new ClusterError('ACCESS_DENIED', 'There is no admin ACL, so that nobody may do this')
       }
@@ -73,8 +73,8 @@ function authorize(parts: GatewayContext, request: FastifyRequest, { raw }: Fast
 }
 
 /**
- * Undefined if there is no such bucket, but others have an ACL. Then the answer must be that of a bucket which the user may not
- * use, or he could find out which ones exist.
+ * Undefined if there is no such bucket, but others have an ACL. The response must then be the same as for a bucket that the user may
+ * not use, or the user could find out which ones exist.
  */
 function shardOf({ snapshot }: GatewayContext, { handler, rest }: GatewayTarget): Shard | undefined {
   const slash = rest.indexOf('/')

@@ -22,7 +22,7 @@ import { staticFiles } from './handlers/static-files.js'
 import { updateLocalConfig } from './handlers/update-local-config.js'
 import { upload } from './handlers/upload.js'
 
-/** The handlers, by the first part of their path. */
+/** The handlers, by the first segment of their path. */
 const handlers = {
   nobucket_upload: nobucketUpload,
   upload,
@@ -42,19 +42,19 @@ const staticRoute = '/static/'
 
 const routes: ReadonlyMap<string, string> = new Map(Object.keys(handlers).map((name) => [name, `/${name}`]))
 
-export async function buildGateway(parts: GatewayContext): Promise<FastifyInstance> {
+export async function buildGateway(context: GatewayContext): Promise<FastifyInstance> {
   const app = makeApp({
     rewriteUrl: ({ url = '/' }) => routeOf(url),
     frameworkErrors: (error, request, reply) => {
-      void refuse(parts, { request, reply }, error)
+      void refuse(context, { request, reply }, error)
     },
     unreadMethods: ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'QUERY'],
   })
-  app.setErrorHandler((error, request, reply) => refuse(parts, { request, reply }, error))
-  app.setNotFoundHandler((request, reply) => answerWrongMethod(app, parts, request, reply))
-  registerAccess(app, parts)
-  for (const handler of Object.values(handlers)) app.register(handler, parts)
-  app.register(staticFiles, parts)
+  app.setErrorHandler((error, request, reply) => refuse(context, { request, reply }, error))
+  app.setNotFoundHandler((request, reply) => handleWrongMethod(app, context, request, reply))
+  registerAccess(app, context)
+  for (const handler of Object.values(handlers)) app.register(handler, context)
+  app.register(staticFiles, context)
   await app.ready()
   return app
 }
@@ -63,21 +63,21 @@ function routeOf(target: string): string {
   return (target.startsWith('/') ? routes.get(handlerOf(target)) : undefined) ?? staticRoute
 }
 
-/** Answers 400, as Backrunner did, and not 405. A browser's preflight request gets its answer here, too. */
-function answerWrongMethod(
+/** Responds with 400, as Backrunner did, and not 405. Also handles a browser's preflight request. */
+function handleWrongMethod(
   app: FastifyInstance,
-  parts: GatewayContext,
+  context: GatewayContext,
   request: FastifyRequest,
   reply: FastifyReply,
 ): FastifyReply {
   const url = routeOf(request.originalUrl)
   const allowedMethods = ['GET', 'HEAD', 'POST', 'PUT'].filter((method) => app.hasRoute({ method, url }))
-  const preflight = preflightResponse(request.raw, { allowedMethods, config: parts.config() })
+  const preflight = preflightResponse(request.raw, { allowedMethods, config: context.config() })
   if (preflight !== undefined) {
     endUnread(request.raw, reply.raw)
     return reply.code(204).headers(preflight).send()
   }
   const headers = { Allow: allowedMethods.join(', ') }
   const error = new ClusterError('REQUEST_INVALID', `This takes ${allowedMethods.join(' and ')}`, { headers })
-  return refuse(parts, { request, reply }, error)
+  return refuse(context, { request, reply }, error)
 }

@@ -1,4 +1,4 @@
-// Knows who is at the other end of a connection, also after it has ended: a socket loses its address when the client is gone, and
+// Tracks the peer address of a connection, even after it has closed: a socket loses its address when the client is gone, and
 // errors are often recorded after that. Behind a trusted proxy, each request has its own client.
 import { clientOfAddress } from '@backpack/http-server'
 import type { IncomingMessage } from 'node:http'
@@ -9,10 +9,10 @@ const proxiesMax = 32
 export class ClientAddresses {
   readonly #addresses = new WeakMap<Socket, string>()
   readonly #proxies: () => readonly string[]
-  /** Made again when the configuration has changed. */
+  /** Rebuilt when the configuration has changed. */
   #trusted: { readonly proxies: readonly string[]; readonly list: BlockList } | undefined
 
-  /** `proxies` gives the addresses and networks whose X-Forwarded-For is believed. */
+  /** `proxies` gives the addresses and networks whose X-Forwarded-For is trusted. */
   constructor(proxies: () => readonly string[]) {
     this.#proxies = proxies
   }
@@ -28,7 +28,7 @@ export class ClientAddresses {
     return this.#addresses.get(socket) ?? 'unknown'
   }
 
-  /** Tells apart the clients that share a limit. Each proxy has appended the address that it saw, so the last ones are checked first. */
+  /** Identifies the clients that share a limit. Each proxy has appended the address that it saw, so the last ones are checked first. */
   clientOf({ socket, headers }: IncomingMessage): string {
     let address = socket.remoteAddress ?? ''
     const forwarded = headers['x-forwarded-for']

@@ -1,4 +1,4 @@
-// Counts the bytes of each request and its answer. The announced length of a body counts only as far as it arrived.
+// Counts the bytes of each request and its response. The announced length of a body counts only as far as it arrived.
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 
@@ -14,15 +14,15 @@ export class ConnectionTraffic {
   readonly #counted = new WeakMap<Socket, Counted>()
 
   /**
-   * Returns how many bytes of the request's body arrived and how many bytes of its answer were sent, including the head.
-   * Call it once per request, in their order, when the answer is over. Bytes of the next request may have arrived by then.
+   * Returns how many bytes of the request's body arrived and how many bytes of its response were sent, including the head.
+   * Call it once per request, in their order, when the response is complete. Bytes of the next request may have arrived by then.
    */
   bytesOf({ socket, headers }: IncomingMessage): number {
     const before = this.#counted.get(socket) ?? nothing
     const now = { received: socket.bytesRead, sent: socket.bytesWritten }
     this.#counted.set(socket, now)
-    const came = now.received - before.received
-    return Math.min(announcedBytes(headers), came) + now.sent - before.sent
+    const receivedBytes = now.received - before.received
+    return Math.min(announcedBytes(headers), receivedBytes) + now.sent - before.sent
   }
 }
 

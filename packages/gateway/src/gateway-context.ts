@@ -1,4 +1,4 @@
-// What the handlers of a gateway work with: its coordinator, and parts of its own.
+// The context of a gateway's handlers: its coordinator, and the gateway's own dependencies.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import type { BodySender, ServerLimits } from '@backpack/http-server'
 import type { BlobAddress, BlobMetadata } from '@backpack/protocol'
@@ -17,7 +17,7 @@ export interface GatewayCoordinator {
   readonly put: (upload: GatewayUpload) => Promise<StoredUpload>
   /** Returns the version of the tombstone. Undefined if there was no such blob. */
   readonly delete: (blob: BlobAddress) => Promise<string | undefined>
-  /** Tries one node of the shard after the other until one has an answer. Throws NODES_AWAY. */
+  /** Tries the nodes of the shard in turn until one returns a result. Throws NODES_AWAY. */
   readonly readFromNodes: (
     blob: { readonly shard: Shard; readonly name: string },
     attempt: (node: ServerNode) => Promise<ReadEnd>,
@@ -33,11 +33,11 @@ export interface GatewayCoordinator {
     readonly lacking: readonly ServerNode[]
     readonly from: ServerNode
   }) => void
-  /** Asks one node for its statistics. */
+  /** Requests the statistics of one node. */
   readonly statsAt: (node: ServerNode) => Promise<unknown>
-  /** When the coordinator last asked all nodes for their statistics. */
+  /** When the coordinator last polled all nodes for their statistics. */
   readonly statsAskedAtMs: () => number
-  /** Whether the node answered the last request, as far as is known. */
+  /** Whether the node responded to the last request, as far as is known. */
   readonly isUp: (node: ServerNode) => boolean
   /** Receives a body that is not a blob, within the limits of an upload. */
   readonly receive: (body: GatewayBody) => Promise<Buffer>
@@ -52,7 +52,7 @@ export interface GatewayCoordinator {
 }
 
 export interface GatewayLimits extends ServerLimits {
-  /** How much of an answer may wait here for a slow client. */
+  /** How much of a response may be buffered for a slow client. */
   readonly answerBufferBytesMax: number
 }
 
@@ -67,12 +67,12 @@ export interface GatewayUpload extends GatewayBody {
   readonly name: string
   /** If undefined, the coordinator chooses among the shards that `mayUse` allows. */
   readonly shardId: string | undefined
-  /** Called before and after the body has come. */
+  /** Called before and after the body has arrived. */
   readonly mayUse: (shard: Shard) => boolean
   readonly contentType: string | undefined
-  /** Headers that the blob keeps, and its end. */
+  /** The metadata of the blob: its stored headers and its expiry. */
   readonly details: BlobMetadata | undefined
-  /** How many copies to wait for. Default: as the coordinator is set. */
+  /** How many copies to wait for. Default: the coordinator's setting. */
   readonly copies: number | undefined
   /** Called when the upload was admitted and its body is about to be read. */
   readonly beforeBody: () => void
@@ -86,7 +86,7 @@ export interface StoredUpload {
   readonly etag: string
   /** The nodes that have a copy now. */
   readonly nodes: readonly ServerNode[]
-  /** What the coordinator has measured of a picture. */
+  /** The image properties that the coordinator measured. */
   readonly image?: object | undefined
   /** Less than that of the request if it was a form. */
   readonly sizeBytes: number

@@ -5,7 +5,7 @@ import { ClusterError } from '@backpack/protocol'
 const controlCharacter = /[\u0000-\u001f\u007f]/
 
 export interface GatewayTarget {
-  /** The first part of the path; '' for `/`. */
+  /** The first segment of the path; '' for `/`. */
   readonly handler: string
   /** The decoded path after the handler and its slash; '' if there is none. */
   readonly rest: string
@@ -15,7 +15,7 @@ export interface GatewayTarget {
   readonly query: readonly (readonly [string, string])[] | undefined
 }
 
-/** The first part of the path, not decoded, for the router. */
+/** The first segment of the path, not decoded, for the router. */
 export function handlerOf(target: string): string {
   const from = target.startsWith('/') ? 1 : 0
   const end = target.slice(from).search(/[/?]/)

@@ -16,20 +16,20 @@ const gatewayStatus: Readonly<Partial<Record<ClusterErrorCode, number>>> = {
 const badRequest = { status: 400, code: 'REQUEST_INVALID', error: 'This is no request that is taken here' }
 
 /** Errors of fastify itself have a status, but no code of ours. */
-function isFaultOfRequest(thrown: unknown): boolean {
+function isClientError(thrown: unknown): boolean {
   const { statusCode } = (thrown ?? {}) as { statusCode?: unknown }
   return typeof statusCode === 'number' && statusCode >= 400 && statusCode < 500
 }
 
-/** If an error has `details.headers`, the answer gets them. */
+/** If an error has `details.headers`, they are added to the response. */
 export function gatewayErrorResponseOf(thrown: unknown): ErrorResponse {
-  const refusal = errorResponseOf(thrown)
+  const response = errorResponseOf(thrown)
   const code = codeOf(thrown)
-  if (code === undefined) return isFaultOfRequest(thrown) ? { ...refusal, ...badRequest } : refusal
-  const status = gatewayStatus[code] ?? refusal.status
+  if (code === undefined) return isClientError(thrown) ? { ...response, ...badRequest } : response
+  const status = gatewayStatus[code] ?? response.status
   const own = detailOf(thrown, 'headers') as Readonly<Record<string, string>> | undefined
   const retry = status === 503 && code !== 'NOT_CONFIGURED' ? { 'Retry-After': '1' } : {}
-  return { ...refusal, status, headers: { ...retry, ...refusal.headers, ...own } }
+  return { ...response, status, headers: { ...retry, ...response.headers, ...own } }
 }
 
 export const plainText = 'text/plain; charset=utf-8'

@@ -1,4 +1,4 @@
-/** The first parts of the gateway's paths; everything else is a static file. */
+/** The first segments of the gateway's paths; everything else is a static file. */
 export const handlerNames = [
   'nobucket_upload',
   'upload',

@@ -1,6 +1,6 @@
-// Answers the OPTIONS request that a browser sends, without credentials, before a page of another origin may upload or sign
-// by header (Fetch standard, CORS-preflight request). If the configured headers allow other origins, everybody gets an
-// answer. It reveals nothing beyond the configuration and the API. Pure functions.
+// Handles the OPTIONS request that a browser sends, without credentials, before a page of another origin may upload or sign
+// by header (Fetch standard, CORS-preflight request). If the configured headers allow other origins, everybody gets a
+// response. It reveals nothing beyond the configuration and the API. Pure functions.
 import type { IncomingHttpHeaders } from 'node:http'
 import type { GatewayConfig } from './config/gateway-config.js'
 

@@ -9,7 +9,7 @@ export interface FailedRequest {
   readonly method: string
   /** The client's address, as the socket reports it. */
   readonly remoteAddress: string
-  /** The request target as it came. */
+  /** The request target as received. */
   readonly url: string
   /** The message that the client got. */
   readonly error: string

@@ -1,4 +1,4 @@
-// Answers a request with the error that was thrown, and records it for /proxy_stat.
+// Responds to a request with the error that was thrown, and records it for /proxy_stat.
 import { endUnread } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { missingCacheControl } from '@backpack/protocol'

@@ -39,7 +39,7 @@ export class RequestRates {
     this.#nowMs = nowMs
   }
 
-  /** Counts an answer and the bytes of its photo, in or out. A handler that does not exist counts as static files. */
+  /** Counts a response and the bytes of its photo, in or out. A handler that does not exist counts as static files. */
   count(handler: string, status: number, sizeBytes: number): void {
     const classes = this.#handlers.get(handler) ?? this.#handlers.get(staticFiles)!
     const name = statusClass(status)
@@ -52,14 +52,14 @@ export class RequestRates {
       }
       classes.set(name, moving)
     }
-    this.#fade(moving)
+    this.#decay(moving)
     for (const [at, seconds] of windowsSeconds.entries()) {
       moving.requests[at] = (moving.requests[at] ?? 0) + 1 / seconds
       moving.bytes[at] = (moving.bytes[at] ?? 0) + sizeBytes / seconds
     }
   }
 
-  /** Every handler by its name. Classes without recent answers are left out. */
+  /** Every handler by its name. Classes without recent responses are left out. */
   describe(): Record<string, HandlerRates> {
     return Object.fromEntries(
       [...this.#handlers].map(([handler, classes]) => [handler, { RS: this.#describeClasses(classes) }]),
@@ -69,7 +69,7 @@ export class RequestRates {
   #describeClasses(classes: ReadonlyMap<string, Moving>): Record<string, ClassRates> {
     const shown: Record<string, ClassRates> = {}
     for (const [name, moving] of classes) {
-      this.#fade(moving)
+      this.#decay(moving)
       if (moving.requests.every((rate) => rate < shownFrom)) continue
       shown[name] = { BPS: moving.bytes.map(rounded), RPS: moving.requests.map(rounded) }
     }
@@ -77,7 +77,7 @@ export class RequestRates {
   }
 
   /** After the time t, an earlier count has only e^(-t/window) of its weight. */
-  #fade(moving: Moving): void {
+  #decay(moving: Moving): void {
     const nowMs = this.#nowMs()
     const elapsedSeconds = (nowMs - moving.atMs) / 1000
     moving.atMs = nowMs

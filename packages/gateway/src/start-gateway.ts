@@ -22,7 +22,7 @@ export interface GatewayListening {
   readonly inert: readonly string[]
   /** Reads the configuration and the certificate again. Never rejects. */
   reread(): Promise<void>
-  /** Stops accepting, waits for requests under way (at most drainMs), closes the rest. Idempotent. */
+  /** Stops accepting, waits for requests in flight (at most drainMs), closes the rest. Idempotent. */
   drain(): Promise<void>
 }
 
@@ -60,14 +60,14 @@ export async function startGateway(
     draining,
   })
   const endpoints = endpointsOf(liveConfig)
-  let forget: () => void = () => undefined
+  let unsubscribe: () => void = () => undefined
   const { server, ports, reload, drain } = await listen(app.routing, {
     endpoints,
     limits,
     log,
     rules: {
       contentType: plainText,
-      // Must be the same as in answerWrongMethod().
+      // Must be the same as in handleWrongMethod().
       wrongMethod: 'BAD_REQUEST',
       render: (_code, error) => `${error}\n`,
       headers: () => config().headers,
@@ -85,20 +85,22 @@ export async function startGateway(
     },
     onDrain: () => {
       isDraining = true
-      forget()
+      unsubscribe()
     },
     onClosed: () => app.close(),
   })
-  const setTimes = () => {
+  const setTimeouts = () => {
     server.keepAliveTimeout = config().idleTimeoutMs
     server.timeout = config().idleTimeoutMs
   }
-  setTimes()
-  forget = liveConfig.onRead(async () => {
-    setTimes()
+  setTimeouts()
+  unsubscribe = liveConfig.onRead(async () => {
+    setTimeouts()
     await reload()
   })
-  const doors = endpoints.map(({ address, tls }, at) => doorOf(address, ports[at] ?? 0, tls !== undefined))
+  const doors = endpoints.map(({ address, tls }, at) =>
+    listenerOf(address, ports[at] ?? 0, tls !== undefined),
+  )
   const [{ url, port } = { url: '', port: 0 }] = doors
   return { url, port, doors, inert: liveConfig.inert, reread: () => liveConfig.reread(), drain }
 }
@@ -119,7 +121,7 @@ function endpointsOf(liveConfig: LiveConfig): (Endpoint & { readonly address: Li
 }
 
 /** A URL cannot name all addresses of a machine, so it names localhost instead. */
-function doorOf(address: ListenAddress, port: number, secure: boolean): GatewayDoor {
+function listenerOf(address: ListenAddress, port: number, secure: boolean): GatewayDoor {
   const host = showHost(address.host === '' ? 'localhost' : address.host)
   return { url: `${secure ? 'https' : 'http'}://${host}:${port}/`, address, port, secure }
 }

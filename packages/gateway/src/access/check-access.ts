@@ -9,7 +9,7 @@ export const anybody = '*'
 
 export type Right = 'read' | 'write' | 'admin'
 
-/** What a request says about its sender, and what its signature covers. */
+/** The identity that a request claims, and what its signature covers. */
 export interface Credentials {
   /** The user that the request names. `*` if it names none, or not in a valid form. */
   readonly user: string
@@ -23,7 +23,7 @@ export interface Credentials {
   readonly isSignedWith: (token: Secret) => boolean
 }
 
-/** Whether the answer depends on who asks, or when. It may then differ from what others get. */
+/** Whether the response depends on the sender or the time of the request. It may then differ from what others get. */
 export function isPersonal({ signature, expiresAtSeconds }: Credentials): boolean {
   return signature !== undefined || expiresAtSeconds !== undefined
 }
@@ -49,7 +49,7 @@ export function checkAccess(access: ShardAccess, request: AccessRequest): void {
   if (denial !== undefined) throw accessDenied(denial)
 }
 
-/** Every refusal except 'expired' has the same text, so that it gives nothing away. */
+/** Every denial except 'expired' has the same message, so that it reveals nothing. */
 export function accessDenied(why = 'This user may not do this, or the signature is wrong'): ClusterError {
   return new ClusterError('ACCESS_DENIED', why)
 }
@@ -92,7 +92,7 @@ function denialOf(
 function isAllowed(entry: AclEntry | undefined, credentials: Credentials, right: Right): boolean {
   const hasRight = entry !== undefined && (entry.flags & flagOf[right]) === flagOf[right]
   if (hasRight && (entry.flags & aclFlags.unsigned) !== 0) return true
-  // Every refusal checks one signature, so that the time does not reveal who is listed.
+  // Every denial checks one signature, so that timing does not reveal who is listed.
   return credentials.isSignedWith(entry?.token ?? nobodysToken) && hasRight
 }
 

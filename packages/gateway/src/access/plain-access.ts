@@ -18,7 +18,7 @@ export function checkPlainAccess(access: ShardAccess, request: IncomingMessage, 
   if (access !== 'open') checkAccess(access, { credentials: plainCredentials(request), right })
 }
 
-/** Like checkPlainAccess() for a read. Keeps the answer out of caches if it is not for everybody. */
+/** Like checkPlainAccess() for a read. Prevents caching of the response if it is not public. */
 export function checkPlainRead(
   access: ShardAccess,
   request: IncomingMessage,

@@ -22,19 +22,20 @@ export function readCredentials(
   target: RequestTarget,
 ): Credentials {
   const { path, query } = target
-  const { user, signature } = whoSays(headers.authorization, query)
-  const end = headers[expiresHeader]
+  const { user, signature } = claimedIdentity(headers.authorization, query)
+  const expiry = headers[expiresHeader]
   const covered = { method, path, query, headers: signedHeaders(rawHeaders) }
-  const clear = isClear(target, end !== undefined)
+  const unambiguous = isUnambiguous(target, expiry !== undefined)
   // An upload checks the signature for every shard, mostly with the same token.
   const verified = new Map<string, boolean>()
   return {
     user,
     signature,
     isLink: signature !== undefined && headers.authorization === undefined,
-    expiresAtSeconds: earliest(firstOf(query, 'expires'), end),
+    expiresAtSeconds: earliest(firstOf(query, 'expires'), expiry),
     isSignedWith: (token) => {
-      const isSigned = verified.get(token.reveal()) ?? (clear && isTargetSigned(covered, signature, token))
+      const isSigned =
+        verified.get(token.reveal()) ?? (unambiguous && isTargetSigned(covered, signature, token))
       verified.set(token.reveal(), isSigned)
       return isSigned
     },
@@ -46,13 +47,13 @@ export function readCredentials(
  * `?` for the start of a query. The `?` is harmless if a query follows, because that has every `?` escaped. An opaque path
  * with a `?` needs a signed expiry header, which the links of a gateway do not have.
  */
-function isClear({ path, query, opaque = false }: RequestTarget, hasEnd: boolean): boolean {
+function isUnambiguous({ path, query, opaque = false }: RequestTarget, hasExpiry: boolean): boolean {
   if (controlCharacter.test(path)) return false
-  return !path.includes('?') || (opaque ? hasEnd : query !== undefined)
+  return !path.includes('?') || (opaque ? hasExpiry : query !== undefined)
 }
 
 /** If there is an Authorization header, only that counts. If it is malformed, the user is `*`. */
-function whoSays(
+function claimedIdentity(
   authorization: string | undefined,
   query: RequestTarget['query'],
 ): { user: string; signature: string | undefined } {
@@ -93,11 +94,13 @@ function textOf(value: string): string {
 }
 
 /** The query and the header may both set an expiry time; the earlier one counts. NaN if one of them is malformed. */
-function earliest(...ends: readonly (string | string[] | undefined)[]): number | undefined {
-  const given = ends.filter((end) => end !== undefined)
+function earliest(...expiries: readonly (string | string[] | undefined)[]): number | undefined {
+  const given = expiries.filter((expiry) => expiry !== undefined)
   if (given.length === 0) return undefined
   return Math.min(
-    ...given.map((end) => (typeof end === 'string' && secondsPattern.test(end) ? Number(end) : Number.NaN)),
+    ...given.map((expiry) =>
+      typeof expiry === 'string' && secondsPattern.test(expiry) ? Number(expiry) : Number.NaN,
+    ),
   )
 }
 

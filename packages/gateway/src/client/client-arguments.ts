@@ -1,5 +1,5 @@
-// Checks what callers give to the client, before anything is signed or sent. It rejects what the gateway would refuse, and
-// what would lead to another blob than the one that is meant.
+// Validates the arguments of the client, before anything is signed or sent. It rejects what the gateway would refuse, and
+// what would address a blob other than the intended one.
 import { checkName } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import { idTextSchema } from '@backpack/cluster-model'

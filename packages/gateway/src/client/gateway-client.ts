@@ -27,7 +27,7 @@ export interface GatewayClientOptions {
   readonly token?: string
   /** How long its signatures are valid, in whole seconds. Default: 60. */
   readonly validSeconds?: number
-  /** A request fails after this much silence. Default: 30 s. */
+  /** A request fails after being idle for this long. Default: 30 s. */
   readonly silenceMs?: number
 }
 
@@ -36,11 +36,11 @@ export interface UploadOptions {
   readonly bucket?: string
   readonly contentType?: string
   /**
-   * Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`. Whoever reads the blob gets
+   * Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`. Readers of the blob receive
    * them with it.
    */
   readonly headers?: BlobHeaders
-  /** From then on the blob counts as deleted. Milliseconds since 1970, rounded up to whole seconds. */
+  /** The expiry, after which the blob counts as deleted. Milliseconds since 1970, rounded up to whole seconds. */
   readonly expiresAtMs?: number
   /** The size of the body. A stream needs it. If it has another size, upload() throws TypeError, and nothing is stored. */
   readonly sizeBytes?: number
@@ -124,15 +124,15 @@ export class GatewayClient implements AsyncDisposable {
       ...headersOfMetadata(metadataOfOptions(options)),
     }
     const sent = body instanceof Uint8Array ? body : exactBody(iterable(body), sizeBytes)
-    const asked = this.#ask('PUT', path, { headers, body: sent })
-    const answer = await asked.catch((error: unknown) => {
+    const pending = this.#request('PUT', path, { headers, body: sent })
+    const response = await pending.catch((error: unknown) => {
       if (!(body instanceof Uint8Array)) body.destroy()
       throw error
     })
-    if (answer.status !== 200) throw await errorResponseOf(answer)
-    const reply = await this.#parseReply(answer)
-    const copies = Number(answer.headers['x-backpack-copies'] ?? 1)
-    return { bucket: reply.bucket, key: reply.key, etag: answer.headers.etag ?? '', copies }
+    if (response.status !== 200) throw await errorResponseOf(response)
+    const reply = await this.#parseReply(response)
+    const copies = Number(response.headers['x-backpack-copies'] ?? 1)
+    return { bucket: reply.bucket, key: reply.key, etag: response.headers.etag ?? '', copies }
   }
 
   /** Undefined if there is no such blob. `range` is written as in HTTP: `bytes=0-99`. */
@@ -143,24 +143,26 @@ export class GatewayClient implements AsyncDisposable {
   ): Promise<Fetched | undefined> {
     checkBlob({ bucket, key })
     const headers = range === undefined ? {} : { range }
-    const answer = await this.#ask('GET', `/get/${bucket}/${key}`, { headers })
-    if (answer.status === 200 || answer.status === 206) return answer
-    const refusal = await errorResponseOf(answer)
-    if (answer.status === 404) return undefined
-    throw refusal
+    const response = await this.#request('GET', `/get/${bucket}/${key}`, { headers })
+    if (response.status === 200 || response.status === 206) return response
+    const failure = await errorResponseOf(response)
+    if (response.status === 404) return undefined
+    throw failure
   }
 
   /** Whether there was such a blob. */
   async delete(bucket: string, key: string): Promise<boolean> {
     checkBlob({ bucket, key })
-    const answer = await this.#ask('POST', `/delete/${bucket}/${key}`, { headers: { 'content-length': '0' } })
-    if (answer.status === 200) {
-      await textOf(answer.body)
+    const response = await this.#request('POST', `/delete/${bucket}/${key}`, {
+      headers: { 'content-length': '0' },
+    })
+    if (response.status === 200) {
+      await textOf(response.body)
       return true
     }
-    const refusal = await errorResponseOf(answer)
-    if (answer.status === 404) return false
-    throw refusal
+    const failure = await errorResponseOf(response)
+    if (response.status === 404) return false
+    throw failure
   }
 
   /**
@@ -199,7 +201,7 @@ export class GatewayClient implements AsyncDisposable {
     }
   }
 
-  async #ask(
+  async #request(
     method: 'GET' | 'PUT' | 'POST',
     path: string,
     {
@@ -210,14 +212,14 @@ export class GatewayClient implements AsyncDisposable {
     const signed = this.#sign(method, path)
     const target = pathOfName(path.slice(1)) + signed.query
     try {
-      const answer = await this.#pool.request({
+      const response = await this.#pool.request({
         method,
         path: target,
         headers: { ...headers, ...signed.headers },
-        // undici takes any iterable, which its types do not say.
+        // undici accepts any iterable, although its types do not declare that.
         body: (body ?? null) as Uint8Array | null,
       })
-      return { status: answer.statusCode, headers: answer.headers, body: answer.body }
+      return { status: response.statusCode, headers: response.headers, body: response.body }
     } catch (cause) {
       // A header has an invalid value, so nothing was sent.
       if ((cause as { code?: unknown }).code === 'UND_ERR_INVALID_ARG') {
@@ -231,7 +233,7 @@ export class GatewayClient implements AsyncDisposable {
     }
   }
 
-  /** Signs with the Authorization header, because logs of addresses do not show it. The expiry time is in the query. */
+  /** Signs with the Authorization header, because logs of URLs do not show it. The expiry time is in the query. */
   #sign(method: string, path: string): { query: string; headers: Record<string, string> } {
     const { user, validSeconds = defaultValidSeconds } = this.#options
     if (user === undefined || this.#token === undefined) return { query: '', headers: {} }
@@ -242,7 +244,7 @@ export class GatewayClient implements AsyncDisposable {
   }
 }
 
-/** Old streams can only be piped. */
+/** Legacy streams can only be piped. */
 function iterable(body: Readable): AsyncIterable<Buffer> {
   return Symbol.asyncIterator in body ? body : new Readable().wrap(body)
 }
@@ -253,17 +255,17 @@ function isStream(body: unknown): boolean {
 }
 
 async function errorResponseOf({ status, body }: Fetched): Promise<ClusterError> {
-  const said = (await textOf(body)).trim()
-  return new ClusterError('REQUEST_REFUSED', `The gateway answered ${status}: ${said}`, { status })
+  const text = (await textOf(body)).trim()
+  return new ClusterError('REQUEST_REFUSED', `The gateway answered ${status}: ${text}`, { status })
 }
 
 async function textOf(body: Readable): Promise<string> {
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   let bytes = 0
   try {
-    for await (const part of body as AsyncIterable<Buffer>) {
-      parts.push(part)
-      bytes += part.length
+    for await (const chunk of body as AsyncIterable<Buffer>) {
+      chunks.push(chunk)
+      bytes += chunk.length
       if (bytes > errorResponseBytesMax) break
     }
   } catch (cause) {
@@ -271,5 +273,5 @@ async function textOf(body: Readable): Promise<string> {
       cause,
     })
   }
-  return Buffer.concat(parts).toString('utf8')
+  return Buffer.concat(chunks).toString('utf8')
 }

@@ -1,4 +1,4 @@
-// Links that work without an Authorization header: user, expiry and signature stand in the query, so that a browser can
+// Links that work without an Authorization header: user, expiry and signature are in the query, so that a browser can
 // follow them. Pure functions.
 import { idTextSchema } from '@backpack/cluster-model'
 import { checkName, ClusterError, pathOfName, Secret, signedText, signText } from '@backpack/protocol'
@@ -26,7 +26,7 @@ export interface LinkRequest {
 
 /**
  * Returns the request target, percent-encoded: `/get/1/hi.txt?expires=…&user=…&signature=…`. It does not contain the token.
- * Throws NAME_INVALID, NAME_RESERVED or NAME_TOO_LONG if the path would be changed on its way or cannot lead to a blob, and
+ * Throws NAME_INVALID, NAME_RESERVED or NAME_TOO_LONG if the path would be changed in transit or cannot lead to a blob, and
  * TypeError for an invalid method or expiry time.
  */
 export function signLink({ method, path, user, expiresAtSeconds, token }: LinkRequest): string {
@@ -57,7 +57,7 @@ function checkPath(path: string): void {
       'The path of a link must begin with a slash and be well-formed Unicode',
     )
   }
-  // Browsers, curl and proxies resolve these parts, even encoded ones.
+  // Browsers, curl and proxies resolve these segments, even encoded ones.
   if (path.split('/').some((part) => part === '.' || part === '..')) {
     throw new ClusterError('NAME_INVALID', 'A link cannot lead to a name with . or .. between its slashes')
   }

@@ -19,7 +19,7 @@ const portMax = 65_535
  * Headers that belong to one connection or to the framing of one response. Not every response can have them (RFC 9110,
  * 7.6.1).
  */
-const headersOfOneAnswer: ReadonlySet<string> = new Set([
+const perResponseHeaders: ReadonlySet<string> = new Set([
   'connection',
   'content-encoding',
   'content-length',
@@ -34,7 +34,7 @@ const headersOfOneAnswer: ReadonlySet<string> = new Set([
 ])
 
 /** Headers that the gateway itself sets. */
-const headersOfOurs: ReadonlySet<string> = new Set([
+const gatewayHeaders: ReadonlySet<string> = new Set([
   'accept-ranges',
   'allow',
   'authorization',
@@ -57,7 +57,7 @@ const headersOfOurs: ReadonlySet<string> = new Set([
 
 const mediaTypePattern = /^[!#$%&'*+.^_`|~\w-]+\/[!#$%&'*+.^_`|~\w-]+(\s*;[\t\x20-\x7e]*)?$/
 
-/** An empty text counts as missing, because Go programs write it that way. */
+/** An empty string counts as missing, because Go programs write it that way. */
 const textSchema = z
   .string('must be a text')
   .max(textCharactersMax, `must have at most ${textCharactersMax} characters`)
@@ -123,14 +123,14 @@ const headersSchema = mapSchema.default({}).transform((map, context) => {
   const entries = Object.entries(map)
   if (entries.length > entriesMax) context.addIssue(`must have at most ${entriesMax} entries`)
   for (const [name, given] of entries.slice(0, entriesMax)) {
-    // YAML makes other things than texts of `600` and `true`.
+    // YAML does not parse `600` and `true` as strings.
     const value = typeof given === 'boolean' || Number.isSafeInteger(given) ? String(given) : given
     const refuse = (message: string) => context.addIssue({ code: 'custom', path: [name], message })
     const lowerCase = name.toLowerCase()
     if (typeof value !== 'string') refuse('must be a text')
     else if (!isHeaderName(name)) refuse('is no name of a header')
-    else if (headersOfOneAnswer.has(lowerCase)) refuse('cannot be on every answer')
-    else if (headersOfOurs.has(lowerCase)) refuse('is set by the gateway itself')
+    else if (perResponseHeaders.has(lowerCase)) refuse('cannot be on every answer')
+    else if (gatewayHeaders.has(lowerCase)) refuse('is set by the gateway itself')
     else if (seen.has(lowerCase)) refuse('is given twice')
     else if (value.length > textCharactersMax || !isHeaderValue(name, value)) refuse('cannot be in a header')
     // The space around a value is removed, because HTTP drops it and a redirect signs what the client gets.
@@ -145,7 +145,7 @@ const contentTypesSchema = mapSchema.default({}).transform((map, context) => {
   const entries = Object.entries(map)
   if (entries.length > entriesMax) context.addIssue(`must have at most ${entriesMax} entries`)
   for (const [name, type] of entries.slice(0, entriesMax)) {
-    // Some write `*.jpg`.
+    // Some configurations write `*.jpg`.
     const suffix = name.replace(/^\*(?=.)/, '')
     if (suffix === '') context.addIssue('must not have an empty suffix')
     else if (typeof type === 'string' && type.length <= textCharactersMax && mediaTypePattern.test(type))
@@ -201,7 +201,7 @@ const proxyFields = z.strictObject(
 )
 
 /** Checks the fields together. A field that is wrong by itself was reported before, and may have any value here. */
-function refuseTogether(proxy: z.output<typeof proxyFields>, context: z.RefinementCtx): void {
+function checkCombinations(proxy: z.output<typeof proxyFields>, context: z.RefinementCtx): void {
   const refuse = (name: string, message: string) =>
     context.addIssue({ code: 'custom', path: [name], message })
   const { address, https_address: httpsAddress } = proxy
@@ -227,7 +227,7 @@ function refuseTogether(proxy: z.output<typeof proxyFields>, context: z.Refineme
 
 // This check runs even if a field is wrong, so that every problem is reported at once.
 const proxySchema = proxyFields.check(
-  z.superRefine(refuseTogether, { when: ({ value }) => isSection(value) }),
+  z.superRefine(checkCombinations, { when: ({ value }) => isSection(value) }),
 )
 
 export const fileSchema = z.strictObject(
@@ -246,13 +246,13 @@ export function omitBlankNames(value: unknown): unknown {
     const section = sections[name]
     if (!isSection(section)) continue
     sections[name] = Object.fromEntries(
-      Object.entries(section).filter(([each, said]) => said !== null || !Object.hasOwn(known, each)),
+      Object.entries(section).filter(([each, setting]) => setting !== null || !Object.hasOwn(known, each)),
     )
   }
   return sections
 }
 
-/** Whether the text is an IP address, or one with the number of bits that its network has. */
+/** Whether the text is an IP address, optionally with a network prefix length. */
 function isNetwork(text: string): boolean {
   const [address = '', bits, ...more] = text.split('/')
   const bitsMax = { 0: -1, 4: 32, 6: 128 }[isIP(address)] ?? -1

@@ -15,18 +15,18 @@ export interface GatewayConfig {
   /** A PEM file: the certificate, followed by its chain to a known authority. */
   readonly certFile: string | undefined
   readonly keyFile: string | undefined
-  /** A connection is closed if it has no request for this long, or if its client does not read its answer. */
+  /** A connection is closed if it has no request for this long, or if its client does not read its response. */
   readonly idleTimeoutMs: number
-  /** How long the client of an upload may be silent. Undefined: as the coordinator says. */
+  /** How long the client of an upload may be idle. Undefined: the coordinator's setting applies. */
   readonly uploadIdleTimeoutMs: number | undefined
-  /** Addresses and networks of the proxies whose X-Forwarded-For is believed. */
+  /** Addresses and networks of the proxies whose X-Forwarded-For is trusted. */
   readonly trustedProxies: readonly string[]
-  /** The free parts of a shard, 0 to 1. Below soft, a shard is used only if nothing better exists; below hard, never. */
+  /** Free-space ratios of a shard, 0 to 1. Below soft, a shard is used only if nothing better exists; below hard, never. */
   readonly freeSpaceRatioSoft: number
   readonly freeSpaceRatioHard: number
   /** How often the configuration is read again. */
   readonly bucketUpdateIntervalMs: number
-  /** How often the nodes are asked for their statistics. */
+  /** How often the nodes are polled for their statistics. */
   readonly statUpdateIntervalMs: number
   /** The port that /redirect sends clients to; 'node': that of the node itself. If undefined, there are no redirects. */
   readonly redirectPort: number | 'node' | undefined
@@ -124,7 +124,7 @@ function toConfig(proxy: ProxySection, folder: string): GatewayConfig {
 
 const defaultIdleSeconds = 60
 
-/** Whoever sets idle-timeout alone means uploads, too. */
+/** If only idle-timeout is set, it also applies to uploads. */
 function timeoutsOf({
   'idle-timeout': idle,
   'upload-idle-timeout': uploadIdle = idle ?? 0,

@@ -1,4 +1,4 @@
-// Keeps the current configuration, and reports every time when the files of the gateway were read again: because one of them
+// Holds the current configuration, and notifies listeners whenever the gateway's files were reread: because one of them
 // changed, by timer, or on request. A configuration that came over HTTP can block the file for a while. An invalid
 // configuration changes nothing.
 import { stat } from 'node:fs/promises'
@@ -30,7 +30,7 @@ export class LiveConfig {
   /** The text of the file when it was last accepted. Undefined while the configuration is not from the file. */
   #text: string | undefined
   /** Problems that are already in the log. */
-  #refused: string | undefined
+  #loggedProblems: string | undefined
   #checkedAtMs = Date.now()
   #heldUntilMs = 0
   #timer: NodeJS.Timeout | undefined
@@ -49,7 +49,7 @@ export class LiveConfig {
     this.#log = log
     this.inert = inert
     this.#watch = new FileWatch(() => void this.reread(), log)
-    this.#lookAfter()
+    this.#watchAndSchedule()
   }
 
   /** Throws INVALID_OPTIONS, with every problem in details.problems. */
@@ -60,7 +60,7 @@ export class LiveConfig {
       log.info({ names: live.inert }, 'these names of the configuration mean nothing here')
     if (live.config.redirectToken?.isQuoted === true)
       log.warn({ file: path }, 'the redirect token stands in quotes; the stores need them in theirs, too')
-    await live.#lookForRoot()
+    await live.#checkRoot()
     return live
   }
 
@@ -89,10 +89,10 @@ export class LiveConfig {
    */
   reread(): Promise<void> {
     // A waiting call has not read the file yet, so it serves this call, too.
-    this.#waiting ??= this.#inTurn(async () => {
+    this.#waiting ??= this.#serialize(async () => {
       this.#waiting = undefined
       await this.#reread()
-      await this.#tellReaders()
+      await this.#notifyReaders()
     })
     return this.#waiting
   }
@@ -102,7 +102,7 @@ export class LiveConfig {
    * with every problem.
    */
   replace(value: unknown): Promise<Replaced> {
-    return this.#inTurn(() => this.#replace(value))
+    return this.#serialize(() => this.#replace(value))
   }
 
   /** Idempotent. */
@@ -113,7 +113,7 @@ export class LiveConfig {
     await this.#last
   }
 
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  #serialize<Result>(work: () => Promise<Result>): Promise<Result> {
     const turn = this.#last.then(work)
     this.#last = turn.catch(() => undefined)
     return turn
@@ -123,7 +123,7 @@ export class LiveConfig {
     if (this.#closed) return
     try {
       const { config, text } = await readConfigFile(this.#file)
-      this.#refused = undefined
+      this.#loggedProblems = undefined
       this.#checkedAtMs = Date.now()
       if (Date.now() < this.#heldUntilMs) {
         this.#log.info({}, 'the configuration file is not used: /update_local_config holds it off')
@@ -135,24 +135,24 @@ export class LiveConfig {
         const names = this.#apply(config)
         if (names.length > 0)
           this.#log.warn({ names }, 'the configuration changed addresses: they are used after a restart')
-        if (config.root !== rootBefore) await this.#lookForRoot()
+        if (config.root !== rootBefore) await this.#checkRoot()
       }
     } catch (error) {
-      this.#refuse(error)
+      this.#logProblems(error)
     }
   }
 
   async #replace(value: unknown): Promise<Replaced> {
     const folder = dirname(this.#file)
     const completed = completeReplacement(value, this.#config)
-    // Opens only files that are already in use, so that the answer reveals nothing about others.
+    // Opens only files that are already in use, so that the response reveals nothing about others.
     const known = pathsInUse(pathsIn(completed, folder), this.#config)
     const { config } = await readConfig(completed, { ...known, folder, addressNeeded: false })
     const { disableConfigUpdateMs: heldMs, bucketUpdateIntervalMs } = config
     this.#text = undefined
     this.#heldUntilMs = Date.now() + heldMs
     const ignored = this.#apply(config)
-    await this.#tellReaders()
+    await this.#notifyReaders()
     return { heldMs, fileReadInMs: heldMs > 0 ? heldMs : bucketUpdateIntervalMs, ignored }
   }
 
@@ -164,14 +164,14 @@ export class LiveConfig {
     return changed
   }
 
-  async #tellReaders(): Promise<void> {
+  async #notifyReaders(): Promise<void> {
     if (this.#closed) return
     await Promise.all([...this.#readers].map((reader) => reader()))
-    this.#lookAfter()
+    this.#watchAndSchedule()
   }
 
-  /** Logs a warning if the root is no folder. It may be made later; until then its files are 404. */
-  async #lookForRoot(): Promise<void> {
+  /** Logs a warning if the root is not a directory. It may be created later; until then its files are 404. */
+  async #checkRoot(): Promise<void> {
     const { root } = this.#config
     if (root === undefined) return
     const isFolder = await stat(root).then(
@@ -181,15 +181,15 @@ export class LiveConfig {
     if (!isFolder) this.#log.warn({ root }, 'the root of the static files is no folder: all of them are 404')
   }
 
-  #refuse(error: unknown): void {
+  #logProblems(error: unknown): void {
     const problems = configProblems(error)
     const text = JSON.stringify(problems)
-    if (text === this.#refused) return
-    this.#refused = text
+    if (text === this.#loggedProblems) return
+    this.#loggedProblems = text
     this.#log.error({ problems }, 'the configuration file is not accepted; what was read before stays in use')
   }
 
-  #lookAfter(): void {
+  #watchAndSchedule(): void {
     if (this.#closed) return
     const { redirectTokenFile, certFile, keyFile, bucketUpdateIntervalMs } = this.#config
     const files = [this.#file, redirectTokenFile, certFile, keyFile]

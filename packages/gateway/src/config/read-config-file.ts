@@ -29,7 +29,7 @@ const tooDeep = `the configuration has more than ${depthMax} levels`
 const scalarMark = '\x1f'
 
 /**
- * Returns the text of the file. Throws INVALID_OPTIONS if it cannot be read, is not a regular file, has more than 1 MiB, or is no
+ * Returns the text of the file. Throws INVALID_OPTIONS if it cannot be read, is not a regular file, has more than 1 MiB, or is not
  * text.
  */
 export async function readConfigText(file: string): Promise<string> {
@@ -41,7 +41,7 @@ export async function readConfigText(file: string): Promise<string> {
   }
 }
 
-/** A comment may be in any encoding, because nobody reads it here. */
+/** A comment may be in any encoding, because comments are ignored. */
 function decodeConfig(bytes: Buffer): string {
   try {
     return decodeText(bytes)
@@ -52,7 +52,7 @@ function decodeConfig(bytes: Buffer): string {
 }
 
 /**
- * Parses the text without checking the names. Throws INVALID_OPTIONS with the place of each error, but never quotes the
+ * Parses the text without checking the names. Throws INVALID_OPTIONS with the position of each error, but never quotes the
  * text.
  */
 export function parseConfigText(text: string): unknown {

@@ -7,7 +7,7 @@ import type { NamedPaths } from './named-files.js'
 import { isBlank, isSection, type Section } from './section.js'
 
 /** If these are missing or empty, they keep their values, so that the gateway continues to listen and to serve its files. */
-const keptNames = ['address', 'https_address', 'cert_file', 'key_file', 'root'] as const
+const retainedNames = ['address', 'https_address', 'cert_file', 'key_file', 'root'] as const
 
 /**
  * Adds the current values that are missing. The redirect token counts as missing if it is masked, as /proxy_stat shows it.
@@ -17,7 +17,7 @@ export function completeReplacement(value: unknown, current: GatewayConfig): unk
   if (!isSection(value) || !isSection(value['proxy'])) return value
   const now = (describeConfig(current) as { readonly proxy: Section }).proxy
   const proxy: Record<string, unknown> = { ...value['proxy'] }
-  for (const name of keptNames) if (isBlank(proxy[name])) proxy[name] = now[name]
+  for (const name of retainedNames) if (isBlank(proxy[name])) proxy[name] = now[name]
   const token = proxy['redirect-token']
   if (isBlank(proxy['redirect-token-file']) && (isBlank(token) || token === secretMask)) {
     const { redirectTokenFile, redirectToken } = current

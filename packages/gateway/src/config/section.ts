@@ -6,7 +6,7 @@ export function isSection(value: unknown): value is Section {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Whether a value counts as missing. In YAML a name can have no value, and Go writes an empty text. */
+/** Whether a value counts as missing. In YAML a name can have no value, and Go writes an empty string. */
 export function isBlank(value: unknown): boolean {
   return value === undefined || value === null || value === ''
 }

@@ -1,4 +1,4 @@
-// POST and PUT /bulk_delete/BUCKET with {"keys":[…]}. The answer has the keys that failed, each with its reason.
+// POST and PUT /bulk_delete/BUCKET with {"keys":[…]}. The response lists the keys that failed, each with its reason.
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { isExpected, logFailure } from '@backpack/system'
@@ -15,15 +15,15 @@ import { parseJson, readBody, textOf } from './read-body.js'
 const keysMax = 10_000
 /** Enough for `keysMax` keys of the greatest length, with some escapes. */
 const bodyBytesMax = 12 * 1024 * 1024
-const deletesAtOnce = 16
+const deleteConcurrency = 16
 /** How many such requests a gateway serves at once, and a few more for other clients. Each list stays in memory until it is done. */
 const requestsMax = 8
 const reasonsLoggedMax = 3
 
 const bodySchema = z.object({ keys: z.array(z.string()).min(1).max(keysMax) })
 
-export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
-  const underWay = new FairShares({ max: requestsMax, spareRatio: parts.limits.spareRatio })
+export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
+  const inFlight = new FairShares({ max: requestsMax, spareRatio: context.limits.spareRatio })
   app.route({
     method: ['POST', 'PUT'],
     url: '/bulk_delete',
@@ -36,17 +36,17 @@ export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, parts, do
           'The address is /bulk_delete/<bucket>; the keys go in the body',
         )
       }
-      const { client } = senderOf(parts, request.raw)
-      if (!underWay.take(client)) {
+      const { client } = senderOf(context, request.raw)
+      if (!inFlight.take(client)) {
         throw new ClusterError('COORDINATOR_BUSY', `${requestsMax} lists of keys are being deleted`)
       }
       try {
         const exchange = { request: request.raw, response: reply.raw }
-        const keys = parseKeys(await readBody(parts, exchange, bodyBytesMax))
+        const keys = parseKeys(await readBody(context, exchange, bodyBytesMax))
         request.raw.socket.setTimeout(0)
-        return await deleteAll(parts, shard, { keys, gone: goneOf(reply) })
+        return await deleteAll(context, shard, { keys, gone: disconnectSignal(reply) })
       } finally {
-        underWay.give(client)
+        inFlight.give(client)
       }
     },
   })
@@ -63,7 +63,7 @@ function parseKeys(body: Buffer): ReadonlySet<string> {
 
 /** Returns the keys that were not deleted, with reasons. */
 async function deleteAll(
-  parts: GatewayContext,
+  context: GatewayContext,
   { id: shardId }: Shard,
   { keys, gone }: { keys: ReadonlySet<string>; gone: AbortSignal },
 ): Promise<Record<string, string>> {
@@ -74,17 +74,17 @@ async function deleteAll(
     for (const name of waiting) {
       if (gone.aborted) return
       try {
-        const version = await parts.delete({ shardId, name })
+        const version = await context.delete({ shardId, name })
         if (version === undefined) failed.set(name, 'There is no blob of this key')
       } catch (error) {
-        const refusal = gatewayErrorResponseOf(error)
-        if (refusal.status >= 500) failures.push(error)
-        failed.set(name, refusal.error)
+        const response = gatewayErrorResponseOf(error)
+        if (response.status >= 500) failures.push(error)
+        failed.set(name, response.error)
       }
     }
   }
-  await Promise.all(Array.from({ length: deletesAtOnce }, deleteOne))
-  if (failures.length > 0) logFailures(parts, failures, { shard: shardId, keys: keys.size })
+  await Promise.all(Array.from({ length: deleteConcurrency }, deleteOne))
+  if (failures.length > 0) logFailures(context, failures, { shard: shardId, keys: keys.size })
   return Object.fromEntries(failed)
 }
 
@@ -101,7 +101,7 @@ function logFailures({ log }: GatewayContext, failures: readonly unknown[], list
 }
 
 /** Aborted when the client is gone. Keys that were not deleted by then stay. */
-function goneOf({ raw }: FastifyReply): AbortSignal {
+function disconnectSignal({ raw }: FastifyReply): AbortSignal {
   const gone = new AbortController()
   raw.once('close', () => gone.abort())
   return gone.signal

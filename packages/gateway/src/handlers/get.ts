@@ -6,7 +6,7 @@ import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
 import { serveRead } from '../read/serve-read.js'
 
-export const getBlob: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const getBlob: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/get',
@@ -15,8 +15,8 @@ export const getBlob: FastifyPluginCallback<GatewayContext> = (app, parts, done)
       const { key } = shardAndKey(request.target)
       checkName(key)
       const order = { shard: requireShard(request), name: key, query: request.target.query }
-      await serveRead(parts, order, { request: request.raw, response: reply.raw })
-      // The answer was written directly to the response, without fastify.
+      await serveRead(context, order, { request: request.raw, response: reply.raw })
+      // The response was written directly, bypassing fastify.
       reply.hijack()
     },
   })

@@ -7,8 +7,8 @@ const comma = 0x2c
 const openingBrace = 0x7b
 const openingBracket = 0x5b
 
-/** Whether the text has at most one object with one list of `partsMax` parts. The parser finds all other errors. */
-export function isSmallList(json: Uint8Array, partsMax: number): boolean {
+/** Whether the text has at most one object with one list of `elementsMax` elements. The parser finds all other errors. */
+export function isSmallList(json: Uint8Array, elementsMax: number): boolean {
   let isInString = false
   let commas = 0
   let openings = 0
@@ -20,7 +20,7 @@ export function isSmallList(json: Uint8Array, partsMax: number): boolean {
     } else if (byte === quote) isInString = true
     else if (byte === comma) commas++
     else if (byte === openingBrace || byte === openingBracket) openings++
-    if (commas >= partsMax || openings > 2) return false
+    if (commas >= elementsMax || openings > 2) return false
   }
   return true
 }

@@ -1,4 +1,4 @@
-// GET /lookup/BUCKET/KEY asks every node of the bucket what it has.
+// GET /lookup/BUCKET/KEY queries every node of the bucket for the blob.
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
@@ -9,7 +9,7 @@ import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
 import { lookupResultOf, type NodeFinding } from '../read/lookup-result.js'
 
-export const lookup: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const lookup: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/lookup',
@@ -18,12 +18,12 @@ export const lookup: FastifyPluginCallback<GatewayContext> = (app, parts, done) 
       const { key } = shardAndKey(request.target)
       checkName(key)
       const shard = requireShard(request)
-      const answers = await askAll(parts, shard, key)
-      checkFound(answers)
-      const findings = answers.map(({ finding }) => finding)
+      const responses = await queryAll(context, shard, key)
+      checkFound(responses)
+      const findings = responses.map(({ finding }) => finding)
       const from = findings.find((finding) => 'blob' in finding)?.node
       const lacking = findings.filter((finding) => 'absent' in finding).map(({ node }) => node)
-      if (from !== undefined) parts.noteMissing({ shardId: shard.id, name: key, lacking, from })
+      if (from !== undefined) context.noteMissing({ shardId: shard.id, name: key, lacking, from })
       const showsAddresses = isSignedByUser(shard.access, request.credentials)
       return reply.send(lookupResultOf(key, findings, { showsAddresses }))
     },
@@ -31,21 +31,21 @@ export const lookup: FastifyPluginCallback<GatewayContext> = (app, parts, done) 
   done()
 }
 
-interface Answer {
+interface NodeResponse {
   readonly finding: NodeFinding
   /** The version of the blob or of its tombstone. */
   readonly version: string | undefined
 }
 
-/** Asks all nodes at once. The answers are in the order of the shard. */
-function askAll(parts: GatewayContext, { nodes }: Shard, key: string): Promise<Answer[]> {
+/** Queries all nodes concurrently. The responses are in the order of the shard. */
+function queryAll(context: GatewayContext, { nodes }: Shard, key: string): Promise<NodeResponse[]> {
   const path = pathOfName(key)
-  return Promise.all(nodes.map((node) => askOne(parts, node, path)))
+  return Promise.all(nodes.map((node) => queryOne(context, node, path)))
 }
 
-async function askOne(parts: GatewayContext, node: ServerNode, path: string): Promise<Answer> {
+async function queryOne(context: GatewayContext, node: ServerNode, path: string): Promise<NodeResponse> {
   try {
-    const result = await parts.headAt(node, path)
+    const result = await context.headAt(node, path)
     if (result.outcome === 'found') {
       return { finding: { node, blob: result.blob }, version: result.blob.version }
     }
@@ -59,19 +59,19 @@ async function askOne(parts: GatewayContext, node: ServerNode, path: string): Pr
 
 /**
  * Throws BLOB_MISSING if no node has the blob or one knows that it was deleted later. Throws NODES_AWAY if no node that
- * answers knows the blob, but some do not answer.
+ * responds knows the blob, but some are unreachable.
  */
-function checkFound(answers: readonly Answer[]): void {
+function checkFound(responses: readonly NodeResponse[]): void {
   const newest = (present: boolean) =>
-    answers
+    responses
       .filter(({ finding }) => 'blob' in finding === present)
       .map(({ version }) => version ?? '')
       .reduce((one, other) => (one > other ? one : other), '')
   const found = newest(true)
   if (found !== '' && found > newest(false)) return
-  const away = answers.filter(({ finding }) => 'away' in finding).length
-  if (found === '' && newest(false) === '' && away > 0) {
-    throw new ClusterError('NODES_AWAY', `${away} of ${answers.length} nodes do not answer`)
+  const unreachable = responses.filter(({ finding }) => 'away' in finding).length
+  if (found === '' && newest(false) === '' && unreachable > 0) {
+    throw new ClusterError('NODES_AWAY', `${unreachable} of ${responses.length} nodes do not answer`)
   }
   throw blobMissing()
 }

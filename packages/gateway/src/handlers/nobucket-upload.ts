@@ -5,7 +5,7 @@ import { mayWriteWith } from '../access/check-access.js'
 import type { GatewayContext } from '../gateway-context.js'
 import { storeUpload } from './store-upload.js'
 
-export const nobucketUpload: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const nobucketUpload: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['POST', 'PUT'],
     url: '/nobucket_upload',
@@ -15,7 +15,7 @@ export const nobucketUpload: FastifyPluginCallback<GatewayContext> = (app, parts
       if (target.rest === '')
         throw new ClusterError('REQUEST_INVALID', 'The address is /nobucket_upload/<key>')
       const mayUse = mayWriteWith(credentials)
-      return storeUpload(parts, { request, reply }, { key: target.rest, shardId: undefined, mayUse })
+      return storeUpload(context, { request, reply }, { key: target.rest, shardId: undefined, mayUse })
     },
   })
   done()

@@ -2,7 +2,7 @@
 import type { FastifyPluginCallback } from 'fastify'
 import { plainText } from '../gateway-responses.js'
 
-export const ping: FastifyPluginCallback = (app, _parts, done) => {
+export const ping: FastifyPluginCallback = (app, _context, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/ping',

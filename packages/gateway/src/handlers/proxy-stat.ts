@@ -4,16 +4,16 @@ import { hostname } from 'node:os'
 import { describeConfig } from '../config/gateway-config.js'
 import type { GatewayContext } from '../gateway-context.js'
 
-export const proxyStat: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const proxyStat: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   const startedAtMs = Date.now()
   app.route({
     method: ['GET', 'HEAD'],
     url: '/proxy_stat',
     config: { access: 'admin' },
     handler: () => ({
-      BucketCtlStat: describeGateway(parts, startedAtMs),
-      handlers: parts.rates.describe(),
-      errors: parts.recentErrors.describe(),
+      BucketCtlStat: describeGateway(context, startedAtMs),
+      handlers: context.rates.describe(),
+      errors: context.recentErrors.describe(),
     }),
   })
   done()

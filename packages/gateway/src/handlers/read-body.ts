@@ -12,7 +12,7 @@ interface Exchange {
 
 /** Throws REQUEST_INVALID if Content-Length is missing or too large, and what an upload throws for its body. */
 export async function readBody(
-  parts: GatewayContext,
+  context: GatewayContext,
   { request, response }: Exchange,
   sizeBytesMax: number,
 ): Promise<Buffer> {
@@ -25,7 +25,7 @@ export async function readBody(
     )
   }
   if (headers.expect !== undefined) response.writeContinue()
-  return parts.receive({ request, sizeBytes, sender: senderOf(parts, request) })
+  return context.receive({ request, sizeBytes, sender: senderOf(context, request) })
 }
 
 /** Throws REQUEST_INVALID if the body is not text. */

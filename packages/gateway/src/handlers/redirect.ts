@@ -1,4 +1,4 @@
-// GET /redirect/BUCKET/KEY answers 302 with a link to a node that has the blob. The link is valid for a limited time.
+// GET /redirect/BUCKET/KEY responds 302 with a link to a node that has the blob. The link is valid for a limited time.
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
@@ -10,13 +10,13 @@ import { shardAndKey } from '../gateway-request.js'
 import { parseRangeHeader, placeRanges, sliceOfQuery } from '../read/byte-ranges.js'
 import { redirectHeaders } from '../read/redirect-link.js'
 
-export const redirect: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const redirect: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/redirect',
     config: { access: 'read' },
     handler: async (request, reply) => {
-      const { redirectPort, redirectToken, redirectSignatureTimeoutSeconds } = parts.config()
+      const { redirectPort, redirectToken, redirectSignatureTimeoutSeconds } = context.config()
       const { key } = shardAndKey(request.target)
       checkName(key)
       if (key.split('/').some((part) => part === '.' || part === '..')) {
@@ -28,9 +28,9 @@ export const redirect: FastifyPluginCallback<GatewayContext> = (app, parts, done
       if (redirectPort === undefined || redirectToken === undefined) {
         throw new ClusterError('NOT_CONFIGURED', 'There is no redirect-port, or no redirect-token')
       }
-      const asked = askedBytes(request)
-      const { node, blob } = await findHolder(parts, requireShard(request), key)
-      if (!asked(blob.sizeBytes))
+      const requested = rangeCheckOf(request)
+      const { node, blob } = await findHolder(context, requireShard(request), key)
+      if (!requested(blob.sizeBytes))
         throw new ClusterError('REQUEST_INVALID', 'The range lies outside of the blob')
       const headers = redirectHeaders({
         node,
@@ -53,7 +53,7 @@ export const redirect: FastifyPluginCallback<GatewayContext> = (app, parts, done
  * Returns a check whether a blob of a given size has the requested Range. The client sends its Range to the node again, but
  * not `offset` and `size`, so these are refused.
  */
-function askedBytes({ raw, target }: FastifyRequest): (sizeBytes: number) => boolean {
+function rangeCheckOf({ raw, target }: FastifyRequest): (sizeBytes: number) => boolean {
   const slice = sliceOfQuery(target.query)
   if (slice !== undefined) {
     if (slice.offset === 0 && slice.size === undefined) return () => true
@@ -62,10 +62,10 @@ function askedBytes({ raw, target }: FastifyRequest): (sizeBytes: number) => boo
       'A redirect leads to the whole blob, or to the Range that the client sends on: use /get for offset and size',
     )
   }
-  const asked = parseRangeHeader(raw.headers.range)
-  if (asked === 'malformed') throw new ClusterError('REQUEST_INVALID', 'The Range is none')
-  if (asked === undefined) return () => true
-  return (sizeBytes) => placeRanges(asked, sizeBytes) !== 'unsatisfiable'
+  const requested = parseRangeHeader(raw.headers.range)
+  if (requested === 'malformed') throw new ClusterError('REQUEST_INVALID', 'The Range is none')
+  if (requested === undefined) return () => true
+  return (sizeBytes) => placeRanges(requested, sizeBytes) !== 'unsatisfiable'
 }
 
 interface Holder {
@@ -75,21 +75,21 @@ interface Holder {
 }
 
 /**
- * A random node that has the blob; nodes that are up are asked first. If a node knows that the blob was deleted, older
+ * A random node that has the blob; nodes that are up are queried first. If a node knows that the blob was deleted, older
  * copies on other nodes do not count, but newer uploads do. Throws BLOB_MISSING or NODES_AWAY.
  */
-async function findHolder(parts: GatewayContext, shard: Shard, key: string): Promise<Holder> {
+async function findHolder(context: GatewayContext, shard: Shard, key: string): Promise<Holder> {
   const path = pathOfName(key)
   const lacking: ServerNode[] = []
   let cause: unknown
   /** The newest deleted version that a node reports. Every version is above ''. */
   let deletedVersion: string | undefined
-  for (const node of shuffled(shard.nodes, parts)) {
+  for (const node of shuffled(shard.nodes, context)) {
     try {
-      const result = await parts.headAt(node, path)
+      const result = await context.headAt(node, path)
       if (result.outcome === 'found' && result.blob.version > (deletedVersion ?? '')) {
-        parts.noteMissing({ shardId: shard.id, name: key, lacking, from: node })
-        const { storeUuid } = await parts.reads.identityOf(node)
+        context.noteMissing({ shardId: shard.id, name: key, lacking, from: node })
+        const { storeUuid } = await context.reads.identityOf(node)
         return { node: { ...node, storeUuid }, blob: result.blob }
       }
       if (result.outcome === 'missing') lacking.push(node)

@@ -5,16 +5,16 @@ import type { FastifyPluginCallback } from 'fastify'
 import type { GatewayContext } from '../gateway-context.js'
 import { groupOf } from '../read/lookup-result.js'
 
-const nodesAskedAtOnce = 16
+const queryConcurrency = 16
 
-export const stat: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const stat: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/stat',
     config: { access: 'admin' },
     handler: async ({ target }) => {
-      const shards = chosenShards(parts, target.rest)
-      const stats = await askAll(parts, [...new Set(shards.flatMap(({ nodes }) => nodes))])
+      const shards = chosenShards(context, target.rest)
+      const stats = await queryAll(context, [...new Set(shards.flatMap(({ nodes }) => nodes))])
       const buckets = shards.map((shard) => [shard.id, describeBucket(shard, stats)] as const)
       return { Buckets: Object.fromEntries(buckets), StatTime: new Date().toISOString() }
     },
@@ -22,7 +22,7 @@ export const stat: FastifyPluginCallback<GatewayContext> = (app, parts, done) =>
   done()
 }
 
-/** Accepts `b1,b2`, with or without brackets. An empty text means all buckets. Throws SHARD_UNKNOWN. */
+/** Accepts `b1,b2`, with or without brackets. An empty string means all buckets. Throws SHARD_UNKNOWN. */
 function chosenShards({ snapshot }: GatewayContext, rest: string): Shard[] {
   const { shards } = snapshot()
   const ids = rest
@@ -39,21 +39,24 @@ function chosenShards({ snapshot }: GatewayContext, rest: string): Shard[] {
   })
 }
 
-/** The statistics of each node, or why it did not answer. */
-async function askAll(parts: GatewayContext, nodes: readonly ServerNode[]): Promise<Map<string, unknown>> {
-  const answers = new Map<string, unknown>()
+/** The statistics of each node, or why it did not respond. */
+async function queryAll(
+  context: GatewayContext,
+  nodes: readonly ServerNode[],
+): Promise<Map<string, unknown>> {
+  const responses = new Map<string, unknown>()
   const waiting = nodes.values()
-  const askSome = async () => {
+  const queryRemaining = async () => {
     for (const node of waiting) {
       try {
-        answers.set(node.id, await parts.statsAt(node))
+        responses.set(node.id, await context.statsAt(node))
       } catch (error) {
-        answers.set(node.id, { error: (error as Error).message })
+        responses.set(node.id, { error: (error as Error).message })
       }
     }
   }
-  await Promise.all(Array.from({ length: nodesAskedAtOnce }, askSome))
-  return answers
+  await Promise.all(Array.from({ length: queryConcurrency }, queryRemaining))
+  return responses
 }
 
 function describeBucket(

@@ -8,25 +8,25 @@ import { join, relative, sep } from 'node:path'
 import type { GatewayContext } from '../gateway-context.js'
 import { staticPathOf } from '../read/static-path.js'
 
-export const staticFiles: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const staticFiles: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/static/',
     config: { access: 'everyone' },
     handler: async (request, reply) => {
-      const { root } = parts.config()
+      const { root } = context.config()
       if (root === undefined) throw new ClusterError('NOT_CONFIGURED', 'There is no root for files')
       const file = await findFile(root, request.target.path)
       if (file === undefined) throw noFile()
       const { root: realRoot, path } = file
-      const answer = await send(request.raw, encodePath(path), {
+      const result = await send(request.raw, encodePath(path), {
         root: realRoot,
         index: false,
         dotfiles: 'ignore',
         cacheControl: false,
       })
-      const { statusCode, headers, stream } = answer
-      if (answer.type !== 'file' && statusCode !== 304) {
+      const { statusCode, headers, stream } = result
+      if (result.type !== 'file' && statusCode !== 304) {
         stream.destroy()
         throw errorResponseOf(statusCode, headers)
       }
@@ -45,11 +45,11 @@ interface FoundFile {
 
 /** Follows links only if they stay below the root. */
 async function findFile(root: string, path: string): Promise<FoundFile | undefined> {
-  const parts = staticPathOf(path)
-  if (parts === undefined) return undefined
+  const segments = staticPathOf(path)
+  if (segments === undefined) return undefined
   try {
     const realRoot = await realpath(root)
-    const file = await realpath(join(realRoot, ...parts))
+    const file = await realpath(join(realRoot, ...segments))
     const below = relative(realRoot, file)
     if (!file.startsWith(realRoot.endsWith(sep) ? realRoot : realRoot + sep)) return undefined
     await access(file, constants.R_OK)

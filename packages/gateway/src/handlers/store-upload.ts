@@ -28,9 +28,9 @@ export interface UploadPlace {
   readonly mayUse: (shard: Shard) => boolean
 }
 
-/** Answers 200 `{bucket,key,reply}` when the blob is safe, as the coordinator defines it. Throws like the coordinator. */
+/** Responds with 200 `{bucket,key,reply}` when the blob is safe, as the coordinator defines it. Throws like the coordinator. */
 export async function storeUpload(
-  parts: GatewayContext,
+  context: GatewayContext,
   { request, reply }: { request: FastifyRequest; reply: FastifyReply },
   { key, shardId, mayUse }: UploadPlace,
 ): Promise<FastifyReply> {
@@ -41,17 +41,17 @@ export async function storeUpload(
   if (sizeBytes === undefined || headers['content-length'] === undefined)
     throw new ClusterError('REQUEST_INVALID', 'An upload needs a Content-Length')
   const copies = copiesWanted(headers)
-  const details = metadataOfUpload(isForm(raw) ? aboutFile(headers) : headers)
+  const details = metadataOfUpload(isForm(raw) ? fileHeaders(headers) : headers)
   const choice = recordChoice(headers)
   let stored: StoredUpload
   try {
-    stored = await parts.put({
+    stored = await context.put({
       name: key,
       shardId,
       mayUse,
       request: raw,
       sizeBytes,
-      sender: senderOf(parts, raw),
+      sender: senderOf(context, raw),
       contentType: headers['content-type'],
       details,
       copies,
@@ -64,7 +64,7 @@ export async function storeUpload(
     const explained = choice.fields()
     if (explained.explain === undefined) throw error
     // The client asked for an explanation, which a line of text cannot contain.
-    return refuse(parts, { request, reply }, error, { ...reasonFields(error), ...explained })
+    return refuse(context, { request, reply }, error, { ...reasonFields(error), ...explained })
   }
   const { version, etag, nodes } = stored
   reply.headers({
@@ -74,10 +74,10 @@ export async function storeUpload(
     [copiesHeader]: String(nodes.length),
   })
   const blob = { ...details, version, etag, sizeBytes: stored.sizeBytes }
-  const answers = nodes.map((node) => ({ node, blob }))
-  const access = parts.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
+  const findings = nodes.map((node) => ({ node, blob }))
+  const access = context.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
   const showsAddresses = isSignedByUser(access, request.credentials)
-  const found = lookupResultOf(key, answers, { showsAddresses })
+  const found = lookupResultOf(key, findings, { showsAddresses })
   return reply.send({ bucket: stored.shardId, key, reply: found, image: stored.image, ...choice.fields() })
 }
 
@@ -85,12 +85,12 @@ function isForm({ method, headers }: IncomingMessage): boolean {
   return method === 'POST' && /^multipart\/form-data\b/i.test(headers['content-type'] ?? '')
 }
 
-/** The others are about the form or the request: browsers add `Cache-Control: max-age=0` to a form. */
-function aboutFile(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+/** The other headers describe the form or the request: browsers add `Cache-Control: max-age=0` to a form. */
+function fileHeaders(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-')))
 }
 
-/** For Backrunner, the Range of an upload said where to write. Here blobs are always written whole. */
+/** For Backrunner, the Range of an upload specified the write offset. Here blobs are always written whole. */
 function refuseOffsets({ raw, target }: FastifyRequest): void {
   if (raw.headers.range === undefined && firstOf(target.query, 'offset') === undefined) return
   throw new ClusterError('REQUEST_INVALID', 'An upload is written whole: no Range and no offset are taken')

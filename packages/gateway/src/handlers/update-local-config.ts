@@ -5,17 +5,17 @@ import { plainText } from '../gateway-responses.js'
 import type { GatewayContext } from '../gateway-context.js'
 import { parseJson, readBody, textOf } from './read-body.js'
 
-export const updateLocalConfig: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const updateLocalConfig: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['POST', 'PUT'],
     url: '/update_local_config',
     config: { access: 'admin' },
     handler: async (request, reply) => {
       const exchange = { request: request.raw, response: reply.raw }
-      const value = parseJson(textOf(await readBody(parts, exchange, configBytesMax)))
-      const { heldMs, fileReadInMs, ignored } = await parts.liveConfig.replace(value)
+      const value = parseJson(textOf(await readBody(context, exchange, configBytesMax)))
+      const { heldMs, fileReadInMs, ignored } = await context.liveConfig.replace(value)
       const { user } = request.credentials
-      parts.log.warn({ user, heldMs, ignored }, 'the configuration was replaced over HTTP')
+      context.log.warn({ user, heldMs, ignored }, 'the configuration was replaced over HTTP')
       const sooner = heldMs > 0 ? '' : ', or as soon as it changes'
       const lines = [
         `The configuration is in use, until the file has its say again: in ${fileReadInMs / 1000} s${sooner}`,

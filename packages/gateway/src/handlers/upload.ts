@@ -5,14 +5,14 @@ import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
 import { storeUpload } from './store-upload.js'
 
-export const upload: FastifyPluginCallback<GatewayContext> = (app, parts, done) => {
+export const upload: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
     method: ['POST', 'PUT'],
     url: '/upload',
     config: { access: 'write' },
     handler: (request, reply) =>
       storeUpload(
-        parts,
+        context,
         { request, reply },
         { ...shardAndKey(request.target), mayUse: mayWriteWith(request.credentials) },
       ),

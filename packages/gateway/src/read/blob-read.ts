@@ -1,4 +1,4 @@
-// What a request to /get asks for, and how a gateway changes the head of a node's answer.
+// What a request to /get asks for, and how a gateway changes the head of a node's response.
 import { blobMissing } from '../gateway-responses.js'
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError, type PhotoLifetime } from '@backpack/protocol'
@@ -31,7 +31,7 @@ export interface NodePlace {
   readonly path: string
 }
 
-/** Sets the content type of the blob. Refuses an answer that has no blob, or not the whole slice. */
+/** Sets the content type of the blob. Refuses a response that has no blob, or not the whole slice. */
 export function shapeFor(read: BlobRead, place: NodePlace, slice: RequestedSlice | undefined): ResponseShape {
   return (status, headers) => {
     if (status === 304) return { headers }
@@ -47,7 +47,7 @@ export function shapeFor(read: BlobRead, place: NodePlace, slice: RequestedSlice
   }
 }
 
-/** Undefined if only the first bytes can tell. Those of encoded data, such as gzip, say nothing of it. */
+/** Undefined if only the first bytes can tell. The first bytes of encoded data, such as gzip, do not reveal the type. */
 export function knownType(
   { name, contentTypes }: BlobRead,
   headers: Readonly<Record<string, string>>,
@@ -60,7 +60,7 @@ function outOfRange(sizeBytes: number): Extract<ReadEnd, { outcome: 'refused' }>
   return { outcome: 'refused', status: 416, headers: { 'content-range': `bytes */${sizeBytes}` } }
 }
 
-/** If the answer contains the beginning of the blob, the type comes from that. Otherwise the beginning is read separately. */
+/** If the response contains the beginning of the blob, the type comes from that. Otherwise the beginning is read separately. */
 function byFirstBytes(
   { method }: BlobRead,
   place: NodePlace,
@@ -89,9 +89,9 @@ export async function requestedType(
       range: `bytes=0-${sampleBytesMax - 1}`,
       ...(etag === undefined ? {} : { 'if-match': etag }),
     }
-    const answer = await stores.ask(node, { method: 'GET', path, headers })
-    if (answer.status === 206) return await sniffedType(await buffer(answer.body))
-    await drain(answer)
+    const response = await stores.ask(node, { method: 'GET', path, headers })
+    if (response.status === 206) return await sniffedType(await buffer(response.body))
+    await drain(response)
   } catch {
     // The blob can still be served. Only its type stays unknown.
   }
@@ -99,9 +99,11 @@ export async function requestedType(
 }
 
 /** The error for a client that does not get the blob, because it is missing or a node refused the read. */
-export function errorResponseOfRead(end: Extract<ReadEnd, { outcome: 'refused' | 'missing' }>): ClusterError {
-  if (end.outcome === 'missing') return blobMissing()
-  const { status, headers } = end
+export function errorResponseOfRead(
+  result: Extract<ReadEnd, { outcome: 'refused' | 'missing' }>,
+): ClusterError {
+  if (result.outcome === 'missing') return blobMissing()
+  const { status, headers } = result
   switch (status) {
     case 410:
       return new ClusterError('BLOB_MISSING', 'The blob of this key was deleted')

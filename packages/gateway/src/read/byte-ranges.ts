@@ -21,41 +21,41 @@ const rangePattern = /^(\d*)-(\d*)$/
 const numberPattern = /^\d{1,15}$/
 
 /**
- * Undefined if there is no header or its unit is not supported. 'malformed' if it is invalid. Of more than `rangesMax` ranges, it has
- * just one too many.
+ * Undefined if there is no header or its unit is not supported. 'malformed' if it is invalid. Of more than `rangesMax` ranges, it
+ * returns only the first `rangesMax` + 1.
  */
 export function parseRangeHeader(
   header: string | undefined,
 ): readonly RequestedRange[] | 'malformed' | undefined {
   if (header === undefined) return undefined
   if (!unitPattern.test(header)) return /^[\w!#$%&'*+.^`|~-]+=/.test(header) ? undefined : 'malformed'
-  const asked: RequestedRange[] = []
+  const requested: RequestedRange[] = []
   for (const element of header.slice('bytes='.length).split(',')) {
     const text = trimHeaderValue(element)
     // A list may have empty elements (RFC 9110, 5.6.1.2).
     if (text === '') continue
     const range = parseOne(text)
     if (range === undefined) return 'malformed'
-    asked.push(range)
-    // Nobody looks at the rest.
-    if (asked.length > rangesMax) break
+    requested.push(range)
+    // The remaining ranges are never used.
+    if (requested.length > rangesMax) break
   }
-  return asked.length === 0 ? 'malformed' : asked
+  return requested.length === 0 ? 'malformed' : requested
 }
 
 function parseOne(text: string): RequestedRange | undefined {
   const [, firstText, lastText] = rangePattern.exec(text) ?? []
   if (firstText === undefined || lastText === undefined || (firstText === '' && lastText === ''))
     return undefined
-  if (firstText === '') return { first: undefined, last: placeOf(lastText) }
-  const first = placeOf(firstText)
+  if (firstText === '') return { first: undefined, last: offsetOf(lastText) }
+  const first = offsetOf(firstText)
   if (lastText === '') return { first, last: undefined }
-  const last = placeOf(lastText)
+  const last = offsetOf(lastText)
   return last < first ? undefined : { first, last }
 }
 
 /** Larger numbers would not be exact, and no blob is that large. */
-function placeOf(digits: string): number {
+function offsetOf(digits: string): number {
   return Math.min(Number(digits), Number.MAX_SAFE_INTEGER)
 }
 
@@ -69,11 +69,11 @@ export function rangeHeaderOf({ first, last }: RequestedRange): string {
  * 14.2), 'unsatisfiable' if all lie outside.
  */
 export function placeRanges(
-  asked: readonly RequestedRange[],
+  requested: readonly RequestedRange[],
   sizeBytes: number,
 ): readonly ByteRange[] | 'whole' | 'unsatisfiable' {
-  if (asked.length > rangesMax) return 'whole'
-  const placed = asked.map((range) => placeOne(range, sizeBytes)).filter((range) => range !== undefined)
+  if (requested.length > rangesMax) return 'whole'
+  const placed = requested.map((range) => placeOne(range, sizeBytes)).filter((range) => range !== undefined)
   if (placed.length === 0) return 'unsatisfiable'
   const sorted = [...placed].sort((one, other) => one.start - other.start)
   const overlap = sorted.some(({ start }, at) => at > 0 && start <= (sorted[at - 1] as ByteRange).end)

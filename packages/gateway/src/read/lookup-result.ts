@@ -1,10 +1,10 @@
-// Backrunner's LookupResult: what each node of a shard says about one blob. Pure functions.
+// Backrunner's LookupResult: what each node of a shard reports about one blob. Pure functions.
 import { type BlobHeaders, pathOfName, showAddress } from '@backpack/protocol'
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { hash } from 'node:crypto'
 
-/** What a node answered, or why it did not. */
+/** A node's response, or why there was none. */
 export type NodeFinding = { readonly node: ServerNode } & (
   | { readonly blob: Pick<NodeBlob, 'version' | 'etag' | 'sizeBytes' | 'headers' | 'expiresAtMs'> }
   | { readonly absent: 'missing' | 'deleted' }
@@ -33,9 +33,9 @@ export interface LookupInfo {
   readonly 'offset-within-data-file': 0
   /** When the blob was uploaded, in RFC 3339 format; null if there is none. */
   readonly mtime: string | null
-  /** Those that the photo keeps, by lower-case name. Missing if there are none. */
+  /** The stored headers of the photo, by lower-case name. Missing if there are none. */
   readonly headers?: BlobHeaders
-  /** When the photo ends, in RFC 3339 format. Missing if it does not. */
+  /** When the photo expires, in RFC 3339 format. Missing if it does not. */
   readonly expires?: string
   /** `host:port`. '' for clients who must not know it. */
   readonly server: string
@@ -89,7 +89,7 @@ export function lookupResultOf(
 /** The name of a node where Backrunner had a group of Elliptics. */
 export function groupOf(nodeId: string): number | string {
   const number = Number(nodeId)
-  // An id such as 007 stays a text, because the number is written differently.
+  // An id such as 007 stays a string, because the number is written differently.
   return /^\d+$/.test(nodeId) && Number.isSafeInteger(number) && String(number) === nodeId ? number : nodeId
 }
 

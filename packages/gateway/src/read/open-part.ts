@@ -1,4 +1,4 @@
-// Reads one range of one version of a blob, from the first node that has exactly this, as a part of a larger answer.
+// Reads one range of one version of a blob, from the first node that has exactly this, as a part of a larger response.
 import { pathOfName } from '@backpack/protocol'
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
@@ -23,30 +23,30 @@ export interface PartBody {
 
 /** Undefined if no node has this version any more. Throws NODES_AWAY. */
 export async function openPart(
-  parts: GatewayContext,
+  context: GatewayContext,
   read: BlobRead,
   { range, etag, sizeBytes }: PartOrder,
 ): Promise<PartBody | undefined> {
   let part: PartBody | undefined
-  await parts.readFromNodes(read, async (node): Promise<ReadEnd> => {
+  await context.readFromNodes(read, async (node): Promise<ReadEnd> => {
     try {
-      const answer = await parts.reads.ask(node, {
+      const reply = await context.reads.ask(node, {
         method: 'GET',
         path: pathOfName(read.name),
         headers: { range: rangeHeaderOf({ first: range.start, last: range.end }), 'if-match': etag },
       })
-      const { status, headers, body } = answer
+      const { status, headers, body } = reply
       const given = parseContentRange(headers['content-range'] as string | undefined)
-      const isIt =
+      const matches =
         status === 206 &&
         headers['etag'] === etag &&
         given?.start === range.start &&
         given.end === range.end &&
         given.sizeBytes === sizeBytes
-      if (!isIt) {
+      if (!matches) {
         // A node that does not know If-Match sends an unwanted blob. This is not read.
         if (status < 300) body.destroy()
-        else await drain(answer)
+        else await drain(reply)
         return unwantedResponse(status) ?? { outcome: 'missing' }
       }
       const rest = body[Symbol.asyncIterator]() as AsyncIterator<Buffer>

@@ -1,5 +1,5 @@
-// The answer of a redirect: a link to a blob on one of its nodes, signed for that node and a limited time. Backrunner's headers say
-// the same and are signed, too. Pure functions.
+// The response of a redirect: a link to a blob on one of its nodes, signed for that node and a limited time. Backrunner's headers carry
+// the same information and are signed, too. Pure functions.
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { derivedKey, pathOfName, type Secret, signedText, signText, urlOf } from '@backpack/protocol'

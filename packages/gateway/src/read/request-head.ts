@@ -13,25 +13,25 @@ import { type BlobRead, errorResponseOfRead } from './blob-read.js'
 export interface BlobHead {
   /** 200 or 304. */
   readonly status: number
-  /** Only those that clients may get, without those about caches. */
+  /** Only those that clients may get, without the caching headers. */
   readonly headers: Readonly<Record<string, string>>
   readonly caching: PhotoCaching
   /** In a 304, the ETag may be '' and the size NaN. */
   readonly etag: string
   readonly sizeBytes: number
-  /** The node that answered. */
+  /** The node that responded. */
   readonly node: StoreNode
 }
 
 /** Throws like serveRead(). */
-export async function requestHead(parts: GatewayContext, read: BlobRead): Promise<BlobHead> {
+export async function requestHead(context: GatewayContext, read: BlobRead): Promise<BlobHead> {
   let head: BlobHead | undefined
-  const end = await parts.readFromNodes(read, async (node): Promise<ReadEnd> => {
+  const result = await context.readFromNodes(read, async (node): Promise<ReadEnd> => {
     try {
       const path = pathOfName(read.name)
-      const answer = await parts.reads.ask(node, { method: 'HEAD', path, headers: read.conditions })
-      await drain(answer)
-      const { status, headers } = answer
+      const response = await context.reads.ask(node, { method: 'HEAD', path, headers: read.conditions })
+      await drain(response)
+      const { status, headers } = response
       const unwanted = unwantedResponse(status)
       if (unwanted !== undefined) return unwanted
       const passedOn = headersToPassOn(headers)
@@ -47,7 +47,7 @@ export async function requestHead(parts: GatewayContext, read: BlobRead): Promis
       return { outcome: 'failed', status: undefined, cause }
     }
   })
-  if (end.outcome === 'missing' || end.outcome === 'refused') throw errorResponseOfRead(end)
+  if (result.outcome === 'missing' || result.outcome === 'refused') throw errorResponseOfRead(result)
   if (head === undefined) throw new Error('A node that was asked left nothing')
   return head
 }

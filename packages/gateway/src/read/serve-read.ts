@@ -25,25 +25,25 @@ export interface ReadOrder {
 }
 
 /**
- * Answers on `response`, or throws before anything is sent: REQUEST_INVALID, BLOB_MISSING (also if every copy is damaged),
+ * Writes to `response`, or throws before anything is sent: REQUEST_INVALID, BLOB_MISSING (also if every copy is damaged),
  * RANGE_INVALID, PRECONDITION_FAILED, NODE_REFUSED or NODES_AWAY.
  */
 export async function serveRead(
-  parts: GatewayContext,
+  context: GatewayContext,
   { shard, name, query }: ReadOrder,
   { request, response }: { request: IncomingMessage; response: ServerResponse },
 ): Promise<void> {
   const method = request.method === 'HEAD' ? 'HEAD' : 'GET'
   const { range, ...conditions } = forwardedHeaders(request.headers)
-  const { contentTypes } = parts.config()
+  const { contentTypes } = context.config()
   const lifetime = { version: firstOf(query, 'v'), maxAgeSeconds: shard.maxAgeSeconds }
   const read: BlobRead = { shard, name, method, conditions, contentTypes, lifetime }
   const slice = sliceOfQuery(query)
   try {
     // A HEAD ignores Range (RFC 9110, 14.2).
-    if (method === 'HEAD') await serveOne(parts, read, { response })
-    else if (slice !== undefined) await serveSlice(parts, read, { slice, response })
-    else await serveRanges(parts, read, { asked: parseRangeHeader(range), response })
+    if (method === 'HEAD') await serveOne(context, read, { response })
+    else if (slice !== undefined) await serveSlice(context, read, { slice, response })
+    else await serveRanges(context, read, { asked: parseRangeHeader(range), response })
   } catch (error) {
     if (codeOf(error) !== 'NODES_AWAY' || detailOf(error, 'damaged') !== true) throw error
     throw new ClusterError('BLOB_MISSING', 'Every copy of the blob is damaged', { cause: error })
@@ -52,32 +52,32 @@ export async function serveRead(
 
 /** Ignores If-Range: a client that asks for a slice has no earlier part of the blob to compare. */
 function serveSlice(
-  parts: GatewayContext,
+  context: GatewayContext,
   read: BlobRead,
   { slice, response }: { slice: RequestedSlice; response: ServerResponse },
 ): Promise<void> {
   const { 'if-range': _, ...conditions } = read.conditions
-  return serveOne(parts, { ...read, conditions }, { range: rangeOfSlice(slice), slice, response })
+  return serveOne(context, { ...read, conditions }, { range: rangeOfSlice(slice), slice, response })
 }
 
 async function serveRanges(
-  parts: GatewayContext,
+  context: GatewayContext,
   read: BlobRead,
   { asked, response }: { asked: ReturnType<typeof parseRangeHeader>; response: ServerResponse },
 ): Promise<void> {
   if (asked === undefined || (asked !== 'malformed' && asked.length > rangesMax)) {
-    return serveOne(parts, read, { response })
+    return serveOne(context, read, { response })
   }
-  // A malformed Range counts as outside of the blob: the answer is 416, as in Backrunner.
+  // A malformed Range counts as outside of the blob: the response is 416, as in Backrunner.
   const ranges = asked === 'malformed' ? [] : asked
   const [first, second] = ranges
-  if (first !== undefined && second === undefined) return serveOne(parts, read, { range: first, response })
-  const rest = await serveSeveral(parts, read, { asked: ranges, response })
+  if (first !== undefined && second === undefined) return serveOne(context, read, { range: first, response })
+  const rest = await serveSeveral(context, read, { asked: ranges, response })
   if (rest !== 'answered')
-    await serveOne(parts, read, { range: rest === 'whole' ? undefined : rest, response })
+    await serveOne(context, read, { range: rest === 'whole' ? undefined : rest, response })
 }
 
-interface OneAnswer {
+interface SingleResponse {
   /** Undefined: the whole blob. */
   readonly range?: RequestedRange | undefined
   readonly slice?: RequestedSlice
@@ -85,18 +85,18 @@ interface OneAnswer {
 }
 
 async function serveOne(
-  parts: GatewayContext,
+  context: GatewayContext,
   read: BlobRead,
-  { range, slice, response }: OneAnswer,
+  { range, slice, response }: SingleResponse,
 ): Promise<void> {
   const { method, conditions, name, lifetime } = read
   const path = pathOfName(name)
-  const bufferBytesMax = parts.limits.answerBufferBytesMax
+  const bufferBytesMax = context.limits.answerBufferBytesMax
   const headers = range === undefined ? conditions : { ...conditions, range: rangeHeaderOf(range) }
-  const end = await parts.readFromNodes(read, (node) => {
-    const stores = parts.reads
+  const result = await context.readFromNodes(read, (node) => {
+    const stores = context.reads
     const shape = shapeFor(read, { stores, node, path }, slice)
     return proxyRead({ stores, node, method, path, headers, shape, bufferBytesMax, lifetime }, response)
   })
-  if (end.outcome === 'missing' || end.outcome === 'refused') throw errorResponseOfRead(end)
+  if (result.outcome === 'missing' || result.outcome === 'refused') throw errorResponseOfRead(result)
 }

@@ -1,5 +1,5 @@
 // Serves several ranges of one blob as multipart/byteranges. Each part is fetched separately, from any node, but always
-// from the same version, so that one answer never mixes two versions.
+// from the same version, so that one response never mixes two versions.
 import { ClusterError, pathOfName } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ServerResponse } from 'node:http'
@@ -10,7 +10,7 @@ import { type RequestedRange, type ByteRange, placeRanges } from './byte-ranges.
 import { frameMultipart, type MultipartFrame, newBoundary } from './multipart-body.js'
 import { closePart, openPart, type PartOrder, sendPart } from './open-part.js'
 
-/** If the blob is overwritten this often during the request, the answer is 503. */
+/** If the blob is overwritten this often during the request, the response is 503. */
 const startsMax = 3
 
 /** 'answered', or what the caller must send instead: the whole blob, or the only range that lies in it. */
@@ -18,12 +18,12 @@ export type SeveralEnd = 'answered' | 'whole' | RequestedRange
 
 /** Throws like serveRead(), before anything is sent. */
 export async function serveSeveral(
-  parts: GatewayContext,
+  context: GatewayContext,
   read: BlobRead,
   { asked, response }: { asked: readonly RequestedRange[]; response: ServerResponse },
 ): Promise<SeveralEnd> {
   for (let start = 0; start < startsMax; start++) {
-    const head = await requestHead(parts, read)
+    const head = await requestHead(context, read)
     if (response.destroyed) return 'answered'
     if (head.status === 304) {
       response.writeHead(304, headersFor(response, read, head))
@@ -36,7 +36,7 @@ export async function serveSeveral(
     if (ranges === 'unsatisfiable') throw rangeInvalid(`bytes */${head.sizeBytes}`)
     const [first, second] = ranges
     if (first !== undefined && second === undefined) return { first: first.start, last: first.end }
-    if (await sendRanges(parts, read, { head, ranges, response })) return 'answered'
+    if (await sendRanges(context, read, { head, ranges, response })) return 'answered'
   }
   throw new ClusterError('NODES_AWAY', 'The blob changes while it is read')
 }
@@ -54,18 +54,18 @@ interface RangesOrder {
 
 /** False if no node has this version any more and nothing was sent. If that happens later, the connection is closed. */
 async function sendRanges(
-  parts: GatewayContext,
+  context: GatewayContext,
   read: BlobRead,
   { head, ranges, response }: RangesOrder,
 ): Promise<boolean> {
   const { etag, sizeBytes, headers } = head
   const contentType =
     knownType(read, headers) ??
-    (await requestedType({ stores: parts.reads, node: head.node, path: pathOfName(read.name) }, etag))
+    (await requestedType({ stores: context.reads, node: head.node, path: pathOfName(read.name) }, etag))
   const frame = frameMultipart(ranges, { sizeBytes, contentType, boundary: newBoundary() })
   for (const { range, head: partHead } of frame.parts) {
     const order: PartOrder = { etag, sizeBytes, range, response }
-    const body = await openOrNot(parts, read, order)
+    const body = await tryOpenPart(context, read, order)
     if (response.destroyed) {
       // An unread body would keep its connection to the node busy.
       if (body !== undefined) await closePart(body)
@@ -85,13 +85,13 @@ async function sendRanges(
   return true
 }
 
-/** Once the answer has begun, the client cannot be told that nodes are away. */
-async function openOrNot(parts: GatewayContext, read: BlobRead, order: PartOrder) {
+/** Once the response has begun, the client cannot be told that nodes are unreachable. */
+async function tryOpenPart(context: GatewayContext, read: BlobRead, order: PartOrder) {
   try {
-    return await openPart(parts, read, order)
+    return await openPart(context, read, order)
   } catch (error) {
     if (!order.response.headersSent) throw error
-    parts.log.warn({ err: error, shard: read.shard.id }, 'a read of several ranges ended early')
+    context.log.warn({ err: error, shard: read.shard.id }, 'a read of several ranges ended early')
     return undefined
   }
 }
