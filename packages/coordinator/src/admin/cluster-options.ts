@@ -46,7 +46,7 @@ function addressOf({ zookeeper, root, file }: ClusterArguments): TreeAddress | u
   return { file: existsSync(file) && statSync(file).isDirectory() ? join(file, modelFileName) : file }
 }
 
-/** The secret from the option, else from the environment, else the one that `backpack start` keeps beside the model. */
+/** The secret from the option, else from the environment, else the one that `backpack start` stores beside the model. */
 export async function clusterSecretOf(
   given: ClusterArguments & { readonly clusterSecretFile?: string | undefined },
 ): Promise<Secret | undefined> {

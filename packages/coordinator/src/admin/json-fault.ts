@@ -1,4 +1,5 @@
-// Finds where a text stops being JSON. The parser says it only sometimes, and quotes the text, which may have tokens. A pure function.
+// Finds where a text stops being JSON. The parser reports that only sometimes, and quotes the text, which may have tokens. A pure
+// function.
 
 const space = /[ \t\n\r]*/y
 const scalar =
@@ -6,7 +7,7 @@ const scalar =
 
 type Expected = 'value' | 'value or ]' | 'key' | 'key or }' | 'colon' | 'comma or end'
 
-/** Returns the place as `line 3, column 5`. For a text that ends too early, this is its end. */
+/** Returns the position as `line 3, column 5`. For a text that ends too early, this is its end. */
 export function placeOfFault(text: string): string {
   const open: ('{' | '[')[] = []
   let expected: Expected = 'value'

@@ -10,7 +10,7 @@ import { CliError, readRedisAccess, type RedisAccessArguments } from '@backpack/
 import * as z from 'zod'
 import { signedFromModel, signedRead } from './sign-from-model.js'
 
-const answerMs = 5_000
+const timeoutMs = 5_000
 const retryPath = '/-/queue/retry'
 
 export interface QueueAccess {
@@ -23,19 +23,19 @@ export interface QueueAccess {
   close(): Promise<void>
 }
 
-/** Throws CliError if the queue is in a process that cannot be asked, and like readRedisAccess(). */
+/** Throws CliError if the queue is in a process that cannot be queried, and like readRedisAccess(). */
 export async function openQueueAccess(
   watch: ClusterWatch,
   given: RedisAccessArguments,
 ): Promise<QueueAccess> {
   const { queue } = watch.snapshot
-  if (queue === undefined || queue.servers.length === 0) return askCoordinator(watch)
+  if (queue === undefined || queue.servers.length === 0) return coordinatorAccess(watch)
   // Loaded only here, because an embedded cluster needs no Redis client.
   const { openRedisAccess } = await import('./redis-access.js')
   return openRedisAccess(watch, queue, await readRedisAccess(given))
 }
 
-function askCoordinator(watch: ClusterWatch): QueueAccess {
+function coordinatorAccess(watch: ClusterWatch): QueueAccess {
   const { daemons, adminAccess } = watch.snapshot
   const url = daemons.find((daemon) => daemon.kind === 'coordinator' && daemon.url !== undefined)?.url
   if (url === undefined) {
@@ -47,7 +47,7 @@ function askCoordinator(watch: ClusterWatch): QueueAccess {
   }
   const base = url.replace(/\/$/, '')
   const get = <Schema extends z.ZodType>(schema: Schema, path: string) =>
-    ask(schema, `${base}${path}`, { headers: signedRead(watch.snapshot, path) })
+    fetchJson(schema, `${base}${path}`, { headers: signedRead(watch.snapshot, path) })
   return {
     where: `in the coordinator at ${url}`,
     figures: async () => {
@@ -62,7 +62,7 @@ function askCoordinator(watch: ClusterWatch): QueueAccess {
     retry: async (ids) => {
       const body = JSON.stringify(ids === undefined ? {} : { ids })
       const headers = signedFromModel(adminAccess, aclFlags.admin, { method: 'POST', path: retryPath })
-      const { retried } = await ask(retriedSchema, `${base}${retryPath}`, {
+      const { retried } = await fetchJson(retriedSchema, `${base}${retryPath}`, {
         method: 'POST',
         body,
         headers: { 'content-type': 'application/json', ...headers },
@@ -102,8 +102,8 @@ const parkedSchema = z.object({
   parked: z.array(z.object({ id: z.string(), task: taskSchema, reason: z.string(), parkedAtMs: z.number() })),
 })
 
-/** Returns the checked answer. */
-async function ask<Schema extends z.ZodType>(
+/** Returns the validated response. */
+async function fetchJson<Schema extends z.ZodType>(
   schema: Schema,
   url: string,
   request: RequestInit,
@@ -112,7 +112,7 @@ async function ask<Schema extends z.ZodType>(
     const response = await fetch(url, {
       ...request,
       redirect: 'error',
-      signal: AbortSignal.timeout(answerMs),
+      signal: AbortSignal.timeout(timeoutMs),
     })
     const text = await response.text()
     if (!response.ok) throw new Error(`it answers ${response.status}: ${text.slice(0, 200)}`)

@@ -3,9 +3,9 @@
 
 /** Matches a key with its colon, any other string, or one of the characters `{}[],`. */
 const lexeme = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|[{}[\],]/g
-const toldMax = 20
+const messagesMax = 20
 
-/** An object or list that is open at the current place in the text. */
+/** An object or list that is open at the current position in the text. */
 interface Level {
   readonly isList: boolean
   readonly keys: Set<string>
@@ -15,7 +15,7 @@ interface Level {
 
 /** Returns a sentence without a full stop for each of the first 20 repeated keys. The text must be valid JSON. */
 export function repeatedKeys(text: string): string[] {
-  const told: string[] = []
+  const messages: string[] = []
   const levels: Level[] = []
   for (const { 0: mark, 1: string, 2: colon, index } of text.matchAll(lexeme)) {
     const level = levels.at(-1)
@@ -30,13 +30,13 @@ export function repeatedKeys(text: string): string[] {
       level.at = key
       if (level.keys.has(key)) {
         const path = levels.map(({ at }) => at).join('.')
-        told.push(`line ${lineOf(text, index)}: ${path} stands there twice`)
-        if (told.length === toldMax) return told
+        messages.push(`line ${lineOf(text, index)}: ${path} stands there twice`)
+        if (messages.length === messagesMax) return messages
       }
       level.keys.add(key)
     }
   }
-  return told
+  return messages
 }
 
 function lineOf(text: string, index: number): number {

@@ -1,4 +1,4 @@
-// Asks a coordinator to bring a photo back, or what could be brought back.
+// Requests that a coordinator undelete a photo, or list the versions that could be undeleted.
 import { aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { codeOf, pathOfName, versionPattern } from '@backpack/protocol'
@@ -7,12 +7,12 @@ import * as z from 'zod'
 import { signedFromModel } from './sign-from-model.js'
 
 const connectMs = 2_000
-/** A coordinator says something every second while it works. */
+/** A coordinator sends data every second while it works. */
 const silenceMsMax = 10_000
 
 const versionSchema = z.string().regex(versionPattern)
 
-/** A later release may say more. */
+/** A later release may add fields. */
 const listedSchema = z.looseObject({
   versions: z.array(
     z.looseObject({
@@ -41,14 +41,14 @@ export interface UndeleteQuestion {
   /** `<shard>:<name>` or `<bucket>/<name>`. */
   readonly photo: string
   readonly access: ShardAccess
-  /** Coordinators, without a path. The first that answers is asked. */
+  /** Coordinators, without a path. The request goes to the first that responds. */
   readonly urls: readonly string[]
   readonly signal: AbortSignal
 }
 
 /** Throws CliError if no coordinator can be reached, or if it refuses. */
 export function listVersions(question: UndeleteQuestion): Promise<ListedPhoto> {
-  return ask(listedSchema, 'GET', question)
+  return send(listedSchema, 'GET', question)
 }
 
 /** Like listVersions(). */
@@ -56,10 +56,10 @@ export function undeletePhoto(
   question: UndeleteQuestion,
   version: string | undefined,
 ): Promise<UndeletedPhoto> {
-  return ask(undeletedSchema, 'POST', question, JSON.stringify({ version }))
+  return send(undeletedSchema, 'POST', question, JSON.stringify({ version }))
 }
 
-async function ask<Schema extends z.ZodType>(
+async function send<Schema extends z.ZodType>(
   schema: Schema,
   method: 'GET' | 'POST',
   { photo, access, urls, signal }: UndeleteQuestion,
@@ -70,12 +70,12 @@ async function ask<Schema extends z.ZodType>(
   // Not fetch(): that would resolve the dots in a name.
   const requests = new StoreRequests({ connectionsPerNodeMax: 1, connectMs, silenceMsMax })
   try {
-    const url = await firstThatAnswers(requests, urls, signal)
-    const answer = await requests.ask(
+    const url = await firstReachable(requests, urls, signal)
+    const response = await requests.ask(
       { id: 'coordinator', url },
       { method, path: pathOfName(address), signal, ...withBody(signed, body) },
     )
-    const { status, text } = await readLate(answer)
+    const { status, text } = await readLate(response)
     if (status !== 200) throw refused(url, status, text)
     return schema.parse(JSON.parse(text))
   } finally {
@@ -83,8 +83,8 @@ async function ask<Schema extends z.ZodType>(
   }
 }
 
-/** Only this one is asked to bring the photo back. A second request could bring back what was there before. */
-async function firstThatAnswers(
+/** Only this one gets the undelete request. A second request could restore what was there before. */
+async function firstReachable(
   requests: StoreRequests,
   urls: readonly string[],
   signal: AbortSignal,
@@ -110,10 +110,10 @@ function withBody(headers: Readonly<Record<string, string>>, text: string | unde
   return { headers: { ...headers, ...about }, body: new SentBody(body, body.length) }
 }
 
-const refusalSchema = z.object({ error: z.string(), code: z.string() })
+const errorResponseSchema = z.object({ error: z.string(), code: z.string() })
 
 function refused(url: string, status: number, text: string): CliError {
-  const { error, code } = refusalSchema.safeParse(parseJson(text)).data ?? {
+  const { error, code } = errorResponseSchema.safeParse(parseJson(text)).data ?? {
     error: `HTTP ${status}`,
     code: '',
   }

@@ -2,7 +2,7 @@ import { jsonOption } from '@backpack/command-line'
 
 const group = 'Which cluster:'
 
-/** Every command has these options. cluster-options.ts says what they mean. */
+/** Every command has these options. cluster-options.ts defines their meaning. */
 export const clusterOptions = {
   zookeeper: {
     type: 'string',

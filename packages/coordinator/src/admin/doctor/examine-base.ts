@@ -1,4 +1,4 @@
-// Asks ZooKeeper and the Redis servers of the queue.
+// Queries ZooKeeper and the Redis servers of the queue.
 import {
   chooseZooKeeperClient,
   inspectRedis,
@@ -11,18 +11,18 @@ import type { RedisAccess } from '@backpack/system'
 import { queryZooKeeper, type ZooKeeperState } from './query-zookeeper.js'
 
 const check = 'zookeeper'
-/** A session of a daemon ends after some seconds of silence. */
+/** A daemon's session expires after a few seconds without contact. */
 const latencyMsMax = 100
 
-type Asked = { readonly name: string } & (ZooKeeperState | { readonly trouble: string })
+type QueriedServer = { readonly name: string } & (ZooKeeperState | { readonly trouble: string })
 
 export async function examineZooKeeper(servers: readonly HostAndPort[]): Promise<Finding[]> {
-  const ask = async (server: HostAndPort): Promise<Asked> => {
+  const query = async (server: HostAndPort): Promise<QueriedServer> => {
     const name = showAddress(server)
     const state = await queryZooKeeper(server).catch((error: unknown) => ({ trouble: messageOf(error) }))
     return { name, ...state }
   }
-  return [...judgeZooKeeper(await Promise.all(servers.map(ask))), await describeClient()]
+  return [...judgeZooKeeper(await Promise.all(servers.map(query))), await describeClient()]
 }
 
 /** Either client is fine. Daemons of another installation name theirs in their logs. */
@@ -33,15 +33,15 @@ async function describeClient(): Promise<Finding> {
 }
 
 /** Pure. */
-export function judgeZooKeeper(asked: readonly Asked[]): Finding[] {
-  const findings = asked.map(judgeServer)
-  if (asked.length === 0 || asked.length > 2) return findings
-  const many = asked.length === 1 ? 'is one server' : 'are two servers'
+export function judgeZooKeeper(queried: readonly QueriedServer[]): Finding[] {
+  const findings = queried.map(judgeServer)
+  if (queried.length === 0 || queried.length > 2) return findings
+  const many = queried.length === 1 ? 'is one server' : 'are two servers'
   const says = `There ${many}: when one is lost, nobody can change the model`
   return [...findings, { check, state: 'warn', says, remedy: 'Run three, on three machines' }]
 }
 
-function judgeServer(server: Asked): Finding {
+function judgeServer(server: QueriedServer): Finding {
   const { name } = server
   if ('trouble' in server) {
     const remedy = 'Start it. Without a majority of the servers, the model cannot be changed'
@@ -63,16 +63,16 @@ export async function examineQueue(
   { servers }: QueueAddresses,
   access: RedisAccess | undefined,
 ): Promise<Finding[]> {
-  const ask = async (server: QueueAddresses['servers'][number]) => {
+  const query = async (server: QueueAddresses['servers'][number]) => {
     return { name: showAddress(server), ...(await inspectRedis(server, access)) }
   }
-  return judgeQueue(await Promise.all(servers.map(ask)))
+  return judgeQueue(await Promise.all(servers.map(query)))
 }
 
 /** Pure. */
-export function judgeQueue(asked: readonly ({ readonly name: string } & RedisInspection)[]): Finding[] {
+export function judgeQueue(queried: readonly ({ readonly name: string } & RedisInspection)[]): Finding[] {
   const check = 'queue'
-  const findings: Finding[] = asked.map((server) => {
+  const findings: Finding[] = queried.map((server) => {
     const { name } = server
     if ('trouble' in server) {
       const remedy =
@@ -83,7 +83,7 @@ export function judgeQueue(asked: readonly ({ readonly name: string } & RedisIns
     const remedy = `Set ${server.settings.join(', ')} with CONFIG SET and in redis.conf`
     return { check, state: 'warn', says: `Redis at ${name} may lose tasks`, remedy }
   })
-  if (asked.length === 1) {
+  if (queried.length === 1) {
     const remedy = 'Run a second one on another machine, and name both: backpack-cluster queue set'
     findings.push({ check, state: 'warn', says: 'The queue has one server', remedy })
   }

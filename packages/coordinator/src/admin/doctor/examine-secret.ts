@@ -1,4 +1,4 @@
-// Asks every store whether it has the cluster secret.
+// Checks whether every store has the cluster secret.
 import type { ServerNode } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { detailOf, identityTarget, type Secret } from '@backpack/protocol'
@@ -6,7 +6,7 @@ import { HttpNodeClient } from '@backpack/store-client'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 
-const answerMs = 5_000
+const timeoutMs = 5_000
 
 const identitySchema = z.object({ proof: z.string().optional() })
 
@@ -33,9 +33,9 @@ async function factsOf(
   secret: Secret | undefined,
 ): Promise<StoreFacts> {
   const { id } = node
-  const signal = AbortSignal.timeout(answerMs)
+  const signal = AbortSignal.timeout(timeoutMs)
   try {
-    const hasSecret = await asksForSignature(client, node, signal)
+    const hasSecret = await requiresSignature(client, node, signal)
     const hasOurSecret = secret && (await client.identify(node, signal)) !== undefined
     return { id, answers: true, hasSecret, hasOurSecret }
   } catch {
@@ -43,8 +43,8 @@ async function factsOf(
   }
 }
 
-/** A store without a secret says who it is to everybody. */
-async function asksForSignature(
+/** A store without a secret reveals its identity to everybody. */
+async function requiresSignature(
   client: HttpNodeClient,
   node: ServerNode,
   signal: AbortSignal,
@@ -62,11 +62,11 @@ async function asksForSignature(
 /** Pure. */
 export function judgeSecret(facts: readonly StoreFacts[]): Finding {
   const check = 'cluster secret'
-  const answering = facts.filter(({ answers }) => answers)
-  const open = answering.filter(({ hasSecret }) => hasSecret !== true)
-  const others = answering.filter(({ hasOurSecret }) => hasOurSecret === false)
+  const reachable = facts.filter(({ answers }) => answers)
+  const open = reachable.filter(({ hasSecret }) => hasSecret !== true)
+  const others = reachable.filter(({ hasOurSecret }) => hasOurSecret === false)
   if (open.length > 0) {
-    const all = open.length === answering.length
+    const all = open.length === reachable.length
     return {
       check,
       state: all ? 'warn' : 'fail',

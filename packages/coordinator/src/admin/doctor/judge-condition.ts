@@ -1,9 +1,9 @@
-// What is wrong with a cluster now, as the answers of its doctor. `status` says the same. Pure.
+// The current problems of a cluster, as findings of `doctor`. `status` reports the same. Pure.
 import type { Finding } from '@backpack/command-line'
 import type { AlarmCode } from '../../core/alarms/alarm-kinds.js'
 import type { ClusterStatus } from '../status/collect-status.js'
 
-/** What each check is about, and what it says if there is no such alarm. */
+/** The subject of each check, and its message if there is no such alarm. */
 const checks: readonly (readonly [string, readonly AlarmCode[], string])[] = [
   ['model', ['MODEL_PROBLEM', 'ZOOKEEPER_AWAY'], 'The model can be read'],
   ['shards', ['SHARD_AWAY', 'NO_WRITABLE_SHARD'], 'Every shard can be read, and there is one for uploads'],
@@ -26,11 +26,11 @@ export function judgeCondition({
     alarms.flatMap(({ code, severity, message: says, remedy }): Finding[] =>
       isMeant(code) ? [{ check, state: states[severity], says, remedy }] : [],
     )
-  const answers = checks.flatMap(([check, codes, says]): Finding[] => {
+  const findings = checks.flatMap(([check, codes, says]): Finding[] => {
     const wrong = found(check, (code) => (codes as readonly string[]).includes(code))
     return wrong.length > 0 ? wrong : [{ check, state: 'ok', says }]
   })
-  return [...answers, judgeCopies(shards, servers), ...found('now', (code) => !known.has(code))]
+  return [...findings, judgeCopies(shards, servers), ...found('now', (code) => !known.has(code))]
 }
 
 function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['servers']): Finding {

@@ -1,9 +1,9 @@
-// Asks a ZooKeeper server for its state with the command `srvr`, which every server answers unless somebody turned it off.
+// Queries a ZooKeeper server for its state with the command `srvr`, which every server supports unless it is disabled.
 import type { HostAndPort } from '@backpack/protocol'
 import { createConnection } from 'node:net'
 
-const answerMs = 3_000
-const answerBytesMax = 64 * 1024
+const timeoutMs = 3_000
+const responseBytesMax = 64 * 1024
 
 export interface ZooKeeperState {
   readonly mode: string | undefined
@@ -12,7 +12,7 @@ export interface ZooKeeperState {
   readonly connections: number | undefined
 }
 
-/** Rejects if the server cannot be reached. An empty state: it answers, but does not say. */
+/** Rejects if the server cannot be reached. The state is empty if the server responds but does not report it. */
 export async function queryZooKeeper({ host, port }: HostAndPort): Promise<ZooKeeperState> {
   return stateIn(await responseOf({ host, port }))
 }
@@ -21,10 +21,10 @@ function responseOf({ host, port }: HostAndPort): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = ''
     const socket = createConnection({ host, port }, () => socket.end('srvr'))
-    socket.setEncoding('latin1').setTimeout(answerMs, () => socket.destroy(new Error('it does not answer')))
-    socket.on('data', (part: string) => {
-      text += part
-      if (text.length > answerBytesMax) socket.destroy(new Error('this is no ZooKeeper'))
+    socket.setEncoding('latin1').setTimeout(timeoutMs, () => socket.destroy(new Error('it does not answer')))
+    socket.on('data', (chunk: string) => {
+      text += chunk
+      if (text.length > responseBytesMax) socket.destroy(new Error('this is no ZooKeeper'))
     })
     socket.on('error', reject)
     socket.on('close', () => resolve(text))
@@ -32,11 +32,11 @@ function responseOf({ host, port }: HostAndPort): Promise<string> {
 }
 
 /** Pure. */
-export function stateIn(answer: string): ZooKeeperState {
-  const [, average, max] = /^Latency min\/avg\/max: [\d.]+\/([\d.]+)\/([\d.]+)/m.exec(answer) ?? []
-  const connections = /^Connections: (\d+)/m.exec(answer)?.[1]
+export function stateIn(response: string): ZooKeeperState {
+  const [, average, max] = /^Latency min\/avg\/max: [\d.]+\/([\d.]+)\/([\d.]+)/m.exec(response) ?? []
+  const connections = /^Connections: (\d+)/m.exec(response)?.[1]
   return {
-    mode: /^Mode: (\w+)/m.exec(answer)?.[1],
+    mode: /^Mode: (\w+)/m.exec(response)?.[1],
     latencyMsAverage: average === undefined ? undefined : Number(average),
     latencyMsMax: max === undefined ? undefined : Number(max),
     connections: connections === undefined ? undefined : Number(connections),

@@ -1,4 +1,4 @@
-// Keeps whole responses on disk, by the request target as the client sent it. Pure functions.
+// Caches whole responses on disk, keyed by the request target as the client sent it. Pure functions.
 import {
   block,
   conditionalHeaders,
@@ -27,7 +27,7 @@ const diskBytesPerKeyByte = 160
 const keysBytesMin = 8 * 2 ** 20
 const keysBytesMax = 4 * 2 ** 30
 
-/** Browsers spell their Accept in many ways, and only three answers differ. An original is the same for all. */
+/** Browsers spell their Accept in many ways, and only three responses differ. An original is the same for all. */
 const acceptMap = block(
   'map $is_args$http_accept $backpack_accept',
   'default "";',
@@ -39,31 +39,31 @@ export function cacheTier(options: NginxOptions): TierText {
   const { resizers, storage, images = [], cacheDirectory, cacheSizeBytes, cacheValidSeconds, sizes } = options
   const resized = resizers.length > 0
   const ofImages = images.length > 0
-  const behind = ofImages ? images : resized ? resizers : storage
+  const upstreams = ofImages ? images : resized ? resizers : storage
   const forImages = (...lines: string[]) => (ofImages ? lines : [])
   const imageHeaders = forImages(
     'proxy_set_header Accept $backpack_accept;',
     'proxy_set_header Origin $http_origin;',
   )
   const target = resized ? '$backpack_target' : '$request_uri'
-  // A resizer that works on a large picture keeps everybody waiting. Who wants originals need not pass by it.
-  const apart = resized && storage.length > 0
-  const group = apart ? '$backpack_group' : 'backpack-behind'
+  // A resizer that works on a large image blocks all its requests. Requests for originals can bypass it.
+  const isSeparate = resized && storage.length > 0
+  const group = isSeparate ? '$backpack_group' : 'backpack-behind'
   return {
     http: [
       ...upstream({
         name: 'backpack-behind',
-        servers: serversOf(behind, 'the resizers or the storage edges'),
-        // So that two of them do not make the same size.
+        servers: serversOf(upstreams, 'the resizers or the storage edges'),
+        // So that two of them do not make the same variant.
         ...(ofImages && { balance: 'hash $uri consistent' }),
         keepalive,
       }),
-      ...(apart
+      ...(isSeparate
         ? upstream({ name: 'backpack-storage', servers: serversOf(storage, 'the storage edges'), keepalive })
         : []),
       '',
       ...(resized ? listedTargetMaps(sizes) : []),
-      ...(apart
+      ...(isSeparate
         ? block('map $backpack_original $backpack_group', '"" backpack-storage;', 'default backpack-behind;')
         : []),
       ...forImages(...acceptMap),
@@ -93,7 +93,7 @@ export function cacheTier(options: NginxOptions): TierText {
       '# How long browsers may keep a photo is not how long it is kept here. If it has an end, X-Accel-Expires says that.',
       `proxy_ignore_headers Cache-Control Expires${ofImages ? ' Vary' : ''};`,
       ...saidControl,
-      // The time until the end was right when the photo was fetched. From then on browsers ask each time.
+      // The time until expiry was correct when the photo was fetched. From then on browsers revalidate each time.
       ...block(
         'map "$upstream_cache_status $upstream_http_x_backpack_expires_at" $backpack_cache_control',
         'default $backpack_said_control;',
@@ -102,13 +102,13 @@ export function cacheTier(options: NginxOptions): TierText {
       'proxy_hide_header Cache-Control;',
       'add_header Cache-Control $backpack_cache_control always;',
       // After this time nginx checks a photo by its ETag. Until then it may serve overwritten and deleted photos.
-      `proxy_cache_valid 200 410 415 ${keptSeconds(cacheValidSeconds)}s;`,
+      `proxy_cache_valid 200 410 415 ${cacheSeconds(cacheValidSeconds)}s;`,
       `proxy_cache_valid 404 ${missingSeconds}s;`,
       'proxy_cache_revalidate on;',
       'proxy_cache_lock on;',
       `proxy_cache_lock_age ${lockSeconds}s;`,
       `proxy_cache_lock_timeout ${lockSeconds}s;`,
-      // No size may outlive its photo by more than the time above.
+      // No variant may outlive its photo by more than the time above.
       ...(ofImages
         ? []
         : ['proxy_cache_use_stale error timeout updating http_500 http_502 http_503 http_504;']),
@@ -121,7 +121,7 @@ export function cacheTier(options: NginxOptions): TierText {
       ...imageHeaders,
     ],
     server: [
-      // Their answers are never cached. At the lock of the cache they would wait for one another, up to 10 s.
+      // Responses to signed links are never cached. At the cache lock they would wait for one another, up to 10 s.
       'if ($backpack_signed) { rewrite ^ /-/signed last; }',
       ...block('location /', `proxy_pass http://${group}${target};`),
       ...block(
@@ -136,8 +136,8 @@ export function cacheTier(options: NginxOptions): TierText {
   }
 }
 
-/** The rest of the time is for browsers. They may get a photo just before the cache would ask for it again. */
-function keptSeconds(validSeconds: number): number {
+/** The rest of the time is for browsers. They may get a photo just before the cache would revalidate it. */
+function cacheSeconds(validSeconds: number): number {
   return Math.max(Math.ceil(validSeconds / 2), validSeconds - photoMaxAgeSeconds)
 }
 

@@ -1,4 +1,4 @@
-// Writes a configuration file for nginx: checks it first, replaces the old one in one step, and lets nginx reload it.
+// Writes a configuration file for nginx: checks it first, replaces the old one atomically, and lets nginx reload it.
 import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -48,7 +48,7 @@ export async function readIfThere(path: string): Promise<string | undefined> {
   }
 }
 
-/** Replaces the file in one step. If `check` is set and nginx refuses the text, the file stays as it was. */
+/** Replaces the file atomically. If `check` is set and nginx refuses the text, the file stays as it was. */
 export async function replaceFile(
   path: string,
   text: string,

@@ -2,7 +2,7 @@
 import { photoCacheControl } from '@backpack/protocol'
 import { type Address, showServer } from './nginx-options.js'
 
-/** After `maxFails` failures within `failTimeoutSeconds`, nginx leaves a server alone for as long. */
+/** After `maxFails` failures within `failTimeoutSeconds`, nginx skips a server for the same period. */
 const maxFails = 3
 const failTimeoutSeconds = 5
 /** Enough for more than a hundred servers. */
@@ -21,7 +21,7 @@ export interface UpstreamOptions {
   readonly name: string
   /** In the form of showServer(). At least one, because nginx refuses an empty group. */
   readonly servers: readonly string[]
-  /** The balancing method. By default the servers take turns. */
+  /** The balancing method. The default is round robin. */
   readonly balance?: string
   /** How many idle connections each worker process keeps. */
   readonly keepalive: number
@@ -62,7 +62,9 @@ export const hostHeader = 'Host'
 /** The conditional headers that stores support. */
 export const conditionalHeaders = ['If-None-Match', 'If-Modified-Since']
 export const rangeHeaders = ['Range', 'If-Range']
-/** A photo with an end says how long a cache may keep it. nginx would heed that here, where nothing is cached, and not pass it on. */
+/**
+ * A photo with an expiry specifies how long it may be cached. nginx would apply that here, where nothing is cached, and not pass it on.
+ */
 export const passCacheTime = ['proxy_pass_header X-Accel-Expires;']
 
 /**

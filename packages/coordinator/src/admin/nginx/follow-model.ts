@@ -9,7 +9,7 @@ const retryMs = 30_000
 
 /**
  * Calls `work` with the current model, then after each change. If `work` resolves to false, it is called again after 30 s.
- * Resolves when the signal is aborted and no call is under way.
+ * Resolves when the signal is aborted and no call is in flight.
  */
 export async function followModel(
   watch: ClusterWatch,

@@ -25,7 +25,7 @@ export function frontendTier({ caches }: NginxOptions): TierText {
         keepalive,
       }),
       '',
-      // Statuses such as 502 are not retried: the cache works, and another cache would get the same answer from behind.
+      // Statuses such as 502 are not retried: the cache works, and another cache would get the same response from upstream.
       'proxy_next_upstream error timeout;',
       `proxy_next_upstream_tries ${triesMax};`,
       'proxy_max_temp_file_size 0;',

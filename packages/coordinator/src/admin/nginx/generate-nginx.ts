@@ -18,7 +18,7 @@ export interface NginxConfiguration {
 }
 
 /**
- * How long a tier waits for the next bytes from the tier behind it. Store nodes have 10 s, then the next node is asked.
+ * How long a tier waits for the next bytes from the tier behind it. Store nodes have 10 s, then the next node is tried.
  * Each tier waits longer than all tries of the tier behind it can take. Otherwise one hanging node would make the tiers
  * look dead.
  */
@@ -103,7 +103,7 @@ function httpLines({ tier, workDirectory }: NginxOptions): string[] {
     'proxy_pass_request_headers off;',
     'proxy_pass_request_body off;',
     'proxy_redirect off;',
-    // For all headers of a photo. A store takes up to 16 KiB of them, and says more itself.
+    // For all headers of a photo. A store accepts up to 16 KiB of them, and adds its own.
     'proxy_buffer_size 32k;',
     'proxy_buffers 16 16k;',
     `proxy_connect_timeout ${connectSeconds}s;`,

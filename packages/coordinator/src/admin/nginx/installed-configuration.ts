@@ -46,8 +46,8 @@ export class InstalledConfiguration {
       this.#reloadDue = true
     }
     if (!this.#reloadDue) return undefined
-    const refusal = await reloadNginx(path, this.#reloadCommand)
-    if (refusal !== undefined) return `nginx cannot be told to reload:\n${refusal}`
+    const failureReason = await reloadNginx(path, this.#reloadCommand)
+    if (failureReason !== undefined) return `nginx cannot be told to reload:\n${failureReason}`
     this.#reloadDue = false
     printNote('nginx reloads.')
     return undefined

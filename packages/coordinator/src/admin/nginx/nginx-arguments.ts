@@ -53,7 +53,9 @@ const schema = z.object(nginxShape)
 export type NginxArguments = z.output<typeof schema>
 
 /** The address options that each tier accepts. It needs at least one of them. */
-const behind: Readonly<Record<NginxTier, readonly ('caches' | 'resizers' | 'storage' | 'images')[]>> = {
+const upstreamOptions: Readonly<
+  Record<NginxTier, readonly ('caches' | 'resizers' | 'storage' | 'images')[]>
+> = {
   frontend: ['caches'],
   cache: ['resizers', 'storage', 'images'],
   resizer: ['storage'],
@@ -85,7 +87,7 @@ export function toNginxOptions(args: NginxArguments): NginxOptions {
 function refuseContradictions(args: NginxArguments): void {
   const { tier, watch, output, reloadCommand } = args
   const problems: string[] = []
-  const wanted = behind[tier]
+  const wanted = upstreamOptions[tier]
   if (wanted.length > 0 && wanted.every((option) => args[option].length === 0)) {
     const options = wanted.map((option) => `--${option}`).join(' or ')
     problems.push(`The tier ${tier} needs ${options} host:port,host:port.`)

@@ -13,7 +13,7 @@ export interface NginxOptions {
   readonly tier: NginxTier
   /** In the syntax of nginx's `listen`: a port, or an address and a port. */
   readonly listen: readonly string[]
-  /** Requests for other hosts are answered with 421. If empty, every host is served. */
+  /** Requests for other hosts get a 421 response. If empty, every host is served. */
   readonly serverNames: readonly string[]
   /**
    * The tiers behind this one. The frontend needs caches, the cache needs resizers or storage edges, the resizer storage
@@ -28,7 +28,7 @@ export interface NginxOptions {
   readonly cacheSizeBytes: number
   /** How long a cached photo is served without checking whether it has changed. */
   readonly cacheValidSeconds: number
-  /** The widths and heights in which photos are made, in pixels: ascending, at least one. */
+  /** The widths and heights of variants, in pixels: ascending, at least one. */
   readonly sizes: readonly number[]
   /** An absolute path for the pid file, logs and temporary files. If undefined, nginx uses its built-in paths. */
   readonly workDirectory: string | undefined
@@ -61,7 +61,7 @@ export const serverNameArgument = z
   .string()
   .regex(serverNamePattern, 'must be a host name, such as photos.example.com or *.example.com')
 
-/** A path that may stand between double quotes in a configuration. */
+/** A path that may appear between double quotes in a configuration. */
 export const quotablePath = z
   .string()
   .min(1, 'is empty')

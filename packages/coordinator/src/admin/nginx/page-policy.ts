@@ -1,5 +1,5 @@
-// Keeps uploaded pages from running scripts where the answer does not say so itself: it comes from an older store, or a
-// cache has kept it from one. A cache checks such a copy by its ETag, and may keep it for years. Pure functions.
+// Prevents uploaded pages from running scripts where the response has no such policy itself: it comes from an older store, or a
+// cache has stored it from one. A cache revalidates such a copy by its ETag, and may keep it for years. Pure functions.
 import { documentPolicy, safeTypes } from '@backpack/protocol'
 import { block } from './configuration-text.js'
 

@@ -1,13 +1,13 @@
-// Which sizes a photo has at the edge. Everybody can ask for any size, and each one costs the work for the whole original.
+// The variants of a photo at the edge. Anyone can request any dimensions, and each variant processes the whole original.
 // So a side that is not on the list becomes the next larger one that is. Pure functions.
 import { block } from './configuration-text.js'
 import { resizeSideMax } from './default-sizes.js'
 
-/** Stands for the original if the requested size is refused. */
+/** Replaces the original if the requested dimensions are refused. */
 export const refusedSize = '-'
 
 /**
- * Defines `$backpack_original`, the target without its size: empty if it has none, and `refusedSize` if that is too large. Also
+ * Defines `$backpack_original`, the target without its dimensions: empty if it has none, and `refusedSize` if they are too large. Also
  * `$backpack_width` and `$backpack_height`, each a number of the list or `-`. `sizes` is sorted and not empty.
  */
 export function sizeMaps(sizes: readonly number[]): string[] {
@@ -29,7 +29,7 @@ export function sizeMaps(sizes: readonly number[]): string[] {
   ]
 }
 
-/** Defines `$backpack_target`: the target with the size that is made for it, so that each is made and cached once. */
+/** Defines `$backpack_target`: the target with the dimensions of its variant, so that each variant is made and cached once. */
 export function listedTargetMaps(sizes: readonly number[]): string[] {
   return [
     ...sizeMaps(sizes),
@@ -48,7 +48,7 @@ export function listedTargetMaps(sizes: readonly number[]): string[] {
   ]
 }
 
-/** nginx takes the first pattern that fits. What is larger than the whole list becomes its largest size. */
+/** nginx takes the first pattern that matches. What is larger than the whole list becomes its largest size. */
 function nextLarger(sizes: readonly number[], before: string, after: string): string[] {
   return sizes.map((size, index) => {
     const sides = index === sizes.length - 1 ? '[0-9]+' : upTo(size)

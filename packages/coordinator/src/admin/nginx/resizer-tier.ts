@@ -16,10 +16,10 @@ import type { TierText } from './tier-text.js'
 
 const keepalive = 64
 const triesMax = 3
-/** Larger originals are answered with 415. */
+/** Larger originals get a 415 response. */
 const originalBytesMax = 32 * 2 ** 20
 const jpegQuality = 85
-/** Error statuses of the storage edges, whose bodies must not go through image_filter, and its own 415 for what is no picture. */
+/** Error statuses of the storage edges, whose bodies must not go through image_filter, and its own 415 for anything but an image. */
 const passedStatuses = [400, 403, 404, 410, 414, 415, 421, 500, 502, 503, 504]
 
 export function resizerTier({ storage, imageFilterModule, sizes }: NginxOptions): TierText {
@@ -61,7 +61,7 @@ export function resizerTier({ storage, imageFilterModule, sizes }: NginxOptions)
         'proxy_pass http://backpack-storage$backpack_original;',
       ),
       ...passedStatuses.flatMap((status) =>
-        // A cache must not keep what a signed link was told, either.
+        // A cache must not store the response to a signed link, either.
         block(
           `location @status-${status}`,
           'add_header Cache-Control $upstream_http_cache_control always;',

@@ -48,15 +48,15 @@ function judge(result: CheckResult, consequence: string): void {
 }
 
 async function keepUpToDate(
-  kept: InstalledConfiguration,
+  installed: InstalledConfiguration,
   args: Arguments,
   signal: AbortSignal,
 ): Promise<number> {
   await withCluster(args, async (tree) => {
     const watch = await watchCluster(tree, { mustExist: true })
     try {
-      printNote(`${kept.path} follows the model. Ctrl-C ends it.`)
-      await followModel(watch, (snapshot) => kept.bringUpTo(snapshot), { signal })
+      printNote(`${installed.path} follows the model. Ctrl-C ends it.`)
+      await followModel(watch, (snapshot) => installed.bringUpTo(snapshot), { signal })
     } finally {
       watch.close()
     }

@@ -1,9 +1,9 @@
-// Runs a program to its end. The program inherits only its standard streams. The ZooKeeper client's socket is not closed on
+// Runs a program to completion. The program inherits only its standard streams. The ZooKeeper client's socket is not closed on
 // exec, and a child that kept it open would disturb the client at its next disconnect.
 import { spawn } from 'node:child_process'
 
 const outputCharactersMax = 16 * 1024
-/** How long to wait for the last output after the program's end. */
+/** How long to wait for the last output after the program exits. */
 const lastOutputMs = 500
 /** The exit code of a shell for a program that does not exist. */
 const notFoundCode = 127

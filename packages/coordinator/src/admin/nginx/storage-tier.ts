@@ -1,4 +1,4 @@
-// The tier directly before the store nodes. Each shard has a group of servers, which take turns. Pure functions.
+// The tier directly before the store nodes. Each shard has a group of servers, used round robin. Pure functions.
 import { showName } from '@backpack/command-line'
 import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
 import {
@@ -15,14 +15,14 @@ import { showServer } from './nginx-options.js'
 import type { TierText } from './tier-text.js'
 
 const keepalive = 16
-/** After this time no further node is asked, but the last one still has its read timeout. */
+/** After this time no further node is tried, but the last one still has its read timeout. */
 const triesSeconds = 25
 const idPattern = /^[A-Za-z0-9_-]{1,32}$/
 /** Replaces the name of the upstream if a shard has no nodes. */
 const noNodes = '-'
 
 /**
- * Matches the pages that stores keep for themselves, in any spelling. Clients outside must not reach them. No blob can have
+ * Matches the pages that stores reserve for themselves, in any spelling. Clients outside must not reach them. No blob can have
  * such a name.
  */
 const reservedNames = [
@@ -89,7 +89,7 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
       ),
       'proxy_hide_header Cache-Control;',
       'add_header Cache-Control $backpack_cache_control always;',
-      // What a store tells coordinators is not for clients.
+      // A store sends this header for coordinators, not for clients.
       'proxy_hide_header X-Backpack-Cache-Control;',
       ...passCacheTime,
       'proxy_next_upstream error timeout http_404 http_502 http_504;',

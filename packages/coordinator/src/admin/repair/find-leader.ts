@@ -1,4 +1,4 @@
-// Finds out whether a replicator takes requests for a shard.
+// Finds out whether a replicator accepts requests for a shard.
 import { type ClusterTree, isOneProcess, readCluster, treePaths } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -6,7 +6,7 @@ import * as z from 'zod'
 
 /** A replicator that was just started, or takes the place of another one, needs a moment. */
 const leaderWaitMs = 8_000
-const lookMs = 250
+const pollMs = 250
 
 const leaderSchema = z.looseObject({
   hostname: z.string().default('an unknown machine'),
@@ -33,7 +33,7 @@ export async function requireLeader(
   shardId: string,
   signal: AbortSignal,
 ): Promise<ShardLeader> {
-  const endsAtMs = performance.now() + leaderWaitMs
+  const deadlineMs = performance.now() + leaderWaitMs
   for (;;) {
     const leader = await readLeader(tree, shardId)
     if (leader?.takesRequests === true) return leader
@@ -53,11 +53,11 @@ export async function requireLeader(
           : 'Start one: backpack-replicator <ZooKeeper servers> <root>',
       })
     }
-    if (performance.now() > endsAtMs) {
+    if (performance.now() > deadlineMs) {
       throw new CliError(`No replicator repairs shard ${shardId}, although ${replicators.length} run.`, {
         advice: 'Were they started with --repair-every never? At least one needs another value.',
       })
     }
-    await sleep(lookMs, undefined, { signal })
+    await sleep(pollMs, undefined, { signal })
   }
 }

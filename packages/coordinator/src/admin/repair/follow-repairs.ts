@@ -1,4 +1,4 @@
-// Waits for repairs that were asked for, and reads how far they are.
+// Waits for requested repairs, and reads their progress.
 import {
   type RequestedRepair,
   type ClusterTree,
@@ -12,8 +12,8 @@ import { CliError } from '@backpack/command-line'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { readLeader } from './find-leader.js'
 
-const lookMsMin = 100
-const lookMsMax = 1_000
+const pollMsMin = 100
+const pollMsMax = 1_000
 /** ZooKeeper notices a killed replicator after up to 10 s, and then another one takes over. */
 const leaderlessMsMax = 30_000
 
@@ -35,22 +35,22 @@ export interface FollowOptions {
   readonly signal: AbortSignal
   /** Default: until the end. */
   readonly waitMsMax?: number
-  /** Called after each look at the tree. */
+  /** Called after each poll of the tree. */
   readonly onLook: (views: readonly ShardRepairView[]) => void
 }
 
-/** Resolves when all repairs have ended or the time is over. Throws CliError if no replicator goes on, and TREE_AWAY. */
+/** Resolves when all repairs have ended or the timeout expires. Throws CliError if no replicator continues them, and TREE_AWAY. */
 export async function followRepairs(
   tree: ClusterTree,
-  asked: readonly RequestedShard[],
+  requested: readonly RequestedShard[],
   { dryRun, signal, waitMsMax = Infinity, onLook }: FollowOptions,
 ): Promise<readonly ShardRepairView[]> {
   const views = new Map<string, ShardRepairView>()
   const startedAtMs = performance.now()
   let ledAtMs = startedAtMs
-  for (let lookMs = lookMsMin; ; lookMs = Math.min(lookMsMax, lookMs * 1.5)) {
-    for (const each of asked)
-      if (views.get(each.shard)?.finished !== true) views.set(each.shard, await look(tree, each, dryRun))
+  for (let pollMs = pollMsMin; ; pollMs = Math.min(pollMsMax, pollMs * 1.5)) {
+    for (const each of requested)
+      if (views.get(each.shard)?.finished !== true) views.set(each.shard, await poll(tree, each, dryRun))
     const all = [...views.values()]
     onLook(all)
     const left = all.find(({ finished }) => !finished)
@@ -64,11 +64,11 @@ export async function followRepairs(
         },
       )
     }
-    await sleep(lookMs, undefined, { signal })
+    await sleep(pollMs, undefined, { signal })
   }
 }
 
-async function look(
+async function poll(
   tree: ClusterTree,
   { shard, path, isOwn }: RequestedShard,
   dryRun: boolean,
@@ -76,7 +76,7 @@ async function look(
   const node = await tree.get(path)
   const state = await readState(tree, shard)
   if (node === undefined) {
-    // Somebody else asked, and has read the result already.
+    // Another client requested the repair, and has read the result already.
     return { shard, finished: true, result: dryRun ? state?.lastDryRun : state?.last, state }
   }
   const { result } = repairRequestCodec.decode(path, node.data)

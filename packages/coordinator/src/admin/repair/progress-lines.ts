@@ -1,4 +1,4 @@
-// Shows lines on standard error that change. On a terminal they are written over, elsewhere they are printed every few seconds.
+// Shows lines on standard error that change. On a terminal they are overwritten, elsewhere they are printed every few seconds.
 
 const lineEveryMs = 5_000
 const upAndClear = '\u001b[1A\u001b[2K'

@@ -1,4 +1,4 @@
-// Says in sentences how far a repair is, and how it ended. Pure.
+// Describes the progress and the result of a repair in sentences. Pure.
 import type { NodeDifferences, RepairResult, RepairState } from '@backpack/cluster-model'
 import { countOf, formatCount, showName } from '@backpack/command-line'
 import { describeAge } from '../status/describe-figures.js'
@@ -29,20 +29,20 @@ export function renderResult(shard: string, result: RepairResult | undefined, dr
   ]
   const what = result.node === undefined ? 'its nodes' : `server ${result.node}`
   const sound = result.node === undefined ? 'are equal' : 'has everything'
-  const end = equal ? `${what} ${sound}` : problems.length > 0 ? 'NOT COMPLETE' : `${what} DIFFER`
+  const outcome = equal ? `${what} ${sound}` : problems.length > 0 ? 'NOT COMPLETE' : `${what} DIFFER`
   const found = dryRun ? Object.entries(nodes).flatMap(([id, each]) => describeNode(id, each)) : []
   return [
-    `Shard ${shard}: ${[...changes, end].join(', ')}`,
+    `Shard ${shard}: ${[...changes, outcome].join(', ')}`,
     ...[...found, ...problems].map((line) => `  ${showName(line)}`),
   ]
 }
 
 function describeNode(id: string, { missing, extra, different, damaged }: NodeDifferences): string[] {
-  const parts = [
+  const phrases = [
     ...(missing > 0 ? [`lacks ${countOf(missing, 'photo')}`] : []),
     ...(different > 0 ? [`has an older version of ${formatCount(different)}`] : []),
     ...(damaged > 0 ? [`has ${formatCount(damaged)} damaged`] : []),
     ...(extra > 0 ? [`still has ${formatCount(extra)} that were deleted`] : []),
   ]
-  return parts.length === 0 ? [] : [`server ${id} ${parts.join(', ')}`]
+  return phrases.length === 0 ? [] : [`server ${id} ${phrases.join(', ')}`]
 }

@@ -8,7 +8,7 @@ import { readToken } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
 
 const anybody = '*'
-const preflightKeptSeconds = 3_600
+const preflightCacheSeconds = 3_600
 
 const bucketSchema = z.object({ name: z.string(), ...editShape })
 const idList = z.string().transform((text) => text.split(',').map((id) => id.trim()))
@@ -62,7 +62,7 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
     methods,
     headers: ['*'],
     exposeHeaders: ['ETag'],
-    maxAgeSeconds: preflightKeptSeconds,
+    maxAgeSeconds: preflightCacheSeconds,
   }
   return runEdits(args, signal, [
     (tree, options) => setBucketCors(tree, { name, cors: none ? [] : [rule] }, options),

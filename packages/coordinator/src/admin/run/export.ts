@@ -57,7 +57,7 @@ async function openTarget(
   }
   const photos = new S3Photos(side.address, { connectionsMax })
   try {
-    // The answer to a HEAD would not say what is wrong with the bucket or the key.
+    // The response to a HEAD would not show what is wrong with the bucket or the key.
     await photos.page({ prefix: side.folder, 'max-keys': '1' }, signal)
   } catch (error) {
     await photos.close()

@@ -37,9 +37,10 @@ export function runRepair(given: unknown, signal: AbortSignal): Promise<number |
   return withCluster(args, async (tree) => {
     const shards = shardsToRepair(await readCluster(tree), args)
     for (const shard of shards) await requireLeader(tree, shard, signal)
-    const asked: RequestedShard[] = []
-    for (const shard of shards) asked.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
-    return report(await follow(tree, asked, args, signal), args)
+    const requested: RequestedShard[] = []
+    for (const shard of shards)
+      requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
+    return report(await follow(tree, requested, args, signal), args)
   })
 }
 
@@ -61,7 +62,7 @@ function shardsToRepair({ shards, servers }: ClusterSnapshot, { shard, node }: R
 
 async function follow(
   tree: ClusterTree,
-  asked: readonly RequestedShard[],
+  requested: readonly RequestedShard[],
   { dryRun, watch, json }: RepairArguments,
   signal: AbortSignal,
 ): Promise<readonly ShardRepairView[]> {
@@ -79,7 +80,7 @@ async function follow(
     shown = text
   }
   try {
-    return await followRepairs(tree, asked, {
+    return await followRepairs(tree, requested, {
       ...{ dryRun, signal, onLook: show },
       ...(isToTheEnd ? {} : { waitMsMax: shortMs }),
     })

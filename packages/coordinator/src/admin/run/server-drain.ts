@@ -40,8 +40,8 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
       printReport({ done, warnings: [], changed: false }, args)
       return exitCodes.done
     }
-    const parts = { tree, shard: shard.id, signal, isQuiet: json }
-    const compared = await compare(parts, dryRun)
+    const context = { tree, shard: shard.id, signal, isQuiet: json }
+    const compared = await compare(context, dryRun)
     if (dryRun) {
       const found = renderResult(shard.id, compared, true)
       printReport({ ...planned, done: [...planned.done, ...found] }, args)
@@ -50,7 +50,7 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
     requireEqual(compared, id, shard.id)
     const begun = await beginDrain(tree, { id, copiesMin }, { signal })
     await sleep(uploadsMs, undefined, { signal })
-    requireEqual(await compare(parts, false), id, shard.id)
+    requireEqual(await compare(context, false), id, shard.id)
     const ended = await endDrain(tree, { id }, { signal })
     printReport(reportOf({ id, isLocal }, begun, ended), args)
     return exitCodes.done
@@ -93,10 +93,10 @@ async function compare(
 ): Promise<RepairResult | undefined> {
   await requireLeader(tree, shard, signal)
   // A repair that has begun before may not have seen the last uploads.
-  const asked = await requestRepair(tree, { shard, node: undefined, dryRun }, { mayJoin: false })
+  const requested = await requestRepair(tree, { shard, node: undefined, dryRun }, { mayJoin: false })
   const lines = new ProgressLines()
   try {
-    const [view] = await followRepairs(tree, [{ shard, ...asked }], {
+    const [view] = await followRepairs(tree, [{ shard, ...requested }], {
       ...{ dryRun, signal },
       onLook: (views) => {
         if (!isQuiet) lines.show(views.filter(({ finished }) => !finished).map(renderProgress))

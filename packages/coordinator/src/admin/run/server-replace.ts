@@ -75,34 +75,34 @@ async function replace(
   options: EditOptions & { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
 ): Promise<EditReport> {
   const { servers, shards } = await readCluster(tree)
-  // What is wrong with the request itself is said before any store is asked.
+  // Errors in the request itself are reported before any store is queried.
   const planned = await replaceServer(tree, { id, url }, { dryRun: true })
   const old = servers.get(id)
   // A one-process server stops its old store by itself.
   const isMoved = planned.changed && old !== undefined && old.localDirectory === undefined
   const shard = [...shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
-  const [news, oldAnswer] = await Promise.all([
+  const [newResponse, oldResponse] = await Promise.all([
     queryStore({ id, url: new URL(url).origin }, options),
     isMoved ? queryStore(old, options) : 'silent',
   ])
-  if (news === 'refusing') {
+  if (newResponse === 'refusing') {
     throw new CliError(`The store at ${url} does not say whose disk it has.`, {
       advice: 'Give its secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.',
     })
   }
   const warnings: string[] = []
-  if (news === 'silent')
+  if (newResponse === 'silent')
     warnings.push(`No store answers at ${url} yet: start it there with an empty directory`)
-  if (news === 'unknown') warnings.push(`What answers at ${url} is no store of this release`)
-  if (typeof news === 'object' && !news.isEmpty) {
-    if (news.node !== undefined && news.node !== id) {
-      throw new CliError(`The store at ${url} has the photos of server ${news.node}.`, {
+  if (newResponse === 'unknown') warnings.push(`What answers at ${url} is no store of this release`)
+  if (typeof newResponse === 'object' && !newResponse.isEmpty) {
+    if (newResponse.node !== undefined && newResponse.node !== id) {
+      throw new CliError(`The store at ${url} has the photos of server ${newResponse.node}.`, {
         advice: 'Start it with an empty directory.',
       })
     }
     warnings.push(`The store at ${url} is not empty: its photos go to the other servers of the shard`)
   }
-  if (oldAnswer !== 'silent')
+  if (oldResponse !== 'silent')
     warnings.push(
       `The old store still answers at ${old?.url}: stop it, and keep its disk until the nodes are equal`,
     )

@@ -8,7 +8,7 @@ import { type ClusterStatus, collectStatus } from '../status/collect-status.js'
 import { renderStatus } from '../status/render-status.js'
 
 const redrawMs = 2_000
-/** Writes over the old screen and clears the rest. Clearing it first would flicker. */
+/** Overwrites the old screen and clears the rest. Clearing it first would flicker. */
 const home = '\u001b[H'
 const clearLine = '\u001b[K'
 const clearBelow = '\u001b[J'

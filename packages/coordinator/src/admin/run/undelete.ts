@@ -45,20 +45,20 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   const access = known.get(id)?.access
   if (access === undefined) throw new CliError(`There is no ${what} ${showName(id)}.`)
   const urls = requireCoordinators(snapshot, coordinator)
-  const question = { photo, access: requiresKeys ? adminAccess : access, urls, signal }
+  const request = { photo, access: requiresKeys ? adminAccess : access, urls, signal }
   if (list) {
-    const listed = await listVersions(question)
+    const listed = await listVersions(request)
     if (json) printJson(listed)
     else for (const line of linesOf(name, listed)) printLine(line)
     if (listed.away.length > 0) printNote(`Nodes that do not answer: ${listed.away.join(', ')}`)
     return
   }
-  const back = await undeletePhoto(question, version)
-  if (json) return printJson(back)
-  const { nodes } = back
-  const nodeCount = (shards.get(back.shard)?.nodes ?? nodes).length
+  const undeleted = await undeletePhoto(request, version)
+  if (json) return printJson(undeleted)
+  const { nodes } = undeleted
+  const nodeCount = (shards.get(undeleted.shard)?.nodes ?? nodes).length
   printLine(
-    `${showName(name)} is back on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(back.sizeBytes)}, version ${back.version}`,
+    `${showName(name)} is back on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
   )
   if (nodes.length < nodeCount) printNote('The others get it through the queue, usually within a second.')
 }

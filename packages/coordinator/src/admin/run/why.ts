@@ -41,10 +41,10 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
   const urls = requireCoordinators(snapshot, coordinator)
   const shard = as === 'name' ? undefined : shards.get(what)
   if (as === 'shard' && shard === undefined) throw new CliError(`There is no shard ${JSON.stringify(what)}.`)
-  const answers = await queryCoordinators(urls, { snapshot, sizeBytes, signal })
+  const responses = await queryCoordinators(urls, { snapshot, sizeBytes, signal })
   if (shard !== undefined) {
-    if (json) printJson(shardJson(what, answers))
-    else for (const line of renderShard(shard, answers)) printLine(line)
+    if (json) printJson(shardJson(what, responses))
+    else for (const line of renderShard(shard, responses)) printLine(line)
   } else {
     // Imported only here, because it loads the whole coordinator.
     const { findHolders } = await import('../why/find-holders.js')
@@ -57,19 +57,19 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
       if (inBucket.some(({ nodes }) => nodes.some(({ state }) => state === 'found' || state === 'deleted')))
         holders = inBucket
     }
-    if (json) printJson({ name: what, holders, coordinators: answers })
-    else for (const line of renderName(what, { holders, answers })) printLine(line)
+    if (json) printJson({ name: what, holders, coordinators: responses })
+    else for (const line of renderName(what, { holders, answers: responses })) printLine(line)
   }
-  return answers.every((answer) => 'error' in answer) ? exitCodes.failed : exitCodes.done
+  return responses.every((response) => 'error' in response) ? exitCodes.failed : exitCodes.done
 }
 
 /** Leaves out everything about other shards. */
-function shardJson(shard: string, answers: readonly CoordinatorResponse[]) {
-  const coordinators = answers.map((answer) => {
-    if ('error' in answer) return answer
-    const { shards, ...choice } = answer.explanation
+function shardJson(shard: string, responses: readonly CoordinatorResponse[]) {
+  const coordinators = responses.map((response) => {
+    if ('error' in response) return response
+    const { shards, ...choice } = response.explanation
     return {
-      coordinator: answer.coordinator,
+      coordinator: response.coordinator,
       ...choice,
       score: shards.find((each) => each.shard === shard) ?? null,
     }

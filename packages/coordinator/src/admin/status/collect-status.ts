@@ -15,7 +15,7 @@ export interface ClusterStatus {
   readonly servers: readonly ServerStatus[]
   readonly queue: QueueStatus
   readonly daemons: readonly DaemonEntry[]
-  /** Of the model. They are among the alarms, too. */
+  /** Problems of the model. They are among the alarms, too. */
   readonly problems: readonly string[]
   /** Everything that is wrong, the worst first. */
   readonly alarms: readonly ShownAlarm[]
@@ -31,7 +31,7 @@ export interface ShardStatus {
   readonly currentBytes: number
   /** The photos with too few copies. Null if that is unknown. */
   readonly underReplicated: number | null
-  /** Null if none is under way. */
+  /** Null if none is in progress. */
   readonly repair: ShownRepair | null
   /** Ids of servers. */
   readonly nodes: readonly string[]
@@ -50,7 +50,7 @@ export type QueueStatus =
   /** Why there are no figures. */
   | { readonly error: string }
 
-/** Asks each part separately, with its own deadline. If one does not answer, the status says so and has the rest. */
+/** Queries each component separately, with its own deadline. If one does not respond, the status says so and has the rest. */
 export async function collectStatus({
   cluster,
   tree,
@@ -68,7 +68,7 @@ export async function collectStatus({
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
   const { queryNodes } = await import('./query-nodes.js')
-  const [states, { status: queue, parked }, told] = await Promise.all([
+  const [states, { status: queue, parked }, reported] = await Promise.all([
     queryNodes(servers.values(), signal),
     readQueue(openQueue),
     queryCondition(snapshot, signal),
@@ -77,8 +77,9 @@ export async function collectStatus({
   const figures = 'error' in queue ? undefined : queue.figures
   const { judgeHere } = await import('./judge-here.js')
   const condition =
-    told ?? (await judgeHere({ tree, model: snapshot, states, queue: figures, parked }, signal))
-  const away = tree.state === 'connected' ? [] : ['The model cannot be read now: this is what it was last']
+    reported ?? (await judgeHere({ tree, model: snapshot, states, queue: figures, parked }, signal))
+  const treeProblems =
+    tree.state === 'connected' ? [] : ['The model cannot be read now: this is what it was last']
   return {
     cluster,
     atMs: Date.now(),
@@ -99,7 +100,7 @@ export async function collectStatus({
     })),
     queue,
     daemons,
-    problems: [...away, ...problems],
+    problems: [...treeProblems, ...problems],
     alarms: condition.alarms,
     underReplicated: condition.underReplicated,
   }

@@ -10,10 +10,10 @@ const dayMs = 24 * hourMs
 export function describeFigures(figures: QueueFigures): string[] {
   const { total, due, delayed, leased, parked, oldestAgeMs, needsRepair, servers, serversUp } = figures
   const refusing = serversUp - (figures.serversTaking ?? serversUp)
-  const parts = Object.entries({ due, delayed, 'being done': leased })
+  const counts = Object.entries({ due, delayed, 'being done': leased })
     .map(([word, count]) => `${formatCount(count)} ${word}`)
     .join(', ')
-  const lines = [total === 0 ? 'nothing waits' : `${countOf(total, 'task')} waiting: ${parts}`]
+  const lines = [total === 0 ? 'nothing waits' : `${countOf(total, 'task')} waiting: ${counts}`]
   if (total > 0) lines.push(`the oldest has waited ${describeAge(oldestAgeMs)}`)
   if (parked > 0) lines.push(`${countOf(parked, 'task')} PARKED: see queue parked`)
   if (serversUp < servers) lines.push(`only ${serversUp} of ${servers} servers of the queue UP`)

@@ -1,4 +1,4 @@
-// Works out what is wrong with the cluster when no coordinator can say it. Since when something lasts is then mostly unknown.
+// Works out what is wrong with the cluster when no coordinator can report it. When a problem began is then mostly unknown.
 import {
   type ClusterSnapshot,
   type ClusterTree,
@@ -28,8 +28,8 @@ export async function judgeHere(
   { tree, model, states, queue, parked }: SeenCluster,
   signal: AbortSignal,
 ): Promise<ShownCondition> {
-  const answering = [...model.servers.values()].filter(({ id }) => states.get(id) !== 'down')
-  const [figures, notes] = await Promise.all([askFigures(answering, signal), readNotes(tree)])
+  const reachable = [...model.servers.values()].filter(({ id }) => states.get(id) !== 'down')
+  const [figures, notes] = await Promise.all([queryFigures(reachable, signal), readNotes(tree)])
   const { alarms, underReplicated, copies, repairs } = judgeCluster({
     atMs: Date.now(),
     model,
@@ -60,20 +60,20 @@ async function readNotes(tree: ClusterTree) {
   }
 }
 
-async function askFigures(
+async function queryFigures(
   nodes: readonly ServerNode[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, NodeFigures>> {
   await using client = new HttpNodeClient()
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(coordinatorLimits.statsAnswerMs)])
-  const asked = nodes.map(async (node): Promise<[string, NodeFigures][]> => {
-    const askedAtMs = Date.now()
+  const pending = nodes.map(async (node): Promise<[string, NodeFigures][]> => {
+    const requestedAtMs = Date.now()
     try {
-      const figures = figuresOf(await client.getJson(node, '/-/stats', deadline), askedAtMs)
+      const figures = figuresOf(await client.getJson(node, '/-/stats', deadline), requestedAtMs)
       return figures === undefined ? [] : [[node.id, figures]]
     } catch {
       return []
     }
   })
-  return new Map((await Promise.all(asked)).flat())
+  return new Map((await Promise.all(pending)).flat())
 }

@@ -1,4 +1,4 @@
-// Asks the coordinators what is wrong with the cluster, so that `status` says the same as they do.
+// Queries the coordinators for the cluster's problems, so that `status` reports the same as they do.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
 import { severities } from '../../core/alarms/alarm-kinds.js'
@@ -7,7 +7,7 @@ import { coordinatorUrls } from '../coordinator-urls.js'
 import { signedRead } from '../sign-from-model.js'
 
 const path = '/-/cluster'
-const answerMs = 3_000
+const timeoutMs = 3_000
 const countSchema = z.number().nullable()
 
 /** A newer coordinator can know more codes than this command. */
@@ -45,28 +45,30 @@ export interface ShownCondition {
   readonly underReplicated: number | null
   /** By shard id. */
   readonly ofShards: ReadonlyMap<string, number | null>
-  /** Those under way, by shard id. */
+  /** Repairs in progress, by shard id. */
   readonly repairs: ReadonlyMap<string, ShownRepair>
 }
 
-/** The first answer. Undefined if no coordinator answers, or all are of an earlier release. */
+/** The first response. Undefined if no coordinator responds, or all are of an earlier release. */
 export async function queryCondition(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {
   const headers = signedRead(snapshot, path)
-  const late = new AbortController()
-  const ended = AbortSignal.any([signal, late.signal, AbortSignal.timeout(answerMs)])
+  const remaining = new AbortController()
+  const ended = AbortSignal.any([signal, remaining.signal, AbortSignal.timeout(timeoutMs)])
   try {
-    return await Promise.any(coordinatorUrls(snapshot).map((url) => askOne(url, { headers, signal: ended })))
+    return await Promise.any(
+      coordinatorUrls(snapshot).map((url) => queryOne(url, { headers, signal: ended })),
+    )
   } catch {
     return undefined
   } finally {
-    late.abort()
+    remaining.abort()
   }
 }
 
-async function askOne(coordinator: string, request: RequestInit): Promise<ShownCondition> {
+async function queryOne(coordinator: string, request: RequestInit): Promise<ShownCondition> {
   const response = await fetch(`${coordinator}${path}`, { redirect: 'error', ...request })
   const { alarms, underReplicated, shards } = conditionSchema.parse(await response.json())
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))

@@ -28,15 +28,15 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
 
 function renderCopies({ underReplicated, shards, alarms }: ClusterStatus): string {
   const short = shards.filter((shard) => shard.underReplicated !== 0)
-  const parts = short.map((shard) => `${showCount(shard.underReplicated)} in shard ${shard.id}`)
+  const counts = short.map((shard) => `${showCount(shard.underReplicated)} in shard ${shard.id}`)
   if (underReplicated === null && short.every((shard) => shard.underReplicated === null)) return 'unknown'
-  // Only a comparison can tell what a node lacks that came back from a backup.
+  // Only a comparison can tell what a node lacks after it was restored from a backup.
   const isCompared =
     shards.every(({ repair }) => repair === null) && !alarms.some(({ code }) => code === 'NODE_PUT_BACK')
   if (underReplicated === 0)
     return isCompared ? 'every photo has all its copies' : 'no missing copy is known yet'
   const all = underReplicated === null ? 'unknown how many photos' : countOf(underReplicated, 'photo')
-  return `${all} with TOO FEW COPIES: ${parts.join(', ')}`
+  return `${all} with TOO FEW COPIES: ${counts.join(', ')}`
 }
 
 function renderRepair({ id, repair }: ShardStatus): string[] {
@@ -51,7 +51,7 @@ function showCount(count: number | null): string {
   return count === null ? 'unknown' : formatCount(count)
 }
 
-/** Problems of the model stand there already. */
+/** Problems of the model are already listed. */
 function renderProblems({ problems, alarms, atMs }: ClusterStatus): string[] {
   const others = alarms.filter(({ message }) => !problems.includes(message))
   return [...problems, ...others.flatMap((alarm) => renderAlarm(alarm, atMs))]

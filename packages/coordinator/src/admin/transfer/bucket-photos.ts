@@ -14,8 +14,8 @@ import {
 
 type Codes = ReadonlySet<string | undefined>
 
-/** These go away when a store has started again, or has made its index of names. */
-const passing: Codes = new Set([
+/** These errors stop when a store has restarted, or has built its name index. */
+const transient: Codes = new Set([
   'NODE_AWAY',
   'NODES_AWAY',
   'NO_NODE_TOOK_IT',
@@ -24,7 +24,7 @@ const passing: Codes = new Set([
   'NOTHING_FITS',
 ])
 /** The next photo would fail, too. */
-const lasting: Codes = new Set([
+const permanent: Codes = new Set([
   'BUCKET_UNKNOWN',
   'NO_WRITABLE_SHARD',
   'OUT_OF_SPACE',
@@ -36,7 +36,7 @@ const pauseMsMax = 2_000
 
 export interface BucketPhotosOptions {
   readonly smallAtOnceMax: number
-  /** How long a call is tried again. */
+  /** How long a call is retried. */
   readonly waitMs: number
   readonly signal: AbortSignal
 }
@@ -55,19 +55,19 @@ export class BucketPhotos implements PhotoService, ImportTarget {
   async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListedFacts, void, undefined> {
     let after: string | undefined
     do {
-      const page = await this.#patiently(() => this.#bucket.list({ prefix, after }), signal)
+      const page = await this.#withRetries(() => this.#bucket.list({ prefix, after }), signal)
       yield* page.photos.map(factsOf)
       after = page.next
     } while (after !== undefined)
   }
 
   async head(name: string, signal?: AbortSignal): Promise<(WholeFacts & TargetBlob) | undefined> {
-    const photo = await this.#patiently(() => this.#bucket.head(name), signal)
+    const photo = await this.#withRetries(() => this.#bucket.head(name), signal)
     return photo && factsOf(photo)
   }
 
   async get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
-    const found = await this.#patiently(() => this.#bucket.get(name), signal)
+    const found = await this.#withRetries(() => this.#bucket.get(name), signal)
     return found && { facts: factsOf(found.photo), body: found.body }
   }
 
@@ -83,7 +83,7 @@ export class BucketPhotos implements PhotoService, ImportTarget {
   }: TargetPut): Promise<StoredBlob> {
     const expiresAtMs = end === undefined || 'atMs' in end ? end?.atMs : Date.now() + end.afterMs
     const options = { sizeBytes, contentType, headers, expiresAtMs, ifNoneMatch: onlyNew ? '*' : undefined }
-    return factsOf(await this.#patiently(() => this.#bucket.put(name, open(), options), signal))
+    return factsOf(await this.#withRetries(() => this.#bucket.put(name, open(), options), signal))
   }
 
   read(name: string): AsyncIterable<Buffer> {
@@ -94,8 +94,8 @@ export class BucketPhotos implements PhotoService, ImportTarget {
     return Promise.resolve()
   }
 
-  /** Throws CliError if the command cannot go on. */
-  async #patiently<Result>(call: () => Promise<Result>, signal = this.#options.signal): Promise<Result> {
+  /** Throws CliError if the command cannot continue. */
+  async #withRetries<Result>(call: () => Promise<Result>, signal = this.#options.signal): Promise<Result> {
     let untilMs: number | undefined
     for (let pauseMs = pauseMsMin; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
       try {
@@ -106,11 +106,11 @@ export class BucketPhotos implements PhotoService, ImportTarget {
           const advice = 'Give their secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.'
           throw new CliError('The stores of the cluster refuse this command.', { advice, cause: error })
         }
-        // That is the fault of one photo.
+        // This error affects only one photo.
         if (detailOf(error, 'damaged') === true) throw error
-        if (!passing.has(code) && !lasting.has(code)) throw error
+        if (!transient.has(code) && !permanent.has(code)) throw error
         untilMs ??= performance.now() + this.#options.waitMs
-        if (lasting.has(code) || performance.now() >= untilMs) {
+        if (permanent.has(code) || performance.now() >= untilMs) {
           const advice =
             code === 'SPOOL_FAILED'
               ? 'Choose another directory with --spool.'

@@ -22,7 +22,7 @@ export class DirectoryTarget implements ItemTarget {
   readonly smallAtOnceMax: number
   readonly #sink: DirectorySink
 
-  /** Takes over the sink: close() closes it. */
+  /** Takes ownership of the sink: close() closes it. */
   constructor(sink: DirectorySink, smallAtOnceMax: number) {
     this.#sink = sink
     this.smallAtOnceMax = smallAtOnceMax
@@ -55,7 +55,7 @@ export class DirectoryTarget implements ItemTarget {
   }
 }
 
-/** A bucket says all of this. */
+/** A bucket provides all of these fields. */
 function infoOf({ version = 0n, checksum = 0, modifiedAtMs = 0, ...item }: ImportItem): PhotoInfo {
   return { ...item, version, checksum, modifiedAtMs }
 }

@@ -1,4 +1,4 @@
-// A source that lists its photos and gives them away one by one: a bucket, a store, a service that speaks S3.
+// A source that lists its photos and returns them one by one: a bucket, a store, a service that speaks S3.
 import {
   type ImportFinding,
   type ImportItem,
@@ -11,7 +11,7 @@ import { createHash } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { crc32 } from '@backpack/protocol'
 
-/** So many objects are downloaded to learn whether ETags are MD5s, and so many of them must differ to conclude that they are not. */
+/** How many objects are downloaded to learn whether ETags are MD5s, and how many of them must differ to conclude that they are not. */
 const etagSample = { listedMax: 1_000, objectsMax: 8, mismatchesMin: 3 }
 
 export interface ListedFacts
@@ -58,7 +58,7 @@ export class ListedSource implements ImportSource {
   readonly #options: ListedSourceOptions
   #areEtagsOpaque: Promise<boolean> | undefined
 
-  /** Takes over the service: close() closes it. */
+  /** Takes ownership of the service: close() closes it. */
   constructor(service: PhotoService, options: ListedSourceOptions) {
     this.#service = service
     this.#options = options
@@ -111,17 +111,17 @@ export class ListedSource implements ImportSource {
       found.body.destroy()
       return item
     }
-    const pieces: Buffer[] = []
-    for await (const piece of this.#checked(found, download, signal)) pieces.push(piece)
+    const chunks: Buffer[] = []
+    for await (const chunk of this.#checked(found, download, signal)) chunks.push(chunk)
     return {
       ...item,
       async *open() {
-        yield* pieces
+        yield* chunks
       },
     }
   }
 
-  /** A proxy that tidies paths answers 404 for names such as `a//b`. */
+  /** A proxy that normalizes paths returns 404 for names such as `a//b`. */
   async #requireGone(name: string, signal: AbortSignal): Promise<undefined> {
     for await (const listed of this.#service.list(name, signal)) {
       if ('kind' in listed || listed.name !== name) break
@@ -190,7 +190,7 @@ export class ListedSource implements ImportSource {
     candidates.sort((one, other) => one.sizeBytes - other.sizeBytes)
     let mismatches = 0
     for (const listed of candidates.slice(0, etagSample.objectsMax)) {
-      // An object that cannot be read proves nothing. It is reported in its own turn.
+      // An object that cannot be read proves nothing. It is reported when it is transferred.
       const matches = await this.#matchesMd5(listed).catch(() => undefined)
       if (matches === true) return false
       if (matches === false) mismatches++
@@ -204,13 +204,13 @@ export class ListedSource implements ImportSource {
     const found = await this.#service.get(listed.name, signal)
     if (found === undefined) return undefined
     const md5 = createHash('md5')
-    for await (const piece of checked(found, signal)) md5.update(piece)
+    for await (const chunk of checked(found, signal)) md5.update(chunk)
     const expected = expectedMd5(found.facts, listed)
     return expected === undefined ? undefined : md5.digest('hex') === expected
   }
 }
 
-/** The response comes first, because the object may have been replaced since the listing. */
+/** The response takes precedence, because the object may have been replaced since the listing. */
 function expectedMd5(response: ListedFacts, listed: ListedFacts): string | undefined {
   if (response.hasOpaqueEtag === true) return undefined
   return response.etag === undefined ? listed.md5 : response.md5
@@ -226,7 +226,7 @@ export async function* readFrom(
   yield* checked(found)
 }
 
-/** Holds the last piece back until all is known to be right, so that no target gets the whole of a damaged photo. */
+/** Holds the last chunk back until all is known to be right, so that no target gets the whole of a damaged photo. */
 async function* checked(
   { facts, body }: FoundPhoto,
   signal?: AbortSignal,
@@ -235,13 +235,13 @@ async function* checked(
   const md5 = checkMd5 && createHash('md5')
   let [checksum, sizeBytes] = [0, 0]
   let last: Buffer | undefined
-  for await (const piece of body as AsyncIterable<Buffer>) {
+  for await (const chunk of body as AsyncIterable<Buffer>) {
     signal?.throwIfAborted()
     if (last !== undefined) yield last
-    last = piece
-    checksum = crc32(piece, checksum)
-    md5?.update(piece)
-    sizeBytes += piece.length
+    last = chunk
+    checksum = crc32(chunk, checksum)
+    md5?.update(chunk)
+    sizeBytes += chunk.length
   }
   if (sizeBytes !== facts.sizeBytes || checksum !== (facts.checksum ?? checksum)) {
     throw new TransferError(

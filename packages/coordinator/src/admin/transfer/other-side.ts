@@ -52,7 +52,7 @@ export async function otherSideOf(text: string, given: SideArguments): Promise<O
   return { kind: 's3', address: s3AddressOf(bucket, given), folder: asFolder(folder) }
 }
 
-/** There is no default endpoint, so that photos and keys go only where somebody has said. */
+/** There is no default endpoint, so that photos and keys go only to an explicitly given address. */
 function s3AddressOf(bucket: string, { s3Endpoint, s3Region }: SideArguments): S3Address {
   const variable = (name: string) => process.env[`AWS_${name}`] || undefined
   const endpoint = s3Endpoint ?? variable('ENDPOINT_URL_S3') ?? variable('ENDPOINT_URL')
@@ -89,7 +89,7 @@ const advice = {
   store: 'It must be a store that runs. If it has a secret, give it with --store-secret-file.',
 }
 
-/** Says whose error it is, if it is one of the other side. */
+/** Names the remote service in the error, if the error came from there. */
 export function explainSide(error: unknown, side: OtherSide): unknown {
   if (side.kind === 'directory') return error
   const { origin } = side.kind === 's3' ? side.address.endpoint : side.url
@@ -97,6 +97,6 @@ export function explainSide(error: unknown, side: OtherSide): unknown {
   const options = { advice: advice[side.kind], cause: error }
   if (error instanceof TransferError)
     return new CliError(`${origin}: ${message}${message.includes(code) ? '' : ` (${code})`}`, options)
-  const isAway = connectionErrors.has(code) || /CERT|SSL|TLS|LEAF|^HPE_|^UND_/.test(code)
-  return isAway ? new CliError(`${origin} cannot be reached: ${message}`, options) : error
+  const isUnreachable = connectionErrors.has(code) || /CERT|SSL|TLS|LEAF|^HPE_|^UND_/.test(code)
+  return isUnreachable ? new CliError(`${origin} cannot be reached: ${message}`, options) : error
 }

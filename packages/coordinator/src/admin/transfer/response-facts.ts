@@ -1,4 +1,4 @@
-// Reads what the head of an answer says of a photo, as far as stores and S3 say it in the same way.
+// Reads a photo's properties from response headers, as far as stores and S3 report them in the same way.
 import { parseEtag, parseHttpDate } from '@backpack/protocol'
 import type { NodeResponse } from '@backpack/store-client'
 import type { WholeFacts } from './listed-source.js'

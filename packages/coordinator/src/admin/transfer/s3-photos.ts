@@ -9,7 +9,7 @@ import { readS3Page, s3Error, type S3Page } from './s3-responses.js'
 
 const pageBytesMax = 16 * 1024 * 1024
 const busyStatuses = [429, 500, 502, 503, 504]
-/** What S3 says of an object that was stored without a type. The name says more. */
+/** The type that S3 reports for an object that was stored without one. The name is more informative. */
 const noType = 'binary/octet-stream'
 export const checksumHeader = 'x-amz-checksum-crc32'
 
@@ -54,13 +54,13 @@ export class S3Photos implements PhotoService {
   }
 
   async head(name: string, signal?: AbortSignal): Promise<WholeFacts | undefined> {
-    const found = await this.#ask('HEAD', name, signal)
+    const found = await this.#request('HEAD', name, signal)
     found?.body.resume()
     return found?.facts
   }
 
   get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
-    return this.#ask('GET', name, signal)
+    return this.#request('GET', name, signal)
   }
 
   /** Returns the checksums in the response. */
@@ -79,17 +79,17 @@ export class S3Photos implements PhotoService {
     return this.#daemon.close()
   }
 
-  async #ask(
+  async #request(
     method: 'GET' | 'HEAD',
     name: string,
     signal: AbortSignal | undefined,
   ): Promise<FoundPhoto | undefined> {
     const headers = { 'x-amz-checksum-mode': 'ENABLED' }
-    const answer = await this.#send({ method, target: pathOf(name), headers, signal })
-    if (answer.status === 200) return { facts: factsOf(name, answer), body: answer.body }
-    const text = await readText(answer.body, errorBodyBytesMax)
-    if (answer.status === 404) return undefined
-    throw await s3Error(answer.status, text)
+    const response = await this.#send({ method, target: pathOf(name), headers, signal })
+    if (response.status === 200) return { facts: factsOf(name, response), body: response.body }
+    const text = await readText(response.body, errorBodyBytesMax)
+    if (response.status === 404) return undefined
+    throw await s3Error(response.status, text)
   }
 
   /** The target is what follows the bucket. */
@@ -103,7 +103,7 @@ export class S3Photos implements PhotoService {
   #signature({ method, target, headers = {} }: DaemonRequest): Record<string, string> {
     const { endpoint, region, key } = this.#address
     if (key === undefined) return {}
-    // Each character of a value is sent as one byte, but aws4 signs the UTF-8 of a text.
+    // Each character of a value is sent as one byte, but aws4 signs the UTF-8 of a string.
     const texts = Object.entries(headers).map(
       ([name, value]) => [name, Buffer.from(value, 'latin1').toString()] as const,
     )
@@ -121,23 +121,23 @@ export class S3Photos implements PhotoService {
   }
 }
 
-function factsOf(name: string, answer: NodeResponse): WholeFacts {
-  const facts = factsOfResponse(name, answer)
-  const kept = Object.entries(answer.headers).filter(([header]) => isStoredHeader(header))
-  const headers = Object.fromEntries(kept.map(([header, value]) => [header, String(value)]))
-  // Some services keep this word of the upload, though the bytes are bare.
+function factsOf(name: string, response: NodeResponse): WholeFacts {
+  const facts = factsOfResponse(name, response)
+  const stored = Object.entries(response.headers).filter(([header]) => isStoredHeader(header))
+  const headers = Object.fromEntries(stored.map(([header, value]) => [header, String(value)]))
+  // Some services store this encoding of the upload, although the bytes are no longer chunk-encoded.
   if (headers['content-encoding'])
     headers['content-encoding'] = headers['content-encoding'].replace('aws-chunked', '')
-  // The checksum of a list of parts has their number behind it.
-  const said = /^[\w+/]{6}==$/.exec(String(answer.headers[checksumHeader]))?.[0]
-  const isWhole = said !== undefined && answer.headers['x-amz-checksum-type'] !== 'COMPOSITE'
-  const checksum = isWhole ? Buffer.from(said, 'base64').readUInt32BE() : facts.checksum
+  // The checksum of a multipart upload has the number of parts as a suffix.
+  const reported = /^[\w+/]{6}==$/.exec(String(response.headers[checksumHeader]))?.[0]
+  const isWhole = reported !== undefined && response.headers['x-amz-checksum-type'] !== 'COMPOSITE'
+  const checksum = isWhole ? Buffer.from(reported, 'base64').readUInt32BE() : facts.checksum
   return {
     ...facts,
     headers,
     checksum,
     md5: md5In(facts.etag),
-    hasOpaqueEtag: hasOpaqueEtag(answer),
+    hasOpaqueEtag: hasOpaqueEtag(response),
     contentType: facts.contentType === noType ? undefined : facts.contentType,
   }
 }

@@ -10,7 +10,7 @@ export interface S3Page {
   readonly next: string | undefined
 }
 
-/** Throws READ_FAILED for anything but a whole page, because what is missing in it would be left out without a word. */
+/** Throws READ_FAILED for anything but a whole page, because what is missing in it would be left out silently. */
 export async function readS3Page(text: string): Promise<S3Page> {
   const xml = await parseXml(Buffer.from(text), 'ListBucketResult').catch(() => undefined)
   if (xml === undefined) throw noListing()
@@ -21,7 +21,7 @@ export async function readS3Page(text: string): Promise<S3Page> {
     return {
       name: isEncoded ? decodeURIComponent(key.replaceAll('+', ' ')) : key,
       sizeBytes: Number(required(entry, 'Size')),
-      // Many services say whole seconds. So it may have been written until the end of this one.
+      // Many services report whole seconds. So it may have been written until the end of this one.
       modifiedAtMs: endOf(Date.parse(required(entry, 'LastModified'))),
       etag,
       checksum: checksumIn(etag),

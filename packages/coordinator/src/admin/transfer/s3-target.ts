@@ -14,19 +14,19 @@ import { checksumHeader, type S3Photos } from './s3-photos.js'
 
 const putBytesMax = 5 * 1024 ** 3
 /** The next photo would be refused, too. */
-const lasting = new Set(['AccessDenied', 'ExpiredToken', 'InvalidAccessKeyId', 'NoSuchBucket'])
+const permanent = new Set(['AccessDenied', 'ExpiredToken', 'InvalidAccessKeyId', 'NoSuchBucket'])
 
 export class S3Target implements ImportTarget {
   readonly smallAtOnceMax: number
   readonly #photos: S3Photos
 
-  /** Takes over the photos: close() closes them. */
+  /** Takes ownership of the photos: close() closes them. */
   constructor(photos: S3Photos, smallAtOnceMax: number) {
     this.#photos = photos
     this.smallAtOnceMax = smallAtOnceMax
   }
 
-  /** Reads the object if the service keeps no CRC-32 of it. */
+  /** Reads the object if the service stores no CRC-32 of it. */
   async head(name: string): Promise<TargetBlob | undefined> {
     const facts = await this.#photos.head(name)
     if (facts === undefined) return undefined
@@ -39,7 +39,7 @@ export class S3Target implements ImportTarget {
     name,
     sizeBytes,
     contentType,
-    headers: kept,
+    headers: storedHeaders,
     onlyNew,
     signal,
     open,
@@ -50,13 +50,13 @@ export class S3Target implements ImportTarget {
     const bytes = open()
     const md5 = createHash('md5')
     let checksum = 0
-    for await (const piece of Buffer.isBuffer(bytes) ? [bytes] : bytes) {
-      md5.update(piece)
-      checksum = crc32(piece, checksum)
+    for await (const chunk of Buffer.isBuffer(bytes) ? [bytes] : bytes) {
+      md5.update(chunk)
+      checksum = crc32(chunk, checksum)
     }
     const digest = md5.digest()
     const headers = {
-      ...kept,
+      ...storedHeaders,
       ...(contentType !== undefined && { 'content-type': contentType }),
       ...(onlyNew && { 'if-none-match': '*' }),
       'content-md5': digest.toString('base64'),
@@ -67,7 +67,7 @@ export class S3Target implements ImportTarget {
       if (stored.md5 === digest.toString('hex')) return { checksum }
       return { checksum: stored.checksum ?? (await this.#readChecksum(name)) }
     } catch (error) {
-      if (!(error instanceof TransferError && lasting.has(error.code))) throw error
+      if (!(error instanceof TransferError && permanent.has(error.code))) throw error
       throw new CliError(`${error.message} (${error.code})`, { cause: error })
     }
   }

@@ -1,4 +1,4 @@
-// The photos of one store that runs, as the source of an import.
+// The photos of one running store, as the source of an import.
 import { CliError } from '@backpack/command-line'
 import { pathOfName } from '@backpack/protocol'
 import { metadataOfResponse, readText } from '@backpack/store-client'
@@ -57,28 +57,28 @@ export class StorePhotos implements PhotoService {
   }
 
   async head(name: string, signal?: AbortSignal): Promise<WholeFacts | undefined> {
-    const found = await this.#ask('HEAD', name, signal)
+    const found = await this.#request('HEAD', name, signal)
     found?.body.resume()
     return found?.facts
   }
 
   get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
-    return this.#ask('GET', name, signal)
+    return this.#request('GET', name, signal)
   }
 
   close(): Promise<void> {
     return this.#daemon.close()
   }
 
-  async #ask(
+  async #request(
     method: 'GET' | 'HEAD',
     name: string,
     signal: AbortSignal | undefined,
   ): Promise<FoundPhoto | undefined> {
-    const answer = await requestWithRetries(this.#daemon, { method, target: pathOfName(name), signal })
-    const { status, headers, body } = answer
+    const response = await requestWithRetries(this.#daemon, { method, target: pathOfName(name), signal })
+    const { status, headers, body } = response
     if (status === 200)
-      return { facts: { ...factsOfResponse(name, answer), ...metadataOfResponse(headers) }, body }
+      return { facts: { ...factsOfResponse(name, response), ...metadataOfResponse(headers) }, body }
     const text = await readText(body, errorBodyBytesMax)
     if (status === 404 || status === 410) return undefined
     throw statusError(status, text)

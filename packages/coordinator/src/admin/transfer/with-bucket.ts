@@ -1,5 +1,5 @@
 // An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores. The queue of an embedded
-// cluster belongs to another process. To this coordinator it is a queue that is away: it makes every copy itself, or fails.
+// cluster belongs to another process. To this coordinator that queue is unreachable: the coordinator makes every copy itself, or fails.
 import { readCluster } from '@backpack/cluster-model'
 import {
   CliError,
@@ -17,10 +17,10 @@ import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.j
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
 
-/** Small photos go to the stores together, so more of them must be under way. */
+/** Small photos go to the stores in batches, so more of them must be in flight. */
 const smallFactor = 16
 const smallAtOnceMax = 256
-/** Nobody waits for a single photo, and the command itself keeps the stores busy. A slow one is not given up as early as in a daemon. */
+/** Nobody waits for a single photo, and the command itself keeps the stores busy. A slow store times out later than in a daemon. */
 const limits = {
   connectMs: 10_000,
   probeAnswerMs: 20_000,
@@ -48,7 +48,7 @@ export const transferShape = {
 
 export type TransferArguments = z.output<z.ZodObject<typeof transferShape>>
 
-/** To a store or a service on the other side. */
+/** The number of connections to a store or a service on the other side. */
 export function connectionsFor({ parallel }: TransferArguments): number {
   return 4 * parallel
 }
@@ -58,7 +58,7 @@ export async function withBucket<Result>(
   signal: AbortSignal,
   work: (photos: BucketPhotos) => Promise<Result>,
 ): Promise<Result> {
-  // Every photo under way may listen to it.
+  // Every photo in flight may listen to it.
   setMaxListeners(0, signal)
   const secret = await clusterSecretOf(args)
   const redis = await readRedisAccess(args)

@@ -1,18 +1,18 @@
-// Asks every node for a blob, to find out which shards have it.
+// Queries every node for a blob, to find out which shards have it.
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { HttpNodeClient, type NodeClient } from '@backpack/store-client'
 import { pathOfName, type Secret } from '@backpack/protocol'
 import { orderNodes } from '../../core/nodes/node-order.js'
 
-const answerMs = 2_000
-const askedMax = 32
+const timeoutMs = 2_000
+const concurrencyMax = 32
 
 export interface NodeResponse {
   readonly node: string
   readonly url: string
   /** `refused`: the store has a problem, or wants reads signed with the secret of this cluster. */
   readonly state: 'found' | 'missing' | 'deleted' | 'refused' | 'no answer'
-  /** The HTTP status of a refusal. */
+  /** The HTTP status of an error response. */
   readonly status?: number
   /** The store's own error code, such as `SIGNATURE_INVALID`. */
   readonly code?: string
@@ -22,7 +22,7 @@ export interface NodeResponse {
 
 export interface ShardHolders {
   readonly shard: string
-  /** In the order in which a coordinator asks them, if it sees the same nodes up. */
+  /** In the order in which a coordinator tries them, if it sees the same nodes up. */
   readonly nodes: readonly NodeResponse[]
 }
 
@@ -41,22 +41,22 @@ export async function findHolders(
   await using client = new HttpNodeClient({ clusterSecret })
   const all = [...shards]
   const waiting = [...new Map(all.flatMap(({ nodes }) => nodes.map((node) => [node.id, node]))).values()]
-  const answers = new Map<string, NodeResponse>()
-  const askOne = async () => {
+  const responses = new Map<string, NodeResponse>()
+  const queryRemaining = async () => {
     for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
-      answers.set(node.id, await ask(client, { node, path: pathOfName(name), signal }))
+      responses.set(node.id, await queryNode(client, { node, path: pathOfName(name), signal }))
     }
   }
-  await Promise.all(Array.from({ length: askedMax }, askOne))
+  await Promise.all(Array.from({ length: concurrencyMax }, queryRemaining))
   signal.throwIfAborted()
-  const isUp = ({ id }: ServerNode) => answers.get(id)?.state !== 'no answer'
+  const isUp = ({ id }: ServerNode) => responses.get(id)?.state !== 'no answer'
   return all.map(({ id, nodes }) => ({
     shard: id,
-    nodes: orderNodes(nodes, name, isUp).flatMap((node) => answers.get(node.id) ?? []),
+    nodes: orderNodes(nodes, name, isUp).flatMap((node) => responses.get(node.id) ?? []),
   }))
 }
 
-interface Asked {
+interface NodeQuery {
   readonly node: ServerNode
   readonly path: string
   readonly signal: AbortSignal
@@ -67,31 +67,31 @@ interface ClusterErrorLike {
   readonly details?: { readonly status?: unknown; readonly code?: unknown }
 }
 
-async function ask(client: NodeClient, { node, path, signal }: Asked): Promise<NodeResponse> {
-  const asked = { node: node.id, url: node.url }
+async function queryNode(client: NodeClient, { node, path, signal }: NodeQuery): Promise<NodeResponse> {
+  const identity = { node: node.id, url: node.url }
   try {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(answerMs)])
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
     const result = await client.head(node, path, deadline)
     if (result.outcome === 'found') {
       const { sizeBytes, version } = result.blob
-      return { ...asked, state: 'found', sizeBytes, version }
+      return { ...identity, state: 'found', sizeBytes, version }
     }
     if (result.outcome === 'missing' || result.version === undefined)
-      return { ...asked, state: result.outcome }
-    return { ...asked, state: result.outcome, version: result.version }
+      return { ...identity, state: result.outcome }
+    return { ...identity, state: result.outcome, version: result.version }
   } catch (error) {
-    const refusal = errorResponseOf(error)
-    if (refusal === undefined) return { ...asked, state: 'no answer' }
+    const errorResponse = errorResponseOf(error)
+    if (errorResponse === undefined) return { ...identity, state: 'no answer' }
     return {
-      ...asked,
+      ...identity,
       state: 'refused',
-      ...refusal,
-      ...(await codeOfRefusal(client, { node, path, signal })),
+      ...errorResponse,
+      ...(await errorCodeOf(client, { node, path, signal })),
     }
   }
 }
 
-/** The details of a refusal, such as a 503. Undefined if the node did not answer at all. */
+/** The details of an error response, such as a 503. Undefined if the node did not respond at all. */
 function errorResponseOf(error: unknown): { status?: number; code?: string } | undefined {
   const { code, details } = error as ClusterErrorLike
   if (code !== 'NODE_REFUSED' && details?.status === undefined) return undefined
@@ -101,13 +101,13 @@ function errorResponseOf(error: unknown): { status?: number; code?: string } | u
   }
 }
 
-/** The answer to a HEAD has no body and so no error code. This asks again with GET. */
-async function codeOfRefusal(
+/** The response to a HEAD has no body and so no error code. This repeats the request with GET. */
+async function errorCodeOf(
   client: NodeClient,
-  { node, path, signal }: Asked,
+  { node, path, signal }: NodeQuery,
 ): Promise<{ status?: number; code?: string }> {
   try {
-    const result = await client.get(node, path, AbortSignal.any([signal, AbortSignal.timeout(answerMs)]))
+    const result = await client.get(node, path, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]))
     if (result.outcome === 'found') result.body.destroy()
     return {}
   } catch (error) {

@@ -1,9 +1,9 @@
-// Asks coordinators how they would choose a shard now. Each has its own measurements, so their answers may differ.
+// Asks coordinators how they would choose a shard now. Each has its own measurements, so their responses may differ.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
 import { signedRead } from '../sign-from-model.js'
 
-const answerMs = 3_000
+const timeoutMs = 3_000
 
 const nodeSchema = z.object({
   node: z.string(),
@@ -47,7 +47,7 @@ const explanationSchema = z.object({
 export type ShardExplanation = z.output<typeof shardSchema>
 export type Explanation = z.output<typeof explanationSchema>
 
-/** What the coordinator at this address answered, or why it did not. */
+/** The response of the coordinator at this address, or why there was none. */
 export type CoordinatorResponse =
   | { readonly coordinator: string; readonly explanation: Explanation }
   | { readonly coordinator: string; readonly error: string }
@@ -58,15 +58,15 @@ interface ExplainRequest {
   readonly signal: AbortSignal
 }
 
-/** Asks all at once, each with its own deadline. */
+/** Queries all concurrently, each with its own deadline. */
 export function queryCoordinators(
   urls: readonly string[],
   request: ExplainRequest,
 ): Promise<CoordinatorResponse[]> {
-  return Promise.all(urls.map((url) => askOne(url, request)))
+  return Promise.all(urls.map((url) => queryOne(url, request)))
 }
 
-async function askOne(
+async function queryOne(
   coordinator: string,
   { snapshot, sizeBytes, signal }: ExplainRequest,
 ): Promise<CoordinatorResponse> {
@@ -75,7 +75,7 @@ async function askOne(
     const response = await fetch(`${coordinator}${path}`, {
       headers: signedRead(snapshot, path),
       redirect: 'error',
-      signal: AbortSignal.any([signal, AbortSignal.timeout(answerMs)]),
+      signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
     })
     if (response.status !== 200) {
       await response.body?.cancel()
@@ -86,6 +86,6 @@ async function askOne(
     return { coordinator, explanation: parsed.data }
   } catch {
     signal.throwIfAborted()
-    return { coordinator, error: `it does not answer within ${answerMs / 1000} s` }
+    return { coordinator, error: `it does not answer within ${timeoutMs / 1000} s` }
   }
 }

@@ -1,4 +1,4 @@
-// Turns the collected answers into the lines of `why`. Pure functions.
+// Turns the collected responses into the lines of `why`. Pure functions.
 import type { Shard } from '@backpack/cluster-model'
 import { formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
 import type { CoordinatorResponse, ShardExplanation } from './query-coordinators.js'
@@ -7,19 +7,19 @@ import type { ShardHolders } from './find-holders.js'
 /** Shows one shard as each coordinator sees it. */
 export function renderShard(
   { id, blobsMax }: Pick<Shard, 'id' | 'blobsMax'>,
-  answers: readonly CoordinatorResponse[],
+  responses: readonly CoordinatorResponse[],
 ): string[] {
   const lines: string[] = []
-  for (const answer of answers) {
+  for (const response of responses) {
     if (lines.length > 0) lines.push('')
-    if ('error' in answer) {
-      lines.push(`Coordinator ${answer.coordinator}: ${answer.error}`)
+    if ('error' in response) {
+      lines.push(`Coordinator ${response.coordinator}: ${response.error}`)
       continue
     }
-    const { sizeBytes, freeSpaceLimits, shards } = answer.explanation
+    const { sizeBytes, freeSpaceLimits, shards } = response.explanation
     const { soft, hard } = freeSpaceLimits
     lines.push(
-      `Coordinator ${answer.coordinator}, an upload of ${formatBytes(sizeBytes)}, ` +
+      `Coordinator ${response.coordinator}, an upload of ${formatBytes(sizeBytes)}, ` +
         `soft limit ${percent(soft)}, hard limit ${percent(hard)}`,
     )
     const found = shards.find((each) => each.shard === id)
@@ -110,16 +110,16 @@ export function renderName(
   return [where, ...(rows.length === 0 ? [] : table), ...answers.flatMap(renderUploads)].map(showName)
 }
 
-function renderUploads(answer: CoordinatorResponse): string[] {
-  if ('error' in answer) return ['', `Coordinator ${answer.coordinator}: ${answer.error}`]
-  const { sizeBytes, shards } = answer.explanation
+function renderUploads(response: CoordinatorResponse): string[] {
+  if ('error' in response) return ['', `Coordinator ${response.coordinator}: ${response.error}`]
+  const { sizeBytes, shards } = response.explanation
   const rows = shards.map(({ shard, probability, reason, pain, softlyFull }) => {
     const remark = reason ?? (softlyFull === true ? 'below the soft limit' : '')
     return [shard, percent(probability), pain === undefined ? '' : count(pain), remark]
   })
   return [
     '',
-    `A new upload of ${formatBytes(sizeBytes)} by ${answer.coordinator} would go to`,
+    `A new upload of ${formatBytes(sizeBytes)} by ${response.coordinator} would go to`,
     ...formatTable(['shard', '>probability', '>pain', ''], rows),
   ]
 }
