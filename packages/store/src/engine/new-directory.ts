@@ -1,4 +1,4 @@
-// Keeps a store from being made among somebody's photos. A folder that has other files in it never becomes a store.
+// Prevents a store from being created among a user's photos. A folder that contains other files never becomes a store.
 import type { Dirent } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { StoreError } from '../errors.js'
 
 const identityFile = 'store.json'
 
-/** What a store has before, or without, its store.json, and the files in these folders. */
+/** The folders that a store may have before, or without, its store.json, and the files in them. */
 const ownFolders: Readonly<Record<string, RegExp>> = {
   volumes: /^\d{8}\.(volume|index|sealed)(\.|$)/,
   sizes: /^\d{8}\.(volume|index)$/,
@@ -16,7 +16,7 @@ const ownFolders: Readonly<Record<string, RegExp>> = {
 const ownFile =
   /^(lock-\d+-[0-9a-f]+|(store|damaged|compaction|scrub|tombstones|retired|hold|erase|deaths|lineage|model)\.json)(\.tmp)?$|^removal\.tmp$/
 
-/** A new disk or a new home directory has these. Names with a dot in front count as such, too. */
+/** A new disk or a new home directory has these. Names that begin with a dot are treated the same. */
 const systemEntry =
   /^(\..*|lost\+found|System Volume Information|\$RECYCLE\.BIN|@eaDir|desktop\.ini|Thumbs\.db)$/i
 
@@ -53,7 +53,7 @@ async function entriesOf(directory: string): Promise<Dirent[]> {
   try {
     return await fs.readdir(directory, { withFileTypes: true })
   } catch (error) {
-    // If it is something else than a directory, making it says so.
+    // If the path is not a directory, the attempt to create it reports that.
     const { code } = error as NodeJS.ErrnoException
     if (code === 'ENOENT' || code === 'ENOTDIR') return []
     throw error

@@ -32,7 +32,7 @@ export interface RedisKeyMapSettings {
   user?: string | undefined
   /** It is wrapped at once and never logged. */
   password?: string | undefined
-  /** Talks over TLS. With `ca` that is the default. */
+  /** Uses TLS. With `ca` that is the default. */
   tls?: boolean | undefined
   /** The certificates of the authorities to trust, as PEM. Default: those that Node trusts. */
   ca?: string | undefined
@@ -45,7 +45,7 @@ export interface RedisKeyMapSettings {
   encodeKey?: ((name: Buffer) => Buffer) | undefined
   encodeValue?: ((entry: RedisValue) => string | Buffer) | undefined
   decodeValue?: ((value: Buffer) => RedisValue | undefined) | undefined
-  /** If a command gets no answer within this time, Redis counts as away. Default: 2,000. */
+  /** If a command gets no reply within this time, Redis counts as unreachable. Default: 2,000. */
   commandTimeoutMs?: number | undefined
 }
 
@@ -68,12 +68,12 @@ export interface StoreOptions {
   heldBytesMax?: number | undefined
   /** Disk space that always stays free. Default: one volume and 2 % of the disk. */
   reserveBytes?: number | undefined
-  /** Disk space for the sizes that image servers make of the blobs. 0: none are kept. Default: 5 % of the disk, at most 32 GiB. */
+  /** Disk space for the variants that image servers make of the blobs. 0: none are cached. Default: 5 % of the disk, at most 32 GiB. */
   sizesBytesMax?: number | undefined
-  /** Memory for all uploads together. There is a quarter more for clients that use little. Default: 160 MiB. */
+  /** Memory for all uploads together. An extra quarter is reserved for clients that use little. Default: 160 MiB. */
   memoryBytesMax?: number | undefined
   /**
-   * Memory for downloads of blobs above 64 KiB. It makes them faster. Clients that find it full get their blobs in smaller parts.
+   * Memory for downloads of blobs above 64 KiB. It makes them faster. When it is exhausted, clients get their blobs in smaller chunks.
    * Default: 64 MiB.
    */
   downloadMemoryBytesMax?: number | undefined
@@ -82,39 +82,37 @@ export interface StoreOptions {
   /** How far the index logs may lag behind, and with durability 'os' also the syncs. Default: 1,000. */
   flushIntervalMs?: number | undefined
   /**
-   * The store compacts volumes by itself if at least this part of them is garbage, such as 0.25. Default: only when compact() is
-   * called.
+   * The store compacts volumes automatically if at least this fraction of them is garbage, such as 0.25. Default: only when compact()
+   * is called.
    */
   compactGarbageRatio?: number | undefined
-  /** How often it looks for them. Default: 3,600,000. When the disk is nearly full, it looks every minute. */
+  /** How often it checks for such volumes. Default: 3,600,000. When the disk is nearly full, it checks every minute. */
   compactIntervalMs?: number | undefined
   /**
-   * A volume stays for so long after compaction emptied it, less when the disk is nearly full, so that a copy of the directory that began
-   * before is whole. Default: 60,000.
+   * How long a volume is retained after compaction has emptied it (less when the disk is nearly full), so that a copy of the directory
+   * that began earlier is complete. Default: 60,000.
    */
   compactGraceMs?: number | undefined
-  /** For so long after a blob was deleted or replaced, undelete() can bring it back. Default: only until its space is needed. */
+  /** How long undelete() can restore a deleted or replaced blob. Default: only until its space is needed. */
   keepDeletedMs?: number | undefined
   /** The bytes of a deleted or replaced blob are gone from the volumes within this time. Default: when its volume is compacted. */
   eraseAfterMs?: number | undefined
-  /** No other store has copies of these blobs, so nobody else needs to hear of a deletion. Default: false. */
+  /** No other store has copies of these blobs, so deletions need not be propagated. Default: false. */
   standalone?: boolean | undefined
-  /** Reads every blob once in so many days, to find damage. Default: never. */
+  /** Reads every blob once in this many days, to find damage. Default: never. */
   scrubDays?: number | undefined
   /** Keeps an ordered index of all names, for list(). Default: from the first list() on. */
   nameIndex?: boolean | undefined
   /** How long a caller may wait for memory before it gets STORE_BUSY. Default: 10,000. */
   waitMsMax?: number | undefined
-  /**
-   * How long close() waits for a stream or a scan from which nobody reads. After that they fail with STORE_CLOSED. Default: 10,000.
-   */
+  /** How long close() waits for a stream or a scan that is not being read. After that they fail with STORE_CLOSED. Default: 10,000. */
   stalledMsMax?: number | undefined
   /** How many bits of the name hash the table uses. Tests use fewer to force collisions. */
   hashBits?: number | undefined
   log?: DaemonLog | undefined
   /** The file system. Tests use one that fails. */
   files?: DiskFiles | undefined
-  /** Called if the store cannot go on: it lost its lock, or cannot record that a volume is bad. The process should then exit. */
+  /** Called if the store cannot continue: it lost its lock, or cannot record that a volume is bad. The process should then exit. */
   onFatal?: ((error: Error) => void) | undefined
 }
 
@@ -192,7 +190,7 @@ const optionsSchema = z
     message: 'must be longer than keepDeletedMs: what is erased cannot be brought back',
   })
 
-/** Whether deleted blobs can be kept as long as one option says, and gone when the other one says. */
+/** Whether deleted blobs can be retained for `keepDeletedMs` and still be erased within `eraseAfterMs`. */
 function isErasable({
   keepDeletedMs = 0,
   eraseAfterMs = Number.POSITIVE_INFINITY,

@@ -1,5 +1,4 @@
-// Goes over all blobs in the order of the volumes. It reads the index logs if names are enough, and the volumes if data is
-// wanted.
+// Iterates over all blobs in the order of the volumes. It reads the index logs if names are enough, and the volumes if data is wanted.
 import { Readable } from 'node:stream'
 import type { BlobHandle } from './blob/blob-handle.js'
 import { type BlobInfo, toBlobInfo } from './blob/blob-info.js'
@@ -45,26 +44,26 @@ export interface ScanContext {
 const cursorPattern = /^(\d{1,7}):(\d{1,10})$/
 
 export async function* scanStore(
-  parts: ScanContext,
+  context: ScanContext,
   options: ScanOptions,
 ): AsyncGenerator<ScanEntry, void, undefined> {
   const from = parseCursor(options.after)
-  for (const volume of parts.volumes.living()) {
+  for (const volume of context.volumes.living()) {
     if (volume.id < from.volumeId) continue
     const fromBytes = volume.id === from.volumeId ? from.endBytes : superblockBytes
     const found =
       options.withData === true
-        ? scanData(parts, volume, { fromBytes, onDamage: options.onDamage })
+        ? scanData(context, volume, { fromBytes, onDamage: options.onDamage })
         : scanNames(volume, fromBytes)
     for await (const { record, contentType, details, data } of found) {
       const name = record.name.toString('utf8')
-      if (!isReadable(record) || !(await isCurrent(parts, volume, record))) continue
+      if (!isReadable(record) || !(await isCurrent(context, volume, record))) continue
       const location = { volumeId: volume.id, ...record }
       yield {
         info: toBlobInfo({ ...record, name, contentType, details, location }),
         data,
         cursor: `${volume.id}:${record.offsetBytes + record.lengthBytes}`,
-        open: () => Readable.from(readBlob(parts, name), { objectMode: false }),
+        open: () => Readable.from(readBlob(context, name), { objectMode: false }),
       }
     }
   }
@@ -84,7 +83,7 @@ async function* scanNames({ index }: Volume, fromBytes: number): AsyncGenerator<
 }
 
 async function* scanData(
-  parts: ScanContext,
+  context: ScanContext,
   volume: Volume,
   { fromBytes, onDamage }: { fromBytes: number; onDamage: ScanOptions['onDamage'] },
 ): AsyncGenerator<Scanned, void, undefined> {
@@ -96,12 +95,12 @@ async function* scanData(
         yield finding
         continue
       }
-      parts.log.warn({ volumeId: volume.id, ...finding }, 'scan left out damage')
+      context.log.warn({ volumeId: volume.id, ...finding }, 'scan left out damage')
       onDamage?.({ volumeId: volume.id, offsetBytes: finding.offsetBytes })
     }
   } catch (error) {
-    // What was still needed of a removed volume comes later, in its new place.
-    const isRemoved = parts.volumes.get(volume.id) !== volume
+    // The live needles of a removed volume are visited later, at their new locations.
+    const isRemoved = context.volumes.get(volume.id) !== volume
     if (!(isRemoved && error instanceof StoreError && error.code === 'STORE_CLOSED')) throw error
   } finally {
     volume.file.endReading()
@@ -119,8 +118,8 @@ async function isCurrent({ keyMap }: ScanContext, volume: Volume, record: IndexR
   return entry?.volumeId === volume.id && entry.offsetBytes === record.offsetBytes
 }
 
-async function* readBlob(parts: ScanContext, name: string): AsyncGenerator<Buffer, void, undefined> {
-  const blob = await parts.openBlob(name)
+async function* readBlob(context: ScanContext, name: string): AsyncGenerator<Buffer, void, undefined> {
+  const blob = await context.openBlob(name)
   if (blob === undefined || blob.deleted)
     throw new StoreError('READ_FAILED', 'The blob was deleted meanwhile')
   yield* blob.read()

@@ -1,12 +1,12 @@
-// Stores photos that came together in one body. Each of them meets the rules of a put of its own. They reach the volume together, so
-// one write and one sync serve them all.
+// Stores photos that arrived as a batch in one request body. Each is subject to the rules of a single put. They reach the volume
+// together, so they share one write and one sync.
 import { crc32 } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 import type { BlobWriter, PutListener } from './blob-writer.js'
 import type { MemoryBudget } from './incoming/memory-budget.js'
 import { checkChecksum, encodePut, type PutOptions } from './put-rules.js'
 
-interface BatchWritesParts {
+interface BatchWritesContext {
   readonly blobs: Pick<BlobWriter, 'put' | 'putNew'>
   readonly budget: MemoryBudget
   readonly space: { refresh(): Promise<void> | undefined }
@@ -16,48 +16,48 @@ interface BatchWritesParts {
 }
 
 export class BatchWrites {
-  readonly #parts: BatchWritesParts
+  readonly #context: BatchWritesContext
 
-  constructor(parts: BatchWritesParts) {
-    this.#parts = parts
+  constructor(context: BatchWritesContext) {
+    this.#context = context
   }
 
-  /** Waits for the memory of a whole body. Returns what gives it back. Throws STORE_BUSY. */
+  /** Waits until memory for the whole body is available. Returns a function that releases it. Throws STORE_BUSY. */
   async hold(bytes: number, client: string): Promise<() => void> {
-    const { budget } = this.#parts
+    const { budget } = this.#context
     if (!budget.tryTake(bytes, client)) await budget.take(bytes, client)
     return () => budget.release(bytes, client)
   }
 
-  /** Like hold(), but returns undefined if there is nothing free at once. */
+  /** Like hold(), but returns undefined if the memory is not available immediately. */
   tryHold(bytes: number, client: string | undefined): (() => void) | undefined {
-    const { budget } = this.#parts
+    const { budget } = this.#context
     return budget.tryTake(bytes, client) ? () => budget.release(bytes, client) : undefined
   }
 
-  /** Call this before the photos of a batch are put. Throws the errors of a store that takes no writes. */
+  /** Call this before the photos of a batch are put. Throws the errors of a store that accepts no writes. */
   async begin(): Promise<void> {
-    this.#parts.requireWritable()
-    await this.#parts.space.refresh()
+    this.#context.requireWritable()
+    await this.#context.space.refresh()
   }
 
   /** Like tryHold() and begin() for one photo. Returns undefined if either would have to wait. */
   tryBegin(bytes: number): (() => void) | undefined {
-    const looking = this.#parts.space.refresh()
-    if (looking === undefined) return this.tryHold(bytes, undefined)
-    // Whoever waits for it learns of the error.
-    looking.catch(noop)
+    const refreshing = this.#context.space.refresh()
+    if (refreshing === undefined) return this.tryHold(bytes, undefined)
+    // Callers that await the refresh receive the error.
+    refreshing.catch(noop)
     return undefined
   }
 
   /**
-   * Like Store.put(), for at most 1 MiB in memory that the caller holds. The bytes must stay as they are until `onPut` is called. Throws what
-   * is wrong with the photo.
+   * Like Store.put(), for at most 1 MiB in memory that the caller has reserved. The bytes must not change until `onPut` is called.
+   * Throws if the photo is invalid.
    */
   put(name: string, data: Buffer, options: PutOptions, onPut: PutListener): void {
     const startedAtMs = performance.now()
-    const { blobs, puts, requireWritable } = this.#parts
-    const { blobBytesMax } = this.#parts.options
+    const { blobs, puts, requireWritable } = this.#context
+    const { blobBytesMax } = this.#context.options
     requireWritable()
     const about = encodePut(name, options)
     if (data.length > blobBytesMax) {

@@ -23,7 +23,7 @@ export interface PresentNeedle {
   readonly entry: NeedleLocation
   readonly rank: NeedleRank
   readonly dataLength: number
-  /** Whether somebody who asks for the name gets a blob: it was not deleted and has not ended. */
+  /** Whether a read of the name returns a blob: it was not deleted and has not expired. */
   readonly live: boolean
   /**
    * True if the header of the needle is intact and the needle is as durable as the store promises. Then writing exactly the same
@@ -44,9 +44,9 @@ export class BlobFinder {
   }
 
   /**
-   * Returns the newest needle of a name, also if it is a tombstone, or undefined if there is none. A needle that does not verify
-   * may have been moved, so it is looked up until it stays in its place. Throws BLOB_DAMAGED if it does not verify there, READ_FAILED,
-   * STORE_CLOSED and KEY_MAP_AWAY.
+   * Returns the newest needle of a name, also if it is a tombstone, or undefined if there is none. A needle that does not verify may
+   * have been moved, so it is looked up again until its location is stable. Throws BLOB_DAMAGED if it does not verify there,
+   * READ_FAILED, STORE_CLOSED and KEY_MAP_AWAY.
    */
   async find(name: Buffer, { withData }: { withData: boolean }): Promise<FoundNeedle | undefined> {
     let found = await this.#tryFind(name, withData)
@@ -81,7 +81,7 @@ export class BlobFinder {
     this.#volumes.damaged.forget(entry)
   }
 
-  /** Resolves when all damage that was noted so far is remembered over a restart. */
+  /** Resolves when all damage that was recorded so far has been persisted. */
   damageSaved(): Promise<void> {
     return this.#volumes.damaged.saved()
   }
@@ -106,14 +106,14 @@ export class BlobFinder {
     return { fault: needle as ReadFault, entry }
   }
 
-  /** Whether the table knows that there is no needle of this name. Redis would have to be asked, so then it says false. */
+  /** Whether the table knows that there is no needle of this name. Always false with Redis, which would need a query. */
   isUnknown(name: Buffer): boolean {
     return !this.#keyMap.exact && this.#keyMap.find(name) === undefined
   }
 
   /**
-   * Returns the present needle for a writer. Damage is not an error here, and neither is a disk that does not give the needle back,
-   * because a writer must be able to replace it.
+   * Returns the present needle for a writer. Damage is not an error here, and neither is a failed read of the needle, because a writer
+   * must be able to replace it.
    */
   async present(name: Buffer): Promise<PresentNeedle | undefined> {
     this.#keyMap.requireWritable?.()

@@ -19,7 +19,7 @@ import { hasEnded } from '../volume/blob-metadata.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { VolumeFile } from '../volume/volume-file.js'
 
-interface BlobHandleParts {
+interface BlobHandleContext {
   readonly memory: DownloadMemory
   readonly hot: HotReader | undefined
   readonly onDamage: (entry: NeedleLocation) => void
@@ -29,7 +29,7 @@ interface BlobHandleParts {
 
 export class BlobHandle {
   readonly info: BlobInfo
-  /** True if the blob was deleted or has ended. Then there is nothing to read. */
+  /** True if the blob was deleted or has expired. Then there is nothing to read. */
   readonly deleted: boolean
   #found: FoundNeedle
   readonly #memory: DownloadMemory
@@ -38,7 +38,7 @@ export class BlobHandle {
   readonly #onDamage: (entry: NeedleLocation) => void
   readonly #find: () => Promise<FoundNeedle | undefined>
 
-  constructor(info: BlobInfo, found: FoundNeedle, { memory, hot, onDamage, find }: BlobHandleParts) {
+  constructor(info: BlobInfo, found: FoundNeedle, { memory, hot, onDamage, find }: BlobHandleContext) {
     this.info = info
     this.deleted = found.needle.header.tombstone || hasEnded(found.needle.header.endSeconds)
     this.#found = found
@@ -56,12 +56,12 @@ export class BlobHandle {
       : undefined
   }
 
-  /** The header and what else stands before the data. */
+  /** The header and the rest of the prefix before the data. */
   get needle(): NeedleRead {
     return this.#found.needle
   }
 
-  /** Frees the data. Whoever reads it after this gets it from the disk. */
+  /** Frees the data. Later reads fetch it from disk. */
   dropData(): void {
     const { needle } = this.#found
     const { header, bytes } = needle
@@ -72,8 +72,8 @@ export class BlobHandle {
 
   /**
    * Yields the bytes of a range, or all bytes if there is no range. The range includes its first and its last byte. Each chunk is
-   * verified before it is yielded, so no wrong bytes come before a BLOB_DAMAGED. A store that closes waits for the end, but not for
-   * a reader who does not go on. Throws RANGE_INVALID and the errors of readPart().
+   * verified before it is yielded, so no wrong bytes come before a BLOB_DAMAGED. A closing store waits for the read to finish, unless
+   * the reader has stalled. Throws RANGE_INVALID and the errors of readPart().
    */
   async *read(
     range: ByteRange = { start: 0, end: this.info.sizeBytes - 1 },
@@ -90,10 +90,10 @@ export class BlobHandle {
     file.beginReading()
     try {
       for (let { start } = range; start <= range.end; ) {
-        const part = await this.readPart({ start, end: range.end })
+        const chunk = await this.readPart({ start, end: range.end })
         file.noteRead()
-        start += part.length
-        yield part
+        start += chunk.length
+        yield chunk
       }
     } finally {
       file.endReading()
@@ -119,22 +119,22 @@ export class BlobHandle {
     })
   }
 
-  /** How much memory readInto() needs for the part that begins at `position`. */
+  /** How much memory readInto() needs for the chunk that begins at `position`. */
   partBytes(position: number): number {
     return chunkAt(this.#found.needle.header, position).lengthBytes
   }
 
-  /** Like readPart(), but the caller gives the memory: partBytes() for the whole chunk. Only the result was verified. */
+  /** Like readPart(), but the caller supplies the buffer: partBytes() for the whole chunk. Only the returned bytes are verified. */
   async readInto(range: ByteRange, into: Buffer): Promise<Buffer> {
     const { data } = this
     if (data !== undefined) return data.subarray(range.start, range.end + 1)
-    const part = await this.#verified((volume) => {
+    const chunk = await this.#verified((volume) => {
       const { entry, needle, recent } = this.#found
       const read = recent === true ? this.#hot?.readChunk : undefined
       return readChunk(volume, { entry, needle, range, into, read })
     })
-    this.#noteRead(part.length)
-    return part
+    this.#noteRead(chunk.length)
+    return chunk
   }
 
   /** When all of it was read, the blob is in the page cache. */
@@ -144,7 +144,7 @@ export class BlobHandle {
     if (recent !== true && this.#bytesRead === this.info.sizeBytes) this.#hot?.noteRead(nameOf(needle), entry)
   }
 
-  /** Reads bytes again that readPart() returned before, when their checksum is known. Throws the errors of readPart(). */
+  /** Rereads bytes that readPart() returned earlier and whose checksum is known. Throws the errors of readPart(). */
   async readAgain(range: ByteRange, checksum: number): Promise<Buffer> {
     const lengthBytes = range.end - range.start + 1
     return this.#verified((volume) => {
@@ -158,8 +158,8 @@ export class BlobHandle {
     while (true) {
       const volume = await this.#acquire()
       try {
-        const part = await read(volume)
-        if (part !== 'data') return part
+        const chunk = await read(volume)
+        if (chunk !== 'data') return chunk
       } catch (cause) {
         if (cause instanceof StoreError) throw cause
         throw new StoreError('READ_FAILED', `Volume ${volume.id} could not be read`, { cause })
@@ -168,7 +168,7 @@ export class BlobHandle {
       }
       const { entry, recent } = this.#found
       this.#found = await this.#findAgain()
-      // A blob that is not in the page cache any more may be sound. Now it is read in the normal way.
+      // A blob that is not in the page cache any more may still be intact. It is now read by the normal path.
       if (recent !== true && isSamePlace(entry, this.#found.entry)) throw this.#damaged()
     }
   }

@@ -1,4 +1,4 @@
-// What callers learn about a stored blob.
+// The information about a stored blob that is returned to callers.
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs } from '../volume/blob-version.js'
 import { formatChecksum } from '../volume/format-checksum.js'
@@ -7,7 +7,7 @@ import { detailsChecksum, metadataIn, headerVersion, isServable } from '../volum
 import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 
-/** Where a needle stands on disk: its first byte and its length, header and padding included. */
+/** Where a needle is on disk: its first byte and its length, header and padding included. */
 export interface Location {
   readonly volumeId: number
   readonly offsetBytes: number
@@ -17,7 +17,7 @@ export interface Location {
 export interface BlobInfo {
   readonly name: string
   readonly sizeBytes: number
-  /** Milliseconds since 1970 times 65,536, plus the id of the store that took the blob first. */
+  /** Milliseconds since 1970 times 65,536, plus the id of the store that first accepted the blob. */
   readonly version: bigint
   /** CRC-32 of the data. */
   readonly checksum: number
@@ -25,13 +25,13 @@ export interface BlobInfo {
   readonly etag: string
   /** The content type given at put; undefined if none was given. */
   readonly contentType: string | undefined
-  /** When the first store took the blob, in milliseconds since 1970. */
+  /** When the first store accepted the blob, in milliseconds since 1970. */
   readonly modifiedAtMs: number
-  /** What was said of it at put, by lower-case name; undefined if nothing was. */
+  /** The headers given at put, by lower-case name; undefined if there were none. */
   readonly headers?: BlobHeaders | undefined
-  /** From then on the blob counts as deleted. Undefined if it does not end. */
+  /** From then on the blob counts as deleted. Undefined if it does not expire. */
   readonly expiresAtMs?: number | undefined
-  /** Eight hex digits, the same on every replica with the same headers and end. Undefined if there are none. */
+  /** Eight hex digits, the same on every replica with the same headers and expiry. Undefined if there are none. */
   readonly detailsChecksum?: string | undefined
   readonly location: Location
 }
@@ -49,7 +49,7 @@ interface BlobFields {
   /** Undefined if only the index was read. */
   details: Buffer | undefined
   endSeconds: number
-  /** Computed from the details if it is missing. */
+  /** Computed from the metadata if omitted. */
   detailsChecksum?: number
   location: Location
 }
@@ -67,7 +67,7 @@ class StoredBlob implements BlobInfo {
   readonly headers?: BlobHeaders
   readonly expiresAtMs?: number
   readonly location: Location
-  readonly #detailsChecksum: number
+  readonly #metadataChecksum: number
 
   constructor(fields: BlobFields) {
     const { name, version, dataLength, dataChecksum, contentType, details, endSeconds, location } = fields
@@ -83,12 +83,12 @@ class StoredBlob implements BlobInfo {
     if (headers !== undefined) this.headers = headers
     if (endSeconds > 0) this.expiresAtMs = endSeconds * 1000
     this.location = { volumeId, offsetBytes, lengthBytes }
-    this.#detailsChecksum = fields.detailsChecksum ?? detailsChecksum(details ?? nothing, endSeconds)
+    this.#metadataChecksum = fields.detailsChecksum ?? detailsChecksum(details ?? nothing, endSeconds)
   }
 
-  /** Not a field: it says nothing that the other fields do not. */
+  /** A getter rather than a field, because it is derived from the other fields. */
   get detailsChecksum(): string | undefined {
-    const checksum = this.#detailsChecksum
+    const checksum = this.#metadataChecksum
     return checksum === 0 ? undefined : formatChecksum(checksum)
   }
 

@@ -33,7 +33,7 @@ export interface DeleteResult {
 
 export type Stored = Pick<PutResult, 'created' | 'version' | 'checksum'>
 
-/** Hears either of an error, or of what was stored. It must not throw: others of the same write hear of theirs after it. */
+/** Receives either an error or the result. It must not throw: the other listeners of the same write are called after it. */
 export type PutListener = (error: unknown, result: Stored | undefined) => void
 
 class Deletion implements DeleteResult {
@@ -65,11 +65,11 @@ export interface BlobWriterContext {
 }
 
 export class BlobWriter {
-  readonly #parts: BlobWriterContext
+  readonly #context: BlobWriterContext
   readonly #locks = new NameLocks()
 
-  constructor(parts: BlobWriterContext) {
-    this.#parts = parts
+  constructor(context: BlobWriterContext) {
+    this.#context = context
   }
 
   /**
@@ -94,7 +94,7 @@ export class BlobWriter {
     }
   }
 
-  /** Resolves when no put or delete is running. */
+  /** Resolves when no put or delete is in flight. */
   idle(): Promise<void> {
     return this.#locks.idle()
   }
@@ -102,12 +102,12 @@ export class BlobWriter {
   /** Like put(), for a caller that is holding the name. */
   async putHeld(name: string, { about, body, options }: NewBlob): Promise<PutResult> {
     const { name: nameBytes, contentType, details, endSeconds } = about
-    const present = await this.#parts.finder.present(nameBytes)
+    const present = await this.#context.finder.present(nameBytes)
     checkPreconditions(present, options)
     const version = options.version ?? this.#nextVersion(present)
     const { dataLength, dataChecksum, data } = body
-    const checksumOfDetails = detailsChecksum(details, endSeconds)
-    const rank = { version, tombstone: false, dataChecksum, detailsChecksum: checksumOfDetails }
+    const metadataChecksum = detailsChecksum(details, endSeconds)
+    const rank = { version, tombstone: false, dataChecksum, detailsChecksum: metadataChecksum }
     const order = BlobFinder.compare(rank, present)
     // Field by field: spreading objects costs as much as the rest of a put.
     const resultAt = (location: Location, created: boolean): PutResult => {
@@ -119,7 +119,7 @@ export class BlobWriter {
         contentType: contentType.toString('latin1'),
         details,
         endSeconds,
-        detailsChecksum: checksumOfDetails,
+        detailsChecksum: metadataChecksum,
         location,
       }) as BlobInfo & { created: boolean }
       info.created = created
@@ -129,13 +129,13 @@ export class BlobWriter {
     if (order === 'same' && present !== undefined && present.sound && (await this.#verifies(nameBytes))) {
       return resultAt(present.entry, false)
     }
-    // Otherwise the next start could not tell which of the two equal needles is the sound one.
-    if (order === 'same') await this.#parts.finder.damageSaved()
+    // Otherwise the next start could not tell which of the two equal needles is intact.
+    if (order === 'same') await this.#context.finder.damageSaved()
     const inMemory = Array.isArray(data)
-    // The space of a body on the disk was claimed while it came.
-    if (inMemory) this.#parts.space.claim(dataLength)
+    // The space of a body on the disk was claimed while it arrived.
+    if (inMemory) this.#context.space.claim(dataLength)
     const writer =
-      body.writer ?? (dataLength <= wholeChecksumBytesMax ? this.#parts.small : this.#parts.large)
+      body.writer ?? (dataLength <= wholeChecksumBytesMax ? this.#context.small : this.#context.large)
     const location = await writer.append(draftOf({ about, body, version, replaces: present?.entry }))
     return resultAt(location, true)
   }
@@ -145,7 +145,7 @@ export class BlobWriter {
    * nothing.
    */
   putNew(name: string, { about, body, options }: NewBlob, onPut: PutListener): boolean {
-    const { finder, small, space } = this.#parts
+    const { finder, small, space } = this.#context
     if (!finder.isUnknown(about.name) || !this.#locks.tryAcquire(name)) return false
     const version = options.version ?? this.#nextVersion(undefined)
     const failed = (error: unknown) => {
@@ -167,11 +167,12 @@ export class BlobWriter {
   }
 
   async #delete(name: Buffer, options: DeleteOptions): Promise<DeleteResult> {
-    const present = await this.#parts.finder.present(name)
+    const present = await this.#context.finder.present(name)
     checkPreconditions(present, options)
     if (present === undefined) {
-      // A replicator of an earlier release would copy a tombstone that went from one store back from another, again and again.
-      const isNeedless = options.version === undefined || this.#parts.tombstones.isKnownToAll(options.version)
+      // A replicator of an earlier release would copy a tombstone that one store has dropped back from another, endlessly.
+      const isNeedless =
+        options.version === undefined || this.#context.tombstones.isKnownToAll(options.version)
       if (isNeedless) return new Deletion('missing', undefined)
     } else if (options.version === undefined && !present.live) {
       return new Deletion('gone', present.rank.version)
@@ -183,7 +184,7 @@ export class BlobWriter {
     )
     if (order === 'older') refuseOlder(present)
     if (order === 'same' && present?.sound === true) return new Deletion('gone', version)
-    await this.#parts.small.append({
+    await this.#context.small.append({
       name,
       contentType: nothing,
       details: nothing,
@@ -201,12 +202,12 @@ export class BlobWriter {
   }
 
   #nextVersion(present: PresentNeedle | undefined): bigint {
-    return nextVersion({ nowMs: Date.now(), present: present?.rank.version, storeId: this.#parts.storeId })
+    return nextVersion({ nowMs: Date.now(), present: present?.rank.version, storeId: this.#context.storeId })
   }
 
-  /** Whether the present needle can be read without a fault. If it cannot, a second copy from a replica replaces it. */
+  /** Whether the present needle can be read without error. If it cannot, a second copy from a replica replaces it. */
   async #verifies(name: Buffer): Promise<boolean> {
-    const { finder } = this.#parts
+    const { finder } = this.#context
     try {
       const found = await finder.find(name, { withData: true })
       if (found === undefined) return false
@@ -220,7 +221,7 @@ export class BlobWriter {
     }
   }
 
-  /** Runs `work` while nobody else writes under the name. */
+  /** Runs `work` while holding the write lock on the name. */
   async holding<T>(name: string, work: () => Promise<T>): Promise<T> {
     const held = this.#locks.acquire(name)
     if (held !== undefined) await held
@@ -232,7 +233,7 @@ export class BlobWriter {
   }
 }
 
-/** A body that has arrived, with everything that is written about it. */
+/** A body that has arrived, with everything that is stored with it. */
 export interface NewBlob {
   readonly about: EncodedPut
   readonly body: ReceivedBody

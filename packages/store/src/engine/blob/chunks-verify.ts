@@ -3,8 +3,8 @@ import { readChunk } from '../volume/needle-reader.js'
 import type { FoundNeedle } from './blob-finder.js'
 
 /**
- * Whether every chunk of a large blob has its checksum. `onChunk` may take its time: meanwhile the volume can be closed or removed. Then
- * this throws STORE_CLOSED.
+ * Whether every chunk of a large blob matches its checksum. `onChunk` may be slow, and the volume can be closed or removed meanwhile.
+ * In that case this throws STORE_CLOSED.
  */
 export async function chunksVerify(
   { volume, entry, needle }: FoundNeedle,

@@ -1,11 +1,11 @@
-// The memory of downloads, apart from that of uploads. No client can keep it from the others by reading slowly: what does not fit
-// is dropped while its client reads, and is read from the disk again.
+// The memory budget for downloads, separate from that for uploads. A slow client cannot starve the others: data that does not fit is
+// dropped while its client reads, and is read from disk again.
 import { MemoryBudget } from './incoming/memory-budget.js'
 import { giveBackReadBuffer, takeReadBuffer } from './read-buffers.js'
 
 /**
- * The part of the memory for what is being read from the disk. It never waits for a client. Four chunks keep all threads
- * busy. With more, new connections would wait for them.
+ * The share of the memory for disk reads in flight. It is never held while waiting for a client. Four chunks keep all threads busy.
+ * With more, new connections would have to wait for them.
  */
 const readingBytesMax = 1024 * 1024
 
@@ -22,7 +22,7 @@ export class DownloadMemory {
     return this.#reading.usedBytes + this.#held.usedBytes
   }
 
-  /** Reads `bytes` when there is memory for them. Throws STORE_BUSY if thousands of reads wait already. */
+  /** Reads `bytes` when there is memory for them. Throws STORE_BUSY if thousands of reads are already waiting. */
   async reading<T>(bytes: number, read: () => Promise<T>): Promise<T> {
     if (!this.#reading.tryTake(bytes)) await this.#reading.take(bytes)
     try {
@@ -32,7 +32,7 @@ export class DownloadMemory {
     }
   }
 
-  /** Whether `bytes` may stay in memory until their client has taken them. If so, the caller gives them back with release(). */
+  /** Whether `bytes` may stay in memory until their client has received them. If so, the caller frees them with release(). */
   tryHold(bytes: number): boolean {
     return this.#held.tryTake(bytes)
   }
@@ -42,8 +42,8 @@ export class DownloadMemory {
   }
 
   /**
-   * Lends memory for one chunk, or for a blob that has no chunks, and for an answer's head before it. Returns undefined if too many
-   * answers wait for their clients.
+   * Lends memory for one chunk, or for a blob that has no chunks, and for the response head before it. Returns undefined if too many
+   * responses are waiting for their clients.
    */
   tryLend(dataBytes: number): Buffer | undefined {
     const buffer = takeReadBuffer(dataBytes)
@@ -52,7 +52,7 @@ export class DownloadMemory {
     return undefined
   }
 
-  /** The next download overwrites the memory. So the kernel must have taken all that was sent from it. */
+  /** The next download overwrites the buffer, so the kernel must have accepted everything that was sent from it. */
   takeBack(lent: Buffer): void {
     this.#held.release(lent.length)
     giveBackReadBuffer(lent)

@@ -1,4 +1,4 @@
-// Reads large recent blobs on the calling thread, chunk by chunk, into memory that the caller gives. See hot-reader.ts.
+// Reads large recent blobs on the calling thread, chunk by chunk, into a buffer that the caller supplies. See hot-reader.ts.
 import { crc32 } from '@backpack/protocol'
 import type { DiskFile } from '../disk/disk-files.js'
 import type { TableKeyMap } from '../key-map/table-key-map.js'
@@ -15,7 +15,7 @@ import type { VolumeFile } from '../volume/volume-file.js'
 import type { VolumeSet } from '../volume/volume-set.js'
 import { isPlain } from './plain-needle.js'
 
-/** What can stand before the first chunk of a blob that is recent. */
+/** The maximum size of the prefix before the first chunk of a recent blob. */
 const prefixBytesMax = 4096
 
 /** A name in a larger buffer. */
@@ -25,10 +25,10 @@ export interface NamePlace {
   readonly end: number
 }
 
-/** Everything that the chunks after the first need. */
+/** Everything needed to read the chunks after the first. */
 export interface HotBlob {
   readonly header: NeedleHeader
-  /** How much of the data is there: all of it, or the first chunk. */
+  /** How much of the data was read: all of it, or the first chunk. */
   readonly firstBytes: number
   readonly volume: VolumeFile
   readonly offsetBytes: number
@@ -50,13 +50,13 @@ export class HotChunks {
     this.#readSync = readSync
   }
 
-  /** Returns the place of a blob that was read recently. */
+  /** Returns the location of a blob that was read recently. */
   find({ bytes, start, end }: NamePlace): TableEntry | undefined {
     const entry = this.#table.findBytes(bytes, start, end)
     return entry?.recent === true && !entry.tombstone ? entry : undefined
   }
 
-  /** How much data the first part of a needle has at most. */
+  /** The maximum amount of data in the first read of a needle. */
   static firstBytesMax({ lengthBytes }: TableEntry): number {
     return isReadWhole(lengthBytes) ? Math.min(lengthBytes, wholeChecksumBytesMax) : chunkBytes
   }

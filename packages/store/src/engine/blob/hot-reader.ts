@@ -80,7 +80,7 @@ export class HotReader {
     }
   }
 
-  /** Reads a chunk of a recent blob when no other large read has its turn. A caller who does not get all must read it normally. */
+  /** Reads a chunk of a recent blob in an event loop iteration without another large read. After a short read, use the normal path. */
   readonly readChunk = (file: DiskFile, into: Buffer, position: number): Promise<number> =>
     new Promise((resolve) => {
       inTurn(() => resolve(this.#readSync(file, into, position)))

@@ -1,4 +1,4 @@
-// Opens a needle that the key map does not point to, if it is a sound blob that this release can serve.
+// Opens a needle that the key map does not point to, if it is an intact blob that this release can serve.
 import type { FoundNeedle } from './blob-finder.js'
 import { chunksVerify } from './chunks-verify.js'
 import { hasEnded } from '../volume/blob-metadata.js'
@@ -8,17 +8,17 @@ import { type NeedleRead, type ReadFault, readNeedle } from '../volume/needle-re
 import type { VolumeSet } from '../volume/volume-set.js'
 import type { IndexRecord } from '../volume/index-format.js'
 
-/** What the index log has of it. */
+/** The needle's fields in the index log. */
 export type ReplacedRecord = Place & Pick<IndexRecord, 'lengthBytes' | 'tombstone' | 'version' | 'name'>
 
 export interface OpenNeedle {
   readonly found: FoundNeedle
-  /** Until then the volume stays open. */
+  /** The volume stays open until this is called. */
   release(): void
 }
 
 /**
- * 'moved': its volume is gone, but compaction may have moved the needle. 'unsound': it is damaged or erased, or has ended. With
+ * 'moved': its volume is gone, but compaction may have moved the needle. 'unsound': it is damaged or erased, or has expired. With
  * `withData`, all its data is verified.
  */
 export async function openReplaced(
@@ -37,13 +37,13 @@ export async function openReplaced(
       if (!withData || needle.dataVerified || (await chunksVerify(found))) return { found, release }
     }
   } catch {
-    // The disk does not give it back. Another needle may do.
+    // The needle cannot be read from disk. Another one may be usable.
   }
   release()
   return 'unsound'
 }
 
-/** The index log does not say that a needle was erased since. */
+/** The index log does not show whether a needle has been erased since. */
 function isBlob(needle: NeedleRead | ReadFault, version: bigint): needle is NeedleRead {
   if (typeof needle === 'string') return false
   const { header, bytes } = needle

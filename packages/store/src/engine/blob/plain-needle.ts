@@ -1,10 +1,10 @@
-// The needles that the fast lane can answer with.
+// The needles that the fast path can serve.
 import { isServable, type NeedleHeader } from '../volume/needle-format.js'
 
-/** The fast lane has room for this much. */
+/** The most metadata that the fast path has room for. */
 export const hotMetadataBytesMax = 512
 
-/** Whether it is a blob, and stays one, and the fast lane has room for what was said of it. */
+/** Whether the needle is a blob that never expires and whose metadata fits the fast path. */
 export function isPlain(bytes: Buffer, at: number, header: NeedleHeader): boolean {
   const { tombstone, endSeconds, detailsLength } = header
   return (

@@ -1,4 +1,4 @@
-// Looks into a damaged part of a volume for the header of a blob that nothing has replaced. Its data may still be of use to somebody.
+// Searches a damaged part of a volume for the header of a blob that has not been replaced. Its data may still be useful.
 import { readFully } from '../disk/whole-io.js'
 import { compareRank } from '../volume/blob-version.js'
 import { isAnyMagic, readAnyHeader } from '../volume/erased-needle.js'
@@ -42,7 +42,7 @@ async function isNewest(volume: VolumeFile, finder: BlobFinder, offsetBytes: num
   )
 }
 
-/** A power cut during a compaction leaves parts of copies whose originals are still there. */
+/** A power cut during a compaction leaves partial copies whose originals still exist. */
 async function isSoundElsewhere(finder: BlobFinder, name: Buffer, place: Place): Promise<boolean> {
   const found = await finder.find(name, { withData: true }).catch(() => undefined)
   if (found === undefined || isSamePlace(found.entry, place)) return false

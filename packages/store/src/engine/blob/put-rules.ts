@@ -28,14 +28,14 @@ export interface PutOptions extends Preconditions {
   readonly headers?: BlobHeaders | undefined
   /** From then on the blob counts as deleted. Milliseconds since 1970, rounded up to whole seconds. */
   readonly expiresAtMs?: number | undefined
-  /** Only for copies: the version that the first store gave. If it is missing, this store assigns one. */
+  /** Only for copies: the version that the first store assigned. If omitted, this store assigns one. */
   readonly version?: bigint | undefined
   /** The exact length of a stream's data; another length is refused. */
   readonly sizeBytes?: number | undefined
   /** The CRC-32 of the data, as in the ETag. Data with another checksum is refused and not stored. */
   readonly checksum?: number | undefined
   readonly signal?: AbortSignal | undefined
-  /** Who uploads, such as an address. Clients share the memory for uploads, and none can use it up for the others. */
+  /** Identifies the client, such as an address. Clients share the memory for uploads, and none can exhaust it for the others. */
   readonly client?: string | undefined
 }
 
@@ -52,12 +52,12 @@ export function isMediaType(text: string): boolean {
   return mediaType.test(text)
 }
 
-/** What a needle says about a new blob besides its data. */
+/** What a needle stores about a new blob besides its data. */
 export interface EncodedPut {
   readonly name: Buffer
   readonly contentType: Buffer
   readonly details: Buffer
-  /** Seconds since 1970; 0 if the blob does not end. */
+  /** Seconds since 1970; 0 if the blob does not expire. */
   readonly endSeconds: number
 }
 
@@ -78,7 +78,7 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
 /** Most photos of one sender have the same type. */
 let lastType = { text: '', bytes: Buffer.alloc(0) }
 
-/** Nobody may change the bytes. Throws CONTENT_TYPE_INVALID. */
+/** The returned buffer must not be modified. Throws CONTENT_TYPE_INVALID. */
 export function encodeContentType(contentType = ''): Buffer {
   if (contentType === lastType.text) return lastType.bytes
   const named = contentType === '' || isMediaType(contentType)
@@ -93,7 +93,7 @@ export function encodeContentType(contentType = ''): Buffer {
 }
 
 /**
- * Takes also versions from a clock that runs ahead, so that such blobs can be overwritten, deleted and copied. Refuses only those
+ * Also accepts versions from a clock that runs ahead, so that such blobs can be overwritten, deleted and copied. Refuses only those
  * after which there would be no room for newer ones. Throws VERSION_INVALID.
  */
 export function checkVersion(version: bigint | undefined): void {
@@ -107,7 +107,7 @@ export function checkVersion(version: bigint | undefined): void {
   }
 }
 
-/** Returns the end of a blob in seconds since 1970, or 0 if it has none. Throws HEADERS_INVALID. */
+/** Returns the expiry of a blob in seconds since 1970, or 0 if it has none. Throws HEADERS_INVALID. */
 function endSecondsOf(expiresAtMs: number | undefined): number {
   if (expiresAtMs === undefined) return 0
   const seconds = Math.ceil(expiresAtMs / 1000)
@@ -143,7 +143,7 @@ function isAmong(etag: string, tags: string | undefined): boolean {
   return tags !== undefined && (tags.trim() === '*' || tags.split(',').some((tag) => tag.trim() === etag))
 }
 
-/** Dates of HTTP have whole seconds. */
+/** HTTP dates have a resolution of one second. */
 export function isModifiedSince(modifiedAtMs: number, sinceMs = Number.POSITIVE_INFINITY): boolean {
   return Math.floor(modifiedAtMs / 1000) * 1000 > sinceMs
 }

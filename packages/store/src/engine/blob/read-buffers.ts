@@ -1,10 +1,10 @@
-// Uses the memory of large reads again. New memory for each of them would cost as much as reading and sending it.
+// Reuses the buffers of large reads. Allocating one per read would cost as much as reading and sending the data.
 import { chunkBytes, wholeChecksumBytesMax } from '../volume/needle-format.js'
 
-/** For the head of an answer, and what stands before the data of a needle. */
+/** For the response head and the needle's prefix. */
 const roomBytes = 48 * 1024
 
-/** A buffer is for one chunk, or for all data of a blob that has no chunks. So many of each kind wait for the next read. */
+/** A buffer is for one chunk, or for all data of a blob that has no chunks. At most `freeMax` of each kind are pooled. */
 const kinds = [
   { bytes: roomBytes + chunkBytes, freeMax: 32 },
   { bytes: roomBytes + wholeChecksumBytesMax, freeMax: 4 },
@@ -17,7 +17,7 @@ export function takeReadBuffer(dataBytes: number): Buffer {
   return kind.free.pop() ?? Buffer.allocUnsafeSlow(kind.bytes)
 }
 
-/** Nobody may read or write the buffer after this, not even the kernel. */
+/** The buffer must not be read or written afterwards, not even by the kernel. */
 export function giveBackReadBuffer(buffer: Buffer): void {
   const kind = kinds.find(({ bytes }) => bytes === buffer.length)
   if (kind !== undefined && kind.free.length < kind.freeMax) kind.free.push(buffer)

@@ -1,6 +1,6 @@
-// Lets a few bodies at a time go straight to where they belong, behind the last needle of a volume that nobody else writes to. The header
-// comes last, when the checksums are known and the rules of a put allow the blob. Until then, its place has one that never becomes valid. A
-// body that does not become a blob is cut off again.
+// Lets a few bodies at a time stream directly to their final location, after the last needle of a volume that has no other writer. The
+// header is written last, when the checksums are known and the put rules allow the blob. Until then, a placeholder that never becomes
+// valid occupies its space. A body that does not become a blob is truncated away.
 import { randomInt } from 'node:crypto'
 import { writeFully } from '../disk/whole-io.js'
 import { StoreError } from '../../errors.js'
@@ -19,12 +19,12 @@ import type { VolumeSyncer } from './volume-syncer.js'
 import type { VolumeWriter } from './volume-writer.js'
 import { DataInPlace } from './write-needles.js'
 
-/** A slow client may keep one for long, so there are only a few. */
+/** A slow client may hold a volume tail for a long time, so there are only a few. */
 export const volumeEndsMax = 2
 
 export class VolumeEnds {
   readonly #syncer: VolumeSyncer
-  /** Those that were used last come first, so that few volumes grow. */
+  /** Most recently used first, so that few volumes grow. */
   readonly #free: VolumeWriter[]
   readonly #taken = new Set<Promise<VolumeEnd>>()
   #closed = false
@@ -35,7 +35,7 @@ export class VolumeEnds {
     this.#syncer = syncer
   }
 
-  /** Returns what finds a place for the body of this blob. It throws DISK_FULL and WRITE_FAILED. */
+  /** Returns a function that finds a destination for the body of this blob. It throws DISK_FULL and WRITE_FAILED. */
   for(about: EncodedPut): TakeEnd {
     return async (dataLength) => {
       const writer = this.#closed ? undefined : this.#free.shift()
@@ -62,7 +62,7 @@ export class VolumeEnds {
     return new VolumeEnd(volume, { writer, syncer: this.#syncer, prefix: encodeBegun(sizes, volume) })
   }
 
-  /** Cuts off what is still arriving. Its upload fails with STORE_CLOSED when it goes on. No blob may be on its way to a volume. */
+  /** Truncates bodies that are still arriving. Their uploads fail with STORE_CLOSED if they continue. No append may be in flight. */
   async close(): Promise<void> {
     this.#closed = true
     const discard = (end: VolumeEnd) => end.discard()
@@ -71,11 +71,11 @@ export class VolumeEnds {
 }
 
 /**
- * What stands before the data while they arrive. It says that the needle is longer than it will be. So if the process dies, the next start
- * sees an incomplete needle, and need not search the data for others.
+ * The placeholder prefix written while the data arrives. It declares the needle longer than it will be. So if the process dies, the
+ * next start sees an incomplete needle, and need not search the data for others.
  */
 function encodeBegun(sizes: NeedleSizes, { file }: Volume): Buffer {
-  // Nobody can send data that fit.
+  // Random, so that no client can send matching data.
   const dataChecksum = randomInt(2 ** 32)
   const chunkChecksums = Array.from({ length: chunkCount(sizes.dataLength) }, () => dataChecksum)
   const begun = { version: 0n, tombstone: false, kind: needleKinds.blob, endSeconds: 0 }
@@ -83,10 +83,10 @@ function encodeBegun(sizes: NeedleSizes, { file }: Volume): Buffer {
   return encodeNeedlePrefix({ ...sizes, ...begun, dataChecksum, chunkChecksums }, place)
 }
 
-interface VolumeEndParts {
+interface VolumeEndContext {
   readonly writer: VolumeWriter
   readonly syncer: VolumeSyncer
-  /** Stands where the header belongs until that is written. */
+  /** The placeholder for the header until that is written. */
   readonly prefix: Buffer
 }
 
@@ -103,7 +103,7 @@ class VolumeEnd implements BodyPlace {
   #leaving: Promise<void> | undefined
   #onLeft: () => void = () => undefined
 
-  constructor(volume: Volume, { writer, syncer, prefix }: VolumeEndParts) {
+  constructor(volume: Volume, { writer, syncer, prefix }: VolumeEndContext) {
     this.data = new DataInPlace(volume)
     this.writer = writer
     this.#syncer = syncer
@@ -127,7 +127,7 @@ class VolumeEnd implements BodyPlace {
 
   async #write(buffers: readonly Buffer[], position: number): Promise<void> {
     const { file } = this.#volume
-    // A sealed volume is compacted although its end is taken, so its file may be closed.
+    // A sealed volume is compacted even while its tail is in use, so its file may be closed.
     if (file.sealed) throw new StoreError('SYNC_FAILED', `Volume ${file.id} was sealed meanwhile`)
     if (this.#leaving !== undefined || !file.acquire())
       throw new StoreError('STORE_CLOSED', 'The store is closed')
@@ -152,7 +152,7 @@ class VolumeEnd implements BodyPlace {
     await this.#writing.catch(() => undefined)
     const { file } = this.#volume
     if (this.#isWritten && !this.isStored && !file.sealed) {
-      // If it cannot even be sealed, the store has failed, and says so itself.
+      // If it cannot even be sealed, the store has failed, and reports that itself.
       await this.#syncer.takeBack(this.#volume, this.#startBytes, this.#failure).catch(() => undefined)
     }
     file.isTaken = false

@@ -1,4 +1,4 @@
-// Syncs volumes, and decides what becomes of one after a failed write or sync.
+// Syncs volumes, and decides what happens to one after a failed write or sync.
 import type { DaemonLog } from '@backpack/system'
 import { isDiskFull } from '../disk/disk-errors.js'
 import { StoreError } from '../../errors.js'
@@ -30,8 +30,9 @@ export class VolumeSyncer {
   }
 
   /**
-   * Takes back what was written from `startBytes` on. If the disk is full or a body is not complete, that part is cut off and the volume
-   * stays in use. Any other error seals the volume. Before that, one sync is tried to keep what was acknowledged without a sync.
+   * Rolls back what was written from `startBytes` on. If the disk is full or a body is not complete, that part is truncated and the
+   * volume stays in use. Any other error seals the volume. Before that, one sync is tried to keep what was acknowledged without a
+   * sync.
    */
   async takeBack(volume: Volume, startBytes: number, cause: unknown): Promise<void> {
     if (isDiskFull(cause) || cause instanceof StoreError) {

@@ -20,7 +20,7 @@ const batchBytesMax = 8 * 1024 * 1024
 const unsyncedBytesMax = 64 * 1024 * 1024
 const indexFlushBytes = 1024 * 1024
 
-/** Learns what became of a needle. */
+/** Is notified of the outcome of an append. */
 export interface NeedleCaller {
   stored(entry: NeedleLocation, draft: Draft): void
   failed(error: unknown, draft: Draft): void
@@ -65,9 +65,9 @@ export class VolumeWriter {
   }
 
   /**
-   * Resolves when the needle is as durable as `durability` promises and the key map points to it. Rejects with DISK_FULL,
-   * WRITE_FAILED or SYNC_FAILED if the needle is not stored. Rejects with KEY_MAP_AWAY if it is stored but not yet published. It
-   * is published when the key map is back.
+   * Resolves when the needle is as durable as `durability` promises and the key map points to it. Rejects with DISK_FULL, WRITE_FAILED
+   * or SYNC_FAILED if the needle is not stored. Rejects with KEY_MAP_AWAY if it is stored but not yet published. It is published when
+   * the key map is reachable again.
    */
   append(draft: Draft): Promise<NeedleLocation> {
     return new Promise((stored, failed) => this.add(draft, { stored, failed }))
@@ -80,8 +80,8 @@ export class VolumeWriter {
   }
 
   /**
-   * Gives the caller a volume with room for a needle of this length. Until he sets `isTaken` back, only he writes behind its last needle,
-   * and this writer takes nothing but that needle.
+   * Reserves a volume with room for a needle of this length. Until the caller clears `isTaken`, only the caller writes after its last
+   * needle, and this writer accepts only that needle.
    */
   async takeVolume(lengthBytes: number): Promise<Volume> {
     while (true) {
@@ -94,8 +94,8 @@ export class VolumeWriter {
   }
 
   /**
-   * Goes on in another volume. When it resolves, everything that was appended to this one is published, or Redis must be asked for it
-   * again. `retired` must be set before.
+   * Switches to another volume. When it resolves, everything appended to this one is published, or must be sent to Redis again.
+   * `retired` must be set first.
    */
   async leave(volume: Volume): Promise<void> {
     while (this.#volume === volume) {
@@ -215,7 +215,7 @@ export class VolumeWriter {
       }
     }
     if (published === undefined) return acknowledge()
-    // The next batch is written while Redis answers, but Redis gets the positions in order.
+    // The next batch is written while the Redis reply is pending, but Redis gets the positions in order.
     const settled = published.then(acknowledge, (error: unknown) => {
       for (const { caller, draft } of batch) caller.failed(error, draft)
     })
@@ -223,7 +223,7 @@ export class VolumeWriter {
     this.#publishing = settled
   }
 
-  /** A start adopts only sound needles. So nothing may point to a damaged one, or follow it, before the index log has it for good. */
+  /** Recovery adopts only intact needles. So nothing may point to a damaged one, or follow it, until the index log lists it durably. */
   async #listDurably(volume: Volume): Promise<void> {
     try {
       await this.#syncAndFlush(volume)
@@ -264,7 +264,7 @@ export class VolumeWriter {
       )
       .finally(() => {
         this.#flushing = undefined
-        // What came meanwhile, or could not be written.
+        // Records that arrived meanwhile, or could not be written.
         if (volume.index.pendingBytes > 0 && !volume.file.sealed) this.#flushLater()
       })
   }

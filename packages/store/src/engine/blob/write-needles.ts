@@ -17,9 +17,9 @@ import type { VolumeFile } from '../volume/volume-file.js'
 
 const copyBytes = 1024 * 1024
 const smallBytesMax = 8 * 1024
-const togetherBytesMax = 1024 * 1024
+const coalescedBytesMax = 1024 * 1024
 
-/** The data stands where it belongs already, behind the last needle of this volume and the place of its own header. */
+/** The data is already at its final location: after the last needle of this volume and the space for its own header. */
 export class DataInPlace {
   readonly volume: Volume
 
@@ -37,7 +37,7 @@ export interface NeedleDraft extends NeedleFields {
 }
 
 export interface Draft extends NeedleDraft {
-  /** The location that the key map had for this name. The name must stay locked until its writer has told what became of it. */
+  /** The location that the key map had for this name. The name must stay locked until its writer has reported the outcome. */
   readonly replaces: NeedleLocation | undefined
   /** The needle must go to a volume with a higher id. All drafts of one batch must have the same. */
   readonly aboveVolumeId?: number | undefined
@@ -47,13 +47,13 @@ export interface Draft extends NeedleDraft {
 
 export class NeedleWriter {
   /** All batches use this buffer, because only one batch is written at a time. */
-  #pieces: GatheredPieces | undefined
+  #pieces: CoalescedBuffers | undefined
 
   /** Throws the errors of the disk. After an error, any part may have been written. Nothing is synced. */
   async write(volume: VolumeFile, drafts: readonly NeedleDraft[], startBytes: number): Promise<void> {
     volume.changedAtMs = Date.now()
-    const pieces = (this.#pieces ??= new GatheredPieces())
-    // An error may have left some of the last batch.
+    const pieces = (this.#pieces ??= new CoalescedBuffers())
+    // An error may have left data from the last batch.
     pieces.take()
     let offsetBytes = startBytes
     for (const draft of drafts) {
@@ -78,9 +78,9 @@ export class NeedleWriter {
   }
 }
 
-/** Small pieces go into one buffer, because one large piece is written faster than many small ones. */
-class GatheredPieces {
-  readonly #memory = Buffer.allocUnsafeSlow(togetherBytesMax)
+/** Coalesces small buffers into one, because one large buffer is written faster than many small ones. */
+class CoalescedBuffers {
+  readonly #memory = Buffer.allocUnsafeSlow(coalescedBytesMax)
   #buffers: Buffer[] = []
   #start = 0
   #end = 0
@@ -118,7 +118,7 @@ class GatheredPieces {
   }
 }
 
-/** By their length. */
+/** Indexed by length. */
 const paddings = Array.from({ length: needleAlignBytes }, (_, length) => Buffer.alloc(length))
 
 function isInMemory(data: NeedleDraft['data']): data is readonly Buffer[] {
@@ -136,17 +136,17 @@ async function writeFile(
   await writeFully(volume.file, [prefix], startBytes)
   const buffer = Buffer.allocUnsafe(Math.min(copyBytes, dataLength))
   for (let done = 0; done < dataLength; done += buffer.length) {
-    const part = buffer.subarray(0, Math.min(buffer.length, dataLength - done))
-    await readReceived(file, part, done)
-    await writeFully(volume.file, [part], dataBytes + done)
+    const chunk = buffer.subarray(0, Math.min(buffer.length, dataLength - done))
+    await readReceived(file, chunk, done)
+    await writeFully(volume.file, [chunk], dataBytes + done)
   }
   await writeFully(volume.file, [padding], dataBytes + dataLength)
 }
 
 /** Throws READ_FAILED if the received data cannot be read, because that is not a fault of the volume. */
-async function readReceived(file: DiskFile, part: Buffer, position: number): Promise<void> {
-  const read = await readFully(file, part, position).catch((cause: unknown) => {
+async function readReceived(file: DiskFile, chunk: Buffer, position: number): Promise<void> {
+  const read = await readFully(file, chunk, position).catch((cause: unknown) => {
     throw new StoreError('READ_FAILED', 'A received body could not be read back', { cause })
   })
-  if (read < part.length) throw new StoreError('READ_FAILED', 'A received body became shorter')
+  if (read < chunk.length) throw new StoreError('READ_FAILED', 'A received body became shorter')
 }

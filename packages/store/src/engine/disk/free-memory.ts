@@ -1,7 +1,7 @@
 // How much memory there is, and how much of it is left for the page cache.
 import os from 'node:os'
 
-/** In a container with a limit, only what the limit leaves counts. */
+/** In a container with a limit, only the memory remaining under the limit counts. */
 export function freeMemoryBytes(): number {
   // Without a limit this is 0, or more than the machine has.
   const limitBytes = process.constrainedMemory()
@@ -15,7 +15,7 @@ export function leftBytes(memory: { freeBytes: number; limitBytes: number; usedB
   return limitBytes > 0 ? Math.min(freeBytes, Math.max(0, limitBytes - usedBytes)) : freeBytes
 }
 
-/** What all processes here may use together: the memory of the machine, or the limit of the container. */
+/** The total available to all processes: the memory of the machine, or the limit of the container. */
 export function memoryLimitBytes(): number {
   const limitBytes = process.constrainedMemory()
   return limitBytes > 0 ? Math.min(os.totalmem(), limitBytes) : os.totalmem()

@@ -1,8 +1,8 @@
-// Lets large reads take turns with everything else. Small ones would otherwise wait for a thread until many large ones are done, and
-// for this thread until all of those are verified and sent.
+// Schedules large reads fairly with other work. Small reads would otherwise wait for a pool thread until many large ones are done, and
+// for the main thread until all of those are verified and sent.
 import { AcceptedFirst } from '@backpack/http-server'
 
-/** As many keep a disk busy, and leave half of the threads to others. */
+/** This many keep a disk busy, and leave half of the threads for other work. */
 const readsMax = 4
 
 const rounds = new AcceptedFirst()
@@ -11,7 +11,7 @@ let reads = 0
 const done: (() => void)[] = []
 let isTurnTaken = false
 
-/** Resolves with what `read` returns, in a round of the event loop in which no other large read resolves. */
+/** Resolves with what `read` returns, in an event loop iteration in which no other large read resolves. */
 export async function readInTurn<T>(read: () => Promise<T>): Promise<T> {
   if (reads < readsMax) reads++
   else await new Promise<void>((resolve) => waiting.push(resolve))
@@ -27,14 +27,14 @@ export async function readInTurn<T>(read: () => Promise<T>): Promise<T> {
   }
 }
 
-/** For a large read that blocks this thread. Returns false if this round of the event loop has its large read already. */
+/** For a large read that blocks this thread. Returns false if this event loop iteration already has a large read. */
 export function tryTurn(): boolean {
   if (isTurnTaken) return false
   takeTurn()
   return true
 }
 
-/** Calls `work` in a round that has no other large read: now, if this is one. It must not throw. */
+/** Calls `work` in an iteration that has no other large read, immediately if possible. It must not throw. */
 export function inTurn(work: () => void): void {
   if (tryTurn()) work()
   else done.push(work)

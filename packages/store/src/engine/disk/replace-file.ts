@@ -1,4 +1,4 @@
-// Replaces a small file as a whole. After a power cut it has the old contents or the new ones, never a part.
+// Replaces a small file atomically. After a power cut it has the old contents or the new ones, never a mixture.
 import type { DiskFiles } from './disk-files.js'
 import { writeFully } from './whole-io.js'
 

@@ -17,13 +17,13 @@ export function reserveOf(totalBytes: number, { reserveBytes, volumeBytesMax }: 
   return reserveBytes ?? volumeBytesMax + reserveRatio * totalBytes
 }
 
-/** Says at the start that a store can take nothing, however empty its disk is. */
+/** Warns at startup if the store cannot accept any blob, however empty its disk is. */
 export async function warnOfSmallDisk(
   files: DiskFiles,
   path: string,
   options: SmallDiskOptions,
 ): Promise<void> {
-  // A disk that does not tell its size is no reason not to start.
+  // Failing to get the size of the disk does not prevent startup.
   const space = await files.space(path).catch(() => undefined)
   if (space === undefined) return
   const { totalBytes } = space
@@ -55,7 +55,7 @@ export function guardSpace(files: Pick<DiskFiles, 'space'>, path: string, reserv
   })
 }
 
-/** Whether there is room for less than this before the reserve is reached. */
+/** Whether fewer than `bytes` remain before the reserve is reached. */
 export async function isShortOf(space: SpaceGuard, bytes: number): Promise<boolean> {
   await space.refresh()
   return space.availableBytes < bytes

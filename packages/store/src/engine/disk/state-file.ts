@@ -1,4 +1,4 @@
-// A small JSON file in the data directory, by which a store remembers something over a restart. None of them is needed to find a blob.
+// A small JSON file in the data directory, in which a store persists state across restarts. None of them is needed to find a blob.
 import type { DaemonLog } from '@backpack/system'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,51 +12,51 @@ export interface StateFileContext {
   readonly log: DaemonLog
 }
 
-/** A schema of zod. The types of the package do not name the library. */
+/** A zod schema. The package's types do not refer to the library. */
 interface StateSchema<State> {
   parse(value: unknown): State
 }
 
 export class StateFile<State> {
   readonly path: string
-  readonly #parts: StateFileContext
+  readonly #context: StateFileContext
   readonly #schema: StateSchema<State>
 
-  constructor(parts: StateFileContext, name: string, schema: StateSchema<State>) {
-    this.#parts = parts
+  constructor(context: StateFileContext, name: string, schema: StateSchema<State>) {
+    this.#context = context
     this.#schema = schema
-    this.path = join(parts.path, name)
+    this.path = join(context.path, name)
   }
 
-  /** Undefined if there is none. The same if it cannot be used, with a warning. */
+  /** Returns undefined if the file is missing. An unusable file does the same, and logs a warning. */
   read(): State | undefined {
     try {
       return this.#schema.parse(JSON.parse(readFileSync(this.path, 'utf8')))
     } catch (err) {
       const isMissing = (err as NodeJS.ErrnoException).code === 'ENOENT'
-      if (!isMissing) this.#parts.log.warn({ err }, `${this.path} is not used`)
+      if (!isMissing) this.#context.log.warn({ err }, `${this.path} is not used`)
       return undefined
     }
   }
 
   /** When it resolves, the state is durable. Throws the errors of the disk. */
   async write(state: State): Promise<void> {
-    const { files, path } = this.#parts
+    const { files, path } = this.#context
     await replaceFile(files, { directory: path, path: this.path, text: `${JSON.stringify(state)}\n` })
   }
 
-  /** Like write(), but if the disk refuses, it logs `consequence` and returns false. */
+  /** Like write(), but if the write fails, it logs `consequence` and returns false. */
   async tryWrite(state: State, consequence: string): Promise<boolean> {
     try {
       await this.write(state)
       return true
     } catch (err) {
-      this.#parts.log.warn({ err }, consequence)
+      this.#context.log.warn({ err }, consequence)
       return false
     }
   }
 
   async remove(): Promise<void> {
-    await this.#parts.files.remove(this.path)
+    await this.#context.files.remove(this.path)
   }
 }

@@ -4,12 +4,12 @@ import { readInTurn } from './long-reads.js'
 
 /** The most buffers that one write call gets. A larger batch takes several calls. */
 const buffersPerWriteMax = 512
-/** To verify and send more than this takes long enough to keep others waiting. */
+/** Verifying and sending more than this takes long enough to delay other requests. */
 const quickBytesMax = 64 * 1024
 
 /**
  * Fills `buffer` from `position`. Returns the number of bytes read, which is smaller only at the end of the file. Only one large read
- * resolves in each round of the event loop.
+ * resolves in each event loop iteration.
  */
 export function readFully(file: DiskFile, buffer: Buffer, position: number): Promise<number> {
   if (buffer.length <= quickBytesMax) return fill(file, buffer, position)
@@ -28,7 +28,7 @@ async function fill(file: DiskFile, buffer: Buffer, position: number): Promise<n
 
 const copyBytes = 1024 * 1024
 
-/** Writes the bytes that stand there, so that the next sync covers them. */
+/** Rewrites the existing bytes, so that the next sync covers them. */
 export async function writeAgain(
   file: DiskFile,
   { fromBytes, endBytes }: { fromBytes: number; endBytes: number },
@@ -43,7 +43,7 @@ export async function writeAgain(
 
 const zeroBytes = Buffer.alloc(64 * 1024)
 
-/** Returns buffers for writeFully() that have so many zeros together. */
+/** Returns buffers for writeFully() that contain `lengthBytes` zeros in total. */
 export function zeros(lengthBytes: number): Buffer[] {
   const buffers: Buffer[] = []
   for (let left = lengthBytes; left > 0; left -= zeroBytes.length) buffers.push(zeroBytes.subarray(0, left))

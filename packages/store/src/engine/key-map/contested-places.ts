@@ -1,8 +1,9 @@
-// Where the needles stand whose names share a fingerprint. With this, a second pass over the index logs need not hash each name again.
+// The locations of needles whose names share a fingerprint. With this, a second pass over the index logs need not hash each name
+// again.
 import type { Place } from '../volume/needle-location.js'
 import type { SomePlaces } from '../volume/volume-set.js'
 
-/** With more, it is quicker to look at all records than to look for a place in each part of a volume. */
+/** Above this, it is faster to visit all records than to search for a location in each range of a volume. */
 const searchedMax = 1_000
 /** A store with many overwrites has more. Then all names are hashed again, which takes no memory. */
 const placesMax = 2 ** 17
@@ -19,7 +20,7 @@ export class ContestedPlaces implements SomePlaces {
     if (++this.#count > placesMax) this.#offsetsByVolume.clear()
   }
 
-  /** False only if no other needle has the fingerprint of the one at this place. */
+  /** False only if no other needle has the fingerprint of the one at this location. */
   mayHave(place: Place): boolean {
     if (this.#count > placesMax) return true
     return this.#offsetsByVolume.get(place.volumeId)?.has(place.offsetBytes) === true

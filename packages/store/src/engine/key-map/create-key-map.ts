@@ -1,4 +1,4 @@
-// Makes the key map that the options ask for and fills it.
+// Makes the key map that the options specify and fills it.
 import type { ResolvedOptions } from '../options.js'
 import type { KeyMap, LocationSource } from './key-map.js'
 import { NameHash } from './name-hash.js'

@@ -14,7 +14,7 @@ export interface Publication {
   readonly replaces: NeedleLocation | undefined
 }
 
-/** A place in a volume. Everything before it has been published. */
+/** A position in a volume. Everything before it has been published. */
 export interface VolumePosition {
   readonly volumeId: number
   readonly endBytes: number
@@ -27,7 +27,7 @@ export interface VolumeRange {
   readonly toBytes: number
 }
 
-/** The name of a needle, and how new it is. */
+/** The name of a needle, and its rank. */
 export interface RankedName extends NeedleRank {
   readonly name: Buffer
   /** One of needleKinds. */
@@ -36,13 +36,13 @@ export interface RankedName extends NeedleRank {
 
 /** Every needle of the store. A map is filled from this, and may read it more than once. */
 export interface LocationSource {
-  /** Whether the needle at this place is known to be damaged. */
+  /** Whether the needle at this location is known to be damaged. */
   isDamaged(place: Place): boolean
   /** At least as many as forEach() visits. */
   readonly recordCount: number
   /**
-   * Calls `visit` for every record except damage, in order of volume and offset. The cursor is valid only during the call. With `places`,
-   * it leaves out most of the others.
+   * Calls `visit` for every record except damage, in order of volume and offset. The cursor is valid only during the call. With
+   * `places`, it skips most other records.
    */
   forEach(visit: (cursor: IndexCursor) => void, places?: SomePlaces): Promise<void>
   /**

@@ -6,8 +6,8 @@ import type { LocationSource } from './key-map.js'
 export interface PlacedNeedle extends NeedleRank, Place {}
 
 /**
- * Whether the name belongs to `needle` and not to `other`. Two needles are equal if a replica sent its copy again because the
- * first one was damaged. Then the sound one counts. If both look sound, the later place does.
+ * Whether the name belongs to `needle` and not to `other`. Two needles are equal if a replica sent its copy again because the first
+ * one was damaged. Then the intact one wins. If both appear intact, the later location does.
  */
 export function replacesNeedle(
   source: Pick<LocationSource, 'isDamaged'>,

@@ -1,5 +1,5 @@
-// The only file that imports the Redis client. The connection never queues commands. A command is answered, or rejected within
-// the command timeout. The connection never repeats a command by itself.
+// The only file that imports the Redis client. The connection never queues commands. A command gets a reply or is rejected within the
+// command timeout. The connection never repeats a command by itself.
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
 import { showAddress } from '@backpack/protocol'
@@ -54,7 +54,7 @@ export class RedisConnection {
       disableClientInfo: true,
       retryStrategy: (times) => Math.min(times * 50, retryMsMax),
     })
-    // A client that replace() tries, or has replaced, says nothing.
+    // Events are ignored from a client that replace() is still trying, or has replaced.
     redis.on('error', (error: unknown) => {
       if (redis !== this.#redis) return
       this.#lastError = error
@@ -90,11 +90,11 @@ export class RedisConnection {
     const left = this.#redis
     this.#redis = next
     this.#dropping = false
-    // Answers what was asked there before it ends.
+    // Lets the commands in flight complete before the old connection ends.
     await left.quit().catch(() => left.disconnect())
   }
 
-  /** Resolves when Redis would answer commands. Throws KEY_MAP_AWAY after the command timeout, and KEY_MAP_REFUSED. */
+  /** Resolves when Redis is ready for commands. Throws KEY_MAP_AWAY after the command timeout, and KEY_MAP_REFUSED. */
   async connected(): Promise<void> {
     if (this.#redis.status === 'wait') this.#redis.connect().catch(() => undefined)
     if (this.#redis.status === 'ready' && !this.#dropping) return
@@ -138,8 +138,8 @@ export class RedisConnection {
   }
 
   /**
-   * Sends commands at once, in the order of the calls. Throws KEY_MAP_REFUSED if Redis says that it will never do this. Otherwise
-   * throws KEY_MAP_AWAY, and drops the connection unless Redis itself answered with an error.
+   * Sends commands at once, in the order of the calls. Throws KEY_MAP_REFUSED if Redis refuses permanently. Otherwise throws
+   * KEY_MAP_AWAY, and drops the connection unless Redis itself replied with an error.
    */
   async run<T>(send: (redis: Redis) => Promise<T>): Promise<T> {
     try {
@@ -179,7 +179,7 @@ export class RedisConnection {
   }
 }
 
-/** Whether, and why, Redis takes no writes, although it can be read. */
+/** Whether, and why, Redis rejects writes although it can be read. */
 export function noWritesOf(error: unknown): NoWrites | undefined {
   return error instanceof StoreError ? (error.details['noWrites'] as NoWrites | undefined) : undefined
 }

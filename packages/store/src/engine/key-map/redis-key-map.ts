@@ -1,5 +1,5 @@
-// The key map in Redis, owned by the process that holds the lock of the directory. Lookups and publications must pass a gate. It
-// is open only while this Redis has everything that was published. Any doubt about that shuts the gate. It opens again when the
+// The key map in Redis, owned by the process that holds the lock of the directory. Lookups and publications must pass a gate. It is
+// open only while this Redis has everything that was published. The gate shuts whenever that is uncertain. It opens again when the
 // missing part of the volumes was replayed. While Redis can be read and refuses writes, the gate lets lookups through.
 import { setTimeout as delay } from 'node:timers/promises'
 import { StoreError } from '../../errors.js'
@@ -13,7 +13,7 @@ import type { NeedleLocation } from '../volume/needle-location.js'
 import type { DaemonLog } from '@backpack/system'
 
 const retryMs = 100
-/** A Redis that refuses writes seldom changes its mind soon. */
+/** A Redis that refuses writes rarely recovers quickly. */
 const refusedRetryMs = 500
 
 export interface RedisKeyMapOptions extends RedisOptions {
@@ -29,11 +29,11 @@ export class RedisKeyMap implements KeyMap {
   readonly #ledger: RedisLedger
   readonly #log: DaemonLog
   #gate: 'opening' | 'open' | 'lookups' | 'shut' | 'closed' = 'opening'
-  /** Counts how often the gate was opened, also for lookups only. So an answer from before does not shut it. */
+  /** Counts how often the gate was opened, also for lookups only. This keeps a stale reply from shutting it. */
   #opened = 0
-  /** Why Redis takes no writes. */
-  #refusal: unknown
-  /** What Redis lacks while it takes no writes. */
+  /** Why Redis rejects writes. */
+  #writeFailure: unknown
+  /** What Redis lacks while it rejects writes. */
   #missing: MissingKeys | undefined
   #source: LocationSource | undefined
   #reopening: Promise<void> | undefined
@@ -47,8 +47,8 @@ export class RedisKeyMap implements KeyMap {
   }
 
   /**
-   * If Redis can only be read and lacks little, lookups work, and the rest follows. Throws KEY_MAP_AWAY (after the command timeout if
-   * Redis does not answer), KEY_MAP_REFUSED and INVALID_OPTIONS.
+   * If Redis is read-only and lacks only a few keys, lookups work, and it catches up later. Throws KEY_MAP_AWAY (after the command
+   * timeout if Redis does not respond), KEY_MAP_REFUSED and INVALID_OPTIONS.
    */
   async load(source: LocationSource): Promise<void> {
     if (!this.#codec.isSound()) {
@@ -131,7 +131,7 @@ export class RedisKeyMap implements KeyMap {
   }
 
   requireWritable(): void {
-    if (this.#gate === 'lookups') throw this.#refusal
+    if (this.#gate === 'lookups') throw this.#writeFailure
   }
 
   ready(): boolean {
@@ -150,7 +150,7 @@ export class RedisKeyMap implements KeyMap {
     await this.#reopening
   }
 
-  #partsWith(source: LocationSource): ReplayContext {
+  #contextWith(source: LocationSource): ReplayContext {
     return {
       connection: this.#connection,
       ledger: this.#ledger,
@@ -165,17 +165,17 @@ export class RedisKeyMap implements KeyMap {
       if (this.#gate === 'closed') return
       this.#gate = 'open'
       this.#opened++
-      this.#refusal = undefined
+      this.#writeFailure = undefined
       this.#missing = undefined
     }
     const resumes = this.#gate === 'lookups' && this.#ledger.isOwner
-    return synchronise(this.#partsWith(source), { resumes, onEqual })
+    return synchronise(this.#contextWith(source), { resumes, onEqual })
   }
 
-  /** After a replay that failed with `error`. Returns whether lookups work nevertheless. */
+  /** Called after a replay that failed with `error`. Returns whether lookups work nevertheless. */
   async #readAsIs(source: LocationSource, error: unknown): Promise<boolean> {
     if (noWritesOf(error) === undefined) return false
-    const missing = await findMissing(this.#partsWith(source)).catch(() => undefined)
+    const missing = await findMissing(this.#contextWith(source)).catch(() => undefined)
     if (missing === undefined || (this.#gate !== 'opening' && this.#gate !== 'shut')) return false
     this.#missing = missing
     this.#allowLookups(error)
@@ -193,28 +193,28 @@ export class RedisKeyMap implements KeyMap {
     this.#reopening ??= this.#reopen()
   }
 
-  #allowLookups(refusal: unknown): void {
+  #allowLookups(writeFailure: unknown): void {
     this.#gate = 'lookups'
     this.#opened++
-    this.#refusal = refusal
-    this.#log.warn({ err: refusal }, 'Redis takes no writes: puts and deletes are refused until it does')
+    this.#writeFailure = writeFailure
+    this.#log.warn({ err: writeFailure }, 'Redis takes no writes: puts and deletes are refused until it does')
   }
 
   async #reopen(): Promise<void> {
-    let said = ''
+    let lastMessage = ''
     while ((this.#gate === 'shut' || this.#gate === 'lookups') && this.#source !== undefined) {
       try {
         // After a failover the connection still leads to the former primary.
-        if (noWritesOf(this.#refusal) === 'replica') await this.#connection.replace()
+        if (noWritesOf(this.#writeFailure) === 'replica') await this.#connection.replace()
         await this.#connection.connected()
         await this.#synchronise(this.#source)
         this.#log.info({}, 'Redis is in use again')
       } catch (error) {
         await this.#noteFailure(this.#source, error)
         const message = error instanceof Error ? error.message : String(error)
-        if (message !== said && this.#gate === 'shut')
+        if (message !== lastMessage && this.#gate === 'shut')
           this.#log.warn({ err: error }, 'Redis cannot be used yet')
-        said = message
+        lastMessage = message
         const waitMs = noWritesOf(error) === undefined ? retryMs : refusedRetryMs
         await delay(waitMs, undefined, { signal: this.#closing.signal }).catch(() => undefined)
       }
@@ -226,7 +226,7 @@ export class RedisKeyMap implements KeyMap {
   async #noteFailure(source: LocationSource, error: unknown): Promise<void> {
     if (this.#gate !== 'lookups') await this.#readAsIs(source, error)
     else if (noWritesOf(error) === undefined) this.#shut(this.#opened, error)
-    else this.#refusal = error
+    else this.#writeFailure = error
   }
 
   #notReady(): StoreError {

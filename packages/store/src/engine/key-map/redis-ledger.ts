@@ -31,8 +31,8 @@ export class RedisLedger {
   #count = 0
   #token = ''
   /**
-   * The count in the token of the last publication that was acknowledged. A Redis with this token or a later one has everything
-   * that was. Infinity: nobody knows which Redis has.
+   * The counter in the token of the last acknowledged publication. A Redis with this token or a later one has everything that was
+   * acknowledged. Infinity: it is unknown which Redis does.
    */
   #acknowledged = Number.POSITIVE_INFINITY
 
@@ -83,8 +83,8 @@ export class RedisLedger {
   }
 
   /**
-   * Goes on from where Redis is, without a write. Throws KEY_MAP_AWAY if Redis lacks something that was acknowledged. Then only
-   * claim() helps.
+   * Resumes from the current state of Redis, without a write. Throws KEY_MAP_AWAY if Redis lacks something that was acknowledged. Then
+   * only claim() helps.
    */
   async resume(): Promise<Marker> {
     const { token, marker } = await this.#look()
@@ -93,7 +93,7 @@ export class RedisLedger {
     return marker
   }
 
-  /** Like resume(), for a Redis that may lack something. Whoever calls this must know what. */
+  /** Like resume(), for a Redis that may lack something. The caller must know what is missing. */
   async takeAsIs(): Promise<Marker> {
     const { token, marker } = await this.#look()
     this.#token = token
@@ -108,7 +108,7 @@ export class RedisLedger {
     return { token, marker: parseMarker(fields) }
   }
 
-  /** Redis has everything now. */
+  /** Records that Redis is now up to date. */
   settle(): void {
     this.#acknowledged = this.#countOf(this.#token)
   }
@@ -128,8 +128,8 @@ export class RedisLedger {
   }
 
   /**
-   * Sends the bindings and then the marker of their volume. It sends everything before it returns, in the order of the calls.
-   * Throws KEY_MAP_AWAY if Redis did not take them.
+   * Sends the bindings and then the marker of their volume. It sends everything before it returns, in the order of the calls. Throws
+   * KEY_MAP_AWAY if Redis did not accept them.
    */
   async publish(bindings: readonly Binding[], volumeId: number, marker: VolumeMarker): Promise<void> {
     const { tokenKey, markerKey } = this.#codec
@@ -160,8 +160,8 @@ export class RedisLedger {
   }
 
   /**
-   * Deletes the marker, which says how far Redis is. With `filling`, it starts a new marker for a Redis that is filled from the
-   * beginning.
+   * Deletes the marker, which records the progress of Redis. With `filling`, it starts a new marker for a Redis that is filled from
+   * the beginning.
    */
   async resetMarker({ filling }: { filling: boolean }): Promise<void> {
     const { tokenKey, markerKey, sample } = this.#codec

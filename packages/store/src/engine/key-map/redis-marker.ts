@@ -1,5 +1,5 @@
-// The marker says how far Redis is with each volume. This file reads it and decides what must be replayed. The functions are
-// pure.
+// The marker records how far each volume has been applied to Redis. This file reads it and decides what must be replayed. The
+// functions are pure.
 import { superblockBytes } from '../volume/superblock.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 

@@ -14,7 +14,7 @@ export class RedisReader implements KeyMap {
   readonly #connection: RedisConnection
   readonly #codec: RedisCodec
   #ready = false
-  /** How far each volume went when the directory was opened. This process cannot see more than that. */
+  /** The end of each volume when the directory was opened. This process cannot see more than that. */
   #ends: ReadonlyMap<number, number> = new Map()
 
   constructor(options: RedisOptions & { storeId: string }) {

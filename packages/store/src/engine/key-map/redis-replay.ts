@@ -1,4 +1,4 @@
-// Updates Redis from the volumes after it was away, restarted, emptied or restored.
+// Updates Redis from the volumes after it was unreachable, restarted, emptied or restored.
 import { type IndexRecord, isErased } from '../volume/index-format.js'
 import type { LocationSource } from './key-map.js'
 import { replacesNeedle } from './newest-needle.js'
@@ -10,7 +10,7 @@ import { lastNeedleOf, type Marker, planReplay, type VolumeMarker } from './redi
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { DaemonLog } from '@backpack/system'
 
-/** A Redis that refuses writes lacks a few at most, unless it was restored. Each takes about 200 bytes of memory. */
+/** A Redis that refuses writes lacks at most a few keys, unless it was restored. Each takes about 200 bytes of memory. */
 const missingMax = 10_000
 
 export interface ReplayContext {
@@ -31,8 +31,11 @@ export interface Synchronising {
  * Makes Redis equal to the source and calls `onEqual` directly after that. Nothing may be published during this time. Needles
  * that are committed during this time are included. Throws KEY_MAP_AWAY and KEY_MAP_REFUSED.
  */
-export async function synchronise(parts: ReplayContext, { resumes, onEqual }: Synchronising): Promise<void> {
-  const { connection, ledger, codec, source, log } = parts
+export async function synchronise(
+  context: ReplayContext,
+  { resumes, onEqual }: Synchronising,
+): Promise<void> {
+  const { connection, ledger, codec, source, log } = context
   await checkEviction(connection)
   await connection.loadScripts()
   const marker = resumes ? await ledger.resume() : await ledger.claim()
@@ -40,7 +43,7 @@ export async function synchronise(parts: ReplayContext, { resumes, onEqual }: Sy
   const plan = planReplay({ marker, ends: source.ends(), genuine: await genuineVolumes(source, marker) })
   if (plan.kind === 'everything') {
     await ledger.resetMarker({ filling: false })
-    const removed = await forgetDangling(parts)
+    const removed = await forgetDangling(context)
     await ledger.resetMarker({ filling: true })
     log.info({ removed }, 'Redis is filled from the volumes')
   }
@@ -52,7 +55,7 @@ export async function synchronise(parts: ReplayContext, { resumes, onEqual }: Sy
     if (behind.length === 0) break
     for (const [volumeId, toBytes] of behind) {
       const range = { volumeId, fromBytes: positions.get(volumeId) ?? 0, toBytes }
-      replayed += await replayRange(parts, range, progress)
+      replayed += await replayRange(context, range, progress)
       positions.set(volumeId, toBytes)
     }
   }
@@ -61,15 +64,15 @@ export async function synchronise(parts: ReplayContext, { resumes, onEqual }: Sy
   if (replayed > 0) log.info({ replayed }, 'Redis caught up')
 }
 
-/** By name, each character of which is a byte. */
+/** Keyed by name, with one character per byte. */
 export type MissingKeys = ReadonlyMap<string, NeedleLocation>
 
 /**
- * Returns what Redis lacks and cannot take at present. Undefined if that is too much to keep in memory, or if Redis is not what this
- * store has filled. Throws KEY_MAP_AWAY and KEY_MAP_REFUSED.
+ * Returns the keys that Redis lacks and cannot accept at present. Undefined if that is too much to keep in memory, or if Redis is not
+ * the one that this store filled. Throws KEY_MAP_AWAY and KEY_MAP_REFUSED.
  */
-export async function findMissing(parts: ReplayContext): Promise<MissingKeys | undefined> {
-  const { connection, ledger, codec, source } = parts
+export async function findMissing(context: ReplayContext): Promise<MissingKeys | undefined> {
+  const { connection, ledger, codec, source } = context
   const marker = await ledger.takeAsIs()
   checkCodec(connection, codec, marker.codec)
   const ends = source.ends()
@@ -80,7 +83,7 @@ export async function findMissing(parts: ReplayContext): Promise<MissingKeys | u
     const fromBytes = plan.from.get(volumeId) ?? 0
     if (fromBytes >= toBytes) continue
     for await (const records of source.pages({ volumeId, fromBytes, toBytes }, keysPerCommandMax)) {
-      for (const { name, entry } of await newestOf(parts, volumeId, records, missing))
+      for (const { name, entry } of await newestOf(context, volumeId, records, missing))
         missing.set(name.toString('latin1'), entry)
       if (missing.size > missingMax) return undefined
     }
@@ -88,7 +91,7 @@ export async function findMissing(parts: ReplayContext): Promise<MissingKeys | u
   return missing
 }
 
-/** Returns the volumes whose last applied needle is still in its place. */
+/** Returns the volumes whose last applied needle is still at its location. */
 async function genuineVolumes(source: LocationSource, marker: Marker): Promise<Set<number>> {
   const genuine = new Set<number>()
   for (const [volumeId, volume] of marker.volumes) {
@@ -102,7 +105,7 @@ async function genuineVolumes(source: LocationSource, marker: Marker): Promise<S
   return genuine
 }
 
-/** Deletes the keys that point to a place without a needle of their name. Returns their number. */
+/** Deletes the keys that point to a location without a needle of their name. Returns their number. */
 async function forgetDangling({ ledger, codec, source }: ReplayContext): Promise<number> {
   let removed = 0
   for await (const page of ledger.locations()) {
@@ -123,11 +126,11 @@ async function forgetDangling({ ledger, codec, source }: ReplayContext): Promise
 
 /** Publishes the needles in the range and the marker. Returns the number of records. */
 async function replayRange(
-  parts: ReplayContext,
+  context: ReplayContext,
   range: { volumeId: number; fromBytes: number; toBytes: number },
   progress: Map<number, VolumeMarker>,
 ): Promise<number> {
-  const { ledger, source } = parts
+  const { ledger, source } = context
   const { volumeId, toBytes } = range
   let marker = progress.get(volumeId) ?? { endBytes: 0, lastOffsetBytes: 0, lastVersion: 0n }
   let replayed = 0
@@ -140,7 +143,7 @@ async function replayRange(
         lastVersion: version,
       }
     }
-    await ledger.publish(await newestOf(parts, volumeId, records), volumeId, marker)
+    await ledger.publish(await newestOf(context, volumeId, records), volumeId, marker)
     replayed += records.length
   }
   if (marker.endBytes !== toBytes) {

@@ -2,9 +2,9 @@
 // that this process set last. So Redis itself refuses late commands, also after it was restored from an older state.
 
 /**
- * Takes over the map. KEYS registry, token, marker, files of 2013; ARGV store id, prefix, new token. Returns 'claimed' and the
- * fields of the marker and the token before, or 'taken' with the id and prefix of the other store, or '2013'. The first command
- * changes nothing: a Redis whose memory is full looks only at the first write of a script, and this one always may.
+ * Takes over the map. KEYS registry, token, marker, files of 2013; ARGV store id, prefix, new token. Returns 'claimed' and the fields
+ * of the marker and the token before, or 'taken' with the id and prefix of the other store, or '2013'. The first command changes
+ * nothing: a Redis that is out of memory checks only the first write of a script, and this one is always allowed.
  */
 const claim = `
 redis.call('HDEL', KEYS[3], '')

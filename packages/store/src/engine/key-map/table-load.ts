@@ -18,7 +18,7 @@ import {
 } from './table-segments.js'
 
 /** This many records are collected for a segment, and then placed together. One by one, each would miss the CPU caches. */
-const gatheredMax = 4_096
+const batchRecordsMax = 4_096
 /** About this many names are compared in one pass over the logs. A store with many overwrites needs several passes. */
 const competingMax = 2 ** 20
 
@@ -35,12 +35,12 @@ export class TableLoad {
   readonly #hash: NameHash
   readonly #segments: TableSegments
   readonly #source: LocationSource
-  /** How many records can wait for one segment. */
+  /** How many records can be buffered for one segment. */
   readonly #room: number
-  /** The records that wait, segment by segment. Three words for each, as in a slot of the table. */
+  /** The buffered records, segment by segment. Three words for each, as in a slot of the table. */
   readonly #words: Uint32Array
-  /** How many wait for each segment. */
-  readonly #gathered = new Uint16Array(segmentCount)
+  /** The number of buffered records for each segment. */
+  readonly #batchCounts = new Uint16Array(segmentCount)
   /** For each segment, the fingerprints that came more than once. */
   readonly #contested = Array.from({ length: segmentCount }, () => new Set<number>())
   readonly #contestedPlaces = new ContestedPlaces()
@@ -55,7 +55,7 @@ export class TableLoad {
     this.#hash = hash
     this.#segments = segments
     this.#source = source
-    this.#room = Math.min(gatheredMax, Math.ceil((source.recordCount + 1) / segmentCount))
+    this.#room = Math.min(batchRecordsMax, Math.ceil((source.recordCount + 1) / segmentCount))
     this.#words = new Uint32Array(segmentCount * this.#room * 3)
   }
 
@@ -63,7 +63,7 @@ export class TableLoad {
     const source = this.#source
     this.#segments.expect(source.recordCount)
     await source.forEach((cursor) => this.#gather(cursor))
-    for (const [index, count] of this.#gathered.entries()) if (count > 0) this.#place(index)
+    for (const [index, count] of this.#batchCounts.entries()) if (count > 0) this.#place(index)
     this.#segments.endExpecting()
     for (let from = 0; from < segmentCount; ) {
       const to = this.#competingUntil(from)
@@ -93,7 +93,7 @@ export class TableLoad {
     const { nameStart } = cursor
     this.#hash.hash(cursor.bytes, nameStart, cursor.nameEnd)
     const index = this.#hash.high >>> segmentShift
-    const count = (this.#gathered[index] as number)++
+    const count = (this.#batchCounts[index] as number)++
     const at = (index * this.#room + count) * 3
     this.#words[at] = this.#hash.low
     this.#words[at + 1] = toPlace(cursor)
@@ -101,10 +101,10 @@ export class TableLoad {
     if (count + 1 === this.#room) this.#place(index)
   }
 
-  /** Places the records that wait for a segment, in the order in which they came. */
+  /** Places the buffered records of a segment, in the order in which they arrived. */
   #place(index: number): void {
-    const count = this.#gathered[index] as number
-    this.#gathered[index] = 0
+    const count = this.#batchCounts[index] as number
+    this.#batchCounts[index] = 0
     const segment = this.#segments.withRoom(index, count)
     const { words } = segment
     const first = index * this.#room

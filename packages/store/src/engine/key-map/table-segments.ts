@@ -43,12 +43,12 @@ export class TableSegments {
     return this.#segments[index]
   }
 
-  /** New segments have room for their part of so many names. */
+  /** Sizes new segments for their share of this many names. */
   expect(names: number): void {
     this.#slotsAtFirst = Math.max(slotsAtFirst, slotsFor((names / segmentCount) * unevenness))
   }
 
-  /** Gives back the room of names that did not come. */
+  /** Releases the capacity reserved for names that did not appear. */
   endExpecting(): void {
     this.#slotsAtFirst = slotsAtFirst
     for (const [index, segment] of this.#segments.entries()) {
@@ -110,7 +110,7 @@ export function slotOf({ words, slots }: Segment, fingerprint: number): number {
   return at
 }
 
-/** Frees a slot. Those behind it that were displaced move up, so that slotOf() still finds them. */
+/** Frees a slot. Displaced entries after it are shifted back, so that slotOf() still finds them. */
 export function freeSlot(segment: Segment, at: number): void {
   const { words, slots } = segment
   let free = at / wordsPerSlot

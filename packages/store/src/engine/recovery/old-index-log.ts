@@ -1,4 +1,4 @@
-// Reads an index log that is about to be replaced. It still knows things that the volume alone cannot tell.
+// Reads an index log that is about to be replaced. It still has information that the volume alone lacks.
 import { readRecords, surveyIndex } from '../volume/read-index.js'
 import { type DiskFile, nodeDiskFiles } from '../disk/disk-files.js'
 import type { IndexRecord } from '../volume/index-format.js'

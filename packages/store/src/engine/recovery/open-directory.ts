@@ -84,7 +84,7 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
   return identity
 }
 
-/** A full disk must not keep a store from being opened. Without a UUID, daemons sign their requests as before. */
+/** A full disk must not prevent a store from being opened. Without a UUID, daemons sign their requests as before. */
 async function addUuid(
   path: string,
   identity: StoreIdentity,
@@ -106,8 +106,8 @@ async function writeIdentity(path: string, identity: StoreIdentity, files: DiskF
 }
 
 /**
- * Makes the folders, closes everything to other users, and empties `incoming/`, because nothing in there was ever acknowledged. Removes
- * files that were to replace others.
+ * Makes the folders, denies other users access to everything, and empties `incoming/`, because nothing in there was ever acknowledged.
+ * Removes leftover temporary files.
  */
 export async function prepareFolders(path: string, files: DiskFiles): Promise<void> {
   const volumes = volumesDirectory(path)
@@ -118,7 +118,7 @@ export async function prepareFolders(path: string, files: DiskFiles): Promise<vo
   await closeToOthers(path)
   for (const name of await fs.readdir(path)) if (name.endsWith('.json')) await closeToOthers(join(path, name))
   for (const name of await fs.readdir(volumes)) {
-    // Whoever was writing it has died.
+    // The process that was writing it has died.
     if (name.endsWith('.tmp')) await files.remove(join(volumes, name))
     else await closeToOthers(join(volumes, name))
   }

@@ -23,7 +23,7 @@ export interface RebuiltIndex {
 
 export interface RebuildWatch {
   readonly signal: AbortSignal
-  /** Called with the length of each piece of the volume that was read. */
+  /** Called with the length of each chunk of the volume that was read. */
   readonly onBytes: (bytes: number) => void
   /** Called for each needle whose data is damaged. */
   readonly onDamagedNeedle: (place: Place) => void

@@ -15,7 +15,7 @@ import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.j
 import { planRecovery, type RecoveryPlan } from './plan-recovery.js'
 import type { DaemonLog } from '@backpack/system'
 
-/** More than a process ever leaves unsynced in a volume: the longest needle, and what durability 'os' lets wait. */
+/** More than a process ever leaves unsynced in a volume: the longest needle, and what durability 'os' leaves unsynced. */
 const unsyncedBytesMax = 1_200 * 1024 * 1024
 
 const sealSchema = z.object({ sealedAtBytes: z.int().min(superblockBytes) })
@@ -169,7 +169,7 @@ async function settle(
   { endBytes, cut, adoptFromBytes }: { endBytes: number; cut: boolean; adoptFromBytes: number | undefined },
 ): Promise<void> {
   if (cut) await file.truncate(endBytes)
-  // After a failed sync the system takes these bytes for written, and the next sync would leave them out.
+  // After a failed sync the system considers these bytes written, and the next sync would skip them.
   if (adoptFromBytes !== undefined)
     await writeAgain(file, { fromBytes: Math.max(adoptFromBytes, endBytes - unsyncedBytesMax), endBytes })
   if (cut || adoptFromBytes !== undefined) await file.dataSync()

@@ -1,6 +1,6 @@
-// What an application says about a blob besides its content type. A needle keeps it as the header lines that clients get, so that
-// they can be sent without being understood: `cache-control: max-age=60\r\n`. The lines are sorted, so those that a reader must
-// know (see isServable()) come first.
+// The metadata that an application attaches to a blob besides its content type. A needle stores it as the header lines that clients
+// get, so that they can be sent without being parsed: `cache-control: max-age=60\r\n`. The lines are sorted, so those that a reader
+// must understand (see isServable()) come first.
 import { type BlobHeaders, headerLines, headersToStore, messageOf } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 
@@ -15,7 +15,7 @@ export function encodeMetadata(headers: BlobHeaders | undefined): Buffer {
   return headerLines(invalidAsOurs(() => headersToStore(headers)) ?? {})
 }
 
-/** The rules are those of all daemons, and so is their HEADERS_INVALID. */
+/** All daemons share these rules and their HEADERS_INVALID. */
 export function invalidAsOurs<Result>(read: () => Result): Result {
   try {
     return read()
@@ -24,7 +24,7 @@ export function invalidAsOurs<Result>(read: () => Result): Result {
   }
 }
 
-/** Whether a blob that ends at this time has ended. 0 means never. */
+/** Whether a blob with this expiry has expired. 0 means never. */
 export function hasEnded(endSeconds: number): boolean {
   return endSeconds !== 0 && endSeconds * 1000 <= Date.now()
 }

@@ -1,6 +1,6 @@
-// The version of a blob has milliseconds since 1970 in its upper 48 bits. Its lower 16 bits keep versions of one millisecond
-// apart: the id of the store, or random bits if a coordinator gave the version. Copies keep it, so that every replica agrees
-// which of two needles is newer.
+// The version of a blob has milliseconds since 1970 in its upper 48 bits. Its lower 16 bits keep versions of one millisecond apart:
+// the id of the store, or random bits if a coordinator assigned the version. Copies keep it, so that every replica agrees which of two
+// needles is newer.
 import { versionPattern } from '@backpack/protocol'
 
 export { formatVersion, versionOfTime } from '@backpack/protocol'
@@ -43,7 +43,7 @@ export interface NeedleRank {
   readonly version: bigint
   readonly tombstone: boolean
   readonly dataChecksum: number
-  /** 0 if the needle has no details: it may be the copy of a release that does not keep them. */
+  /** 0 if the needle has no metadata: it may be a copy from a release that does not store metadata. */
   readonly detailsChecksum: number
 }
 

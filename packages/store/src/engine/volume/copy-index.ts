@@ -11,7 +11,7 @@ import {
 } from './index-format.js'
 import { IndexLogReader } from './index-log-reader.js'
 
-/** Returns another record of the same name for those that change. */
+/** Returns a replacement record with the same name, for records that change. */
 export type RecordChange = (cursor: IndexCursor) => IndexRecord | undefined
 
 /** Returns the encoded records of a piece. */

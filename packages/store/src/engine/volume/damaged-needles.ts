@@ -1,5 +1,5 @@
-// Remembers needles that did not verify when they were read, also after a restart. A digest leaves them out, so that a replica
-// sends its copy. This copy has the same version, and wins because the first one stands here.
+// Remembers needles that did not verify when they were read, also after a restart. A digest leaves them out, so that a replica sends
+// its copy. This copy has the same version, and wins because the first one is listed here.
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../disk/state-file.js'
 import type { Place } from './needle-location.js'
@@ -26,9 +26,9 @@ export class DamagedNeedles {
     this.notedCount = this.#places.size
   }
 
-  /** The file is only a help. If it cannot be read, the needles are noted again when they are read again. */
-  static open({ writable, ...parts }: StateFileContext & { writable: boolean }): DamagedNeedles {
-    const file = new StateFile(parts, 'damaged.json', fileSchema)
+  /** The file is only a hint. If it cannot be read, the needles are noted again when they are read again. */
+  static open({ writable, ...context }: StateFileContext & { writable: boolean }): DamagedNeedles {
+    const file = new StateFile(context, 'damaged.json', fileSchema)
     return new DamagedNeedles(writable ? file : undefined, file.read()?.damaged)
   }
 
@@ -44,7 +44,7 @@ export class DamagedNeedles {
     this.#change()
   }
 
-  /** For a needle that verifies after all, because the disk or a backup gave its bytes back. */
+  /** For a needle that verifies after all, because the disk or a backup has restored its bytes. */
   forget(place: Place): void {
     if (this.#places.delete(keyOf(place))) this.#change()
   }

@@ -1,10 +1,10 @@
-// Remembers since when needles wait to be overwritten. The key map tells it only until the next blob of the name: then the present one is
-// younger than the one that replaced the needle, and compaction may have dropped all in between.
+// Records since when needles have been waiting to be overwritten. The key map shows this only until the next blob of the name is
+// stored: then the present needle is newer than the one that replaced it, and compaction may have dropped all those in between.
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../disk/state-file.js'
 import type { Place } from './needle-location.js'
 
-/** When there are more, the rest waits until its names are left alone, or until others are erased. */
+/** Beyond this, further needles wait until their names are no longer written, or until others are erased. */
 const needlesMax = 2 ** 18
 
 const digits = z.string().regex(/^\d+$/)
@@ -17,8 +17,8 @@ export class DeletionTimes {
   #count = 0
   #changed = false
 
-  constructor(parts: StateFileContext) {
-    this.#file = new StateFile(parts, 'deaths.json', fileSchema)
+  constructor(context: StateFileContext) {
+    this.#file = new StateFile(context, 'deaths.json', fileSchema)
   }
 
   get({ volumeId, offsetBytes }: Place): number | undefined {
@@ -45,7 +45,7 @@ export class DeletionTimes {
     this.#changed = true
   }
 
-  /** A copy of a dead needle is as dead. */
+  /** A copy of a dead needle inherits its deletion time. */
   copy(from: Place, to: Place): void {
     const diedAtMs = this.get(from)
     if (diedAtMs !== undefined) this.note(to, diedAtMs)

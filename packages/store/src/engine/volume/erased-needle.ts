@@ -1,10 +1,10 @@
-// A needle whose bytes had to be forgotten. It takes the place of a needle of format 2.
+// A needle whose bytes had to be erased. It takes the place of a needle of format 2.
 //
 //  0 u32 magic            8 u64 version           27 u8 flags: kind 1     32 u32 needle length / 8
 //  4 u32 header checksum  24 u16 name length      28 u8 format version    40 name
 //
-// All other bytes are zeros. Of the header, only the version, the two lengths and the name count. They are those of the needle that stood
-// here, so its first 8 bytes are all that makes it an erased one. No disk writes half of them: a needle begins at a multiple of 8. Until
+// All other bytes are zeros. Of the header, only the version, the two lengths and the name matter. They are those of the original
+// needle, so the first 8 bytes alone mark it as erased. That write cannot be torn: a needle begins at a multiple of 8. Until
 // the rest is overwritten, there may be old bytes in the place of zeros.
 import { crc32 } from 'node:zlib'
 import { storedNameBytesMax } from './blob-name.js'
@@ -24,7 +24,7 @@ import {
 } from './needle-format.js'
 
 const erasedMagic = 0x454e_4f47 // "GONE"
-/** Writing so many bytes of the prefix makes a needle an erased one. */
+/** Writing this many bytes of the prefix marks a needle as erased. */
 export const erasingBytes = 8
 
 export interface ErasedFields {

@@ -5,7 +5,7 @@
 // Block: u32 magic, u32 CRC-32 of everything after it, u32 payload bytes, u32 records, u64 volume offset up to which
 //   the log is complete once this block is read; then the records.
 // Record: u64 version, u32 offset / 8, u32 data length, u32 data checksum, u16 name length, u8 content type length, u8 flags,
-//   u32 needle length / 8, u32 end in seconds since 1970 (0: none), u32 details checksum (0: none), name. Packed, no padding.
+//   u32 needle length / 8, u32 expiry in seconds since 1970 (0: none), u32 metadata checksum (0: none), name. Packed, no padding.
 // The log of a volume of format 1 begins with "BPINDEX1". Its records have nothing between the flags and the name, and the data
 //   length of a damaged part is its length / 8.
 import { bucketOfName, crc32 } from '@backpack/protocol'
@@ -33,7 +33,7 @@ export interface IndexRecord {
   readonly dataLength: number
   readonly dataChecksum: number
   readonly contentTypeLength: number
-  /** Seconds since 1970; 0 if the blob does not end. */
+  /** Seconds since 1970; 0 if the blob does not expire. */
   readonly endSeconds: number
   /** See detailsChecksum(). */
   readonly detailsChecksum: number
@@ -47,7 +47,7 @@ export function needsNewerRelease(record: IndexRecord): boolean {
   return !isErased(record) && (kind !== needleKinds.blob || isMarked)
 }
 
-/** Whether the needle had to be forgotten. It counts less than any other. Its data length is 0, or what is still to be overwritten. */
+/** Whether the needle was erased. It ranks below any other. Its data length is 0, or the amount that is still to be overwritten. */
 export function isErased({ kind }: { readonly kind: number }): boolean {
   return kind === needleKinds.erased
 }
@@ -121,7 +121,10 @@ export interface IndexBlock {
   readonly coversToBytes: number
 }
 
-/** Returns where the block at `at` ends and how far it goes, without looking at its records. Undefined if there is no block. */
+/**
+ * Returns where the block at `at` ends and the volume offset that it covers, without looking at its records. Undefined if there is no
+ * block.
+ */
 export function readBlockHeader(
   bytes: Buffer,
   at: number,
@@ -161,7 +164,7 @@ export class IndexCursor {
   at = 0
   volumeId = 0
   #headerBytes = recordBytes2
-  /** Of the same bytes. It reads numbers several times as fast as a Buffer. */
+  /** A view of the same bytes. It reads numbers several times as fast as a Buffer. */
   #view: DataView = new DataView(this.bytes.buffer)
 
   /** Moves over the records of a piece and calls `visit` for each. Returns where the last one ends. */
@@ -231,7 +234,7 @@ export class IndexCursor {
     this.bytes.copy(target, at, this.at, this.at + 8)
   }
 
-  /** Of damage in format 1, the length of the damaged part. */
+  /** For damage in format 1, the length of the damaged part. */
   get dataLength(): number {
     return this.#view.getUint32(this.at + 12, true)
   }
@@ -244,7 +247,7 @@ export class IndexCursor {
     return this.#view.getUint32(this.at + 16, true)
   }
 
-  /** Seconds since 1970; 0 if the blob does not end. */
+  /** Seconds since 1970; 0 if the blob does not expire. */
   get endSeconds(): number {
     return this.#headerBytes === recordBytes2 ? this.#view.getUint32(this.at + 28, true) : 0
   }

@@ -1,4 +1,4 @@
-// Reads an index log from its beginning, whoever writes to it.
+// Reads an index log from its beginning, regardless of who writes to it.
 import type { DiskFile } from '../disk/disk-files.js'
 import { readFully } from '../disk/whole-io.js'
 import {
@@ -68,7 +68,7 @@ export class IndexLogReader {
     return { format: this.superblock.format, bytes: this.#bytes, start: block.start, count: block.records }
   }
 
-  /** Passes over blocks as long as they have only needles for which `isWanted` returns false. They are not verified. */
+  /** Skips blocks as long as they have only needles for which `isWanted` returns false. They are not verified. */
   async skip(isWanted: WantedRange): Promise<void> {
     if (this.superblock === undefined) return
     while (true) {

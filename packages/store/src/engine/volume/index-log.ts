@@ -17,7 +17,7 @@ import {
 import { IndexLogReader, type WantedRange } from './index-log-reader.js'
 
 const blockPayloadBytesMax = 1024 * 1024
-/** The limit for records that wait for their flush. If a full disk stops the log, writers take no more blobs above this limit. */
+/** The limit for records that wait for their flush. If a full disk stops the log, writers accept no more blobs above this limit. */
 export const pendingIndexBytesMax = 32 * 1024 * 1024
 
 export class IndexLog {
@@ -31,10 +31,10 @@ export class IndexLog {
   #readers = 0
   #isLeft = false
   #closed: Promise<void> | undefined
-  /** Files that another one has replaced, and that somebody may still read. */
+  /** Replaced files that may still have readers. */
   #replaced: DiskFile[] = []
   #mayRewrite = true
-  /** True once a reader did not get to the end, because some bytes of the log have changed. The next start mends the log. */
+  /** True once a reader did not reach the end, because some bytes of the log have changed. The next start repairs the log. */
   isDamaged = false
   /** When the last rewrite() began, on the clock of performance.now(). */
   rewrittenAtMs = Number.NEGATIVE_INFINITY
@@ -112,8 +112,8 @@ export class IndexLog {
   }
 
   /**
-   * Writes the log anew at `path` with some records changed. When it resolves, the new log is durable. After an error, the old one goes
-   * on. Returns false if the volume is being removed.
+   * Rewrites the log at `path` with some records changed. When it resolves, the new log is durable. After an error, the old one stays
+   * in use. Returns false if the volume is being removed.
    */
   rewrite(files: DiskFiles, path: string, change: RecordChange): Promise<boolean> {
     this.rewrittenAtMs = performance.now()
@@ -154,7 +154,7 @@ export class IndexLog {
     return true
   }
 
-  /** When it resolves, nothing writes the log anew any more. */
+  /** When it resolves, the log is not rewritten any more. */
   async stopRewriting(): Promise<void> {
     this.#mayRewrite = false
     await this.#flushing
@@ -184,7 +184,7 @@ export class IndexLog {
     for await (const piece of this.pieces()) yield* recordsOf(piece, wanted)
   }
 
-  /** Closes the log now, or when the last one who reads it has finished. */
+  /** Closes the log now, or when its last reader has finished. */
   closeWhenUnread(): void {
     this.#isLeft = true
     if (this.#readers === 0) this.close().catch(() => undefined)
@@ -228,7 +228,7 @@ export class IndexLog {
     await this.#file?.dataSync()
   }
 
-  /** It may be called again: by then the descriptor may belong to another file. */
+  /** Idempotent, because by a second call the descriptor may belong to another file. */
   close(): Promise<void> {
     this.#closed ??= this.#close()
     return this.#closed

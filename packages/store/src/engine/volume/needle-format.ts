@@ -1,11 +1,11 @@
 // The bytes of a needle: a blob's record in a volume. No I/O here; docs/formats/volume.md shows a worked example.
 //
-//  0 u32 magic            16 u32 data length       26 u8 content type length   30 u16 details length
+//  0 u32 magic            16 u32 data length       26 u8 content type length   30 u16 metadata length
 //  4 u32 header checksum  20 u32 data checksum     27 u8 flags                 32 u32 needle length / 8
-//  8 u64 version          24 u16 name length       28 u8 format version, 0     36 u32 end, seconds since 1970; 0: none
-// 40 name, content type, details, chunk checksums (u32 each, chunked only), data, zeros up to a multiple of 8
+//  8 u64 version          24 u16 name length       28 u8 format version, 0     36 u32 expiry, seconds since 1970; 0: none
+// 40 name, content type, metadata, chunk checksums (u32 each, chunked only), data, zeros up to a multiple of 8
 //
-// Volumes of format 1 have needles of format 1: the name begins at 32, and there are no details, no length and no end.
+// Volumes of format 1 have needles of format 1: the name begins at 32, and there is no metadata, no length and no expiry.
 //
 // The header checksum is a CRC-32 over the volume's salt, the needle's own offset and everything from byte 8 up to
 // the data, so that needle bytes inside an uploaded file are never taken for a needle.
@@ -34,7 +34,7 @@ export const needlePrefixBytesMax =
 const exclamationMark = 0x21
 const flagTombstone = 1
 const flagChunked = 2
-/** The upper six flags are a number. */
+/** The upper six bits of the flags hold the kind. */
 export const kindShift = 2
 
 /**
@@ -42,13 +42,13 @@ export const kindShift = 2
  */
 export const needleKinds = {
   blob: 0,
-  /** Zeros in the place of data that had to be forgotten. See erased-needle.ts. */
+  /** Zeros in place of data that had to be erased. See erased-needle.ts. */
   erased: 1,
-  /** The versions of other needles, which are a blob together. */
+  /** The versions of other needles, which together form a blob. */
   parts: 2,
-  /** Made from another blob. The details name the version of that. */
+  /** Derived from another blob, whose version is in the metadata. */
   derived: 3,
-  /** Only in index records: a needle with details that every reader must know. */
+  /** Only in index records: a needle with metadata that every reader must understand. */
   marked: 63,
 } as const
 
@@ -57,7 +57,7 @@ export interface NeedleFields {
   readonly contentType: Uint8Array
   /** See blob-metadata.ts. */
   readonly details: Uint8Array
-  /** Seconds since 1970 when the blob ends; 0 if it does not. */
+  /** The expiry in seconds since 1970; 0 if there is none. */
   readonly endSeconds: number
   readonly version: bigint
   readonly tombstone: boolean
@@ -83,7 +83,7 @@ export interface NeedleHeader {
   readonly kind: number
   readonly detailsLength: number
   readonly endSeconds: number
-  /** Where the name begins, from the needle's start. The content type and the details follow it. */
+  /** Where the name begins, from the needle's start. The content type and the metadata follow it. */
   readonly nameAt: number
   /** Bytes from the needle's start to its data. */
   readonly prefixBytes: number
@@ -91,7 +91,7 @@ export interface NeedleHeader {
   readonly lengthBytes: number
 }
 
-/** Where a needle stands, and with which seed the checksums of its volume start. */
+/** The offset of a needle, and the checksum seed of its volume. */
 export interface NeedlePlace {
   readonly seed: number
   readonly offsetBytes: number
@@ -121,7 +121,7 @@ export function needleLength({ name, contentType, details, dataLength }: NeedleS
   return alignNeedle(needleHeaderBytes + texts + chunkCount(dataLength) * 4 + dataLength)
 }
 
-/** The same for a needle of format 1. Its index record does not say the length. */
+/** The same for a needle of format 1. Its index record does not store the length. */
 export function needleLength1(sizes: {
   nameLength: number
   contentTypeLength: number
@@ -143,7 +143,7 @@ export function prefixLength({ name, contentType, details, chunkChecksums }: Nee
   return needleHeaderBytes + name.length + contentType.length + details.length + chunkChecksums.length * 4
 }
 
-/** With `spareBytes`, a needle says that it is so much longer. */
+/** With `spareBytes`, the header declares the needle that much longer. */
 type NewPlace = NeedlePlace & { readonly spareBytes?: number }
 
 /** Encodes everything that comes before the data of a needle. It is valid only at `offsetBytes` of the volume with this seed. */
@@ -176,13 +176,13 @@ export function writeNeedlePrefix(
   bytes.writeUInt32LE(lengthBytes / needleAlignBytes, at + 32)
   bytes.writeUInt32LE(fields.endSeconds, at + 36)
   const typeAt = at + needleHeaderBytes + name.length
-  const detailsAt = typeAt + contentType.length
+  const metadataAt = typeAt + contentType.length
   bytes.set(name, typeAt - name.length)
   if (contentType.length > 0) bytes.set(contentType, typeAt)
-  if (details.length > 0) bytes.set(details, detailsAt)
-  let next = detailsAt + details.length
+  if (details.length > 0) bytes.set(details, metadataAt)
+  let next = metadataAt + details.length
   for (const checksum of chunkChecksums) next = bytes.writeUInt32LE(checksum, next)
-  // The place stands where the magic and the checksum will be, so that one call sums up everything.
+  // The offset temporarily occupies the magic and checksum fields, so that one call checksums everything.
   bytes.writeUInt32LE(offsetBytes, at)
   bytes.writeUInt32LE(0, at + 4)
   const checksum = crc32(bytes.subarray(at, end), seed)
@@ -191,7 +191,7 @@ export function writeNeedlePrefix(
   return end
 }
 
-/** Reads and verifies the prefix of a needle at `at` in `bytes`. `offsetBytes` is the place of this needle in its volume. */
+/** Reads and verifies the prefix of a needle at `at` in `bytes`. `offsetBytes` is the offset of this needle in its volume. */
 export function readNeedleHeader(
   bytes: Buffer,
   at: number,
@@ -244,27 +244,27 @@ export function chunkChecksum(bytes: Buffer, at: number, header: NeedleHeader, c
   return bytes.readUInt32LE(at + header.prefixBytes - (chunkCount(header.dataLength) - chunk) * 4)
 }
 
-/** The checksum of what replicas of earlier releases do not keep. 0 if there is nothing. */
+/** The checksum of the metadata, which replicas of earlier releases do not store. 0 if there is none. */
 export function detailsChecksum(details: Uint8Array, endSeconds: number): number {
   if (details.length === 0 && endSeconds === 0) return 0
-  const end = Buffer.alloc(4)
-  end.writeUInt32LE(endSeconds)
-  return crc32(details, crc32(end)) || 1
+  const expiry = Buffer.alloc(4)
+  expiry.writeUInt32LE(endSeconds)
+  return crc32(details, crc32(expiry)) || 1
 }
 
-/** The details in a verified prefix that starts at `at` in `bytes`. */
+/** The metadata in a verified prefix that starts at `at` in `bytes`. */
 export function metadataIn(bytes: Buffer, at: number, header: NeedleHeader): Buffer {
   const start = at + header.nameAt + header.nameLength + header.contentTypeLength
   return bytes.subarray(start, start + header.detailsLength)
 }
 
 /**
- * Returns what an index record says of a needle. A newer release may write other kinds, and details that every reader must know. Those
- * begin with `!` and come first. The index does not have the details, so it says `marked` then.
+ * Returns the kind that an index record stores for a needle. A newer release may write other kinds, and metadata lines that every
+ * reader must understand. Those begin with `!` and come first. The index does not store metadata, so it records `marked` in that case.
  */
 export function indexedKind(bytes: Buffer, at: number, header: NeedleHeader): number {
-  const detailsAt = at + header.nameAt + header.nameLength + header.contentTypeLength
-  const marked = header.detailsLength > 0 && bytes[detailsAt] === exclamationMark
+  const metadataAt = at + header.nameAt + header.nameLength + header.contentTypeLength
+  const marked = header.detailsLength > 0 && bytes[metadataAt] === exclamationMark
   return marked ? needleKinds.marked : header.kind
 }
 
@@ -280,7 +280,7 @@ export function isServable(bytes: Buffer, at: number, header: NeedleHeader): boo
 
 const placeBytes = Buffer.alloc(8)
 
-/** The CRC-32 state with which the header checksum of the needle at this place starts. */
+/** The CRC-32 state with which the header checksum of the needle at this offset starts. */
 export function placeSeed(seed: number, offsetBytes: number): number {
   placeBytes.writeUInt32LE(offsetBytes, 0)
   return crc32(placeBytes, seed)

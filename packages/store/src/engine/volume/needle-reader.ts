@@ -22,7 +22,7 @@ import {
 import type { VolumeFile } from './volume-file.js'
 import type { NeedleLocation } from './needle-location.js'
 
-/** Hardly any needle has more before its data. */
+/** Few needles have a longer prefix. */
 export const prefixGuessBytes = 1536
 const wholePrefixBytesMax = needleHeaderBytes + storedNameBytesMax + contentTypeBytesMax + metadataBytesMax
 /** A key map may round lengths up to their size class. The longest needle without chunks must still be within this limit. */
@@ -115,7 +115,7 @@ export interface ChunkOrder {
   readonly entry: NeedleLocation
   readonly needle: NeedleRead
   readonly range: ByteRange
-  /** Memory for the whole chunk. Without it, the chunk gets memory of its own. */
+  /** A buffer for the whole chunk. Without it, a new one is allocated. */
   readonly into?: Buffer | undefined
   /** Fills a buffer from a position in the file, in place of readFully(). */
   readonly read?: typeof readFully | undefined

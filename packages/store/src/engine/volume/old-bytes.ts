@@ -1,4 +1,4 @@
-// Tells whether an erased needle still has bytes of the one that stood there.
+// Checks whether an erased needle still contains bytes of the original needle.
 import { isZeros } from '../disk/whole-io.js'
 import { encodeErasedPrefix, type ErasedFields } from './erased-needle.js'
 import type { NeedlePlace } from './needle-format.js'

@@ -1,5 +1,5 @@
-// Reads a volume from beginning to end in large pieces and says what it contains: needles, damage, a torn tail. The volume is
-// always right. So recovery, the checker and rebuild all read it with this one function.
+// Reads a volume from beginning to end in large chunks and reports what it contains: needles, damage, a torn tail. The volume is
+// authoritative. So recovery, the checker and rebuild all read it with this one function.
 import { crc32 } from '@backpack/protocol'
 import {
   chunkBytes,

@@ -60,7 +60,7 @@ export class ScanWindow {
     const next = position + this.#bytes.length
     if (next >= this.limitBytes || end === position) return
     const bytes = this.#read(next, windowBytes)
-    // A failure is thrown when somebody asks for the bytes, and that may never happen.
+    // A failure is thrown when the bytes are requested, and that may never happen.
     bytes.catch(() => undefined)
     this.#ahead = { start: next, bytes }
   }
@@ -78,7 +78,7 @@ export class ScanWindow {
     }
   }
 
-  /** Returns what the disk has at this moment, whatever the window has. */
+  /** Returns the bytes that are on disk now, bypassing the window. */
   async now(position: number, lengthBytes: number): Promise<Buffer> {
     return this.#read(position, lengthBytes, 0)
   }

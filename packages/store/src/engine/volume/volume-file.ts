@@ -14,7 +14,7 @@ import {
   type WriterName,
 } from './superblock.js'
 
-/** How long close() waits for a stream or a scan from which nobody reads. */
+/** How long close() waits for a stream or a scan that is not being read. */
 const stalledMsDefault = 10_000
 
 export const volumeIdMax = 2 ** 20 - 1
@@ -44,11 +44,11 @@ export class VolumeFile {
   syncedBytes = superblockBytes
   /** When a writer last began to write, in ms since 1970. 0: not since the volume was opened. */
   changedAtMs = 0
-  /** Set before compaction empties the volume. Writers then go on in another one. */
+  /** Set before compaction empties the volume. Writers then switch to another one. */
   retired = false
   /** Set after a failed write or sync. Then the volume is never written again. */
   sealed = false
-  /** Set while a body is written behind the last needle as it arrives. Compaction leaves such a volume alone. */
+  /** Set while a body is written after the last needle as it arrives. Compaction skips such a volume. */
   isTaken = false
   #users = 0
   #readers = 0
@@ -73,7 +73,7 @@ export class VolumeFile {
   ): Promise<VolumeFile> {
     const path = join(directory, volumeFileName(ids.volumeId))
     const file = await files.open(path, 'wx+')
-    // After that, because a file that is younger than its volume counts as a copy.
+    // Timestamped after the file is created, because a file that is newer than its volume counts as a copy.
     const superblock = { format: 2 as const, ...ids, salt: randomBytes(saltBytes), createdAtMs: Date.now() }
     try {
       await writeFully(file, [encodeSuperblock(superblock)], 0)
@@ -134,12 +134,12 @@ export class VolumeFile {
     if (this.#users === 0) this.#wake()
   }
 
-  /** For somebody who pauses between his reads, perhaps for ever. He must still acquire the file for each of them. */
+  /** For a reader that pauses between reads, perhaps indefinitely. It must still acquire the file for each read. */
   beginReading(): void {
     this.#readers++
   }
 
-  /** After each read. */
+  /** Call this after each read. */
   noteRead(): void {
     this.#readAtMs = performance.now()
   }
@@ -154,7 +154,7 @@ export class VolumeFile {
   }
 
   /**
-   * Waits for readers as long as they go on, and for all users of the file. Then closes it. Users could otherwise read from
+   * Waits for readers as long as they make progress, and for all users of the file. Then closes it. Users could otherwise read from
    * another file that got the same descriptor.
    */
   close(stalledMsMax = stalledMsDefault): Promise<void> {

@@ -12,7 +12,7 @@ import { indexFileName, sealFileName, volumeFileName, volumeIdMax } from './volu
 /** How many writers a store has for large blobs. */
 const largeWriters = 3
 
-/** Where needles stand that somebody looks for. */
+/** The locations of the needles that a caller is looking for. */
 export interface SomePlaces {
   /** False only if none is in this part of the volume. */
   mayBeIn(volumeId: number, fromBytes: number, toBytes: number): boolean
@@ -27,7 +27,7 @@ export class VolumeSet {
   readonly #volumes = new Map<number, Volume>()
   /** Empty volumes that no writer has taken yet. The oldest one is last. */
   readonly #spare: Volume[] = []
-  /** The volumes that each kind of writer filled when the store was closed. The last one is last. */
+  /** The volumes that each kind of writer filled when the store was closed. The newest is last. */
   readonly #last = new Map<WriterName, Volume[]>()
   #idMax = 0
 
@@ -46,7 +46,7 @@ export class VolumeSet {
   }
 
   /**
-   * Takes over opened volumes, in order of id. Each writer goes on with its last volume. All others that have needles are never
+   * Takes over opened volumes, in order of id. Each writer continues with its last volume. All others that have needles are never
    * written again, so a backup needs to copy them only once.
    */
   adopt(volumes: readonly Volume[]): void {
@@ -78,7 +78,7 @@ export class VolumeSet {
     return [...this.#volumes.values()]
   }
 
-  /** When somebody last began to write, in ms since 1970. 0: not since the store was opened. */
+  /** When a writer last began to write, in ms since 1970. 0: not since the store was opened. */
   get changedAtMs(): number {
     let latestMs = 0
     for (const { file } of this.#volumes.values()) latestMs = Math.max(latestMs, file.changedAtMs)
@@ -102,7 +102,7 @@ export class VolumeSet {
     const fits = (volume: Volume) => volume.id > aboveId && this.hasRoom(volume, lengthBytes)
     const last = this.#last.get(writer)?.pop()
     if (last !== undefined && fits(last)) return last
-    // Compaction must know its own volumes again.
+    // Compaction must be able to recognize its own volumes later.
     const spareAt = writer === 'moved' || writer === 'bin' ? -1 : this.#spare.findLastIndex(fits)
     const [spare] = spareAt === -1 ? [] : this.#spare.splice(spareAt, 1)
     return spare ?? this.#create(writer)
@@ -128,14 +128,14 @@ export class VolumeSet {
   }
 
   /**
-   * Removes a volume in which nothing is needed any more. Its file is closed when the reads of this moment end; a download finds its
-   * blob again for the next part. The highest id on disk is never removed, so that none is given twice.
+   * Removes a volume in which nothing is needed any more. Its file is closed when the reads in flight finish; a download finds its
+   * blob again for the next chunk. The highest id on disk is never removed, so that none is reused.
    */
   async remove(volume: Volume): Promise<void> {
     if (!this.all().some(({ id }) => id > volume.id)) await this.addSpare()
     await volume.index.stopRewriting()
     const { files, directory } = this
-    // In this order: a log without its volume looks like a lost volume, and a volume without its seal would give back what was refused.
+    // In this order: a log without its volume looks like a lost volume, and a volume without its seal would resurrect rejected writes.
     for (const fileName of [indexFileName, volumeFileName, sealFileName]) {
       await files.remove(join(directory, fileName(volume.id)))
       await files.syncDirectory(directory)
@@ -166,7 +166,7 @@ export class VolumeSet {
     }
   }
 
-  /** Waits this long for readers who do not go on. */
+  /** Waits this long for stalled readers. */
   async close(stalledMsMax?: number): Promise<void> {
     await this.damaged.saved()
     await Promise.all(this.all().map((volume) => volume.close(stalledMsMax)))

@@ -13,9 +13,9 @@ export class Volume {
   /** How many damaged parts of this volume are known. */
   damagedRegions = 0
   damagedBytes = 0
-  /** The needles that nobody needs any more. Undefined before somebody has measured the volume. */
+  /** The size of the needles that are no longer needed. Undefined until the volume has been measured. */
   garbageBytes: number | undefined
-  /** Deleted names that must be remembered. Undefined before somebody has measured the volume. */
+  /** Deleted names that must be remembered. Undefined until the volume has been measured. */
   tombstones: number | undefined
   /** The needles that were replaced since the volume was opened. */
   replacedBytes = 0
@@ -32,7 +32,7 @@ export class Volume {
     return this.file.committedBytes - superblockBytes
   }
 
-  /** The needles that are still needed, with the tombstones. Undefined before somebody has measured the volume. */
+  /** The needles that are still needed, with the tombstones. Undefined until the volume has been measured. */
   get liveBytes(): number | undefined {
     return this.garbageBytes === undefined ? undefined : Math.max(0, this.usedBytes - this.garbageBytes)
   }
@@ -88,14 +88,14 @@ export class Volume {
     }
   }
 
-  /** For a volume that was removed. Readers of blobs find them in their new place, and scans go on until the end of the log. */
+  /** For a volume that was removed. Readers of blobs find them at their new locations, and scans continue to the end of the log. */
   closeWhenUnread(): void {
     // The files are gone from the directory. An error here changes nothing.
     this.file.close(0).catch(() => undefined)
     this.index.closeWhenUnread()
   }
 
-  /** Waits this long for a reader who does not go on. */
+  /** Waits this long for a stalled reader. */
   async close(stalledMsMax?: number): Promise<void> {
     await this.file.close(stalledMsMax)
     await this.index.close()

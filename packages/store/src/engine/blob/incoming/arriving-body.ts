@@ -1,4 +1,4 @@
-// Writes a body to its place while it arrives, a chunk at a time, and computes its checksums on the way.
+// Writes a body to its destination while it arrives, a chunk at a time, and computes its checksums on the way.
 import type { SpaceGuard } from '@backpack/system'
 import { writeError } from '../../disk/disk-errors.js'
 import { StoreError } from '../../../errors.js'
@@ -6,9 +6,9 @@ import { chunkBytes } from '../../volume/needle-format.js'
 import type { BodyPlace } from './body-place.js'
 import { BodySums, type Sums } from './body-sums.js'
 
-interface ArrivingBodyParts {
+interface ArrivingBodyContext {
   readonly bytesMax: number
-  /** Uploads that fit one by one may not fit together. So their bytes are counted as they come. */
+  /** Uploads that fit individually may not fit together, so their bytes are counted as they arrive. */
   readonly space: SpaceGuard
 }
 
@@ -23,7 +23,7 @@ export class ArrivingBody {
   #claimedBytes = 0
   #finished = false
 
-  constructor(place: BodyPlace, { bytesMax, space }: ArrivingBodyParts) {
+  constructor(place: BodyPlace, { bytesMax, space }: ArrivingBodyContext) {
     this.place = place
     this.#bytesMax = bytesMax
     this.#space = space
@@ -33,16 +33,16 @@ export class ArrivingBody {
     return this.#writtenBytes + this.#pendingBytes
   }
 
-  /** Adds bytes; resolves when more may be added. Throws BLOB_TOO_LARGE, DISK_FULL, WRITE_FAILED and the errors of the place. */
+  /** Adds bytes; resolves when more may be added. Throws BLOB_TOO_LARGE, DISK_FULL, WRITE_FAILED and the errors of the destination. */
   async add(bytes: Buffer): Promise<void> {
     if (this.sizeBytes + bytes.length > this.#bytesMax) {
       throw new StoreError('BLOB_TOO_LARGE', `A blob may have ${this.#bytesMax} bytes`)
     }
     let rest = bytes
     while (this.#pendingBytes + rest.length >= chunkBytes) {
-      const part = rest.subarray(0, chunkBytes - this.#pendingBytes)
-      rest = rest.subarray(part.length)
-      this.#pending.push(part)
+      const chunk = rest.subarray(0, chunkBytes - this.#pendingBytes)
+      rest = rest.subarray(chunk.length)
+      this.#pending.push(chunk)
       await this.#writeChunk()
     }
     if (rest.length > 0) {
@@ -54,9 +54,9 @@ export class ArrivingBody {
   async #writeChunk(): Promise<void> {
     const pending = this.#pending
     let lengthBytes = 0
-    for (const part of pending) {
-      this.#sums.add(part)
-      lengthBytes += part.length
+    for (const chunk of pending) {
+      this.#sums.add(chunk)
+      lengthBytes += chunk.length
     }
     this.#pending = []
     this.#pendingBytes = 0
@@ -81,7 +81,7 @@ export class ArrivingBody {
 
   /** It may be called at any time. */
   async discard(): Promise<void> {
-    // The space of what a volume has now stays claimed.
+    // Space that now belongs to a volume stays claimed.
     const freedBytes = this.#finished && this.place.isStored ? 0 : this.#claimedBytes
     this.#space.giveBack(freedBytes)
     await this.place.discard()

@@ -15,5 +15,5 @@ export interface BodyPlace {
   discard(): Promise<void>
 }
 
-/** Returns a place for a body of this length at the end of a volume, or undefined if none is free. */
+/** Returns a destination for a body of this length at the tail of a volume, or undefined if none is free. */
 export type TakeEnd = (dataLength: number) => Promise<BodyPlace | undefined>

@@ -1,5 +1,5 @@
-// Computes the checksums of a body while it arrives: one for each chunk, and from those the one for everything. So each byte is looked at
-// only once.
+// Computes the checksums of a body while it arrives: one per chunk, and the overall checksum combined from those. Each byte is thus
+// processed only once.
 import { chunkBytes, chunkCount } from '../../volume/needle-format.js'
 import { combineChecksums, crc32 } from '@backpack/protocol'
 
@@ -14,16 +14,16 @@ export class BodySums {
   readonly #chunks: number[] = []
   #checksum = 0
   #lengthBytes = 0
-  /** Of the chunk that is not full. */
+  /** The checksum of the incomplete chunk. */
   #chunkChecksum = 0
   #filledBytes = 0
 
   add(bytes: Buffer): void {
     for (let at = 0; at < bytes.length; ) {
-      const part = bytes.subarray(at, at + chunkBytes - this.#filledBytes)
-      this.#chunkChecksum = crc32(part, this.#chunkChecksum)
-      this.#filledBytes += part.length
-      at += part.length
+      const slice = bytes.subarray(at, at + chunkBytes - this.#filledBytes)
+      this.#chunkChecksum = crc32(slice, this.#chunkChecksum)
+      this.#filledBytes += slice.length
+      at += slice.length
       if (this.#filledBytes === chunkBytes) this.#endChunk()
     }
   }

@@ -1,6 +1,6 @@
-// Passes the parts of a body on, and does something else if they take too long.
+// Forwards the chunks of a body, and calls a handler if they take too long.
 
-/** Calls `onLate` once if the end does not come within `ms`. No part is passed on while it works, and its error is thrown here. */
+/** Calls `onLate` once if the body is not complete within `ms`. No chunk is forwarded while it runs, and its error is thrown here. */
 export async function* chunksInTime(
   source: AsyncIterable<Uint8Array>,
   { ms, onLate }: { ms: number; onLate: () => Promise<void> },
@@ -8,13 +8,13 @@ export async function* chunksInTime(
   let late: Promise<void> | undefined
   const timer = setTimeout(() => {
     late = onLate()
-    // It may fail while nobody waits for a part.
+    // It may reject while no chunk is being awaited.
     late.catch(() => undefined)
   }, ms)
   try {
-    for await (const part of source) {
+    for await (const chunk of source) {
       await late
-      yield part
+      yield chunk
     }
     await late
   } finally {

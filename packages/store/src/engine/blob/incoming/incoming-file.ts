@@ -9,7 +9,7 @@ import type { BodyPlace } from './body-place.js'
 export class IncomingFile implements BodyPlace {
   readonly data: DiskFile
   readonly writer = undefined
-  /** Whoever has received the whole body copies it, as a rule. */
+  /** A completely received body is normally copied to a volume. */
   readonly isStored = true
   readonly #path: string
   readonly #files: DiskFiles

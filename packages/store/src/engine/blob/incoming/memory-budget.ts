@@ -3,7 +3,7 @@ import { FairShares } from '@backpack/http-server'
 import { StoreError } from '../../../errors.js'
 
 const waitingMax = 10_000
-/** One client may use all memory for uploads. This part of it is there in addition, for those that use little. */
+/** One client may use the entire upload budget. This additional fraction is reserved for clients that use little. */
 const spareUploadRatio = 0.25
 
 interface Waiter {
@@ -13,9 +13,9 @@ interface Waiter {
 
 export interface MemoryBudgetOptions {
   readonly bytesMax: number
-  /** Default: a caller waits for as long as it takes. */
+  /** Default: a caller waits indefinitely. */
   readonly waitMsMax?: number
-  /** What there is beyond `bytesMax` for clients that hold little, as a part of it. Default: nothing. */
+  /** Extra memory beyond `bytesMax` for clients that hold little, as a fraction of it. Default: none. */
   readonly spareRatio?: number
 }
 
@@ -23,7 +23,7 @@ export class MemoryBudget {
   readonly #bytesMax: number
   readonly #waitMsMax: number | undefined
   readonly #shares: FairShares
-  /** By client, each in their order. */
+  /** By client, each in arrival order. */
   readonly #waiting = new Map<string, Set<Waiter>>()
   #waitingCount = 0
 
@@ -37,7 +37,7 @@ export class MemoryBudget {
     return this.#shares.total
   }
 
-  /** Takes `bytes` at once if they are free, and returns false otherwise. The caller gives them back with release(). */
+  /** Takes `bytes` at once if they are free, and returns false otherwise. The caller frees them with release(). */
   tryTake(bytes: number, client = ''): boolean {
     return !this.#waiting.has(client) && this.#shares.take(client, bytes, this.#waiting.size > 0)
   }
@@ -49,7 +49,7 @@ export class MemoryBudget {
     return true
   }
 
-  /** Whether half of everything would still be free afterwards. This is for those that can also do with little. */
+  /** Whether half of the budget would still be free afterwards. This is for callers that can also manage with less. */
   isPlenty(bytes: number, client?: string): boolean {
     return 2 * (this.usedBytes + bytes) <= this.#bytesMax && this.isFree(bytes, client)
   }

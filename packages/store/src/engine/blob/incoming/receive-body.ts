@@ -1,5 +1,6 @@
-// Receives a complete body. Up to 1 MiB it is kept in memory, and up to 16 MiB too if it comes quickly and there is plenty of memory. A few
-// larger ones at a time go straight to the end of a volume. All these are written only once. Others go to a file in `incoming/` first.
+// Receives a complete body. Up to 1 MiB it is kept in memory, and up to 16 MiB too if it arrives quickly and there is plenty of
+// memory. A few larger ones at a time go straight to the tail of a volume. All these are written only once. Others go to a file in
+// `incoming/` first.
 import { crc32 } from '@backpack/protocol'
 import type { SpaceGuard } from '@backpack/system'
 import { setImmediate } from 'node:timers/promises'
@@ -19,14 +20,14 @@ import { chunksInTime } from './chunks-in-time.js'
 /** The memory that a body in a file is charged for: one chunk that is collected and one that is written. */
 const streamBytes = 2 * chunkBytes
 
-/** How long a body above 1 MiB may stay in memory without being whole. */
+/** How long a body above 1 MiB may stay in memory while it is incomplete. */
 export const heldMsMax = 2_000
-/** The first mebibyte of a larger body must come within this time. Otherwise a slow client would keep the end of a volume for itself. */
+/** The first mebibyte of a larger body must arrive within this time. Otherwise a slow client would monopolize the tail of a volume. */
 export const quickMsMax = 500
-/** How much of a body is summed up before others have their turn. */
+/** How much of a body is checksummed before yielding to the event loop. */
 const turnBytes = 1024 * 1024
 
-/** A whole body whose checksums were computed while it came. */
+/** A complete body whose checksums were computed while it arrived. */
 export class SummedBody {
   readonly bytes: Buffer
   readonly sums: Sums
@@ -39,7 +40,7 @@ export class SummedBody {
 
 /**
  * The source of a body. A function is called when there is memory for the announced bytes, and must return all of them. It is for
- * bodies up to 16 MiB that should not be received before their turn.
+ * bodies up to 16 MiB that should not be received until they are admitted.
  */
 export type BodySource = Uint8Array | AsyncIterable<Uint8Array> | (() => Promise<Uint8Array | SummedBody>)
 
@@ -67,7 +68,7 @@ export interface ReceiveOptions {
   /** The size that the sender announced. Any other length is refused with LENGTH_MISMATCH. */
   readonly sizeBytes: number | undefined
   readonly signal: AbortSignal | undefined
-  /** Who sends the body, and is charged for it. */
+  /** The client that sends the body and is charged for it. */
   readonly client: string | undefined
   readonly space: SpaceGuard
 }
@@ -105,7 +106,7 @@ export async function receiveBody(source: BodySource, options: ReceiveOptions): 
 
 function mayHold(source: BodySource, sizeBytes: number, options: ReceiveOptions): boolean {
   const { budget, client } = options
-  // A function gives everything at once, so there must be memory for it.
+  // A function returns everything at once, so there must be memory for it.
   if (typeof source === 'function') return sizeBytes <= heldBytesMax
   if (sizeBytes > options.heldBytesMax) return false
   return sizeBytes <= wholeChecksumBytesMax || budget.isPlenty(sizeBytes, client)
@@ -139,33 +140,33 @@ async function receiveStream(
 ): Promise<ReceivedBody> {
   const { sizeBytes, signal, isHeld } = options
   const isLarge = sizeBytes !== undefined && sizeBytes > wholeChecksumBytesMax
-  // This much of a body shows how fast it comes.
+  // This much of a body is enough to tell how fast it arrives.
   const quickBytes = Math.min(wholeChecksumBytesMax, options.heldBytesMax)
   const goesStraight = !isHeld && sizeBytes !== undefined && sizeBytes > options.heldBytesMax
   const spill = new Spill(charge, options)
   const onLate = () => spill.open()
-  const parts =
+  const chunks =
     (goesStraight || (isHeld && isLarge)) && Symbol.asyncIterator in source
       ? chunksInTime(source, { ms: goesStraight ? quickMsMax : heldMsMax, onLate })
       : source
   let receivedBytes = 0
   try {
-    for await (const part of parts) {
+    for await (const chunk of chunks) {
       if (signal?.aborted === true)
         throw new StoreError('ABORTED', 'The upload was given up', { cause: signal.reason })
-      receivedBytes += part.byteLength
+      receivedBytes += chunk.byteLength
       if (sizeBytes !== undefined && receivedBytes > sizeBytes) break
       if (goesStraight) {
         if (receivedBytes >= quickBytes) await spill.open(() => options.takeEnd(sizeBytes))
       } else if (!isHeld && (isLarge || receivedBytes > wholeChecksumBytesMax)) await spill.open()
-      await spill.add(toBuffer(part))
+      await spill.add(toBuffer(chunk))
     }
     if (signal?.aborted === true)
       throw new StoreError('ABORTED', 'The upload was given up', { cause: signal.reason })
     if (sizeBytes !== undefined && receivedBytes !== sizeBytes) {
       throw new StoreError('LENGTH_MISMATCH', `${sizeBytes} bytes were announced, ${receivedBytes} came`)
     }
-    // A source that gives nothing has most likely failed.
+    // A source that yields nothing has most likely failed.
     if (receivedBytes === 0 && sizeBytes === undefined)
       throw new StoreError(
         'LENGTH_REQUIRED',
@@ -178,7 +179,7 @@ async function receiveStream(
   }
 }
 
-/** Holds the parts of a body, and writes them to a place when it is told to. */
+/** Buffers the chunks of a body, and spills them to disk on request. */
 class Spill {
   readonly #charge: Charge
   readonly #options: ReceiveOptions
@@ -192,7 +193,7 @@ class Spill {
     this.#options = options
   }
 
-  /** Everything that comes later goes to that place, too. Without one, or if `take` finds none, that is a file in `incoming/`. */
+  /** Later chunks go to the same destination. Without `take`, or if it finds none, that is a file in `incoming/`. */
   open(take?: () => ReturnType<TakeEnd>): Promise<void> {
     this.#opening ??= this.#open(take)
     return this.#opening
@@ -202,14 +203,14 @@ class Spill {
     const { files, directory, id, blobBytesMax: bytesMax, space } = this.#options
     const place = (await take?.()) ?? (await IncomingFile.create(files, directory, id))
     this.#body = new ArrivingBody(place, { bytesMax, space })
-    for (const part of this.#held.splice(0)) await this.#body.add(part)
+    for (const chunk of this.#held.splice(0)) await this.#body.add(chunk)
     this.#charge.shrinkTo(streamBytes)
   }
 
-  add(part: Buffer): Promise<void> | undefined {
-    if (this.#body !== undefined) return this.#body.add(part)
-    this.#held.push(part)
-    this.#sums.add(part)
+  add(chunk: Buffer): Promise<void> | undefined {
+    if (this.#body !== undefined) return this.#body.add(chunk)
+    this.#held.push(chunk)
+    this.#sums.add(chunk)
     return undefined
   }
 
