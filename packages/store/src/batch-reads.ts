@@ -1,13 +1,13 @@
-// Reads many small blobs with few reads, in the order in which they stand in the volumes.
+// Reads many small blobs with few reads, in the order in which they are stored in the volumes.
 import { neighboursIn } from './maintenance/compact/batch-reader.js'
 import { type MoveSource, readerOf, soundNeedle } from './maintenance/compact/find-to-move.js'
 import { encodeName } from './engine/volume/blob-name.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
 import { isReadWhole, type NeedleRead } from './engine/volume/needle-reader.js'
 
-/** A blob that was asked for. */
+/** A requested blob. */
 export interface BatchRead {
-  /** The place of its name among those that were given. */
+  /** The index of its name in the list of requested names. */
   readonly place: number
   /** Undefined if there is none. */
   readonly needle?: NeedleRead | undefined
@@ -34,15 +34,13 @@ export class BatchReads {
     this.#source = source
   }
 
-  /**
-   * Returns what is known of the names that have no blob, and as many blobs as fit into `bytesMax`, at least one. The rest is left out.
-   */
+  /** Returns results for the names that have no blob, and as many blobs as fit into `bytesMax`, at least one. The rest is left out. */
   async read(names: readonly string[], bytesMax: number): Promise<ReadBatch> {
     const blobs: BatchRead[] = []
     const located: Located[] = []
     const looked = names.map((text, place) => this.#locate(text, place))
     for (const looking of looked) {
-      // Only Redis needs time to answer.
+      // Only Redis responds asynchronously.
       const each = looking instanceof Promise ? await looking : looking
       if ('entry' in each) located.push(each)
       else blobs.push(each)
@@ -98,7 +96,7 @@ export class BatchReads {
     return blobs
   }
 
-  /** The finder has the last word about every needle that is not sound where it should be. */
+  /** The finder decides about every needle that is not intact at its expected location. */
   async #readOne({ place, name }: Located): Promise<BatchRead> {
     try {
       const found = await this.#source.finder.find(name, { withData: true })

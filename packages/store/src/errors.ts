@@ -42,7 +42,7 @@ export const errorCatalogue = {
   SYNC_FAILED: { status: 500 },
   CHECKSUM_MISMATCH: { status: 400 },
   VERSION_GONE: { status: 404 },
-  // who may ask
+  // authorization
   SIGNATURE_REQUIRED: { status: 403 },
   SIGNATURE_INVALID: { status: 403 },
   VERSION_REQUIRED: { status: 400 },
@@ -51,7 +51,7 @@ export const errorCatalogue = {
   // getting
   RANGE_INVALID: { status: 416 },
   BLOB_DAMAGED: { status: 500 },
-  // Proxies ask the next node after a 502.
+  // Proxies try the next node after a 502.
   STORE_IN_DOUBT: { status: 502 },
   STORE_MISPLACED: { status: 502 },
   READ_FAILED: { status: 500 },

@@ -1,4 +1,4 @@
-// Opens the parts of a store in order: the lock, the identity, the recovered volumes, the key map.
+// Opens the components of a store in order: the lock, the identity, the recovered volumes, the key map.
 import { privateDirectoryMode, type ProcessLock } from '@backpack/system'
 import { Tombstones } from './replication/digest/tombstones.js'
 import { DirectoryLock } from './engine/disk/directory-lock.js'

@@ -79,13 +79,13 @@ export interface StoreStats {
   readonly tombstonesSafeBeforeMs: number
   /** Undefined if the store does not scrub. */
   readonly scrub: ScrubStats | undefined
-  /** What a read has found damaged, and nobody has replaced since. */
+  /** Blobs that a read has found damaged and that have not been replaced since. */
   readonly damagedBlobs: DamagedBlobs
   /** Whether it was opened as the only store that has its blobs. */
   readonly standalone: boolean
   /** Whether names can be listed in order. */
   readonly nameIndex: NameIndexStats
-  /** What image servers have made of the blobs. It is not in `usedBytes`, and counts as available. */
+  /** The variants that image servers have made of the blobs. They are not in `usedBytes`, and their space counts as available. */
   readonly sizes: SizesStats
 }
 

@@ -1,4 +1,4 @@
-// Everything that writes to the volumes of a store, and the order in which it ends.
+// Everything that writes to the volumes of a store, and the order in which it is shut down.
 import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder } from './engine/blob/blob-finder.js'
 import { BatchReads } from './batch-reads.js'
@@ -32,14 +32,14 @@ export interface StoreWritersContext extends StoreContext {
   readonly budget: MemoryBudget
   readonly sizes: StoreVariants
   readonly hours: VolumeHours
-  /** Counts the photos that come in batches. */
+  /** Counts the photos that arrive in batches. */
   readonly puts: { add(bytes: number, tookMs: number): void }
   /** Throws if the store was closed or has failed since an operation began. */
   readonly requireWritable: () => void
   readonly onFatal: (error: Error) => void
 }
 
-/** Many small blobs at once. */
+/** Batch writes and reads of small blobs. */
 export interface StoreBatches {
   readonly writes: BatchWrites
   readonly reads: BatchReads
@@ -67,9 +67,9 @@ export class StoreWriters {
     const writer = { volumes, keyMap, durability, batchBlobsMax, flushIntervalMs, log, syncer, onIndexed }
     const small = new VolumeWriter({ ...writer, name: 'small' })
     const large = new VolumeWriter({ ...writer, name: 'large' })
-    // The old place is given up for good, so the new one must survive a power cut.
+    // The old location is abandoned permanently, so the new one must survive a power cut.
     const moved = new VolumeWriter({ ...writer, name: 'moved', durability: 'sync' })
-    // Nobody looks up a deleted blob.
+    // Deleted blobs are never looked up.
     const unpublished: Pick<KeyMap, 'publish'> = {
       publish: (old, position) => keyMap.pass?.(old, position),
     }
@@ -124,14 +124,14 @@ export class StoreWriters {
     })
   }
 
-  /** First the volumes of blobs, then those of their sizes. */
+  /** First the volumes of blobs, then those of their variants. */
   async compact(options: CompactOptions): Promise<CompactResult> {
     const result = await this.compactor.run(options)
     const sizesBytes = await this.#sizes.compact(options)
     return sizesBytes === 0 ? result : { ...result, sizesBytes }
   }
 
-  /** Waits for operations in progress, and writes the index logs. A failure is logged. */
+  /** Waits for operations in flight, and writes the index logs. A failure is logged. */
   async close(): Promise<void> {
     await Promise.all([
       this.upkeep.close(),

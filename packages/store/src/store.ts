@@ -52,21 +52,21 @@ export class Store implements AsyncDisposable {
   /** @internal The directory, unless the store was opened for reading. */
   readonly writablePath: string | undefined
   deletes = 0
-  readonly #parts: StoreContext
+  readonly #context: StoreContext
   readonly #finder: BlobFinder
   readonly #space: SpaceGuard
   readonly #writers: StoreWriters
   readonly #state: StoreState
   #closing: Promise<void> | undefined
 
-  private constructor(parts: StoreContext) {
-    const { options, volumes, keyMap } = parts
-    this.#parts = parts
+  private constructor(context: StoreContext) {
+    const { options, volumes, keyMap } = context
+    this.#context = context
     this.#state = new StoreState(options)
     this.writablePath = options.readOnly ? undefined : options.path
-    this.recovery = parts.reports
-    this.tombstones = parts.tombstones
-    this.lineage = parts.lineage
+    this.recovery = context.reports
+    this.tombstones = context.tombstones
+    this.lineage = context.lineage
     this.#finder = new BlobFinder(keyMap, volumes)
     this.digests = new StoreDigests({ volumes, keyMap, damaged: volumes.damaged })
     this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes) : undefined
@@ -74,16 +74,16 @@ export class Store implements AsyncDisposable {
       this.#state.set('failed')
       options.onFatal?.(error)
     }
-    parts.lock?.onLost(() => onFatal(new StoreError('STORE_FAILED', `The lock of ${options.path} is gone`)))
+    context.lock?.onLost(() => onFatal(new StoreError('STORE_FAILED', `The lock of ${options.path} is gone`)))
     this.downloads = new DownloadMemory(options.downloadMemoryBytesMax)
     this.#space = guardSpace({ space: () => this.sizes.space() }, options.path, options)
     this.bodies = new BodyReceiver(options, this.#space)
-    const sizes = new StoreVariants({ ...parts, finder: this.#finder, state: this.#state, store: this })
-    this.sizes = sizes
+    const variants = new StoreVariants({ ...context, finder: this.#finder, state: this.#state, store: this })
+    this.sizes = variants
     const requireWritable = () => this.#state.requireWritable()
     const [{ budget }, { hours }] = [this.bodies, this.digests]
     const shared = { finder: this.#finder, space: this.#space, budget, puts: this.puts, requireWritable }
-    this.#writers = new StoreWriters({ ...parts, ...shared, hours, sizes, onFatal })
+    this.#writers = new StoreWriters({ ...context, ...shared, hours, sizes: variants, onFatal })
     this.batches = this.#writers.batches
     this.names = this.#writers.names
   }
@@ -131,9 +131,9 @@ export class Store implements AsyncDisposable {
     const startedAtMs = performance.now()
     const blob = await this.openBlob(name)
     if (blob === undefined || blob.deleted) return undefined
-    const parts: Buffer[] = []
-    for await (const part of blob.read(range)) parts.push(part)
-    const data = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts)
+    const chunks: Buffer[] = []
+    for await (const chunk of blob.read(range)) chunks.push(chunk)
+    const data = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
     this.gets.add(data.length, performance.now() - startedAtMs)
     return { info: blob.info, data }
   }
@@ -190,15 +190,15 @@ export class Store implements AsyncDisposable {
   }
 
   /**
-   * Brings back a deleted or overwritten blob, with everything that was said of it. It gets a new version, and the present blob can be
-   * brought back in the same way. Throws VERSION_GONE if nothing is there any more (see `keepDeletedMs`), and the errors of put().
+   * Restores a deleted or overwritten blob, with its content type and metadata. It gets a new version, and the present blob can be
+   * restored in the same way. Throws VERSION_GONE if nothing is left to restore (see `keepDeletedMs`), and the errors of put().
    */
   async undelete(name: string, options: UndeleteOptions = {}): Promise<PutResult> {
     this.#state.requireWritable()
     return this.#writers.undeleter.undelete(name, options)
   }
 
-  /** Says what undelete() could bring back. Throws the errors of head(). */
+  /** Lists what undelete() could restore. Throws the errors of head(). */
   async deletedVersions(name: string): Promise<DeletedVersions> {
     this.#state.requireReadable()
     return this.#writers.undeleter.versions(name)
@@ -211,13 +211,13 @@ export class Store implements AsyncDisposable {
    */
   scan(options: ScanOptions = {}): AsyncGenerator<ScanEntry, void, undefined> {
     this.#state.requireReadable()
-    const { log } = this.#parts.options
-    return scanStore({ ...this.#parts, log, openBlob: (name) => this.openBlob(name) }, options)
+    const { log } = this.#context.options
+    return scanStore({ ...this.#context, log, openBlob: (name) => this.openBlob(name) }, options)
   }
 
   /**
    * Lists names in the order of their UTF-8 bytes, a page at a time: everything that was stored before the call, and nothing that was
-   * deleted or has ended. See `nameIndex`. Throws INVALID_OPTIONS, STORE_BUSY, NAME_INDEX_OFF and NAME_INDEX_BEHIND.
+   * deleted or has expired. See `nameIndex`. Throws INVALID_OPTIONS, STORE_BUSY, NAME_INDEX_OFF and NAME_INDEX_BEHIND.
    */
   list(options: ListOptions = {}): Promise<ListEntry[]> {
     this.#state.requireReadable()
@@ -241,8 +241,8 @@ export class Store implements AsyncDisposable {
   }
 
   /**
-   * Gives back the space of deleted and overwritten blobs. Everything else goes on meanwhile. What is still needed of a volume moves to
-   * another one, so the disk needs room for that. Throws STORE_BUSY if it is running already, and the errors of put().
+   * Reclaims the space of deleted and overwritten blobs. Other operations continue. The live needles of a volume move to another one,
+   * so the disk needs room for that. Throws STORE_BUSY if it is running already, and the errors of put().
    */
   async compact(options: CompactOptions = {}): Promise<CompactResult> {
     this.#state.requireWritable()
@@ -252,29 +252,29 @@ export class Store implements AsyncDisposable {
   /** Adds an empty volume for the next writer that needs one. Returns its id. Throws DISK_FULL and WRITE_FAILED. */
   async addVolume(): Promise<number> {
     this.#state.requireWritable()
-    return (await this.#parts.volumes.addSpare()).id
+    return (await this.#context.volumes.addSpare()).id
   }
 
   /** The store's name in signatures. Undefined if the store was opened for reading and has none yet. */
   get uuid(): string | undefined {
-    return this.#parts.uuid
+    return this.#context.uuid
   }
 
-  /** Whether a request would be served now; false while the key map is away. */
+  /** Whether a request would be served now; false while the key map is unreachable. */
   ready(): boolean {
-    return this.#state.isOpen && this.#parts.keyMap.ready()
+    return this.#state.isOpen && this.#context.keyMap.ready()
   }
 
   /** With `measured`, it first finds out how much garbage each volume has, which can take as long as an open. */
   async stats({ measured = false } = {}): Promise<StoreStats> {
     if (measured) await this.#writers.upkeep.measure()
     const [space, finder, writers] = [this.#space, this.#finder, this.#writers]
-    return collectStats(this.#parts, { store: this, space, finder, writers })
+    return collectStats(this.#context, { store: this, space, finder, writers })
   }
 
   /**
-   * Waits for operations in progress, writes the index logs (a failure is logged) and releases the directory. Streams and scans
-   * from which nobody reads for `stalledMsMax` fail with STORE_CLOSED. It may be called again.
+   * Waits for operations in flight, writes the index logs (a failure is logged) and releases the directory. Streams and scans that are
+   * not read for `stalledMsMax` fail with STORE_CLOSED. It may be called again.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close()
@@ -290,10 +290,10 @@ export class Store implements AsyncDisposable {
     this.digests.close()
     try {
       await Promise.all([this.#writers.close(), this.tombstones.close(), this.lineage.close()])
-      await this.#parts.keyMap.close()
-      await this.#parts.volumes.close(this.#parts.options.stalledMsMax)
+      await this.#context.keyMap.close()
+      await this.#context.volumes.close(this.#context.options.stalledMsMax)
     } finally {
-      this.#parts.lock?.release()
+      this.#context.lock?.release()
       this.#state.set('closed')
     }
   }
