@@ -1,5 +1,5 @@
-// Goes through the index logs and finds the needles that the key map points to, or the others. It takes a few hundred records at a time, so that
-// other requests wait for only a few milliseconds.
+// Scans the index logs and finds the needles that the key map points to, or the others. It takes a few hundred records at a time, so
+// that other requests wait for only a few milliseconds.
 import { IndexCursor } from '../../engine/volume/index-format.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import type { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
@@ -26,7 +26,7 @@ export interface CurrentNeedles {
   readonly places: readonly number[]
 }
 
-/** Records, and what the key map has for their names. */
+/** Records, and the key map entries for their names. */
 export interface IndexedNeedles extends CurrentNeedles {
   /** For each place, where the needle of its name is. Undefined if the name is unknown. */
   readonly present: readonly (NeedleLocation | undefined)[]
@@ -34,39 +34,43 @@ export interface IndexedNeedles extends CurrentNeedles {
 
 /** Calls `wanted` for every record that is not damage. Yields the wanted records that are current. */
 export async function* currentNeedles(
-  parts: CurrentNeedlesContext,
+  context: CurrentNeedlesContext,
   volume: Volume,
   wanted: (cursor: IndexCursor) => boolean,
 ): AsyncGenerator<CurrentNeedles, void, undefined> {
-  for await (const { cursor, places, present } of indexedNeedles(parts, volume, wanted)) {
+  for await (const { cursor, places, present } of indexedNeedles(context, volume, wanted)) {
     const current = places.filter((place, at) => {
       const entry = present[at]
       cursor.at = place
-      return entry !== undefined && standsAt(cursor, entry) && !parts.damaged.has(entry)
+      return entry !== undefined && standsAt(cursor, entry) && !context.damaged.has(entry)
     })
     if (current.length > 0) yield { cursor, places: current }
   }
 }
 
-/** The opposite: yields the wanted records whose names have a newer needle, or the same one in another place. */
+/** The opposite: yields the wanted records whose names have a newer needle, or the same one in another location. */
 export async function* replacedNeedles(
-  parts: CurrentNeedlesContext,
+  context: CurrentNeedlesContext,
   volume: Volume,
   wanted: (cursor: IndexCursor) => boolean = () => true,
 ): AsyncGenerator<IndexedNeedles, void, undefined> {
-  for await (const { cursor, places, present } of indexedNeedles(parts, volume, wanted)) {
+  for await (const { cursor, places, present } of indexedNeedles(context, volume, wanted)) {
     const isReplaced = (place: number, at: number) => {
       const entry = present[at]
       cursor.at = place
       return entry === undefined || !standsAt(cursor, entry)
     }
-    const kept = places.map(isReplaced)
-    if (!kept.includes(true)) continue
-    yield { cursor, places: places.filter((_, at) => kept[at]), present: present.filter((_, at) => kept[at]) }
+    const replaced = places.map(isReplaced)
+    if (!replaced.includes(true)) continue
+    yield {
+      cursor,
+      places: places.filter((_, at) => replaced[at]),
+      present: present.filter((_, at) => replaced[at]),
+    }
   }
 }
 
-/** The wanted records, each with what the key map has for its name. */
+/** The wanted records, each with the key map entry for its name. */
 export async function* indexedNeedles(
   { keyMap, throwIfStopped }: CurrentNeedlesContext,
   volume: Volume,
@@ -100,9 +104,11 @@ async function lookUp(
     cursor.at = place
     return keyMap.find(cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd))
   })
-  // Redis answers all lookups together. The table has already answered them.
-  const away = looked.some((entry) => entry instanceof Promise)
-  return away ? Promise.all(looked.map(async (entry) => entry)) : (looked as (NeedleLocation | undefined)[])
+  // Redis handles all lookups together. The table has already returned its results.
+  const isAsync = looked.some((entry) => entry instanceof Promise)
+  return isAsync
+    ? Promise.all(looked.map(async (entry) => entry))
+    : (looked as (NeedleLocation | undefined)[])
 }
 
 /** Whether the record under the cursor is the one that the key map points to. */

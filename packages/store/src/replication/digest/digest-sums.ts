@@ -34,8 +34,8 @@ const sumKey = Buffer.from('BPDIGEST', 'latin1')
 const versionAt = 0
 const checksumAt = 8
 const nameAt = 12
-/** A zero byte and the checksum, only of needles that have details. No name contains a zero byte. */
-const detailsBytes = 5
+/** A zero byte and the checksum, only for needles that have metadata. No name contains a zero byte. */
+const metadataBytes = 5
 /** A slot has the count, the high sum and the low sum of its live needles, then the same fields of its tombstones. */
 const fieldsPerSum = 3
 const fieldsPerSlot = 2 * fieldsPerSum
@@ -45,9 +45,9 @@ export class DigestSums {
   /** The fields of each hour since 1970. An hour takes 384 bytes. */
   readonly #hours = new Map<number, Uint32Array>()
   readonly #hash = new NameHash(sumKey)
-  readonly #hashed = Buffer.alloc(nameAt + storedNameBytesMax + detailsBytes)
+  readonly #hashed = Buffer.alloc(nameAt + storedNameBytesMax + metadataBytes)
 
-  /** `deleted`: the needle is a tombstone, or a blob that has ended. Both count alike. */
+  /** `deleted`: the needle is a tombstone, or a blob that has expired. Both count alike. */
   add(cursor: IndexCursor, { hour, slot, deleted }: { hour: number; slot: number; deleted: boolean }): void {
     const { bytes, nameStart, nameEnd } = cursor
     const hashed = this.#hashed

@@ -16,7 +16,7 @@ export interface DigestOptions {
   /** Only versions from before this time are included, in ms since 1970. */
   readonly beforeMs: number
   /**
-   * Leaves out tombstones with versions before this time. So stores agree of which only some have dropped them. Default: 0, which
+   * Leaves out tombstones with versions before this time. Stores then agree even if only some have dropped them. Default: 0, which
    * leaves out none.
    */
   readonly tombstonesFromMs?: number | undefined
@@ -41,7 +41,7 @@ export interface DigestEntry {
   /** CRC-32 of the data as eight hex digits, as in the ETag; 0 for a tombstone. */
   readonly checksum: string
   readonly tombstone: boolean
-  /** The checksum of its headers and its end. Missing if it has neither. */
+  /** The checksum of its headers and its expiry. Missing if it has neither. */
   readonly details?: string
 }
 
@@ -51,40 +51,40 @@ export interface StoreDigestsContext {
   readonly damaged: DamagedNeedles
 }
 
-/** A request that waits this long for another scan is refused, because its answer should begin within a second. */
+/** A request that waits this long for another scan is refused, because its response should begin within a second. */
 const waitMsMax = 500
-const keptMsMax = 60_000
+const cachedMsMax = 60_000
 
 export class StoreDigests {
   readonly hours = new VolumeHours()
-  readonly #parts: StoreDigestsContext
+  readonly #context: StoreDigestsContext
   readonly #turn = new ScanTurn({ waitMsMax })
-  #kept: { readonly key: string; readonly sums: DigestSums; readonly timer: NodeJS.Timeout } | undefined
+  #cached: { readonly key: string; readonly sums: DigestSums; readonly timer: NodeJS.Timeout } | undefined
   #closed = false
 
-  constructor(parts: StoreDigestsContext) {
-    this.#parts = parts
+  constructor(context: StoreDigestsContext) {
+    this.#context = context
   }
 
   async *digest(options: DigestOptions): AsyncGenerator<DigestBucket, void, undefined> {
-    const kept = this.#kept
+    const cached = this.#cached
     this.#forget()
-    const sums = kept?.key === keyOf(options) ? kept.sums : await this.#sums(options)
+    const sums = cached?.key === keyOf(options) ? cached.sums : await this.#sums(options)
     yield* sums.buckets()
   }
 
-  /** If nodes differ in their totals, their digests are asked for next. So the sums are kept for the next digest. */
+  /** If nodes differ in their totals, their digests are requested next. So the sums are cached for the next digest. */
   async total(options: DigestOptions): Promise<DigestTotal> {
     this.#forget()
     const sums = await this.#sums(options)
-    const timer = setTimeout(() => this.#forget(), keptMsMax).unref()
-    this.#kept = { key: keyOf(options), sums, timer }
+    const timer = setTimeout(() => this.#forget(), cachedMsMax).unref()
+    this.#cached = { key: keyOf(options), sums, timer }
     return sums.total()
   }
 
   #forget(): void {
-    clearTimeout(this.#kept?.timer)
-    this.#kept = undefined
+    clearTimeout(this.#cached?.timer)
+    this.#cached = undefined
   }
 
   async #sums({ beforeMs, tombstonesFromMs = 0, signal }: DigestOptions): Promise<DigestSums> {
@@ -93,7 +93,7 @@ export class StoreDigests {
     try {
       const wanted = (cursor: IndexCursor) => cursor.versionMs < beforeMs
       const isDeleted = deletedBefore(beforeMs)
-      for (const volume of this.#parts.volumes.living()) {
+      for (const volume of this.#context.volumes.living()) {
         for await (const { cursor, places } of this.#scan(volume, wanted, signal)) {
           for (const place of places) {
             cursor.at = place
@@ -126,11 +126,11 @@ export class StoreDigests {
     await this.#turn.take()
     let scanning = true
     try {
-      for (const volume of this.#parts.volumes.living()) {
+      for (const volume of this.#context.volumes.living()) {
         if (!this.hours.mayHold(volume, { from, to })) continue
         for await (const needles of this.#scan(volume, wanted, signal)) {
           const entries = entriesOf(needles, deletedBefore(beforeMs))
-          // The caller may take its time. Meanwhile others scan.
+          // The caller may be slow, so other scans run meanwhile.
           this.#turn.release()
           scanning = false
           yield entries
@@ -164,7 +164,7 @@ export class StoreDigests {
       signal?.throwIfAborted()
     }
     try {
-      yield* currentNeedles({ ...this.#parts, throwIfStopped }, volume, seen)
+      yield* currentNeedles({ ...this.#context, throwIfStopped }, volume, seen)
     } catch (error) {
       // The file of the log may have been closed during the scan. Then STORE_CLOSED or the reason of the signal is the right
       // error.
@@ -176,8 +176,8 @@ export class StoreDigests {
 }
 
 /**
- * Tells which needles count as deleted. A blob that has ended is compared like a tombstone, so that it replaces what a replica had
- * before it. All replicas decide alike, because they are asked for the same time.
+ * Tells which needles count as deleted. A blob that has expired is compared like a tombstone, so that it replaces what a replica had
+ * before it. All replicas decide alike, because they are queried with the same time.
  */
 function deletedBefore(beforeMs: number): (cursor: IndexCursor) => boolean {
   const atMs = Math.min(beforeMs, Date.now())
@@ -205,13 +205,13 @@ function entriesOf(
   return places.map((place) => {
     cursor.at = place
     const tombstone = isDeleted(cursor)
-    const details = tombstone ? 0 : cursor.detailsChecksum
+    const metadataChecksum = tombstone ? 0 : cursor.detailsChecksum
     return {
       name: cursor.bytes.toString('utf8', cursor.nameStart, cursor.nameEnd),
       version: cursor.versionHex,
       checksum: formatChecksum(tombstone ? 0 : cursor.dataChecksum),
       tombstone,
-      ...(details !== 0 && { details: formatChecksum(details) }),
+      ...(metadataChecksum !== 0 && { details: formatChecksum(metadataChecksum) }),
     }
   })
 }

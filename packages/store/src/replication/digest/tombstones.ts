@@ -1,6 +1,6 @@
-// Knows which tombstones may go. A tombstone keeps a deleted blob from coming back from a replica that missed the deletion. A store
-// does not know its replicas. So it keeps all tombstones until a replicator has compared them, and gives it a time: every node of
-// the shard knows all deletions before it.
+// Tracks which tombstones may be dropped. A tombstone keeps a deleted blob from coming back from a replica that missed the deletion. A
+// store does not know its replicas. So it keeps all tombstones until a replicator has compared them, and gives it a time: every node
+// of the shard knows all deletions before it.
 import * as z from 'zod'
 import { writeError } from '../../engine/disk/disk-errors.js'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
@@ -17,28 +17,28 @@ export interface TombstonesContext extends StateFileContext {
 export class Tombstones {
   readonly #file: StateFile<z.infer<typeof fileSchema>>
   readonly #standalone: boolean
-  #toldMs: number
+  #reportedMs: number
   #saving: Promise<void> = Promise.resolve()
   #closed = false
 
   /** If the file cannot be read, all tombstones stay until a replicator gives the time again. */
-  constructor(parts: TombstonesContext) {
-    this.#standalone = parts.standalone
-    this.#file = new StateFile(parts, 'tombstones.json', fileSchema)
-    this.#toldMs = this.#file.read()?.safeBeforeMs ?? 0
+  constructor(context: TombstonesContext) {
+    this.#standalone = context.standalone
+    this.#file = new StateFile(context, 'tombstones.json', fileSchema)
+    this.#reportedMs = this.#file.read()?.safeBeforeMs ?? 0
   }
 
   /**
    * Tombstones with versions before this time need not be kept for other stores. 0: all must be kept. In ms since 1970; it never
-   * becomes less while the store is open.
+   * decreases while the store is open.
    */
   get safeBeforeMs(): number {
-    return this.#standalone ? Math.max(this.#toldMs, Date.now()) : this.#toldMs
+    return this.#standalone ? Math.max(this.#reportedMs, Date.now()) : this.#reportedMs
   }
 
-  /** Whether a tombstone of this version would tell other stores nothing. */
+  /** Whether all other stores already know of a deletion with this version. */
   isKnownToAll(version: bigint): boolean {
-    return versionMs(version) < this.#toldMs
+    return versionMs(version) < this.#reportedMs
   }
 
   /**
@@ -62,12 +62,12 @@ export class Tombstones {
 
   async #save(safeBeforeMs: number): Promise<void> {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
-    if (safeBeforeMs <= this.#toldMs) return
+    if (safeBeforeMs <= this.#reportedMs) return
     try {
       await this.#file.write({ safeBeforeMs })
     } catch (cause) {
       throw writeError(cause, `${this.#file.path} cannot be written`)
     }
-    this.#toldMs = safeBeforeMs
+    this.#reportedMs = safeBeforeMs
   }
 }

@@ -1,4 +1,5 @@
-// A store cannot see that its disk went back to a snapshot; only a replicator can. So after a start, reads wait for its verdict.
+// A store cannot detect that its disk was rolled back to a snapshot; only a replicator can. So after a start, reads wait for the
+// replicator's verdict.
 
 export class FirstVerdict {
   /** Undefined if reads need not wait. Never rejects. */

@@ -1,6 +1,7 @@
-// Knows whether this store is still what its cluster takes it for. Somebody may have put back a backup, so that deleted blobs are here
-// again. Such a store is in doubt: it does not serve what it had when it was opened until a replicator has compared it with the other
-// nodes. A replicator notices what the store cannot see by itself, such as a disk that went back to a snapshot.
+// Tracks the epoch history: whether this store is still in the state that its cluster assumes. It may have been restored from a
+// backup, so that deleted blobs are present again. Such a store is unverified: it does not serve what it had when it was opened until
+// a replicator has compared it with the other nodes. A replicator detects what the store cannot, such as a disk that was rolled back
+// to a snapshot.
 import type { LineageReport } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
@@ -13,12 +14,12 @@ import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { FirstVerdict } from './first-verdict.js'
 import { copiedVolumes, lastChangeMs, type VolumeFiles } from './volume-files.js'
 
-/** A node that was restarted more often while no replicator looked is compared once more. */
-const runsMax = 16
+/** A node that was restarted more often than this between two checks by a replicator is compared again. */
+const epochsMax = 16
 
 const stateSchema = z.object({
   /** The newest first. */
-  runs: z.array(z.string()).max(runsMax),
+  runs: z.array(z.string()).max(epochsMax),
   /** The node that this store was when it was last compared. */
   node: z.string(),
   inDoubt: z.boolean(),
@@ -26,7 +27,7 @@ const stateSchema = z.object({
   copies: z.record(z.string(), z.string()),
 })
 
-type LineageState = z.infer<typeof stateSchema>
+type EpochHistoryState = z.infer<typeof stateSchema>
 
 export interface LineageContext extends StateFileContext {
   readonly volumes: VolumeSet
@@ -37,9 +38,9 @@ export interface LineageContext extends StateFileContext {
 }
 
 export class Lineage {
-  readonly #file: StateFile<LineageState>
+  readonly #file: StateFile<EpochHistoryState>
   readonly #volumes: VolumeSet
-  readonly #run = randomBytes(8).toString('hex')
+  readonly #epoch = randomBytes(8).toString('hex')
   readonly #copies: Record<string, string>
   readonly #openedWithChangeMs: number
   /** Where each volume ended when the store was opened. */
@@ -47,16 +48,16 @@ export class Lineage {
   readonly #standalone: boolean
   readonly #firstVerdict = new FirstVerdict()
   /** Undefined until a replicator has compared the store. */
-  #state: LineageState | undefined
-  /** What the file has, if it was written in this run. */
-  #written: LineageState | undefined
+  #state: EpochHistoryState | undefined
+  /** The contents of the file, if it was written in this epoch. */
+  #written: EpochHistoryState | undefined
   #saving: Promise<void> = Promise.resolve()
-  #answering = false
+  #servesUnverified = false
   #misplaced = false
 
-  private constructor(parts: LineageContext) {
-    const { volumes, volumeFiles, standalone } = parts
-    this.#file = new StateFile(parts, 'lineage.json', stateSchema)
+  private constructor(context: LineageContext) {
+    const { volumes, volumeFiles, standalone } = context
+    this.#file = new StateFile(context, 'lineage.json', stateSchema)
     this.#volumes = volumes
     this.#standalone = standalone
     this.#copies = copiedVolumes(volumeFiles, volumes.all())
@@ -65,21 +66,21 @@ export class Lineage {
   }
 
   /** If the file cannot be read, the store counts as one that no replicator has compared. */
-  static async open(parts: LineageContext): Promise<Lineage> {
-    const lineage = new Lineage(parts)
+  static async open(context: LineageContext): Promise<Lineage> {
+    const lineage = new Lineage(context)
     const state = lineage.#file.read()
     if (state === undefined) return lineage
     const isCopy = Object.entries(lineage.#copies).some(([name, copy]) => state.copies[name] !== copy)
-    const runs = [lineage.#run, ...state.runs].slice(0, runsMax)
+    const runs = [lineage.#epoch, ...state.runs].slice(0, epochsMax)
     lineage.#state = { ...state, runs, inDoubt: state.inDoubt || isCopy }
-    if (isCopy && !parts.standalone && parts.writable) {
-      parts.log.warn(
+    if (isCopy && !context.standalone && context.writable) {
+      context.log.warn(
         { node: state.node },
         'volumes were copied here, perhaps from a backup. What they have is served when a replicator has compared it',
       )
     }
     // Without the file the store would be compared once more than necessary.
-    if (parts.writable && (await lineage.#file.tryWrite(lineage.#state, 'this run is not noted')))
+    if (context.writable && (await lineage.#file.tryWrite(lineage.#state, 'this run is not noted')))
       lineage.#written = lineage.#state
     return lineage
   }
@@ -88,9 +89,9 @@ export class Lineage {
     return this.#state?.inDoubt === true && !this.#standalone
   }
 
-  /** Whether old blobs must not be served. A store whose siblings are all away answers in spite of the doubt. */
+  /** Whether old blobs must not be served. A store whose siblings are all unreachable responds although it is unverified. */
   get isSilent(): boolean {
-    return this.inDoubt && !this.#answering
+    return this.inDoubt && !this.#servesUnverified
   }
 
   /** Whether the directory belongs to another shard. Its blobs may have the names of others here, so nobody may read or change them. */
@@ -98,7 +99,7 @@ export class Lineage {
     return this.#misplaced && !this.#standalone
   }
 
-  /** Readers wait for it before they ask whether the store is silent or misplaced. Undefined if they need not wait. Never rejects. */
+  /** Readers await this before they check `isSilent` or `isMisplaced`. Undefined if they need not wait. Never rejects. */
   get verdictAwaited(): Promise<void> | undefined {
     return this.#firstVerdict.awaited
   }
@@ -108,9 +109,9 @@ export class Lineage {
     if (this.#state !== undefined && !this.#standalone && !this.inDoubt) this.#firstVerdict.expect(waitMs)
   }
 
-  /** A replicator has found nothing wrong with this run. That lifts no doubt. */
+  /** A replicator has found nothing wrong with this epoch. An unverified store stays unverified. */
   recognize(run: string | undefined): void {
-    if (run === this.#run) this.#firstVerdict.end()
+    if (run === this.#epoch) this.#firstVerdict.end()
   }
 
   /** Throws STORE_MISPLACED. */
@@ -122,7 +123,7 @@ export class Lineage {
     )
   }
 
-  /** Throws STORE_IN_DOUBT if the needle was here before the store was opened, and others may know better. */
+  /** Throws STORE_IN_DOUBT if the needle was here before the store was opened, and other nodes may have a newer state. */
   requireKnown({ volumeId, offsetBytes }: Pick<NeedleLocation, 'volumeId' | 'offsetBytes'>): void {
     if (!this.isSilent) return
     const writer = this.#volumes.get(volumeId)?.file.superblock.writer
@@ -137,7 +138,7 @@ export class Lineage {
   report(): LineageReport {
     const [, ...earlierRuns] = this.#state?.runs ?? []
     return {
-      run: this.#run,
+      run: this.#epoch,
       earlierRuns,
       changedAtMs: Math.max(this.#openedWithChangeMs, this.#volumes.changedAtMs),
       openedWithChangeMs: this.#openedWithChangeMs,
@@ -149,12 +150,15 @@ export class Lineage {
     }
   }
 
-  /** After a comparison with all other nodes. When it resolves, that is durable. Throws DISK_FULL and WRITE_FAILED. */
+  /**
+   * Marks the store verified after a comparison with all other nodes. When it resolves, that is durable. Throws DISK_FULL and
+   * WRITE_FAILED.
+   */
   settle(node: string): Promise<void> {
     this.#misplaced = false
     this.#firstVerdict.end()
-    return this.#inTurn(async () => {
-      const runs = this.#state?.runs ?? [this.#run]
+    return this.#serialized(async () => {
+      const runs = this.#state?.runs ?? [this.#epoch]
       const state = { runs, node, inDoubt: false, copies: this.#copies }
       await this.#write(state)
       this.#state = state
@@ -162,23 +166,24 @@ export class Lineage {
   }
 
   /**
-   * `answering`: no other node is there, so this one answers in spite of the doubt. `misplaced`: the directory belongs to another shard.
-   * When it resolves, the doubt is durable. Throws DISK_FULL and WRITE_FAILED, and holds nevertheless.
+   * `answering`: no other node is reachable, so this one responds although it is unverified. `misplaced`: the directory belongs to
+   * another shard. When it resolves, the unverified state is durable. Throws DISK_FULL and WRITE_FAILED, but takes effect
+   * nevertheless.
    */
   doubt(node: string, { answering = false, misplaced = false }): Promise<void> {
-    this.#answering = answering
+    this.#servesUnverified = answering
     this.#misplaced = misplaced
-    this.#state = this.#inDoubtAs(node)
+    this.#state = this.#unverifiedAs(node)
     this.#firstVerdict.end()
-    return this.#inTurn(() => {
-      // What settle() was just writing is older than the doubt.
-      this.#state = this.#inDoubtAs(node)
+    return this.#serialized(() => {
+      // The state that settle() was just writing predates this call.
+      this.#state = this.#unverifiedAs(node)
       return this.#write(this.#state)
     })
   }
 
-  #inDoubtAs(node: string): LineageState {
-    return { runs: [this.#run], copies: {}, ...this.#state, node: this.#state?.node ?? node, inDoubt: true }
+  #unverifiedAs(node: string): EpochHistoryState {
+    return { runs: [this.#epoch], copies: {}, ...this.#state, node: this.#state?.node ?? node, inDoubt: true }
   }
 
   /** When it resolves, the file is not touched any more. */
@@ -187,13 +192,13 @@ export class Lineage {
     await this.#saving
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #serialized(work: () => Promise<void>): Promise<void> {
     const done = this.#saving.then(work)
     this.#saving = done.catch(() => undefined)
     return done
   }
 
-  async #write(state: LineageState): Promise<void> {
+  async #write(state: EpochHistoryState): Promise<void> {
     if (isDeepStrictEqual(state, this.#written)) return
     try {
       await this.#file.write(state)

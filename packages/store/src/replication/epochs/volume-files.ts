@@ -6,7 +6,7 @@ import type { Volume } from '../../engine/volume/volume.js'
 import { volumeFileName } from '../../engine/volume/volume-file.js'
 
 const volumeFile = /^\d{8}\.volume$/
-/** Between the time that a new volume notes and the creation of its file. */
+/** The tolerance between the creation time that a new volume records and that of its file. */
 const creationMsMax = 1_000
 
 interface FileTimes {
@@ -47,8 +47,8 @@ export function lastChangeMs(files: VolumeFiles): number {
 }
 
 /**
- * The volumes whose file is younger than the volume: somebody copied them, perhaps from a backup. By file name, with a text that is
- * another one for every copy.
+ * The volumes whose file is newer than the volume: they were copied, perhaps from a backup. Keyed by file name, with a value that
+ * differs for every copy.
  */
 export function copiedVolumes(files: VolumeFiles, volumes: readonly Volume[]): Record<string, string> {
   const copies: Record<string, string> = {}
