@@ -1,4 +1,4 @@
-// A photo as a store or a bucket gives it away.
+// A photo as a store or a bucket returns it.
 import type { BlobHeaders } from '@backpack/protocol'
 
 export interface PhotoInfo {

@@ -1,4 +1,4 @@
-/** The code is one of docs/errors.md, or the one with which a source or a target has refused. */
+/** The code is one of docs/errors.md, or the one with which a source or a target has rejected a request. */
 export class TransferError extends Error {
   override readonly name = 'TransferError'
   readonly code: string
@@ -11,7 +11,7 @@ export class TransferError extends Error {
   }
 }
 
-/** Stores, coordinators and the system each have their own class of errors. */
+/** Stores, coordinators and the operating system each have their own class of errors. */
 export function hasCode(error: unknown, code: string): error is Error {
   return error instanceof Error && 'code' in error && error.code === code
 }

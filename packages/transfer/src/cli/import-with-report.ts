@@ -23,9 +23,9 @@ import {
 import { formatChecksum } from '@backpack/protocol'
 
 /** Only this many problems are shown one by one. --report writes all of them. */
-const troublesShownMax = 20
+const problemsShownMax = 20
 
-/** What commands say in different ways. */
+/** The output that differs between commands. */
 export interface ReportStyle {
   readonly verb: 'import' | 'export'
   readonly noun: string
@@ -61,7 +61,7 @@ export interface ReportOptions
 export async function importWithReport(options: ReportOptions): Promise<number | undefined> {
   const { source, json, quiet, signal, style = storeStyle } = options
   const report = options.report === undefined ? undefined : await openReport(options.report)
-  const troubles = new Troubles(!json, style.verb)
+  const problems = new ProblemList(!json, style.verb)
   const bars = new Bars(`${style.verb}ing`, {
     unit: source.unit === 'bytes' ? 'bytes' : undefined,
     enabled: !json && !quiet,
@@ -76,14 +76,14 @@ export async function importWithReport(options: ReportOptions): Promise<number |
       onResult(result) {
         const line = style.note(result)
         report?.write(`${toJson(line)}\n`)
-        troubles.add(result)
+        problems.add(result)
       },
       onProgress: (by) => bars.advance(by),
       onVerify: () => bars.next('comparing'),
       onVerified: (result) => style.noteVerified?.(result),
     })
     bars.stop()
-    troubles.end(style.option)
+    problems.end(style.option)
     if (json) printJson(style.json(summary))
     else printSummary(summary, style)
     if (summary.interrupted) return undefined
@@ -158,7 +158,7 @@ class Bars {
 }
 
 /** Shows what was not imported. Only the first few problems are shown one by one, and what failed comes before what was skipped. */
-class Troubles {
+class ProblemList {
   readonly #shown: boolean
   readonly #verb: string
   readonly #others: string[] = []
@@ -175,18 +175,18 @@ class Troubles {
     this.#count++
     const line = `${outcome.replace('import', this.#verb)}: ${showName(origin)}: ${showName(reason)}`
     if (outcome === 'failed') this.#show(line)
-    else if (this.#others.length < troublesShownMax) this.#others.push(line)
+    else if (this.#others.length < problemsShownMax) this.#others.push(line)
   }
 
   #show(line: string): void {
-    if (this.#lines === troublesShownMax) return
+    if (this.#lines === problemsShownMax) return
     this.#lines++
     printNote(line)
   }
 
   end(option: string): void {
     for (const line of this.#others) this.#show(line)
-    const more = this.#count - troublesShownMax
+    const more = this.#count - problemsShownMax
     if (more > 0) printNote(`… and ${formatCount(more)} more; ${option} <file> writes all of them.`)
   }
 }

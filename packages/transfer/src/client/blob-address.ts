@@ -16,8 +16,8 @@ export function blobAddress(base: URL, name: string): BlobAddress {
 }
 
 /**
- * Where a blob is read that was uploaded to `base`. `shard` is in the answer of a coordinator and of a gateway, whose uploads and reads
- * have different addresses. Undefined: the answer came from a store.
+ * Where a blob is read that was uploaded to `base`. `shard` is in the response of a coordinator and of a gateway, whose uploads and
+ * reads have different addresses. Undefined: the response came from a store.
  */
 export function readAddress(base: URL, name: string, shard: string | undefined): BlobAddress {
   if (shard === undefined) return blobAddress(base, name)

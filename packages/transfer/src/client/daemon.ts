@@ -22,7 +22,7 @@ import { Readable } from 'node:stream'
 const identityBytesMax = 4096
 const statsBytesMax = 1024 * 1024
 const connectMs = 10_000
-/** A transfer that makes no progress for this long is ended. */
+/** A transfer that makes no progress for this long is aborted. */
 const silenceMsMax = 60_000
 
 export interface DaemonOptions {
@@ -64,14 +64,14 @@ export class Daemon implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the head of the answer. Rejects with NODE_AWAY if the daemon cannot be reached, falls silent or breaks the
-   * connection. The answer's body fails in the same way. systemErrorOf() tells the reason.
+   * Resolves with the head of the response. Rejects with NODE_AWAY if the daemon is unreachable, stops responding or breaks the
+   * connection. The response body fails in the same way. systemErrorOf() tells the reason.
    */
   async ask({ target, headers = {}, body, ...request }: DaemonRequest): Promise<NodeResponse> {
     const sized = body === undefined ? headers : { 'Content-Length': String(body.sizeBytes), ...headers }
     const sent = body === undefined ? {} : { body: new SentBody(() => streamOf(body.open()), body.sizeBytes) }
-    // A signed upload says its version. So if somebody sends it again later, it cannot bring back what was replaced since. And a store
-    // takes an empty body only with a version. Without one, it is most likely a mistake of the sender.
+    // A signed upload states its version, so that a later replay cannot restore what has been replaced since. Also, a store accepts an
+    // empty body only with a version. Without one, it is most likely a mistake of the sender.
     const version = request.method === 'PUT' ? this.versionToSay(body?.sizeBytes) : undefined
     const versioned =
       version === undefined ? sized : { 'X-Backpack-Version': formatVersion(version), ...sized }
@@ -83,20 +83,22 @@ export class Daemon implements AsyncDisposable {
     })
   }
 
-  /** The version that an upload of this size says if its sender gives none. */
+  /** The version that an upload of this size is sent with if its sender gives none. */
   versionToSay(sizeBytes: number | undefined): bigint | undefined {
     if (this.#isForeign) return undefined
     return this.#secret !== undefined || sizeBytes === 0 ? versionOfTime(Date.now()) : undefined
   }
 
-  /** The statistics of a store. Undefined if something else answers. Throws like ask(). */
+  /** The statistics of a store. Undefined if something else responds. Throws like ask(). */
   async stats(): Promise<unknown> {
     const { status, body } = await this.ask({ method: 'GET', target: '/-/stats' })
     const text = await readText(body, statsBytesMax)
     return status === 200 ? (JSON.parse(text) as unknown) : undefined
   }
 
-  /** Sends a batch to a store that takes them. Returns what it says about each record, or undefined if it does not take this one. */
+  /**
+   * Sends a batch to a store that supports batches. Returns the result for each record, or undefined if the store rejects this batch.
+   */
   async requestBatched(
     target: string,
     records: readonly BatchRecord[],
@@ -113,7 +115,9 @@ export class Daemon implements AsyncDisposable {
     return { ...this.#node, storeUuid: await this.#storeUuid }
   }
 
-  /** Undefined for a coordinator and for a store of an earlier release. If nobody answers, the request itself says so. */
+  /**
+   * Undefined for a coordinator and for a store of an earlier release. If the daemon is unreachable, the request itself reports that.
+   */
   async #identify(): Promise<string | undefined> {
     if (this.#secret === undefined) return undefined
     try {
@@ -128,7 +132,7 @@ export class Daemon implements AsyncDisposable {
     }
   }
 
-  /** Ends every connection. */
+  /** Closes every connection. */
   close(): Promise<void> {
     return this.#requests.close()
   }
@@ -138,13 +142,13 @@ export class Daemon implements AsyncDisposable {
   }
 }
 
-/** What undici says instead of the system. */
+/** Maps the error codes of undici to system error codes. */
 const systemCodes: Readonly<Record<string, string>> = {
   UND_ERR_SOCKET: 'ECONNRESET',
   UND_ERR_CONNECT_TIMEOUT: 'ETIMEDOUT',
 }
 
-/** The error behind a NODE_AWAY, with a code of the system. Returns any other error unchanged. */
+/** The error behind a NODE_AWAY, with a system error code. Returns any other error unchanged. */
 export function systemErrorOf(error: unknown): unknown {
   if (codeOf(error) !== 'NODE_AWAY') return error
   const cause = (error as Error).cause as NodeJS.ErrnoException | undefined

@@ -1,8 +1,8 @@
-// The way through the thread pool costs several times as much as a call that the system answers from memory. But only the pool can wait
-// for a slow disk or a server with many calls at once. So calls block as long as they turn out to be quick.
+// Going through the thread pool costs several times as much as a call that the operating system serves from memory. But only the pool
+// can wait for a slow disk or a server with many concurrent calls. So blocking calls are used as long as they prove to be fast.
 
 const quickMsMax = 0.5
-/** After a slow call, so many go through the pool. After so many quick ones a single one does, so that other work gets its turn. */
+/** After a slow call, this many go through the pool. After this many fast ones a single one does, so that other work can run. */
 const callsInRow = 64
 
 export class DiskThrottle {

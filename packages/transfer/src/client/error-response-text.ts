@@ -1,17 +1,16 @@
-// Describes the refusal of a daemon in one line for people.
+// Describes the error response of a daemon in one human-readable line.
 
-const wordsMax = 200
+const excerptLengthMax = 200
 
 /**
- * Returns the daemon's error, code and status. If something else answered, such as a proxy, it returns the beginning of the
- * answer.
+ * Returns the daemon's error, code and status. If something else responded, such as a proxy, it returns the beginning of the response.
  */
 export function errorResponseText(status: number, body: string): string {
-  const said = errorIn(body) ?? body.trim().slice(0, wordsMax)
-  return said === '' ? `The answer was HTTP ${status}` : `${said} [HTTP ${status}]`
+  const message = errorIn(body) ?? body.trim().slice(0, excerptLengthMax)
+  return message === '' ? `The answer was HTTP ${status}` : `${message} [HTTP ${status}]`
 }
 
-/** Returns the error code in the answer of a daemon. */
+/** Returns the error code in the response of a daemon. */
 export function errorResponseCode(body: string): string | undefined {
   const { code } = parse(body)
   return typeof code === 'string' ? code : undefined

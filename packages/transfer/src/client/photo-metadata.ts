@@ -1,4 +1,4 @@
-// What is said of a photo that is sent, besides its content type: its headers and its end.
+// The metadata of a photo that is sent, besides its content type: its headers and its expiry.
 import {
   type BlobHeaders,
   metadataHeader,
@@ -8,7 +8,7 @@ import {
 } from '@backpack/protocol'
 import type { PhotoInfo } from '../photo-info.js'
 
-/** `afterMs` counts from the moment at which the store takes the photo. */
+/** `afterMs` counts from the moment at which the store accepts the photo. */
 export type PhotoEnd = { readonly atMs: number } | { readonly afterMs: number }
 
 export interface PhotoMetadata {
@@ -18,7 +18,7 @@ export interface PhotoMetadata {
 
 export const noMetadata: PhotoMetadata = { headers: {}, end: undefined }
 
-/** Whether a stored photo lacks something of this. What else it has does not matter. Throws HEADERS_INVALID. */
+/** Whether a stored photo lacks any of this metadata. Additional metadata is ignored. Throws HEADERS_INVALID. */
 export function lacksMetadata(
   { headers: present = {}, expiresAtMs }: Pick<PhotoInfo, 'headers' | 'expiresAtMs'>,
   { headers, end }: PhotoMetadata,
@@ -31,7 +31,7 @@ export function lacksMetadata(
   return 'afterMs' in end ? expiresAtMs === undefined : expiresAtMs !== wholeSeconds(end.atMs) * 1000
 }
 
-/** The headers of a PUT that say it. */
+/** The headers of a PUT that carry the metadata. */
 export function headersOf({ headers, end }: PhotoMetadata): Readonly<Record<string, string>> {
   if (end === undefined) return headers
   return 'afterMs' in end
@@ -41,11 +41,13 @@ export function headersOf({ headers, end }: PhotoMetadata): Readonly<Record<stri
 
 type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
 
-/** Whether the answer to a PUT is from a store of an earlier release, which drops headers and ends without a word. */
-export function hasDropped({ headers, end }: PhotoMetadata, answer: ResponseHeaders): boolean {
-  const said = end !== undefined || headersToStore(headers) !== undefined
+/** Whether the response to a PUT is from a store of an earlier release, which silently drops headers and expiry. */
+export function hasDropped({ headers, end }: PhotoMetadata, responseHeaders: ResponseHeaders): boolean {
+  const hasMetadata = end !== undefined || headersToStore(headers) !== undefined
   return (
-    said && answer[metadataHeader.toLowerCase()] === undefined && answer['x-backpack-shard'] === undefined
+    hasMetadata &&
+    responseHeaders[metadataHeader.toLowerCase()] === undefined &&
+    responseHeaders['x-backpack-shard'] === undefined
   )
 }
 

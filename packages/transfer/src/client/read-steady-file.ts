@@ -5,7 +5,7 @@ import { TransferError } from '../transfer-error.js'
 import { DiskThrottle } from './disk-throttle.js'
 
 const readBytes = 256 * 1024
-const pace = new DiskThrottle()
+const throttle = new DiskThrottle()
 
 /**
  * Yields the `sizeBytes` that the file had when it was found. Before it ends, it throws LENGTH_MISMATCH if the file has another size
@@ -15,7 +15,8 @@ export async function* readSteadyFile(
   path: PathLike,
   { sizeBytes, flags }: { sizeBytes: number; flags?: number },
 ): AsyncGenerator<Buffer, void, undefined> {
-  const whole = sizeBytes <= readBytes ? pace.ifQuick(() => readAtOnce(path, sizeBytes, flags)) : undefined
+  const whole =
+    sizeBytes <= readBytes ? throttle.ifQuick(() => readAtOnce(path, sizeBytes, flags)) : undefined
   if (whole !== undefined) {
     if (sizeBytes > 0) yield whole
     return
@@ -26,7 +27,7 @@ export async function* readSteadyFile(
     if (Number(before.size) !== sizeBytes) throw changed()
     for (let leftBytes = sizeBytes; leftBytes > 0; ) {
       const buffer = Buffer.allocUnsafe(Math.min(readBytes, leftBytes))
-      // Yarn's Plug'n'Play replaces the files of Node. Without a length, its own read nothing.
+      // Yarn's Plug'n'Play replaces Node's file handles. Without a length, its file handles read nothing.
       const { bytesRead } = await file.read(buffer, 0, buffer.length, null)
       if (bytesRead === 0) throw changed()
       leftBytes -= bytesRead
@@ -38,7 +39,7 @@ export async function* readSteadyFile(
   }
 }
 
-/** Undefined unless one read gives all of the file, and it has not changed. The slow way then finds out why. */
+/** Undefined unless one read gives all of the file, and it has not changed. The slow path then finds out why. */
 function readAtOnce(path: PathLike, sizeBytes: number, flags: number | undefined): Buffer | undefined {
   const file = openSync(path, flags ?? 'r')
   try {

@@ -1,5 +1,5 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
-// or that the disk does not take, gets another path, and links that are already in the target are not followed.
+// or that the file system rejects, gets another path, and links that are already in the target are not followed.
 import { checksumOfFile, formatChecksum } from '@backpack/protocol'
 import { makeDirectory } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
@@ -15,9 +15,9 @@ import { ownFolder, partPrefix, replacedFolder } from './own-folder.js'
 import { decideAbout, mayBeForeign, type ReplaceRule } from './present-file.js'
 import { TargetDisk, type TargetFiles } from './target-disk.js'
 
-const partMsMax = 86_400_000
+const tempFileMsMax = 86_400_000
 const foldersKnownMax = 100_000
-/** With these errors a disk refuses a name, not the whole export. */
+/** With these errors a file system rejects a name, not the whole export. */
 const nameErrors = new Set(['EISDIR', 'ENAMETOOLONG', 'EINVAL', 'EILSEQ', 'ENOENT', 'ENOTSUP'])
 
 const problems = {
@@ -32,7 +32,7 @@ export interface DirectorySinkOptions {
   readonly files?: TargetFiles
 }
 
-interface SinkParts extends DirectorySinkOptions {
+interface SinkContext extends DirectorySinkOptions {
   readonly files: TargetFiles
   readonly disk: TargetDisk
   readonly list: ExportList
@@ -43,7 +43,7 @@ type Placed = { readonly outcome: ExportOutcome } | { readonly problem: string }
 export class DirectorySink implements ExportSink {
   readonly #target: string
   readonly #runId = randomUUID()
-  readonly #partPath: string
+  readonly #tempPath: string
   readonly #files: TargetFiles
   readonly #disk: TargetDisk
   readonly #replace: ReplaceRule
@@ -52,16 +52,16 @@ export class DirectorySink implements ExportSink {
   /** It also has the photos of earlier exports to this target, because their files are still there. */
   readonly #list: ExportList
   #listed = 0
-  #parts = 0
+  #tempFileCount = 0
   /** Several blobs may be written at once, but they get their paths one after the other. */
-  #turn: Promise<unknown> = Promise.resolve()
+  #queue: Promise<unknown> = Promise.resolve()
 
-  private constructor(target: string, { replace = 'older', files, disk, list }: SinkParts) {
+  private constructor(target: string, { replace = 'older', files, disk, list }: SinkContext) {
     this.#target = target
     this.#files = files
     this.#disk = disk
     this.#replace = replace
-    this.#partPath = join(target, ownFolder, partPrefix + this.#runId)
+    this.#tempPath = join(target, ownFolder, partPrefix + this.#runId)
     this.#list = list
   }
 
@@ -76,7 +76,7 @@ export class DirectorySink implements ExportSink {
     if (!(await files.lstat(folder)).isDirectory()) {
       throw Object.assign(new Error('it is not a directory'), { code: 'ENOTDIR', path: folder })
     }
-    await removeOldParts(folder, files)
+    await removeOldTempFiles(folder, files)
     const disk = await TargetDisk.open(folder, files)
     return new DirectorySink(target, {
       ...options,
@@ -111,42 +111,42 @@ export class DirectorySink implements ExportSink {
   }
 
   async write(entry: PhotoEntry): Promise<ExportOutcome> {
-    const partPath = `${this.#partPath}-${this.#parts++}`
+    const tempPath = `${this.#tempPath}-${this.#tempFileCount++}`
     try {
-      await this.#writePart(partPath, entry)
-      const settled = this.#turn.then(() => this.#settle(partPath, entry.info))
-      this.#turn = settled.catch(() => undefined)
+      await this.#writeTempFile(tempPath, entry)
+      const settled = this.#queue.then(() => this.#settle(tempPath, entry.info))
+      this.#queue = settled.catch(() => undefined)
       return await settled
     } catch (error) {
-      await this.#files.rm(partPath, { force: true })
+      await this.#files.rm(tempPath, { force: true })
       throw error
     }
   }
 
-  async #settle(partPath: string, info: PhotoInfo): Promise<ExportOutcome> {
+  async #settle(tempPath: string, info: PhotoInfo): Promise<ExportOutcome> {
     const path = exportPathOf(info.name, { folds: this.#disk.folds })
-    const placed = path.segments === undefined ? path : await this.#place(partPath, path.segments, info)
+    const placed = path.segments === undefined ? path : await this.#place(tempPath, path.segments, info)
     if ('outcome' in placed) return placed.outcome
     const escaped = escapedSegments(info.name)
     const target = join(this.#target, ...escaped)
     const blocked = await this.#makeFolders(escaped.slice(0, -1))
     if (blocked !== undefined) throw Object.assign(new Error('it cannot be written'), { path: target })
     if (this.#replace === 'keep' && typeof (await this.#disk.find(target)) === 'object') {
-      await this.#files.rm(partPath)
+      await this.#files.rm(tempPath)
       return 'left'
     }
     // The line comes first, here and in #place(): without it, the file would be imported as another photo.
     await this.#list.add(escaped.join('/'), listLine(info, placed.problem))
-    await this.#files.rename(partPath, target)
+    await this.#files.rename(tempPath, target)
     return 'escaped'
   }
 
-  /** Writes the blob to a temporary file first, so that an interrupted export leaves no half blob under its name. */
-  async #writePart(partPath: string, { info, data, open }: PhotoEntry): Promise<void> {
-    const file = await this.#files.open(partPath, 'wx')
+  /** Writes the blob to a temporary file first, so that an interrupted export leaves no partial blob under its name. */
+  async #writeTempFile(tempPath: string, { info, data, open }: PhotoEntry): Promise<void> {
+    const file = await this.#files.open(tempPath, 'wx')
     try {
       if (data !== undefined) await file.writeFile(data)
-      else for await (const part of open()) await file.writeFile(part)
+      else for await (const chunk of open()) await file.writeFile(chunk)
       const modifiedAt = new Date(info.modifiedAtMs)
       await file.utimes(modifiedAt, modifiedAt)
     } finally {
@@ -154,8 +154,8 @@ export class DirectorySink implements ExportSink {
     }
   }
 
-  /** Moves the temporary file to its path, or says why it cannot be there. */
-  async #place(partPath: string, segments: readonly string[], info: PhotoInfo): Promise<Placed> {
+  /** Moves the temporary file to its path, or returns why it cannot be there. */
+  async #place(tempPath: string, segments: readonly string[], info: PhotoInfo): Promise<Placed> {
     try {
       const problem = await this.#makeFolders(segments.slice(0, -1))
       if (problem !== undefined) return { problem }
@@ -166,7 +166,7 @@ export class DirectorySink implements ExportSink {
         stats === undefined ? 'replace' : await decideAbout(path, { stats, info, rule: this.#replace })
       if (decision === 'keep both') return { problem: problems.present }
       if (decision === 'leave') {
-        await this.#files.rm(partPath)
+        await this.#files.rm(tempPath)
         return { outcome: 'left' }
       }
       if (decision === 'replace other' && stats !== undefined && mayBeForeign(stats)) {
@@ -174,11 +174,11 @@ export class DirectorySink implements ExportSink {
         if ((await this.#makeFolders(aside.slice(0, -1))) !== undefined) return { problem: problems.present }
         await this.#files.rename(path, join(this.#target, ...aside))
       }
-      await this.#note(info)
-      if (decision === 'same') await this.#files.rm(partPath)
+      await this.#recordInList(info)
+      if (decision === 'same') await this.#files.rm(tempPath)
       else {
         // If there is a link at this path, it is replaced and not followed.
-        await this.#files.rename(partPath, path)
+        await this.#files.rename(tempPath, path)
         this.#disk.note(path)
       }
       await this.#forget(info.name)
@@ -216,8 +216,8 @@ export class DirectorySink implements ExportSink {
       await this.#files.rm(join(this.#target, ...segments), { force: true })
   }
 
-  /** Lists what the file cannot hold. If the list has an earlier photo of this name, it no longer holds. */
-  async #note(info: PhotoInfo): Promise<void> {
+  /** Lists what the file cannot hold. If the list has an earlier photo of this name, that entry is superseded. */
+  async #recordInList(info: PhotoInfo): Promise<void> {
     const needed = needsLine(info)
     if (needed) this.#listed++
     if (needed || (await this.#list.find(info.name)) !== undefined)
@@ -231,11 +231,11 @@ export class DirectorySink implements ExportSink {
 }
 
 /** A killed export leaves the file that it was writing. Another export may be running now. */
-async function removeOldParts(folder: string, files: TargetFiles): Promise<void> {
+async function removeOldTempFiles(folder: string, files: TargetFiles): Promise<void> {
   for (const name of await files.readdir(folder)) {
     if (!name.startsWith(partPrefix)) continue
     const path = join(folder, name)
     const changedAtMs = (await files.lstat(path).catch(() => undefined))?.ctimeMs ?? Date.now()
-    if (Date.now() - changedAtMs > partMsMax) await files.rm(path, { force: true })
+    if (Date.now() - changedAtMs > tempFileMsMax) await files.rm(path, { force: true })
   }
 }

@@ -1,4 +1,4 @@
-// The list beside the files of an export. Lines are only added, and the last one for a path counts. Lines stay on disk and are found
+// The list beside the files of an export. It is append-only, and the last line for a path wins. Lines stay on disk and are found
 // by a small index, because there can be one for every photo.
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
@@ -23,7 +23,7 @@ export class ExportList {
   readonly #path: string
   readonly #files: Pick<TargetFiles, 'open'>
   readonly #index: LineIndex
-  /** For paths that have the same place in the index as another one. */
+  /** For paths that have the same index slot as another path. */
   readonly #others = new Map<string, number>()
   #file: fs.FileHandle | undefined
   #writable = false
@@ -52,12 +52,12 @@ export class ExportList {
     return list
   }
 
-  /** Whether no line counts. */
+  /** Whether the list has no valid line. */
   get empty(): boolean {
     return this.#empty
   }
 
-  /** Returns what the last line for a path says. */
+  /** Returns the parsed last line for a path. */
   async find(path: string): Promise<ListedPhoto | undefined> {
     if (this.#empty) return undefined
     const atBytes = this.#others.get(path) ?? this.#index.get(path)
@@ -65,7 +65,7 @@ export class ExportList {
     return listed?.path === path ? listed : undefined
   }
 
-  /** Adds a line, unless the last one for its path is the same. When it resolves, the system has the line. */
+  /** Adds a line, unless the last one for its path is the same. When it resolves, the operating system has the line. */
   async add(path: string, line: string): Promise<void> {
     const present = this.#others.get(path) ?? this.#index.get(path)
     if (present !== undefined && (await this.#lineAt(present)) === line) return
@@ -79,7 +79,7 @@ export class ExportList {
     const bytes = Buffer.from(`${start}${line}\n`)
     await this.#file?.writeFile(bytes)
     this.#torn = false
-    await this.#note(path, this.#sizeBytes + start.length)
+    await this.#addToIndex(path, this.#sizeBytes + start.length)
     this.#sizeBytes += bytes.length
   }
 
@@ -90,12 +90,15 @@ export class ExportList {
 
   async #load(file: fs.FileHandle): Promise<void> {
     let rest: Buffer = Buffer.alloc(0)
-    for await (const part of file.createReadStream({ start: 0, autoClose: false }) as AsyncIterable<Buffer>) {
-      const bytes = rest.length === 0 ? part : Buffer.concat([rest, part])
+    for await (const chunk of file.createReadStream({
+      start: 0,
+      autoClose: false,
+    }) as AsyncIterable<Buffer>) {
+      const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
       let from = 0
       for (let end = bytes.indexOf(newline); end !== -1; end = bytes.indexOf(newline, from)) {
         const path = pathOfLine(bytes.toString('utf8', from, end))
-        if (path !== undefined) await this.#note(path, this.#sizeBytes + from)
+        if (path !== undefined) await this.#addToIndex(path, this.#sizeBytes + from)
         from = end + 1
       }
       rest = bytes.subarray(from)
@@ -107,7 +110,7 @@ export class ExportList {
     this.#sizeBytes = (await file.stat()).size
   }
 
-  async #note(path: string, atBytes: number): Promise<void> {
+  async #addToIndex(path: string, atBytes: number): Promise<void> {
     this.#empty = false
     const taken = this.#others.has(path) ? undefined : this.#index.get(path)
     const isOwn = taken === undefined || pathOfLine(await this.#lineAt(taken)) === path

@@ -4,18 +4,18 @@ import { createHash } from 'node:crypto'
 import { ownFolder } from './own-folder.js'
 
 const segmentBytesMax = 255
-/** Disks that fold the case drop these characters without a word. */
-const droppedEnd = /[. ]$/
+/** Case-folding file systems silently drop these characters. */
+const droppedSuffix = /[. ]$/
 
 export type ExportPath =
   | { readonly segments: readonly string[]; readonly problem: undefined }
   /** `problem` says why the name cannot be the path. */
   | { readonly segments: undefined; readonly problem: string }
 
-/** `folds`: the disk takes some different names for the same. */
+/** `folds`: the file system treats some distinct names as equal. */
 export function exportPathOf(name: string, { folds = false }: { folds?: boolean } = {}): ExportPath {
   const segments = name.split('/')
-  const dropped = folds && segments.some((segment) => droppedEnd.test(segment))
+  const dropped = folds && segments.some((segment) => droppedSuffix.test(segment))
   const problem =
     problemOf(segments) ?? (dropped ? 'it has a path segment that ends with a dot or space' : undefined)
   return problem === undefined ? { segments, problem } : { segments: undefined, problem }

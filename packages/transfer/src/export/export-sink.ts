@@ -8,7 +8,7 @@ export type ExportOutcome = 'written' | 'escaped' | 'replaced' | 'left'
 
 /** The interface to the target of an export. It takes one blob at a time. */
 export interface ExportSink {
-  /** How many blobs have something that their files cannot hold. */
+  /** How many blobs have metadata that their files cannot hold. */
   readonly listed?: number
   /** When it resolves, the blob is complete. */
   write(entry: PhotoEntry): Promise<ExportOutcome>

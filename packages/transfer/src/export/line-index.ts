@@ -1,8 +1,8 @@
-// Finds the last line of a list for a path. It takes at most 18 bytes of memory for each path, because it keeps hashes. Whoever uses
-// it reads the line and compares the path.
+// Finds the last line of a list for a path. It takes at most 18 bytes of memory for each path, because it keeps hashes. The caller
+// reads the line and compares the path.
 import { hash, randomUUID } from 'node:crypto'
 
-/** A fingerprint, and the low and the high half of the line's place. The high one counts from 1, because 0 marks a free slot. */
+/** A fingerprint, and the low and the high half of the line's offset. The high one counts from 1, because 0 marks a free slot. */
 const wordsPerSlot = 3
 const slotsMin = 16
 const loadMax = 0.85
@@ -18,7 +18,7 @@ type HashOf = (path: string) => Buffer
 
 export class LineIndex {
   readonly #hashOf: HashOf
-  /** By the first byte of the hash, so that only a small part is there twice while it grows. */
+  /** Partitioned by the first byte of the hash, so that growing duplicates only a small part in memory. */
   readonly #tables: Table[] = []
 
   constructor(hashOf = saltedHash()) {
@@ -51,7 +51,7 @@ export class LineIndex {
   }
 }
 
-/** So nobody can choose names that have the same slot. */
+/** The salt ensures that nobody can choose names that have the same slot. */
 function saltedHash(): HashOf {
   const salt = randomUUID()
   return (path) => hash('sha256', salt + path, 'buffer')

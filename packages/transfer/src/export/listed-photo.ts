@@ -1,5 +1,5 @@
-// A line of the list beside exported files. A photo has one if its file does not say everything: if its name is not the path, if its
-// content type is not the one of its name, or if it has headers or an end. Pure.
+// A line of the list beside exported files. A photo has one if its file does not record everything: if its name is not the path, if its
+// content type is not the one implied by its name, or if it has headers or an expiry. Pure.
 import type { PhotoInfo } from '../photo-info.js'
 import { guessContentType } from '@backpack/protocol'
 import { escapedSegments } from './export-path.js'
@@ -13,10 +13,10 @@ export interface ListedPhoto {
   readonly facts: ReadFacts | undefined
 }
 
-/** Whether there is something to say of a photo that its file, under its own name, cannot hold. */
+/** Whether a photo has metadata that its file, under its own name, cannot hold. */
 export function needsLine({ name, contentType, headers, expiresAtMs }: ReadFacts): boolean {
-  const typeSaid = contentType !== undefined && contentType !== guessContentType(name)
-  return typeSaid || headers !== undefined || expiresAtMs !== undefined
+  const hasExplicitType = contentType !== undefined && contentType !== guessContentType(name)
+  return hasExplicitType || headers !== undefined || expiresAtMs !== undefined
 }
 
 /** `escaped` says why the name is not the path. */
@@ -26,7 +26,7 @@ export function listLine(info: PhotoInfo, escaped?: string): string {
   return JSON.stringify({ ...factsOf(info), ...place })
 }
 
-/** Returns undefined for what no export has written. Anybody can write such a file, so only an export's own paths count. */
+/** Returns undefined for what no export has written. Anybody can write such a file, so only an export's own paths are accepted. */
 export function parseListLine(line: string): ListedPhoto | undefined {
   const value = parseJson(line)
   const path = pathIn(value)
@@ -37,7 +37,7 @@ export function parseListLine(line: string): ListedPhoto | undefined {
   return { name, path, facts }
 }
 
-/** The path in a line that is not checked further, because a list can have a hundred million of them. */
+/** Returns the path in a line without further validation, because a list can have a hundred million of them. */
 export function pathOfLine(line: string): string | undefined {
   return pathIn(parseJson(line))
 }

@@ -1,10 +1,13 @@
-/** The folder in the target that an export keeps for itself. */
+/** The folder in the target that an export reserves for its own files. */
 export const ownFolder = '.backpack-export'
 
-/** The file in it that says what files cannot: see listed-photo.ts. Lists of earlier releases have only the names that are under other paths. */
+/**
+ * The file in it that records what the exported files cannot hold: see listed-photo.ts. Lists of earlier releases have only the names
+ * that are under other paths.
+ */
 export const listName = 'escaped.ndjson'
 
-/** The beginning of the names of files in it that are not complete. */
+/** The name prefix of incomplete files in it. */
 export const partPrefix = 'part-'
 
 /** The folder in it with files that were replaced, and that perhaps no export had written. */

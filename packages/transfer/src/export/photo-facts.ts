@@ -33,7 +33,7 @@ export function factsOf(info: PhotoInfo): PhotoFacts {
 
 const timeSchema = z.string().transform((text) => Date.parse(text))
 
-/** Exports of earlier releases have no headers and no end. */
+/** Exports of earlier releases have no headers and no expiry. */
 export const factsSchema = z
   .object({
     name: z.string(),
@@ -56,7 +56,7 @@ export const factsSchema = z
     }),
   )
 
-/** What an export says of a photo, in the form of the store. */
+/** What an export records about a photo, in the store's representation. */
 export type ReadFacts = Pick<
   PhotoInfo,
   'name' | 'sizeBytes' | 'contentType' | 'checksum' | 'modifiedAtMs' | 'headers' | 'expiresAtMs'

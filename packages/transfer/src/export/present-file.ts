@@ -1,4 +1,4 @@
-// Decides about a file that is already at the path of a blob.
+// Decides what to do with a file that is already at the path of a blob.
 import { checksumOfFile } from '@backpack/protocol'
 import type { BigIntStats } from 'node:fs'
 import type { PhotoInfo } from '../photo-info.js'
@@ -8,7 +8,7 @@ export type ReplaceRule = 'older' | 'keep' | 'all'
 
 export type Decision = 'replace' | 'replace other' | 'same' | 'leave' | 'keep both'
 
-/** Disks keep the time of a file in steps of up to two seconds. */
+/** File systems store file times with a granularity of up to two seconds. */
 const timeStepMs = 2_000
 const nsPerMs = 1_000_000n
 /** Node sets times through a floating-point number. */
@@ -29,13 +29,15 @@ export async function decideAbout(
   return rule === 'keep' ? 'leave' : 'keep both'
 }
 
-/** An export gives its files the time of the blob, in whole milliseconds. What a program has just written has a finer time. */
+/**
+ * An export gives its files the time of the blob, in whole milliseconds. A file that a program has just written has a finer timestamp.
+ */
 function isWholeMs(timeNs: bigint): boolean {
   const restNs = timeNs % nsPerMs
   return restNs <= roundingNs || restNs >= nsPerMs - roundingNs
 }
 
-/** Cameras and archives give files a time in whole seconds. But so do some disks, to the files of an export. */
+/** Cameras and archives give files a time in whole seconds. But so do some file systems, to the files of an export. */
 export function mayBeForeign({ mtimeNs }: BigIntStats): boolean {
   return mtimeNs % (1_000n * nsPerMs) === 0n
 }

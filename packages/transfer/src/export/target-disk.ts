@@ -1,30 +1,30 @@
-// What is at a path of the target. Many disks (exFAT, APFS, SMB) take two names for the same if only the case or the Unicode form
+// Looks up paths in the target. Many file systems (exFAT, APFS, SMB) treat two names as equal if only the case or the Unicode form
 // differs. There, one photo must not replace another.
 import type { BigIntStats } from 'node:fs'
 import type fs from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 
-const namesListedMax = 100_000
+const cachedNamesMax = 100_000
 /** é as one character, and as e with an accent. */
 const probe = { name: 'probe-\u00e9', others: ['PROBE-\u00c9', 'probe-e\u0301'] }
 
-/** What an export needs of the system. */
+/** The file system calls that an export needs. */
 export type TargetFiles = Pick<typeof fs, 'lstat' | 'mkdir' | 'open' | 'readdir' | 'rename' | 'rm' | 'rmdir'>
 
 export class TargetDisk {
-  /** Whether this disk takes some different names for the same. */
+  /** Whether this file system treats some distinct names as equal. */
   readonly folds: boolean
   readonly #files: TargetFiles
-  /** The exact names in some folders, only for a disk that folds. */
-  readonly #listed = new Map<string, Set<string>>()
-  #namesListed = 0
+  /** The exact names in some folders, only for a file system that folds names. */
+  readonly #cachedNames = new Map<string, Set<string>>()
+  #cachedNameCount = 0
 
   private constructor(files: TargetFiles, folds: boolean) {
     this.#files = files
     this.folds = folds
   }
 
-  /** Tries the disk out in `folder`, and leaves nothing there. */
+  /** Probes the file system in `folder`, and leaves nothing there. */
   static async open(folder: string, files: TargetFiles): Promise<TargetDisk> {
     const path = join(folder, probe.name)
     await (await files.open(path, 'w')).close()
@@ -48,22 +48,22 @@ export class TargetDisk {
 
   /** Call it for everything that was made at a path. */
   note(path: string): void {
-    const names = this.#listed.get(dirname(path))
+    const names = this.#cachedNames.get(dirname(path))
     if (names === undefined || names.has(nameOf(path))) return
     names.add(nameOf(path))
-    this.#namesListed++
+    this.#cachedNameCount++
   }
 
   async #namesIn(folder: string): Promise<Set<string>> {
-    const known = this.#listed.get(folder)
+    const known = this.#cachedNames.get(folder)
     if (known !== undefined) return known
     const names = new Set(await this.#files.readdir(folder))
-    if (this.#namesListed + names.size > namesListedMax) {
-      this.#listed.clear()
-      this.#namesListed = 0
+    if (this.#cachedNameCount + names.size > cachedNamesMax) {
+      this.#cachedNames.clear()
+      this.#cachedNameCount = 0
     }
-    this.#listed.set(folder, names)
-    this.#namesListed += names.size
+    this.#cachedNames.set(folder, names)
+    this.#cachedNameCount += names.size
     return names
   }
 }

@@ -1,4 +1,4 @@
-// Finds the files of a directory tree. For the system, paths are bytes. So they stay bytes here until they become names.
+// Finds the files of a directory tree. For the operating system, paths are bytes. So they stay bytes here until they become names.
 import { isUtf8 } from 'node:buffer'
 import { constants, lstatSync, type Stats, statSync } from 'node:fs'
 import fs from 'node:fs/promises'
@@ -15,9 +15,9 @@ import { showBytes } from './show-bytes.js'
 
 /** A file may have been replaced by a link since it was found. */
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
-/** One after the other, files would be found more slowly than they are stored. */
-const lookedAtOnceMax = 64
-const pace = new DiskThrottle()
+/** With sequential stat calls, files would be found more slowly than they are stored. */
+const concurrentStatsMax = 64
+const throttle = new DiskThrottle()
 const separator = Buffer.from('/')
 const listPathBytes = Buffer.from(listPath)
 const partPath = `${ownFolder}/${partPrefix}`
@@ -95,7 +95,7 @@ export class DirectorySource implements ImportSource {
     if (stats.isSymbolicLink()) return refuse('skipped', 'a symbolic link; --follow-links follows it')
     if (!stats.isFile()) return refuse('skipped', 'neither a file nor a directory')
     const below = isUtf8(relative) ? relative.toString('utf8') : this.#decode(relative)
-    if (below === undefined) return refuse('failed', this.#whyUnread(relative))
+    if (below === undefined) return refuse('failed', this.#whyUndecodable(relative))
     if (!isUtf8(relative) && (await isPathBelow(this.#root.toString(), below)))
       return refuse('failed', `there is another file with the name ${below}, in UTF-8; keep one`)
     if (below.startsWith(partPath))
@@ -119,8 +119,8 @@ export class DirectorySource implements ImportSource {
     try {
       if (listed?.facts === undefined) return item
       const checksum = async () => Number.parseInt(await checksumOfBytes(open()), 16)
-      const details = await metadataNow(listed.facts, { sizeBytes, modifiedAtMs, checksum })
-      return { ...item, ...details, contentType: details.contentType ?? item.contentType }
+      const metadata = await metadataNow(listed.facts, { sizeBytes, modifiedAtMs, checksum })
+      return { ...item, ...metadata, contentType: metadata.contentType ?? item.contentType }
     } catch (error) {
       return refuse('failed', (error as Error).message)
     }
@@ -134,7 +134,7 @@ export class DirectorySource implements ImportSource {
     return this.#decodeName && decodePath(relative, this.#decodeName)
   }
 
-  #whyUnread(relative: Buffer): string {
+  #whyUndecodable(relative: Buffer): string {
     if (this.#decodeName !== undefined) return 'its name is neither UTF-8 nor in the given encoding'
     return `its name is not UTF-8; ${suggestEncodings(relative)}`
   }
@@ -142,7 +142,7 @@ export class DirectorySource implements ImportSource {
 
 interface Walk {
   readonly followLinks: boolean
-  /** The folders above, by device and inode. A link to one of them would lead in a circle. */
+  /** The folders above, by device and inode. A link to one of them would form a cycle. */
   readonly above: readonly string[]
 }
 
@@ -161,13 +161,13 @@ async function* walk(
     yield { path, relative, error: error as Error }
     return
   }
-  const look = async (name: Buffer): Promise<Found> => {
+  const statEntry = async (name: Buffer): Promise<Found> => {
     const found = {
       path: Buffer.concat([path, separator, name]),
       relative: relative === undefined ? name : Buffer.concat([relative, separator, name]),
     }
     try {
-      const quick = pace.ifQuick(() => (followLinks ? statSync(found.path) : lstatSync(found.path)))
+      const quick = throttle.ifQuick(() => (followLinks ? statSync(found.path) : lstatSync(found.path)))
       const stats = quick ?? (await (followLinks ? fs.stat(found.path) : fs.lstat(found.path)))
       return { path: found.path, relative: found.relative, stats }
     } catch (error) {
@@ -175,8 +175,8 @@ async function* walk(
     }
   }
   names.sort(Buffer.compare)
-  for (let at = 0; at < names.length; at += lookedAtOnceMax) {
-    for (const found of await Promise.all(names.slice(at, at + lookedAtOnceMax).map(look))) {
+  for (let at = 0; at < names.length; at += concurrentStatsMax) {
+    for (const found of await Promise.all(names.slice(at, at + concurrentStatsMax).map(statEntry))) {
       if ('error' in found || !found.stats.isDirectory()) yield found
       else if (inside.includes(identityOf(found.stats)))
         yield { ...found, error: new Error('this link leads to a folder above it') }

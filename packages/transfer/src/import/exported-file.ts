@@ -1,11 +1,12 @@
-// Decides what the list of an export says of a file today. People copy and edit the files of an export before they import them.
+// Decides which metadata in the list of an export still applies to a file. People copy and edit the files of an export before they
+// import them.
 import fs from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { exportPathOf } from '../export/export-path.js'
 import type { ReadFacts } from '../export/photo-facts.js'
 import type { ImportItem } from './import-source.js'
 
-/** Disks keep the time of a file in steps of up to two seconds. */
+/** File systems store file times with a granularity of up to two seconds. */
 const timeStepMs = 2_000
 
 export interface FileNow {
@@ -17,7 +18,9 @@ export interface FileNow {
 
 export type FileMetadata = Pick<ImportItem, 'contentType' | 'headers' | 'expiresAtMs' | 'note'>
 
-/** An edited file is still the same photo, so all of it holds. Only nobody knows whether its bytes are still encoded. */
+/**
+ * An edited file is still the same photo, so all its metadata applies, except that it is unknown whether its bytes are still encoded.
+ */
 export async function metadataNow(facts: ReadFacts, file: FileNow): Promise<FileMetadata> {
   const { contentType, headers = {}, expiresAtMs } = facts
   const { 'content-encoding': encoding, ...others } = headers
@@ -37,6 +40,6 @@ export async function isPathBelow(root: string, name: string): Promise<boolean> 
   if (exportPathOf(name).segments === undefined) return false
   const path = join(root, name)
   const stats = await fs.lstat(path).catch(() => undefined)
-  // Some disks also find a file whose name differs in case or Unicode form.
+  // Some file systems also find a file whose name differs in case or Unicode form.
   return stats?.isFile() === true && (await fs.readdir(dirname(path))).includes(basename(path))
 }

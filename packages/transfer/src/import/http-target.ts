@@ -10,9 +10,9 @@ import { errorResponseCode, errorResponseText } from '../client/error-response-t
 import { ImportBatches } from './import-batches.js'
 import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from './import-target.js'
 
-/** So the next batch fills while one or two are on their way. */
+/** Large enough for the next batch to fill while one or two are in flight. */
 const smallAtOnceMax = 128
-/** Errors of the system that mean that the daemon cannot be reached. */
+/** System errors that mean that the daemon is unreachable. */
 export const connectionErrors: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
   'ECONNRESET',
@@ -28,7 +28,7 @@ export interface HttpTargetOptions {
   readonly connectionsMax: number
   /** The cluster secret. Every request is signed with it. */
   readonly secret?: Secret | undefined
-  /** Throws for names that are not to be sent. Default: those that are the store's own. */
+  /** Throws for names that are not to be sent. Default: those that the store reserves. */
   readonly checkName?: (name: string) => void
 }
 
@@ -55,31 +55,31 @@ export class HttpTarget implements ImportTarget {
   }
 
   head(name: string): Promise<TargetBlob | undefined> {
-    const alone = () => this.#headAlone(name)
-    return this.#batches === undefined ? alone() : this.#batches.head(name, alone)
+    const unbatched = () => this.#headUnbatched(name)
+    return this.#batches === undefined ? unbatched() : this.#batches.head(name, unbatched)
   }
 
-  async #headAlone(name: string): Promise<TargetBlob | undefined> {
-    const answer = await this.#send(name, { method: 'HEAD' })
-    await readText(answer.body, errorBodyBytesMax)
-    const { status, headers } = answer
+  async #headUnbatched(name: string): Promise<TargetBlob | undefined> {
+    const response = await this.#send(name, { method: 'HEAD' })
+    await readText(response.body, errorBodyBytesMax)
+    const { status, headers } = response
     if (status === 404 || status === 410) return undefined
-    if (status !== 200) throw await this.#whyRefused(name, status)
+    if (status !== 200) throw await this.#fetchError(name, status)
     return {
       sizeBytes: Number(headers['content-length']),
-      checksum: checksumOf(answer),
+      checksum: checksumOf(response),
       contentType: headers['content-type'] as string | undefined,
       ...metadataOfResponse(headers),
     }
   }
 
   async put(put: TargetPut): Promise<StoredBlob> {
-    const alone = () => this.#putAlone(put)
+    const unbatched = () => this.#putUnbatched(put)
     const version = put.version ?? this.#daemon.versionToSay(put.sizeBytes)
-    return { checksum: await (this.#batches?.put(put, version, alone) ?? alone()) }
+    return { checksum: await (this.#batches?.put(put, version, unbatched) ?? unbatched()) }
   }
 
-  async #putAlone(put: TargetPut): Promise<number> {
+  async #putUnbatched(put: TargetPut): Promise<number> {
     const { name, sizeBytes, contentType, version, onlyNew, signal, open } = put
     const headers = {
       ...headersOf(put),
@@ -90,11 +90,11 @@ export class HttpTarget implements ImportTarget {
     // The signature needs the checksum before the first byte is sent. So a body that is streamed is read twice.
     const checksum = this.#signs ? await checksumOfBytes(open()) : undefined
     const body = { sizeBytes, open }
-    const answer = await this.#send(name, { method: 'PUT', headers, body, checksum, signal })
-    const text = await readText(answer.body, errorBodyBytesMax)
-    if (answer.status !== 201 && answer.status !== 204) throw statusError(answer.status, text)
-    if (hasDropped(put, answer.headers)) throw uselessTarget(droppedText)
-    return checksumOf(answer)
+    const response = await this.#send(name, { method: 'PUT', headers, body, checksum, signal })
+    const text = await readText(response.body, errorBodyBytesMax)
+    if (response.status !== 201 && response.status !== 204) throw statusError(response.status, text)
+    if (hasDropped(put, response.headers)) throw uselessTarget(droppedText)
+    return checksumOf(response)
   }
 
   async *read(name: string): AsyncIterable<Buffer> {
@@ -111,8 +111,8 @@ export class HttpTarget implements ImportTarget {
     return this.#daemon.close()
   }
 
-  /** The answer to a HEAD has no text. So this sends the same request as a GET, to learn the reason. */
-  async #whyRefused(name: string, headStatus: number): Promise<TransferError> {
+  /** The response to a HEAD has no body. So this sends the same request as a GET, to learn the reason. */
+  async #fetchError(name: string, headStatus: number): Promise<TransferError> {
     const { status, body } = await this.#send(name, { method: 'GET' })
     if (status === headStatus) return statusError(status, await readText(body, errorBodyBytesMax))
     body.destroy()
@@ -134,7 +134,7 @@ function checksumOf({ headers }: NodeResponse): number {
   return Number.parseInt(checksum, 16)
 }
 
-/** Returns the daemon's own error if its answer has a code, otherwise WRITE_FAILED. */
+/** Returns the daemon's own error if its response has a code, otherwise WRITE_FAILED. */
 export function statusError(status: number, body: string): TransferError {
   const code = errorResponseCode(body)
   const text = errorResponseText(status, body)

@@ -1,5 +1,5 @@
-// Sends the small photos of an import together, and asks about many names at once. Whatever does not go well in a batch gets a request of
-// its own. So that one decides what is reported, and it is the same as for a store that takes no batches.
+// Sends the small photos of an import in batches, and looks up many names at once. Whatever fails in a batch is retried as an
+// individual request. That request decides what is reported, so the report is the same as for a store that does not support batches.
 import {
   batchBlobBytesMax,
   batchHeadTarget,
@@ -15,70 +15,70 @@ import { BatchSupport, BatchedRequests, recordOf, type StoreNode } from '@backpa
 import type { Daemon } from '../client/daemon.js'
 import type { TargetBlob, TargetPut } from './import-target.js'
 
-const patience = { together: 32, waitMs: 20 }
+const batching = { together: 32, waitMs: 20 }
 
 type Found = TargetBlob | undefined
-type Gathered<Result> = Parameters<BatchedRequests<Result>['ask']>[1]
+type BatchedRequest<Result> = Parameters<BatchedRequests<Result>['ask']>[1]
 
 export class ImportBatches {
   readonly #node: StoreNode
-  readonly #takers: BatchSupport
+  readonly #batchSupport: BatchSupport
   readonly #heads: BatchedRequests<Found>
   readonly #puts: BatchedRequests<number>
 
   constructor(node: StoreNode, daemon: Daemon) {
     this.#node = node
-    this.#takers = new BatchSupport(() => daemon.stats())
-    const gather = <Result>(
+    this.#batchSupport = new BatchSupport(() => daemon.stats())
+    const batcherFor = <Result>(
       target: string,
-      resultOf: (said: ReceivedRecord, sent?: BatchRecord) => Result | Error,
+      resultOf: (results: ReceivedRecord, sent?: BatchRecord) => Result | Error,
     ) => {
       const send = async (_: StoreNode, records: readonly BatchRecord[]) => {
-        const said = await daemon.requestBatched(target, records)
-        return said?.map((each, place) => resultOf(each, records[place]))
+        const results = await daemon.requestBatched(target, records)
+        return results?.map((each, place) => resultOf(each, records[place]))
       }
-      return new BatchedRequests<Result>(this.#takers, send, patience)
+      return new BatchedRequests<Result>(this.#batchSupport, send, batching)
     }
-    this.#heads = gather<Found>(batchHeadTarget, foundIn)
-    this.#puts = gather(batchTarget, checksumIn)
+    this.#heads = batcherFor<Found>(batchHeadTarget, foundIn)
+    this.#puts = batcherFor(batchTarget, checksumIn)
   }
 
-  /** Whether the store is known to take batches. */
+  /** Whether the store is known to support batches. */
   get areTaken(): boolean {
-    return this.#takers.has(this.#node)
+    return this.#batchSupport.has(this.#node)
   }
 
-  /** `alone` asks for this name alone. */
+  /** `alone` sends an individual request for this name. */
   head(name: string, alone: () => Promise<Found>): Promise<Found> {
-    return this.#ask(this.#heads, { recordOf: () => ({ name }), alone, signal: undefined })
+    return this.#request(this.#heads, { recordOf: () => ({ name }), alone, signal: undefined })
   }
 
-  /** Returns the checksum, as `alone` does, which sends the photo alone. `version` is the one to say. */
+  /** Returns the checksum, as `alone` does, which sends the photo unbatched. `version` is the version to send. */
   put(put: TargetPut, version: bigint | undefined, alone: () => Promise<number>): Promise<number> {
-    return this.#ask(this.#puts, { recordOf: () => recordOfPut(put, version), alone, signal: put.signal })
+    return this.#request(this.#puts, { recordOf: () => recordOfPut(put, version), alone, signal: put.signal })
   }
 
-  async #ask<Result>(gathered: BatchedRequests<Result>, request: Gathered<Result>): Promise<Result> {
-    let isAlone = false
+  async #request<Result>(batched: BatchedRequests<Result>, request: BatchedRequest<Result>): Promise<Result> {
+    let isUnbatched = false
     const alone = () => {
-      isAlone = true
+      isUnbatched = true
       return request.alone()
     }
     try {
-      return await gathered.ask(this.#node, { ...request, alone })
+      return await batched.ask(this.#node, { ...request, alone })
     } catch (error) {
-      if (isAlone || request.signal?.aborted === true) throw error
+      if (isUnbatched || request.signal?.aborted === true) throw error
       return request.alone()
     }
   }
 }
 
-/** Undefined if the photo must go alone. */
+/** Undefined if the photo must be sent unbatched. */
 function recordOfPut(put: TargetPut, version: bigint | undefined): BatchRecord | undefined {
   const { name, sizeBytes, contentType, headers, end, onlyNew, open } = put
-  // Only the store knows when it takes the photo, and what it says to an end that has passed.
-  const isEndKnown = end === undefined || ('atMs' in end && end.atMs > Date.now())
-  if (sizeBytes > batchBlobBytesMax || !isEndKnown) return undefined
+  // Only the store knows when it accepts the photo, and how it responds to an expiry that has passed.
+  const isExpiryKnown = end === undefined || ('atMs' in end && end.atMs > Date.now())
+  if (sizeBytes > batchBlobBytesMax || !isExpiryKnown) return undefined
   const body = open()
   if (!Buffer.isBuffer(body)) return undefined
   const expiresAtMs = end && Math.ceil(end.atMs / 1000) * 1000

@@ -6,13 +6,13 @@ import { lacksMetadata, type PhotoMetadata } from '../client/photo-metadata.js'
 import { type ImportItem, smallBytesMax } from './import-source.js'
 import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './import-target.js'
 
-/** These say nothing about a photo, so the target may know better. */
+/** These types carry no information about a photo, so the target's type may be more accurate. */
 const vagueType = /^[^/]*$|\/(?:\*|octet-stream|x-www-form-urlencoded)/i
 
 export interface ImportBlobOptions {
   readonly target: ImportTarget
   readonly keep: boolean
-  /** What is said of every blob. It comes before what the source says. */
+  /** Metadata for every blob. It takes precedence over that of the source. */
   readonly details: PhotoMetadata
   readonly signal: AbortSignal
 }
@@ -60,18 +60,20 @@ async function storeBlob(
 ): Promise<ImportedBlob> {
   const small = item.sizeBytes <= smallBytesMax ? await readWhole(item) : undefined
   const shardId = present?.shardId
-  let about = { contentType: item.contentType, ...metadataOf(item, details) }
+  let metadata = { contentType: item.contentType, ...metadataOf(item, details) }
   if (present?.sizeBytes === item.sizeBytes) {
     const checksum =
       small === undefined ? (item.checksum ?? (await checksumOf(item.open(), signal))) : crc32(small)
     if (checksum === present.checksum) {
-      // A store or bucket would have named an end and a type. A plain file cannot.
-      const isEndLifted = isFromService && about.end === undefined && present.expiresAtMs !== undefined
+      // A store or bucket would have reported an expiry and a type. A plain file cannot.
+      const isExpiryRemoved = isFromService && metadata.end === undefined && present.expiresAtMs !== undefined
       const isRetyped =
-        isFromService && !vagueType.test(about.contentType ?? '') && about.contentType !== present.contentType
-      if (keep || !(isEndLifted || isRetyped || lacksMetadata(present, about)))
+        isFromService &&
+        !vagueType.test(metadata.contentType ?? '') &&
+        metadata.contentType !== present.contentType
+      if (keep || !(isExpiryRemoved || isRetyped || lacksMetadata(present, metadata)))
         return { outcome: 'present', checksum, shardId }
-      if (!isEndLifted) about = addedTo(present, about)
+      if (!isExpiryRemoved) metadata = mergeMetadata(present, metadata)
     }
   }
   if (present !== undefined && keep) return { outcome: 'kept', checksum: undefined, shardId }
@@ -80,7 +82,7 @@ async function storeBlob(
     target.put({
       name: item.name,
       sizeBytes: item.sizeBytes,
-      ...about,
+      ...metadata,
       version,
       signal,
       onlyNew: keep,
@@ -109,24 +111,24 @@ async function storeBlob(
   }
 }
 
-type About = PhotoMetadata & Pick<ImportItem, 'contentType'>
+type TypedMetadata = PhotoMetadata & Pick<ImportItem, 'contentType'>
 
 function metadataOf(
   { headers, expiresAtMs }: Pick<ImportItem, 'headers' | 'expiresAtMs'>,
   given: PhotoMetadata,
 ): PhotoMetadata {
-  const end = expiresAtMs === undefined ? undefined : { atMs: expiresAtMs }
-  return { headers: { ...headers, ...given.headers }, end: given.end ?? end }
+  const expiry = expiresAtMs === undefined ? undefined : { atMs: expiresAtMs }
+  return { headers: { ...headers, ...given.headers }, end: given.end ?? expiry }
 }
 
-/** The same photo is stored once more to say more of it. What was said before still holds, and an end is not put off. */
-function addedTo(present: TargetBlob, about: About): About {
-  const { headers, end } = metadataOf(present, about)
-  const isPutOff = present.expiresAtMs !== undefined && end !== undefined && 'afterMs' in end
+/** The same photo is stored again to add metadata. Its existing metadata is retained, and its expiry is not extended. */
+function mergeMetadata(present: TargetBlob, metadata: TypedMetadata): TypedMetadata {
+  const { headers, end } = metadataOf(present, metadata)
+  const wouldExtendExpiry = present.expiresAtMs !== undefined && end !== undefined && 'afterMs' in end
   return {
-    contentType: about.contentType ?? present.contentType,
+    contentType: metadata.contentType ?? present.contentType,
     headers,
-    end: isPutOff ? { atMs: present.expiresAtMs } : end,
+    end: wouldExtendExpiry ? { atMs: present.expiresAtMs } : end,
   }
 }
 
@@ -175,11 +177,11 @@ export async function verifyBlob(
 }
 
 async function readWhole(item: ImportItem): Promise<Buffer> {
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   let sizeBytes = 0
-  for await (const part of item.open()) {
-    parts.push(part)
-    sizeBytes += part.length
+  for await (const chunk of item.open()) {
+    chunks.push(chunk)
+    sizeBytes += chunk.length
     if (sizeBytes > item.sizeBytes) break
   }
   if (sizeBytes !== item.sizeBytes) {
@@ -188,7 +190,7 @@ async function readWhole(item: ImportItem): Promise<Buffer> {
       `It had ${item.sizeBytes} bytes when it was found, and now has not`,
     )
   }
-  return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts)
+  return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
 }
 
 async function checksumOf(source: AsyncIterable<Buffer>, signal: AbortSignal): Promise<number> {

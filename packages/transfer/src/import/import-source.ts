@@ -6,28 +6,28 @@ export const smallBytesMax = 1024 * 1024
 
 export interface ImportItem {
   readonly kind: 'item'
-  /** Where the blob comes from, as a text for people. */
+  /** Where the blob comes from, as human-readable text. */
   readonly origin: string
   readonly name: string
   readonly sizeBytes: number
   readonly contentType: string | undefined
   /** Undefined: the time of the import. */
   readonly modifiedAtMs?: number | undefined
-  /** Kept headers, by lower-case name. */
+  /** Stored headers, by lower-case name. */
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
   /** What the user should know about the blob once it is imported. */
   readonly note?: string | undefined
-  /** CRC-32, if the source says it without being read. */
+  /** CRC-32, if the source provides it without being read. */
   readonly checksum?: number | undefined
   /** What is probably the MD5 of the bytes, in hex. */
   readonly md5?: string | undefined
   readonly version?: bigint | undefined
   /** Whether the bytes were downloaded without a checksum of the source to compare them with. */
   isUnverified?(): boolean
-  /** For an item from a listing, which has no type, headers and end: asks for the whole of it. Undefined if it is gone. */
+  /** For an item from a listing, which has no type, headers or expiry: requests the complete item. Undefined if it is gone. */
   load?(signal: AbortSignal): Promise<ImportItem | undefined>
-  /** Yields all bytes in pieces. It may be called again. */
+  /** Yields all bytes in chunks. It may be called again. */
   open(): AsyncIterable<Buffer>
 }
 

@@ -39,7 +39,7 @@ export interface TargetPut extends PhotoMetadata {
   readonly contentType: string | undefined
   /** VERSION_CONFLICT if a newer blob has the name, or had it until it was deleted. Undefined: a version newer than all others. */
   readonly version: bigint | undefined
-  /** Refuses with PRECONDITION_FAILED if there is already a blob with this name. */
+  /** Rejects with PRECONDITION_FAILED if there is already a blob with this name. */
   readonly onlyNew: boolean
   readonly signal: AbortSignal
   /** Returns the bytes. It is called again if the upload has to be repeated. */
@@ -47,7 +47,7 @@ export interface TargetPut extends PhotoMetadata {
 }
 
 export interface ImportTarget {
-  /** So many small blobs may be under way at once, because they go there together. It may change. Default: 0. */
+  /** This many small blobs may be in flight at once, because they are sent in batches. It may change. Default: 0. */
   readonly smallAtOnceMax?: number
   /** Throws if nothing can be stored under this name. */
   checkName?(name: string): void
@@ -59,7 +59,7 @@ export interface ImportTarget {
   close(): Promise<void>
 }
 
-/** A target with its own rules for what is there already. */
+/** A target with its own rules for existing blobs. */
 export interface ItemTarget extends Pick<ImportTarget, 'smallAtOnceMax' | 'read' | 'close'> {
   take(item: ImportItem, signal: AbortSignal): Promise<ImportedBlob>
 }

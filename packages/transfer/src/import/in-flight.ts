@@ -1,19 +1,19 @@
-// Limits how many blobs are on their way at once, and how much memory they need together.
+// Limits how many blobs are in flight at once, and how much memory they need together.
 
-/** Small blobs hold this many bytes together. Larger ones do not count, because there are few of them. */
+/** The limit on the total size of small blobs. Larger ones do not count, because there are few of them. */
 const smallBytesMax = 8 * 1024 * 1024
 
 export class InFlight {
-  readonly #atOnceMax: number
-  readonly #smallAtOnceMax: () => number
+  readonly #inFlightMax: number
+  readonly #smallInFlightMax: () => number
   readonly #all = new Set<Promise<void>>()
   #bytes = 0
   #onEnded: () => void = () => undefined
 
-  /** `atOnceMax` blobs of any size may be on their way, and `smallAtOnceMax` as long as they are small together. */
+  /** `atOnceMax` blobs of any size may be in flight, and `smallAtOnceMax` as long as their total size is small. */
   constructor(atOnceMax: number, smallAtOnceMax: () => number) {
-    this.#atOnceMax = atOnceMax
-    this.#smallAtOnceMax = smallAtOnceMax
+    this.#inFlightMax = atOnceMax
+    this.#smallInFlightMax = smallAtOnceMax
   }
 
   /** Resolves when a blob of this size may begin. */
@@ -23,8 +23,8 @@ export class InFlight {
 
   #hasRoom(sizeBytes: number): boolean {
     const { size } = this.#all
-    if (size < this.#atOnceMax) return true
-    return this.#bytes + sizeBytes <= smallBytesMax && size < this.#smallAtOnceMax()
+    if (size < this.#inFlightMax) return true
+    return this.#bytes + sizeBytes <= smallBytesMax && size < this.#smallInFlightMax()
   }
 
   /** `work` must not reject. */

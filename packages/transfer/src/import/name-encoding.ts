@@ -2,11 +2,11 @@
 import { isUtf8 } from 'node:buffer'
 import { TextDecoder } from 'node:util'
 
-/** Returns undefined if the bytes are no text in the encoding. */
+/** Returns undefined if the bytes are not valid text in the encoding. */
 export type NameDecoder = (bytes: Buffer) => string | undefined
 
 /**
- * The characters from 128 on. ZIP files have their names in the code pages of DOS, which TextDecoder does not know. The one of Node 20
+ * The characters from 128 on. ZIP files have their names in the code pages of DOS, which TextDecoder does not know. In Node 20 it
  * reads Windows-1252 as ISO 8859-1, without the euro sign, dashes and quotation marks.
  */
 const pages = new Map([
@@ -50,23 +50,25 @@ function charactersBetween(first: number, last: number): string {
   return String.fromCharCode(...Array.from({ length: last - first + 1 }, (_, index) => first + index))
 }
 
-/** Each part of a path may come from another system, so parts in UTF-8 stay as they are. */
+/** Each segment of a path may come from another system, so segments in UTF-8 stay as they are. */
 export function decodePath(path: Buffer, decode: NameDecoder): string | undefined {
-  const parts = partsOf(path).map((part) => (isUtf8(part) ? part.toString('utf8') : decode(part)))
-  return parts.includes(undefined) ? undefined : parts.join('/')
+  const segments = segmentsOf(path).map((segment) =>
+    isUtf8(segment) ? segment.toString('utf8') : decode(segment),
+  )
+  return segments.includes(undefined) ? undefined : segments.join('/')
 }
 
-/** Says how the first part of the path that is not UTF-8 reads in the most common encodings. Only people can tell which is right. */
+/** Shows how the first segment of the path that is not UTF-8 reads in the most common encodings. Only people can tell which is right. */
 export function suggestEncodings(path: Buffer): string {
-  const part = partsOf(path).find((each) => !isUtf8(each)) ?? path
+  const segment = segmentsOf(path).find((each) => !isUtf8(each)) ?? path
   const readings = ['latin1', 'cp850'].flatMap((label) => {
-    const name = nameDecoder(label)?.(part)
+    const name = nameDecoder(label)?.(segment)
     return name === undefined ? [] : [`${label} reads ${name}`]
   })
   return `--name-encoding ${readings.join(', ')}`
 }
 
-function partsOf(path: Buffer): Buffer[] {
-  const parts = path.toString('latin1').split('/')
-  return parts.map((part) => Buffer.from(part, 'latin1'))
+function segmentsOf(path: Buffer): Buffer[] {
+  const segments = path.toString('latin1').split('/')
+  return segments.map((segment) => Buffer.from(segment, 'latin1'))
 }

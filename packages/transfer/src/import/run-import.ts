@@ -54,11 +54,11 @@ export interface ImportSummary {
 export interface ImportOptions {
   readonly source: ImportSource
   readonly target: ImportTarget | ItemTarget
-  /** How many blobs of any size may be under way. */
+  /** How many blobs of any size may be in flight. */
   readonly parallel?: number
   /** Keeps a blob that already has the name, whatever it contains. */
   readonly keep: boolean
-  /** What is said of every blob. It comes before what the source says. */
+  /** Metadata for every blob. It takes precedence over that of the source. */
   readonly details?: PhotoMetadata
   /** After the import, reads every blob back and compares it with its source. */
   readonly verify: boolean
@@ -73,7 +73,7 @@ export interface ImportOptions {
 }
 
 /**
- * Returns a summary, even if the signal was aborted. Blobs that were in progress are then given up, and a later run can continue.
+ * Returns a summary, even if the signal was aborted. Blobs that were in flight are then abandoned, and a later run can continue.
  * Rejects with an error of the target if no further blob could be stored after it.
  */
 export async function runImport(options: ImportOptions): Promise<ImportSummary> {
@@ -90,7 +90,7 @@ export async function runImport(options: ImportOptions): Promise<ImportSummary> 
     refused: (refusal) => note({ ...refusal, name: undefined, sizeBytes: undefined, checksum: undefined }),
     async item(item, signal) {
       const { origin, name, sizeBytes } = item
-      if (hasEnded(item, options)) {
+      if (hasExpired(item, options)) {
         const reason = `it ended at ${new Date(item.expiresAtMs ?? 0).toISOString()}`
         note({ origin, name, sizeBytes, checksum: undefined, outcome: 'skipped', reason })
         return
@@ -130,7 +130,7 @@ async function verify(
     smallAtOnceMax: () => 0,
     refused() {},
     async item(item, signal) {
-      if (failed.has(item.origin) || hasEnded(item, options)) return
+      if (failed.has(item.origin) || hasExpired(item, options)) return
       const { origin, name, sizeBytes } = item
       let reason = 'read back, it differs from its source'
       try {
@@ -164,9 +164,9 @@ async function forEachItem(
 ): Promise<void> {
   const failure = new AbortController()
   const stop = AbortSignal.any([signal, failure.signal])
-  // Every request under way listens to it.
+  // Every request in flight listens to it.
   setMaxListeners(0, stop)
-  const underWay = new InFlight(parallel, visit.smallAtOnceMax)
+  const inFlight = new InFlight(parallel, visit.smallAtOnceMax)
   const work = async (item: ImportItem) => {
     try {
       await visit.item(item, stop)
@@ -183,19 +183,19 @@ async function forEachItem(
         if (source.unit === 'blobs') onProgress(1)
         continue
       }
-      await underWay.roomFor(finding.sizeBytes)
+      await inFlight.roomFor(finding.sizeBytes)
       if (stop.aborted) break
-      underWay.add(finding.sizeBytes, work(finding))
+      inFlight.add(finding.sizeBytes, work(finding))
     }
   } catch (error) {
     failure.abort(error)
   }
-  await underWay.allEnded()
+  await inFlight.allEnded()
   if (failure.signal.aborted) throw failure.signal.reason
 }
 
-/** Whether the end that the source gives has passed. */
-function hasEnded({ expiresAtMs }: ImportItem, { details }: ImportOptions): boolean {
+/** Whether the expiry that the source gives has passed. */
+function hasExpired({ expiresAtMs }: ImportItem, { details }: ImportOptions): boolean {
   return expiresAtMs !== undefined && details?.end === undefined && expiresAtMs <= Date.now()
 }
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 
-/** Shows bytes as text for people. If they are not UTF-8, all bytes beyond ASCII are shown as \xNN. */
+/** Formats bytes as human-readable text. If they are not UTF-8, all bytes beyond ASCII are shown as \xNN. */
 export function showBytes(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString('utf8')
   return bytes
