@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /**
- * Finds the code of a child process, which is in `dist` of its package. The module that asks may be anywhere in there, or beside it when tests
- * run the source. Returns undefined if somebody bundled the package into his own program.
+ * Finds the code of a child process, which is in `dist` of its package. The calling module may be anywhere in there, or beside it when
+ * tests run the source. Returns undefined if somebody bundled the package into another program.
  */
 export function findBuiltFile(fileName: string, moduleUrl: string): string | undefined {
   let folder = dirname(fileURLToPath(moduleUrl))

@@ -1,5 +1,5 @@
-// Reads text that people type and editors save. Notepad puts a mark in front of UTF-8, PowerShell writes UTF-16, and old files are in
-// a code page, which nobody can tell from another one.
+// Reads text that people type and editors save. Notepad puts a byte-order mark in front of UTF-8, PowerShell writes UTF-16, and old
+// files are in a code page, which cannot be distinguished from another one.
 import { isUtf8 } from 'node:buffer'
 
 const byteOrderMark = 0xfeff
@@ -17,7 +17,7 @@ export function decodeText(bytes: Buffer): string {
   return text.charCodeAt(0) === byteOrderMark ? text.slice(1) : text
 }
 
-/** Returns undefined if the bytes are not UTF-16. Without a mark, the first character of UTF-16 shows itself by a zero beside it. */
+/** Returns undefined if the bytes are not UTF-16. Without a mark, UTF-16 is recognized by the zero byte in its first character. */
 function utf16Of(bytes: Buffer): string | undefined {
   const [first, second] = bytes
   if (first === undefined || second === undefined || bytes.length % 2 !== 0) return undefined

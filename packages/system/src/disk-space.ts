@@ -1,4 +1,4 @@
-// How much room a disk has.
+// The free and total space of a disk.
 import { execFile } from 'node:child_process'
 import { statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
@@ -19,17 +19,17 @@ export async function spaceOf(path: string): Promise<DiskSpace> {
 }
 
 /**
- * What the block counts of a file system are counted in. Node only tells the preferred size of a read. With FUSE the two differ, and so
- * with virtiofs, on which the folders of Docker Desktop are: there it is 256 times as much. The command is asked once for each path.
+ * The unit of a file system's block counts. Node reports only the preferred read size. The two differ with FUSE, and so with virtiofs,
+ * which holds the folders of Docker Desktop: there the read size is 256 times the unit. The command runs once for each path.
  */
 export function unitBytesOf(path: string, preferredBytes: number): Promise<number> {
-  let known = blockBytes.get(path)
-  if (known === undefined) {
-    known = promisify(execFile)('stat', ['-f', '-c', '%S', '--', path], { timeout: commandMsMax }).then(
+  let cached = blockBytes.get(path)
+  if (cached === undefined) {
+    cached = promisify(execFile)('stat', ['-f', '-c', '%S', '--', path], { timeout: commandMsMax }).then(
       ({ stdout }) => Number(stdout) || preferredBytes,
       () => preferredBytes,
     )
-    blockBytes.set(path, known)
+    blockBytes.set(path, cached)
   }
-  return known
+  return cached
 }

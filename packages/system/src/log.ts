@@ -1,4 +1,4 @@
-// Logs requests that fail with 5xx. Anybody can cause the refusals that are part of the service, so they get one line
+// Logs requests that fail with 5xx. Anybody can cause the error responses that are part of normal operation, so they get one line
 // without a stack. Any other error is a fault to be investigated.
 import { type ClusterErrorCode, codeOf } from '@backpack/protocol'
 

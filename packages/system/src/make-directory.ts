@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path'
 
 /**
  * Makes the directory and its missing parents. Does not use Node's recursive mkdir, which never returns on a file system
- * that takes no directories, such as /proc. `mode` is not for the parents.
+ * that does not allow new directories, such as /proc. `mode` does not apply to the parents.
  */
 export async function makeDirectory(path: string, mode = 0o777): Promise<void> {
   const parent = dirname(resolve(path))

@@ -5,7 +5,7 @@ export const privateFileMode = 0o600
 export const privateDirectoryMode = 0o700
 
 /**
- * Closes what an earlier version made with the usual umask, for everybody to read. If others have no rights, somebody chose the
+ * Restricts access to what an earlier version made world-readable with the usual umask. If others have no rights, somebody chose the
  * mode, perhaps for a group, and it stays. Never throws: only the owner can change a mode.
  */
 export async function closeToOthers(path: string): Promise<void> {

@@ -7,7 +7,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { privateFileMode } from './private-files.js'
 
-const beatMs = 5_000
+const heartbeatMs = 5_000
 /** If nothing else tells whether an owner is alive, it counts as dead when it did not touch its file for this long. */
 const staleMs = 30_000
 const commandMsMax = 5_000
@@ -18,7 +18,7 @@ interface Owner {
   readonly place: string
   /** When the process started, in clock ticks since boot. It distinguishes the owner from a later process with the same pid. */
   readonly startTicks: string
-  /** The inode of the file. In a copy of the directory it does not fit. Missing in earlier releases. */
+  /** The inode of the file. In a copy of the directory it does not match. Missing in earlier releases. */
   readonly file?: string
   /** Whether the owner holds the file with flock(2). Then every container of this machine can see whether it is alive. */
   readonly flocked?: boolean
@@ -26,7 +26,7 @@ interface Owner {
 
 export interface ProcessFilePlace {
   readonly directory: string
-  /** How the names of the files begin, without the dash. */
+  /** The prefix of the file names, without the dash. */
   readonly prefix: string
 }
 
@@ -38,7 +38,7 @@ export class ProcessFile {
   readonly id: string
   readonly path: string
   readonly #fd: number
-  readonly #beat: NodeJS.Timeout
+  readonly #heartbeat: NodeJS.Timeout
   #released = false
   #onLost: (() => void) | undefined
 
@@ -59,10 +59,10 @@ export class ProcessFile {
       fs.rmSync(draft, { force: true })
       throw error
     }
-    this.#beat = setInterval(() => this.#touch(), beatMs).unref()
+    this.#heartbeat = setInterval(() => this.#touch(), heartbeatMs).unref()
   }
 
-  /** Sets the function that is called if another process took this one for dead and removed its file. */
+  /** Sets the function that is called if another process considered this one dead and removed its file. */
   onLost(listener: () => void): void {
     this.#onLost = listener
   }
@@ -70,7 +70,7 @@ export class ProcessFile {
   release(): void {
     if (this.#released) return
     this.#released = true
-    clearInterval(this.#beat)
+    clearInterval(this.#heartbeat)
     try {
       fs.unlinkSync(this.path)
     } catch {
@@ -93,7 +93,7 @@ export interface FoundProcessFile {
   readonly id: string
 }
 
-/** The complete files there. With `tidy`, removes what processes left that died while they made theirs. */
+/** Lists the complete process files. With `tidy`, removes the temporary files of processes that died while creating theirs. */
 export function findProcessFiles(
   { directory, prefix }: ProcessFilePlace,
   { tidy = false }: { readonly tidy?: boolean } = {},
@@ -109,7 +109,7 @@ export function findProcessFiles(
   return found
 }
 
-/** The pid of the process that made the file, if it is alive. Who asks often can give an `isHeld` that remembers the answers. */
+/** The pid of the process that made the file, if it is alive. Frequent callers can pass an `isHeld` that caches its results. */
 export function livingOwnerOf({ path, id }: FoundProcessFile, isHeld = isFlocked): number | undefined {
   const owner = leftBehind.has(id) ? undefined : readOwner(path, id)
   return owner !== undefined && isAlive(owner, path, isHeld) ? owner.pid : undefined
@@ -158,7 +158,7 @@ export function isFlocked(path: string): boolean | undefined {
     return undefined
   }
   try {
-    // Several processes may look at once, so none may keep the others from it.
+    // Several processes may check at once, so none may block the others.
     const result = flock(fd, '-s')
     return result === 'unknown' ? undefined : result === 'held'
   } finally {

@@ -1,6 +1,6 @@
 // Lets one process at a time write to a directory. Node has no flock(2), so every process first makes its own file, and only then
-// checks whether the owner of another one is alive. So if two start at once, at most one goes on. The files of dead owners are
-// removed, so that a killed process can be followed at once.
+// checks whether the owner of another one is alive. So if two start at once, at most one proceeds. The files of dead owners are
+// removed, so that a killed process can be replaced at once.
 import fs from 'node:fs'
 import { findProcessFiles, livingOwnerOf, ProcessFile, type ProcessFilePlace } from './process-file.js'
 
@@ -45,7 +45,7 @@ export class ProcessLock {
   }
 
   /**
-   * Sets the function that is called if another process took this one for dead and removed its file. This process must then stop
+   * Sets the function that is called if another process considered this one dead and removed its file. This process must then stop
    * writing.
    */
   onLost(listener: () => void): void {

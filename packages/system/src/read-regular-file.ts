@@ -1,9 +1,9 @@
-// Reads a small file completely. It refuses anything that could make the reader wait or that has no end, such as a pipe.
+// Reads a small file completely. It refuses anything that could block the reader or that has no end, such as a pipe.
 import { constants } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 
 /**
- * Rejects with the error of the system, which has a `code`. If the file is not a regular file or is larger than `bytesMax`, the
+ * Rejects with the system error, which has a `code`. If the file is not a regular file or is larger than `bytesMax`, the
  * error has no `code`. Its message then says so, but does not name the file.
  */
 export async function readRegularFile(

@@ -79,7 +79,7 @@ function textOf(bytes: Buffer, place: string): string {
 }
 
 /**
- * A second line is another secret that is accepted as well, while the secret is changed. A password (`bytesMin` below 16) has only
+ * A second line is another secret that is accepted as well, while the secret is rotated. A password (`bytesMin` below 16) has only
  * one. Ignores spaces and line ends around a secret. Throws SecretError if a secret has fewer than `bytesMin` or more than 4,096
  * bytes, if one is not a line of text, or if there are too many. They must be text, so that every program reads the same secret.
  */

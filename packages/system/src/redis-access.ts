@@ -1,9 +1,9 @@
-// How a program logs in at a Redis server, and what it says when that fails. This file does not import the Redis client, so that
+// How a program logs in at a Redis server, and what it reports when that fails. This file does not import the Redis client, so that
 // every package can use it.
 import { type Secret, secretMask } from '@backpack/protocol'
 
 export interface RedisAccess {
-  /** An ACL user. Undefined: Redis takes the password for its default user. */
+  /** An ACL user. Undefined: Redis applies the password to its default user. */
   readonly user?: string | undefined
   readonly password?: Secret | undefined
   /** Whether connections are encrypted. With `ca` they always are. */
@@ -12,7 +12,7 @@ export interface RedisAccess {
   readonly ca?: string | undefined
 }
 
-/** The same as options of the Redis client. They contain the password: pass them on, and keep them nowhere. */
+/** The same as options of the Redis client. They contain the password: pass them on, and do not store them. */
 export interface RedisLogin {
   readonly username?: string
   readonly password?: string
@@ -33,7 +33,7 @@ export interface RedisFailure {
   readonly why: string
   /** Whether only a change of the settings can help. */
   readonly isRefusal: boolean
-  /** Set if Redis answers and can be read, but takes no writes at present. */
+  /** Set if Redis responds and can be read, but accepts no writes at present. */
   readonly noWrites: NoWrites | undefined
   /**
    * For logs. The client's own error has the command that failed, and so perhaps the password. Some servers repeat it in their
@@ -42,7 +42,7 @@ export interface RedisFailure {
   readonly cause: Error | undefined
 }
 
-/** Why a Redis takes no writes. A `replica` was perhaps the primary until now. Then a new connection may lead to the new one. */
+/** Why a Redis accepts no writes. A `replica` was perhaps the primary until now. Then a new connection may lead to the new one. */
 export type NoWrites = 'full' | 'unsaved' | 'replica' | 'alone'
 
 const noWritesOf: Readonly<Record<string, NoWrites>> = {
@@ -99,7 +99,7 @@ function errorResponseOf(
   return undefined
 }
 
-/** With and without TLS, the wrong kind of port looks like a server that is away: it is silent, or ends the connection. */
+/** With and without TLS, the wrong kind of port looks like an unreachable server: it does not respond, or closes the connection. */
 function hintFor(cause: NodeJS.ErrnoException | undefined, { tls, ca }: RedisAccess): string {
   const isEncrypted = tls === true || ca !== undefined
   if (cause !== undefined && cause.code !== (isEncrypted ? 'ETIMEDOUT' : 'ECONNRESET')) return ''

@@ -1,5 +1,5 @@
 /**
- * The policy by which a Redis drops keys when its memory is full, from the answer to INFO. Undefined: it drops none. Unlike CONFIG,
+ * The policy by which a Redis evicts keys when its memory is full, from the response to INFO. Undefined: it evicts none. Unlike CONFIG,
  * INFO is seldom forbidden.
  */
 export function evictionPolicyOf(info: string): string | undefined {

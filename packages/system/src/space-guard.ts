@@ -14,7 +14,7 @@ export class SpaceGuard {
   readonly #disk: GuardedDisk
   #availableBytes = Number.POSITIVE_INFINITY
   #totalBytes = 0
-  /** Bytes that were given back, but that the disk still counts as used. */
+  /** Bytes that were released, but that the disk still counts as used. */
   #removedBytes = 0
   #checkedAtMs = 0
   #checking: Promise<void> | undefined
@@ -32,29 +32,29 @@ export class SpaceGuard {
     return this.#totalBytes
   }
 
-  /** Looks at the disk if the last look is older than a second. Returns undefined if there is nothing to wait for. */
+  /** Measures the disk if the last measurement is older than a second. Returns undefined if there is nothing to wait for. */
   refresh(): Promise<void> | undefined {
     if (Date.now() - this.#checkedAtMs < refreshMs) return undefined
-    this.#checking ??= this.#look().finally(() => {
+    this.#checking ??= this.#measure().finally(() => {
       this.#checking = undefined
     })
     return this.#checking
   }
 
-  async #look(): Promise<void> {
+  async #measure(): Promise<void> {
     const { freeBytes, totalBytes } = await this.#disk.look()
     this.#totalBytes = totalBytes
     this.#availableBytes = freeBytes + this.#removedBytes - this.#disk.reserveBytes(totalBytes)
     this.#checkedAtMs = Date.now()
   }
 
-  /** Counts bytes that are about to be written. Throws the error of the disk if they would use the reserve. */
+  /** Counts bytes that are about to be written. Throws the error from `full()` if they would use the reserve. */
   claim(bytes: number): void {
     this.check(bytes)
     this.#availableBytes -= bytes
   }
 
-  /** Throws the error of the disk if this many bytes would use the reserve. */
+  /** Throws the error from `full()` if this many bytes would use the reserve. */
   check(bytes: number): void {
     if (bytes <= this.#availableBytes) return
     throw this.#disk.full({ availableBytes: Math.floor(this.#availableBytes), neededBytes: bytes })
