@@ -54,7 +54,7 @@ export const sizeArgument = z
   .transform((text) => Math.floor(bytes.parse(text) ?? 0))
   .refine(Number.isSafeInteger, sizeMessage)
 
-/** For what holds many photos. A small number without a unit is taken as bytes, but the user is told. */
+/** For capacities that hold many photos. A small number without a unit is taken as bytes, but the user gets a warning. */
 export const capacityArgument = z
   .string()
   .transform((text) => {

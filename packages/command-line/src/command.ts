@@ -1,5 +1,5 @@
 // Describes commands as their users see them. The work of a command is in a separate module. It is loaded only when the command
-// runs, because help and refusals do not need it.
+// runs, because help and usage errors do not need it.
 import type { Options, PositionalOptions } from 'yargs'
 
 /** A command line, and what it does. `$0` stands for the program. */

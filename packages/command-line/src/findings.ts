@@ -1,10 +1,10 @@
-// How the doctors of a store and of a cluster say what they found.
+// How the `doctor` commands of a store and of a cluster report their findings.
 import { exitCodes } from './cli-error.js'
 import { formatTable, printLine, showName } from './output.js'
 
-/** The answer to one question. */
+/** The result of one check. */
 export interface Finding {
-  /** A short name that stays the same, such as `sync` or `open files`. */
+  /** A short, stable name, such as `sync` or `open files`. */
   readonly check: string
   readonly state: 'ok' | 'warn' | 'fail'
   readonly says: string
@@ -12,7 +12,7 @@ export interface Finding {
   readonly remedy?: string | undefined
 }
 
-/** The remedy stands below what it is for. */
+/** Each remedy is printed below its finding. */
 export function printFindings(findings: readonly Finding[]): void {
   const rows = findings.flatMap(({ state, check, says, remedy }) => [
     [state, check, showName(says)],

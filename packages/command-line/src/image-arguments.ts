@@ -1,4 +1,4 @@
-// The options of daemons that take uploads, about what they do with pictures.
+// The options of daemons that accept uploads, for image processing.
 import * as z from 'zod'
 import { pathArgument } from './arguments.js'
 
@@ -10,7 +10,7 @@ export const imageArguments = {
   imagesConfig: pathArgument.optional(),
 }
 
-/** The option `images` of a coordinator. Undefined if nothing was said. */
+/** The option `images` of a coordinator. Undefined if neither option was given. */
 export function imageOptionsOf({ presets, imagesConfig }: z.output<z.ZodObject<typeof imageArguments>>) {
   return (presets ?? imagesConfig) === undefined ? undefined : { presets, configFile: imagesConfig }
 }

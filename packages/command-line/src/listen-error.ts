@@ -10,20 +10,20 @@ export interface RequestedAddress {
 }
 
 /** Returns a CliError for the common errors of listening. Returns any other error unchanged. */
-export function listenError(cause: unknown, asked: RequestedAddress): unknown {
+export function listenError(cause: unknown, requested: RequestedAddress): unknown {
   const {
     code,
     address,
     hostname,
-    port = asked.port,
+    port = requested.port,
   } = cause as NodeJS.ErrnoException & {
     address?: string
     hostname?: string
     port?: number
   }
-  const host = hostname ?? address ?? asked.host
-  const withPort = asked.areOptions === true ? ' with --port' : ''
-  const withHost = asked.areOptions === true ? '--host ' : ''
+  const host = hostname ?? address ?? requested.host
+  const withPort = requested.areOptions === true ? ' with --port' : ''
+  const withHost = requested.areOptions === true ? '--host ' : ''
   switch (code) {
     case 'EADDRINUSE':
       return new CliError(`Port ${port} of ${host} is in use by another program.`, {

@@ -39,17 +39,17 @@ export async function printLines(
   process.stdout.write(batch)
 }
 
-/** A size for people: `1.5 GB`, where 1 GB is 2^30 bytes, as everywhere in Backpack. */
+/** A human-readable size: `1.5 GB`, where 1 GB is 2^30 bytes, as everywhere in Backpack. */
 export function formatBytes(sizeBytes: number): string {
   return bytes.format(sizeBytes, { unitSeparator: ' ', decimalPlaces: 1 }) ?? `${sizeBytes} B`
 }
 
-/** A whole number for people: `1,234,567`. Intl is not used, because loading it takes longer than many commands run. */
+/** A human-readable integer: `1,234,567`. Intl is not used, because loading it takes longer than many commands run. */
 export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3}){1,7}$)/g, ',')
 }
 
-/** A time for people, to the second: `2026-01-02T03:04:05Z`. */
+/** A human-readable time, to the second: `2026-01-02T03:04:05Z`. */
 export function formatTime(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`
 }

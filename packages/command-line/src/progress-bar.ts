@@ -1,4 +1,4 @@
-// The progress bar itself, drawn by cli-progress. It is loaded only for work that takes long.
+// The progress bar itself, drawn by cli-progress. It is loaded only for long-running work.
 import cliProgress from 'cli-progress'
 import { formatBytes, formatCount } from './output.js'
 

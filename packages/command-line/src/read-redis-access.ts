@@ -1,4 +1,4 @@
-// Reads how a command logs in at Redis: from its options, else from the environment. The commands of 2013 have no such options, so
+// Reads how a command logs in to Redis: from its options, else from the environment. The commands of 2013 have no such options, so
 // they use the environment only.
 import { type RedisAccess, readRegularFile, reasonOfUnread } from '@backpack/system'
 import * as z from 'zod'
@@ -35,7 +35,7 @@ export async function readRedisAccess(given: RedisAccessArguments = {}): Promise
   })
   if (user !== undefined && password === undefined)
     throw usageError(`redis-user: needs --redis-password-file or ${redisVariables.password}`)
-  // --no-redis-tls turns off what the environment says.
+  // --no-redis-tls overrides the environment.
   const caFile = given.redisCaFile ?? (given.redisTls === false ? undefined : variable('caFile'))
   const ca = caFile === undefined ? undefined : await readAuthorities(caFile)
   return { user, password, tls: given.redisTls ?? tlsOfEnvironment(), ca }

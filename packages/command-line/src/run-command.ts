@@ -2,7 +2,7 @@
 import { CliError, exitCodes } from './cli-error.js'
 import { printNote } from './output.js'
 
-/** What to do about coded errors, if their message does not say it. */
+/** Advice for error codes whose message does not include any. */
 const advice: Readonly<Record<string, string>> = {
   DIRECTORY_NOT_EMPTY:
     'To store and serve the files of a folder, import them: `backpack import <folder> <new directory>`.',

@@ -1,4 +1,4 @@
-// The life of every daemon: open, serve, wait for the signal, finish what is under way, close.
+// The lifecycle of every daemon: open, serve, wait for the signal, finish the work in flight, close.
 import { once } from 'node:events'
 import { exitCodes } from './cli-error.js'
 

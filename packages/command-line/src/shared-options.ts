@@ -21,7 +21,7 @@ export const clusterSecretOption = {
   },
 } as const
 
-/** The environment variables that say how to log in at Redis if the options are not given. */
+/** The environment variables that say how to log in to Redis if the options are not given. */
 export const redisVariables = {
   user: 'BACKPACK_REDIS_USER',
   password: 'BACKPACK_REDIS_PASSWORD',
@@ -46,7 +46,7 @@ export const redisAccessOptions = {
   },
 } as const
 
-/** For every daemon that takes uploads. */
+/** For every daemon that accepts uploads. */
 export const uploadOptions = {
   'upload-silence': {
     type: 'string',

@@ -2,14 +2,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { printNote } from './output.js'
 
-const lookMs = 200
+const pollIntervalMs = 200
 
 export interface ClusterRoot {
   readonly zkServers: string
   readonly zkRoot: string
 }
 
-/** Resolves when there is a cluster, or when `signal` is aborted. Until then the user knows what is missing. */
+/** Resolves when there is a cluster, or when `signal` is aborted. Meanwhile it tells the user what is missing. */
 export async function untilCluster(
   daemon: { readonly hasCluster: boolean },
   { zkServers, zkRoot }: ClusterRoot,
@@ -21,5 +21,5 @@ export async function untilCluster(
     `A new one is made with: backpack-cluster init <redis servers> --zookeeper ${zkServers} --root ${zkRoot}`,
   )
   while (!daemon.hasCluster && !signal.aborted)
-    await delay(lookMs, undefined, { signal }).catch(() => undefined)
+    await delay(pollIntervalMs, undefined, { signal }).catch(() => undefined)
 }

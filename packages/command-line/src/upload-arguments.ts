@@ -1,8 +1,8 @@
-// How patient a daemon is with uploads: checks the options, and gives the limits that they stand for.
+// The timeouts of a daemon for uploads: validates the options, and returns the corresponding limits.
 import { sizeArgument } from './arguments.js'
 import { durationArgument } from './duration-argument.js'
 
-/** A rate is judged over no less. */
+/** The minimum window over which the rate is measured. */
 const windowMsMin = 300_000
 
 export const uploadArguments = {
@@ -16,7 +16,7 @@ export interface UploadLimits {
   bodyBytesPerSecondMin?: number
 }
 
-/** Has only what was asked for. */
+/** Returns only the limits that were specified. */
 export function uploadLimitsOf({
   uploadSilence: silenceMs,
   uploadRate: bytesPerSecond,
@@ -25,7 +25,7 @@ export function uploadLimitsOf({
   readonly uploadRate?: number | undefined
 }): UploadLimits {
   return {
-    // In a shorter window a silence that is allowed would count as a rate that is too low.
+    // In a shorter window a permitted idle period would count as a rate that is too low.
     ...(silenceMs !== undefined && {
       bodySilenceMs: silenceMs,
       bodyWindowMs: Math.max(windowMsMin, 2 * silenceMs),
