@@ -11,7 +11,7 @@ import { explainUrl, errorResponseOf } from './explain-url.js'
 const errorResponseBytesMax = 64 * 1024
 const ifUnknown = 'Only a store of this release or a later one can be compacted while it runs.'
 
-/** Like Store.compact(). Throws CliError if the daemon cannot be reached or refuses, and the reason of the signal. */
+/** Like Store.compact(). Throws CliError if the daemon is unreachable or rejects the request, and the abort reason of the signal. */
 export async function compactThrough(
   { url, secret }: { url: URL; secret: Secret | undefined },
   { signal, onProgress, onVolume, ...options }: CompactOptions,
@@ -20,7 +20,7 @@ export async function compactThrough(
   const request: CompactRequest = options
   const body = Buffer.from(JSON.stringify(request))
   try {
-    const answer = await daemon.ask({
+    const response = await daemon.ask({
       method: 'POST',
       target: compactTarget,
       headers: { 'Content-Type': 'application/json' },
@@ -28,9 +28,9 @@ export async function compactThrough(
       checksum: secret && (await checksumOfBytes(body)),
       signal,
     })
-    if (answer.status !== 200)
-      throw errorResponseOf(answer.status, await readText(answer.body, errorResponseBytesMax), ifUnknown)
-    for await (const line of linesOf(answer.body)) {
+    if (response.status !== 200)
+      throw errorResponseOf(response.status, await readText(response.body, errorResponseBytesMax), ifUnknown)
+    for await (const line of linesOf(response.body)) {
       if ('progress' in line) onProgress?.(line.progress)
       else if ('volume' in line) onVolume?.(line.volume)
       else if ('result' in line) return line.result

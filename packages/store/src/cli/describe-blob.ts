@@ -19,7 +19,7 @@ export interface BlobDescription {
   readonly modifiedAt: string
   /** Only if the blob has any, and if they were read. By lower-case name; each character of a value is one byte. */
   readonly headers?: BlobHeaders
-  /** Only if the blob has an end. */
+  /** Only if the blob has an expiry. */
   readonly expiresAt?: string
   readonly volumeId: number
   readonly offsetBytes: number
@@ -53,7 +53,7 @@ export function describeBlob(info: BlobInfo): BlobDescription {
   }
 }
 
-/** Headers for people. Most programs write UTF-8 into them, which HTTP gives back byte by byte. */
+/** Formats headers for display. Most programs write UTF-8 into them, which HTTP returns byte by byte. */
 export function headerLines(headers: BlobHeaders): string[] {
   return Object.entries(headers).map(([name, value]) => {
     const bytes = Buffer.from(value, 'latin1')

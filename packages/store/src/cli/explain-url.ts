@@ -1,4 +1,4 @@
-// Says what to do when a command cannot use the store at a URL, or needs the URL of a store that runs.
+// Says what to do when a command cannot use the store at a URL, or needs the URL of a running store.
 import { CliError } from '@backpack/command-line'
 import { StoreError } from '../errors.js'
 import { connectionErrors, errorResponseCode, errorResponseText } from '@backpack/transfer'
@@ -19,10 +19,13 @@ export function explainUrl(error: unknown, url: URL): unknown {
   })
 }
 
-/** How daemons answer that do not know the request. */
+/** The error codes of daemons that do not support the request. */
 const unknownCodes: ReadonlySet<string | undefined> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
 
-/** For the body of a refusal. `ifUnknown` is the advice when the store is of an earlier release, which does not know the request. */
+/**
+ * For the body of an error response. `ifUnknown` is the advice when the store is of an earlier release, which does not support the
+ * request.
+ */
 export function errorResponseOf(status: number, text: string, ifUnknown: string): Error {
   const code = errorResponseCode(text)
   const message = errorResponseText(status, text)

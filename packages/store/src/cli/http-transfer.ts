@@ -34,7 +34,7 @@ export interface Transfer {
   readonly daemon: Daemon
   readonly address: BlobAddress
   readonly signal: AbortSignal
-  /** Called for each piece that was transferred, with its size. */
+  /** Called for each chunk that was transferred, with its size. */
   readonly onBytes: (bytes: number) => void
 }
 
@@ -50,12 +50,12 @@ export interface Answer {
   readonly status: number
   /** The header's value. Undefined if there is none. */
   header(name: string): string | undefined
-  /** What the store keeps with the blob. */
+  /** The metadata that is stored with the blob. */
   readonly details: BlobMetadata
 }
 
 /**
- * PUTs a body of exactly `sizeBytes`. Throws CliError if the daemon cannot be reached, refuses the blob, or has stored bytes with
+ * PUTs a body of exactly `sizeBytes`. Throws CliError if the daemon is unreachable, rejects the blob, or has stored bytes with
  * another checksum.
  */
 export async function putBlob(
@@ -68,7 +68,7 @@ export async function putBlob(
     // A reader of `sum` gets the errors of the source.
     return pipe(open(), sum, () => undefined)
   }
-  const asked = daemon.ask({
+  const pending = daemon.ask({
     method: 'PUT',
     target: address.target,
     headers: { ...headersOf(details), ...(contentType !== undefined && { 'Content-Type': contentType }) },
@@ -76,34 +76,35 @@ export async function putBlob(
     checksum,
     signal,
   })
-  const response = await asked.catch((error: unknown) => {
+  const response = await pending.catch((error: unknown) => {
     throw explainConnection(error, address)
   })
-  const answer = responseOf(response)
+  const result = responseOf(response)
   const text = await readText(response.body, errorBytesMax)
-  const { status } = answer
-  if (status !== 200 && status !== 201 && status !== 204) throw refused(status, text)
-  checkSum(answer, sum.value)
+  const { status } = result
+  if (status !== 200 && status !== 201 && status !== 204) throw responseError(status, text)
+  checkSum(result, sum.value)
   if (hasDropped(details, response.headers)) throw new CliError(droppedText)
-  return answer
+  return result
 }
 
 /** GETs a blob or a range of it, and writes it to the stream that `makeSink` returns. Throws CliError like putBlob(). */
 export async function getBlob(
   { daemon, address, signal, onBytes, range }: Transfer & { range: string | undefined },
-  makeSink: (answer: Answer) => Writable,
+  makeSink: (result: Answer) => Writable,
 ): Promise<Answer> {
   const headers = range === undefined ? {} : { Range: `bytes=${range}` }
-  const asked = daemon.ask({ method: 'GET', target: address.target, headers, signal })
-  const response = await asked.catch((error: unknown) => {
+  const pending = daemon.ask({ method: 'GET', target: address.target, headers, signal })
+  const response = await pending.catch((error: unknown) => {
     throw explainConnection(error, address)
   })
-  const answer = responseOf(response)
-  const { status } = answer
-  if (status !== 200 && status !== 206) throw refused(status, await readText(response.body, errorBytesMax))
+  const result = responseOf(response)
+  const { status } = result
+  if (status !== 200 && status !== 206)
+    throw responseError(status, await readText(response.body, errorBytesMax))
   let sink: Writable
   try {
-    sink = makeSink(answer)
+    sink = makeSink(result)
   } catch (error) {
     response.body.destroy()
     throw error
@@ -115,8 +116,8 @@ export async function getBlob(
   } catch (error) {
     throw explainConnection(error, address)
   }
-  if (status === 200) checkSum(answer, sum.value)
-  return answer
+  if (status === 200) checkSum(result, sum.value)
+  return result
 }
 
 function responseOf({ status, headers }: NodeResponse): Answer {
@@ -162,12 +163,12 @@ class Checksum extends Transform {
 }
 
 /** Other daemons of Backpack send no such ETag. Then there is nothing to compare. */
-function checkSum(answer: Answer, sum: number): void {
-  const stored = parseEtag(answer.header('etag'))?.checksum
+function checkSum(result: Answer, sum: number): void {
+  const stored = parseEtag(result.header('etag'))?.checksum
   if (stored === undefined || Number.parseInt(stored, 16) === sum) return
   throw new CliError(`The bytes were damaged on the way: checksum ${sum.toString(16)}, stored ${stored}`)
 }
 
-function refused(status: number, text: string): CliError {
+function responseError(status: number, text: string): CliError {
   return new CliError(errorResponseText(status, text))
 }

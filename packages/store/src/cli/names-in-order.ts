@@ -10,12 +10,12 @@ import { explainUrl, errorResponseOf } from './explain-url.js'
 
 const pageNames = 1_000
 const pageBytesMax = 64 * 1024 * 1024
-const lookAgainMs = 200
+const pollIntervalMs = 200
 
 type ReadPage = (options: ListOptions) => Promise<readonly ListEntry[]>
 type NamesQuery = Pick<ListOptions, 'prefix' | 'delimiter' | 'after'>
 
-/** Throws CliError if the daemon cannot be reached or refuses, and the reason of the signal. */
+/** Throws CliError if the daemon is unreachable or rejects the request, and the abort reason of the signal. */
 export async function* namesThrough(
   { url, secret }: { url: URL; secret: Secret | undefined },
   query: NamesQuery,
@@ -23,10 +23,10 @@ export async function* namesThrough(
 ): AsyncGenerator<ListEntry, void, undefined> {
   await using daemon = new Daemon(url, { connectionsMax: 1, secret })
   yield* allPages(query, async (options) => {
-    const asked = new URLSearchParams()
+    const params = new URLSearchParams()
     for (const [name, value] of Object.entries(options))
-      if (value !== undefined) asked.set(name, String(value))
-    const target = `/-/names?${asked}`
+      if (value !== undefined) params.set(name, String(value))
+    const target = `/-/names?${params}`
     try {
       const { status, body } = await daemon.ask({ method: 'GET', target, signal })
       const text = await readText(body, pageBytesMax)
@@ -39,7 +39,7 @@ export async function* namesThrough(
   })
 }
 
-/** Waits until the index is made. Throws the errors of Store.list(). */
+/** Waits until the index is built. Throws the errors of Store.list(). */
 export async function* namesInStore(
   store: Store,
   query: NamesQuery,
@@ -47,10 +47,10 @@ export async function* namesInStore(
 ): AsyncGenerator<ListEntry, void, undefined> {
   const progress = new Progress({ label: 'making the index of names', enabled: !quiet })
   try {
-    // This starts the index.
+    // This starts building the index.
     await store.list({ limit: 1 }).catch(() => undefined)
     while ((await store.stats()).nameIndex.state === 'making')
-      await setTimeout(lookAgainMs, undefined, { signal })
+      await setTimeout(pollIntervalMs, undefined, { signal })
   } finally {
     progress.stop()
   }

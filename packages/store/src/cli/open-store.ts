@@ -1,4 +1,4 @@
-// Opens a store for a command. Warnings go to standard error, and an opening that takes long shows its progress.
+// Opens a store for a command. Warnings go to standard error, and a slow open shows its progress.
 import { printNote, Progress } from '@backpack/command-line'
 import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'

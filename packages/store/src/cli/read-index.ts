@@ -48,8 +48,8 @@ async function* recordsOfVolume(path: string): AsyncGenerator<IndexRecord, void,
 }
 
 /**
- * Formats a record as in 2013: name, offset and length. A deletion has `deleted` after them, a blob that ends has its end, and what
- * only a newer release can serve has its kind. A damaged region has no name.
+ * Formats a record as in 2013: name, offset and length. A deletion has `deleted` after them, a blob that expires has its expiry, and
+ * what only a newer release can serve has its kind. A damaged region has no name.
  */
 export function recordLine(record: IndexRecord): string {
   const name = record.damage ? '(damage)' : record.name.toString('utf8')
@@ -60,7 +60,7 @@ export function recordLine(record: IndexRecord): string {
   return fields.join(' ')
 }
 
-/** When a blob with an end ends, as in ISO 8601. */
+/** The expiry of a blob that has one, in ISO 8601. */
 export function endOf({ endSeconds }: IndexRecord): string {
   return new Date(endSeconds * 1000).toISOString()
 }

@@ -1,11 +1,11 @@
-// Says what a compaction did: a line for each volume, and a summary.
+// Reports what a compaction did: a line for each volume, and a summary.
 import { countOf, formatBytes, printJson, printLine, printNote } from '@backpack/command-line'
 import type { CompactedVolume } from '../maintenance/compact/compactor.js'
 import { garbageOf } from '../maintenance/compact/plan-compaction.js'
 
 export interface CompactionReport {
   readonly volumes: readonly CompactedVolume[]
-  /** With what moved out of a volume that was not finished. */
+  /** Includes what moved out of a volume that was not finished. */
   readonly movedBytes: number
   readonly sizesBytes: number | undefined
   readonly interrupted: boolean

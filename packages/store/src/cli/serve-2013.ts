@@ -17,7 +17,7 @@ export function fromArgumentsOf2013(args: readonly string[], commands: readonly 
   if (count < positionalsMin || count > positionalsMax) return [...args]
   if (path === undefined || host === undefined || port === undefined || commands.includes(path))
     return [...args]
-  // `backup <directory> <target>` has three arguments too, but the last one is no port.
+  // `backup <directory> <target>` has three arguments too, but the last one is not a port.
   if (!/^\d+$/.test(port) && serverCommands.some(({ usage }) => usage.startsWith(`${path} `)))
     return [...args]
   const served = ['serve', path, '--host', host, '--port', port]

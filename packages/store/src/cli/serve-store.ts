@@ -1,4 +1,4 @@
-// Runs `backpack serve`, from opening the store to answering the last request.
+// Runs `backpack serve`, from opening the store to responding to the last request.
 import {
   countOf,
   type DaemonLife,
@@ -34,7 +34,7 @@ export interface DaemonSettings {
 }
 
 /**
- * Serves until `signal` is aborted. Then it answers the requests in progress, closes the store and returns 0. Throws CliError if
+ * Serves until `signal` is aborted. Then it finishes the requests in flight, closes the store and returns 0. Throws CliError if
  * it cannot listen, and the errors of Store.open(). If the store cannot continue, the process exits with 70.
  */
 export async function serveStore(settings: DaemonSettings, signal: AbortSignal): Promise<number> {
@@ -48,7 +48,7 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     process.exit(exitCodes.internal)
   }
   let daemon: Daemon | undefined
-  const life: DaemonLife<Store> = {
+  const lifecycle: DaemonLife<Store> = {
     log,
     finishing: 'answering the requests under way',
     open: () => Store.open({ path: directory, log, onFatal, ...settings.store }),
@@ -63,14 +63,14 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
       })
       log.info({ url: daemon.url, directory, durability: settings.store.durability }, 'listening')
       await announce(store, daemon, settings)
-      sayWhoMayDoWhat(settings, log)
+      reportAccess(settings, log)
     },
     async close(store) {
       await daemon?.drain()
       await store.close()
     },
   }
-  return runDaemon(life, signal)
+  return runDaemon(lifecycle, signal)
 }
 
 async function listen(options: DaemonOptions): Promise<Daemon> {
@@ -97,7 +97,7 @@ async function announce(
   printNote('Ctrl-C stops it.')
 }
 
-function sayWhoMayDoWhat(settings: DaemonSettings, log: Logger): void {
+function reportAccess(settings: DaemonSettings, log: Logger): void {
   const { host, clusterSecret, redirectToken, refuseUnsignedReads } = settings
   if (!isReachable(host)) {
     if (redirectToken === undefined || clusterSecret !== undefined) return

@@ -2,7 +2,7 @@
 import { encodeName } from '../engine/volume/blob-name.js'
 
 /**
- * Returns the names that somebody may mean: as given, percent-decoded as in a URL, and with accents in one piece or in two. The first is
+ * Returns the names that somebody may mean: as given, percent-decoded as in a URL, and with composed or decomposed accents. The first is
  * the name as given. Throws NAME_INVALID and NAME_TOO_LONG.
  */
 export function spellingsOf(name: string): Buffer[] {

@@ -1,4 +1,4 @@
-// Brings back blobs of a store through its daemon.
+// Undeletes blobs of a store through its daemon.
 import { checksumOfBytes, pathOfName, type Secret, versionPattern } from '@backpack/protocol'
 import { type NodeResponse, readLate, readText } from '@backpack/store-client'
 import { randomInt } from 'node:crypto'
@@ -18,7 +18,7 @@ const versionSchema = z
   .regex(versionPattern)
   .transform((text) => BigInt(`0x${text}`))
 
-/** A later release may say more. */
+/** A later release may add fields. */
 const blobSchema = z.looseObject({
   name: z.string(),
   sizeBytes: z.number(),
@@ -43,15 +43,18 @@ export interface StoreAddress {
   readonly secret: Secret | undefined
 }
 
-/** Like Store.deletedVersions(). Throws CliError if the daemon cannot be reached or refuses, and the reason of the signal. */
+/**
+ * Like Store.deletedVersions(). Throws CliError if the daemon is unreachable or rejects the request, and the abort reason of the
+ * signal.
+ */
 export function listThrough(
   store: StoreAddress,
   name: string,
   signal: AbortSignal,
 ): Promise<DeletedVersions> {
   return withDaemon(store, signal, async (daemon) => {
-    const answer = await daemon.ask({ method: 'GET', target: targetOf(name), signal })
-    return versionsSchema.parse(await resultOf(answer)) as DeletedVersions
+    const response = await daemon.ask({ method: 'GET', target: targetOf(name), signal })
+    return versionsSchema.parse(await resultOf(response)) as DeletedVersions
   })
 }
 
@@ -66,10 +69,10 @@ export function undeleteThrough(
     const checksum = store.secret && (await checksumOfBytes(body))
     let present: bigint | undefined
     for (let conflicts = 0; ; conflicts++) {
-      // A signed write says its version. So if somebody sends it again later, it changes nothing.
+      // A signed write states its version, so that a later replay changes nothing.
       const newVersion = nextVersion({ nowMs: Date.now(), present, storeId: randomInt(65_536) })
       const versioned = store.secret && { 'X-Backpack-Version': formatVersion(newVersion) }
-      const answer = await daemon.ask({
+      const response = await daemon.ask({
         method: 'POST',
         target: targetOf(name),
         headers: { 'Content-Type': 'application/json', ...versioned },
@@ -77,10 +80,10 @@ export function undeleteThrough(
         checksum,
         signal,
       })
-      present = parseVersion(String(answer.headers['x-backpack-version']))
-      if (answer.status !== 409 || present === undefined || conflicts === conflictsMax)
-        return blobSchema.parse(await resultOf(answer)) as BlobInfo
-      await readText(answer.body, errorResponseBytesMax)
+      present = parseVersion(String(response.headers['x-backpack-version']))
+      if (response.status !== 409 || present === undefined || conflicts === conflictsMax)
+        return blobSchema.parse(await resultOf(response)) as BlobInfo
+      await readText(response.body, errorResponseBytesMax)
     }
   })
 }
@@ -103,8 +106,8 @@ async function withDaemon<Result>(
   }
 }
 
-async function resultOf(answer: NodeResponse): Promise<unknown> {
-  const { status, text } = await readLate(answer)
+async function resultOf(response: NodeResponse): Promise<unknown> {
+  const { status, text } = await readLate(response)
   if (status === 200) return JSON.parse(text) as unknown
   throw errorResponseOf(status, text, 'Only a store of this release or a later one brings blobs back.')
 }

@@ -42,7 +42,7 @@ export async function findUploads(
       readFrom.set(standardInput, await spoolInput(spool, signal))
     }
     const found = await Promise.all(
-      paths.map((path) => lookAt(path, { readFrom: readFrom.get(path) ?? path, name, allowEmpty })),
+      paths.map((path) => inspectFile(path, { readFrom: readFrom.get(path) ?? path, name, allowEmpty })),
     )
     const uploads = found.filter((each) => typeof each !== 'string')
     const problems = [...found.filter((each) => typeof each === 'string'), ...sameNames(uploads)]
@@ -61,7 +61,7 @@ export function readUpload({ readFrom, sizeBytes }: Upload): Readable {
   return Readable.from(readSteadyFile(readFrom, { sizeBytes }), { objectMode: false })
 }
 
-async function lookAt(
+async function inspectFile(
   path: string,
   { readFrom, name, allowEmpty }: { readFrom: string; name: string | undefined; allowEmpty: boolean },
 ): Promise<Upload | string> {

@@ -1,7 +1,7 @@
-// Whether the clock fits the photos. A clock that went back keeps photos from ending, and lets signatures fail.
+// Whether the clock is consistent with the photos. A clock that was set back keeps photos from expiring, and makes signatures fail.
 import type { Finding } from './finding.js'
 
-/** Coordinators give versions by their own clocks, which may differ a little. */
+/** Coordinators assign versions by their own clocks, which may differ a little. */
 const aheadMsMax = 60_000
 
 /** Pure. */

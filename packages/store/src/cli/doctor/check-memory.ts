@@ -6,15 +6,15 @@ import type { ResolvedOptions } from '../../engine/options.js'
 import type { Finding } from './finding.js'
 import type { Place } from './look-at-place.js'
 
-/** At most, with the free slots of the table. */
+/** An upper bound, including the free slots of the table. */
 const bytesPerPhoto = 18
 /** Node and the program, without photos. */
 const processBytes = 100 * 1024 * 1024
-/** Clients that use little have so much memory for uploads in addition. */
+/** The additional share of upload memory for clients that use little of it. */
 const spareRatio = 0.25
-/** What a photo is taken for as long as there are too few to tell. */
+/** The assumed size of a photo while there are too few photos for an estimate. */
 const assumedPhotoBytes = 100 * 1024
-const tellingPhotos = 1000
+const samplePhotosMin = 1000
 
 type Buffers = Pick<ResolvedOptions, 'memoryBytesMax' | 'downloadMemoryBytesMax'>
 
@@ -24,7 +24,7 @@ export async function checkMemory(
 ): Promise<Finding> {
   const { freeBytes } = await spaceOf(nearest)
   const usedBytes = volumes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-  const photoBytes = photos < tellingPhotos ? assumedPhotoBytes : usedBytes / photos
+  const photoBytes = photos < samplePhotosMin ? assumedPhotoBytes : usedBytes / photos
   return judgeMemory({
     limitBytes: memoryLimitBytes(),
     // A running store has its memory already.

@@ -1,4 +1,4 @@
-// Whether a store may open all its volumes and answer all its connections at the same time.
+// Whether a store may open all its volumes and serve all its connections at the same time.
 import { formatCount } from '@backpack/command-line'
 import { spaceOf } from '@backpack/system'
 import { execFile } from 'node:child_process'
@@ -51,7 +51,7 @@ async function limitOf(pid: number): Promise<number | undefined> {
   return soft === undefined ? undefined : toLimit(soft)
 }
 
-/** What a store gets that is started from here. Node raises its limit as far as it may, and its children have the same. */
+/** The limit that a store started from here would get. Node raises its limit as far as it may, and its children inherit it. */
 async function limitHere(): Promise<number> {
   const { stdout } = await promisify(execFile)('sh', ['-c', 'ulimit -n'], { timeout: commandMsMax })
   return toLimit(stdout.trim())

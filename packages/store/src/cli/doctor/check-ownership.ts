@@ -35,12 +35,12 @@ export async function checkOwnership(place: Place): Promise<Finding> {
     const remedy = 'Choose another directory'
     return { check, state: 'fail', says: (error as Error).message, remedy }
   }
-  const stranger = await fileOfOther(directory, found)
-  if (stranger !== undefined) {
+  const foreignFile = await fileOfOther(directory, found)
+  if (foreignFile !== undefined) {
     return {
       check,
       state: 'fail',
-      says: `${directory} belongs to user ${found.uid}, but ${stranger.path} to user ${stranger.uid}`,
+      says: `${directory} belongs to user ${found.uid}, but ${foreignFile.path} to user ${foreignFile.uid}`,
       remedy: `Run every command as the user of the store. Now: chown -R --reference=${directory} ${directory}`,
     }
   }

@@ -1,4 +1,4 @@
-// Whether a Redis keeps the locations of the photos: when its memory is full, and when it starts again.
+// Whether a Redis keeps the locations of the photos: when its memory is full, and when it restarts.
 import { evictionPolicyOf } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import { RedisConnection } from '../../engine/key-map/redis-connection.js'
@@ -12,7 +12,7 @@ export async function checkRedis(options: RedisOptions): Promise<Finding[]> {
   try {
     await connection.connected()
     const info = await connection.run((redis) => redis.info())
-    // Logins of stores need no right to read the configuration.
+    // The Redis user of a store needs no permission to read the configuration.
     const snapshots = await connection.run((redis) => redis.config('GET', 'save')).catch(() => undefined)
     return [judgeEviction(info), judgePersistence(info, snapshots?.[1])]
   } catch (error) {
@@ -45,7 +45,7 @@ export function judgeEviction(info: string): Finding {
   return { check, state: 'warn', says, remedy }
 }
 
-/** `snapshots` is the setting `save`; undefined if Redis does not tell it. Pure. */
+/** `snapshots` is the setting `save`; undefined if Redis does not report it. Pure. */
 export function judgePersistence(info: string, snapshots: string | undefined): Finding {
   const check = 'redis persistence'
   const hasFailed = /^(rdb_last_bgsave_status|aof_last_write_status):err/m.test(info)

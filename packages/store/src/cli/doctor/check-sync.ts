@@ -10,7 +10,7 @@ import type { Place } from './look-at-place.js'
 const syncs = 15
 const measuredMsMax = 2_000
 const writtenBytes = 4096
-/** Flash needs longer than this to write anything, and a turning disk much longer. */
+/** Flash needs longer than this to write anything, and a spinning disk much longer. */
 const diskMsMin = 0.2
 const slowMs = 50
 const memoryTypes = new Set([0x0102_1994, 0x8584_58f6])
@@ -54,7 +54,7 @@ export function judgeSync(tookMs: number): Finding {
 
 /**
  * Returns the median. The file has a name while it is measured, because some file systems do not write a file without one. Stores
- * ignore names with a dot in front.
+ * ignore names that begin with a dot.
  */
 function measureSync(directory: string): number {
   const path = join(directory, `.backpack-doctor-${randomBytes(6).toString('hex')}`)
@@ -65,7 +65,7 @@ function measureSync(directory: string): number {
     while (took.length < syncs && performance.now() - startedAtMs < measuredMsMax) {
       fs.writeSync(fd, randomBytes(writtenBytes))
       const beganAtMs = performance.now()
-      // Not in the thread pool: its own time would be longer than a sync that does nothing.
+      // Not in the thread pool: its overhead would be greater than a sync that does nothing.
       fs.fdatasyncSync(fd)
       took.push(performance.now() - beganAtMs)
     }

@@ -1,4 +1,4 @@
-// Asks everything that decides whether a store can live in a directory. It needs no lock, and changes nothing there.
+// Runs all checks that decide whether a store can run in a directory. It needs no lock, and changes nothing there.
 import { resolveOptions, type StoreOptions } from '../../engine/options.js'
 import { judgeClock } from './check-clock.js'
 import { checkInodes } from './check-inodes.js'
@@ -21,12 +21,12 @@ export async function examine(
   const { photos, newestAtMs } = await surveyPhotos(place)
   const isInRedis = keyMap.kind === 'redis'
   const findings = [
-    await responseOf('permissions', () => checkOwnership(place)),
-    await responseOf('sync', () => checkSync(place)),
-    await responseOf('space', () => checkSpace(place, { reserveBytes, volumeBytesMax })),
-    await responseOf('inodes', () => checkInodes(place, volumeBytesMax)),
-    await responseOf('open files', () => checkOpenFiles(place, volumeBytesMax)),
-    await responseOf('memory', () => checkMemory(place, { photos, buffers: options, isInRedis })),
+    await runCheck('permissions', () => checkOwnership(place)),
+    await runCheck('sync', () => checkSync(place)),
+    await runCheck('space', () => checkSpace(place, { reserveBytes, volumeBytesMax })),
+    await runCheck('inodes', () => checkInodes(place, volumeBytesMax)),
+    await runCheck('open files', () => checkOpenFiles(place, volumeBytesMax)),
+    await runCheck('memory', () => checkMemory(place, { photos, buffers: options, isInRedis })),
     judgeClock({ nowMs: Date.now(), newestAtMs }),
   ]
   if (!isInRedis) return findings
@@ -35,10 +35,10 @@ export async function examine(
   return [...findings, ...(await checkRedis(keyMap.redis))]
 }
 
-/** What cannot be found out is no reason to keep the other answers back. */
-async function responseOf(check: string, ask: () => Promise<Finding>): Promise<Finding> {
+/** A check that cannot be completed must not suppress the other findings. */
+async function runCheck(check: string, run: () => Promise<Finding>): Promise<Finding> {
   try {
-    return await ask()
+    return await run()
   } catch (error) {
     return { check, state: 'warn', says: `This could not be found out: ${(error as Error).message}` }
   }

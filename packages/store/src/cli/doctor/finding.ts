@@ -1,6 +1,6 @@
-/** The answer to one question about a directory and its machine. */
+/** The result of one check of a directory and its machine. */
 export interface Finding {
-  /** A short name that stays the same, such as `sync` or `open files`. */
+  /** A short, stable name, such as `sync` or `open files`. */
   readonly check: string
   readonly state: 'ok' | 'warn' | 'fail'
   readonly says: string

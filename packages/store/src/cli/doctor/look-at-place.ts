@@ -16,7 +16,7 @@ export interface FileOfStore {
 export interface Place {
   readonly directory: string
   readonly exists: boolean
-  /** The directory, or the nearest one above it that exists. A new store gets the disk and the rights of that one. */
+  /** The directory, or the nearest one above it that exists. A new store gets the disk and the permissions of that one. */
   readonly nearest: string
   /** A file where a directory would have to be. */
   readonly fileInTheWay: string | undefined

@@ -9,7 +9,10 @@ import type { FileOfStore, Place } from './look-at-place.js'
 const logsRead = 4
 
 export interface PhotoSurvey {
-  /** With those that were deleted or overwritten. If there are more logs than are read, the sizes of the others tell the rest. */
+  /**
+   * Includes those that were deleted or overwritten. If there are more logs than are read, the rest is estimated from the sizes of the
+   * others.
+   */
   readonly photos: number
   /** Undefined if there are none. */
   readonly newestAtMs: number | undefined
@@ -37,8 +40,8 @@ async function forEachRecord({ path }: FileOfStore, visit: (cursor: IndexCursor)
   try {
     const reader = await IndexLogReader.open(file)
     const cursor = new IndexCursor()
-    for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
-      cursor.visitAll(piece, visit)
+    for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
+      cursor.visitAll(chunk, visit)
     }
   } finally {
     await file.close()

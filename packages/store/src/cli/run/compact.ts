@@ -28,7 +28,7 @@ const schema = z.object({
   quiet: z.boolean(),
 })
 
-/** As much as a store moves by itself. With more, downloads wait noticeably longer. */
+/** The rate of a store's own background compaction. At a higher rate, downloads wait noticeably longer. */
 const servedRate = 32 * 1024 * 1024
 
 type CompactArguments = z.output<typeof schema>

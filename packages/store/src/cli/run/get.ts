@@ -42,7 +42,7 @@ export async function runGet(given: unknown, signal: AbortSignal): Promise<numbe
     signal,
     onBytes: (bytes: number) => progress.advance(bytes),
   }
-  const onAnswer = (answer: Answer) => progress.setTotal(Number(answer.header('content-length')))
+  const onAnswer = (response: Answer) => progress.setTotal(Number(response.header('content-length')))
   try {
     if (output === standardOutput) await getToOutput(transfer, onAnswer)
     else await getToFile(transfer, { output, onAnswer, quiet })
@@ -52,17 +52,17 @@ export async function runGet(given: unknown, signal: AbortSignal): Promise<numbe
 }
 
 type RangeTransfer = Transfer & { range: string | undefined }
-type OnAnswer = (answer: Answer) => void
+type OnResponse = (response: Answer) => void
 
-async function getToOutput(transfer: RangeTransfer, onAnswer: OnAnswer): Promise<void> {
-  await getBlob(transfer, (answer) => {
-    const contentType = answer.header('content-type') ?? ''
+async function getToOutput(transfer: RangeTransfer, onAnswer: OnResponse): Promise<void> {
+  await getBlob(transfer, (response) => {
+    const contentType = response.header('content-type') ?? ''
     if (process.stdout.isTTY && !readableType.test(contentType)) {
       throw new CliError(`This is ${contentType}, which would spoil the terminal.`, {
         advice: 'Write it to a file with --output <file>, or pipe it into a program.',
       })
     }
-    onAnswer(answer)
+    onAnswer(response)
     return process.stdout
   })
 }
@@ -70,14 +70,14 @@ async function getToOutput(transfer: RangeTransfer, onAnswer: OnAnswer): Promise
 /** The file appears only when it is complete and its checksum is right. */
 async function getToFile(
   transfer: RangeTransfer,
-  { output, onAnswer, quiet }: { output: string; onAnswer: OnAnswer; quiet: boolean },
+  { output, onAnswer, quiet }: { output: string; onAnswer: OnResponse; quiet: boolean },
 ): Promise<void> {
   const present = await stat(output).catch(() => undefined)
   if (present?.isDirectory() === true) throw new CliError(`${output}: is a directory; name a file in it`)
   const partial = `${output}.partial-${process.pid}`
-  let answer: Answer
+  let response: Answer
   try {
-    answer = await getBlob(transfer, (head) => {
+    response = await getBlob(transfer, (head) => {
       onAnswer(head)
       return createWriteStream(partial, { flags: 'wx' })
     })
@@ -88,7 +88,7 @@ async function getToFile(
   }
   if (quiet) return
   printNote(`Wrote ${output} (${formatBytes((await stat(output)).size)})`)
-  const { headers = {}, expiresAtMs } = answer.details
+  const { headers = {}, expiresAtMs } = response.details
   for (const line of headerLines(headers)) printNote(line)
   if (expiresAtMs !== undefined) printNote(`It ends at ${new Date(expiresAtMs).toISOString()}`)
 }

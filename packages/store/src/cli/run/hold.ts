@@ -14,7 +14,7 @@ import { readIdentity } from '../../engine/recovery/open-directory.js'
 import { noteLog } from '../open-store.js'
 
 const removalMsMax = 120_000
-const lookEveryMs = 50
+const pollIntervalMs = 50
 
 const schema = z.object({
   directory: pathArgument,
@@ -47,6 +47,6 @@ async function untilRemoved(directory: string): Promise<void> {
         advice: 'It is held, and removes no other one. Look at its log, and run this again before you copy.',
       })
     }
-    await delay(lookEveryMs)
+    await delay(pollIntervalMs)
   }
 }

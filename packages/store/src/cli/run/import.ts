@@ -128,7 +128,7 @@ function placesOf({
   return { from, is2013, directory: to, url }
 }
 
-/** Refuses a store or a report inside the source. Such a store would be imported into itself without end. */
+/** Refuses a store or a report inside the source. Such a store would be imported into itself endlessly. */
 async function refuseNesting({ from, directory }: Places, report: string | undefined): Promise<void> {
   const folder = await findSource(from)
   if (directory !== undefined && (await isInside(directory, folder))) {

@@ -78,7 +78,7 @@ async function* shown(entries: AsyncIterable<ListEntry>, show: (entry: ListEntry
   for await (const entry of entries) yield show(entry)
 }
 
-/** Where a blob stands and what its type is are only in the volumes. */
+/** The location and the content type of a blob are only in the volumes. */
 function jsonEntry(entry: ListEntry): string {
   if ('prefix' in entry) return toJson(entry)
   const { contentType, ...described } = describeBlob(entry as BlobInfo)

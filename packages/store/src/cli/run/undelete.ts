@@ -44,15 +44,15 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   const args = parseArguments(schema, given)
   const { name, list, version, json } = args
   if (list && version !== undefined) throw usageError('version: not with --list')
-  const place =
+  const target =
     args.directory === undefined ? await throughDaemon(args, signal) : inDirectory(args.directory, args)
   if (list) {
-    const listed = await place.list(name)
+    const listed = await target.list(name)
     if (json) printJson(describeVersions(name, listed))
     else for (const line of versionLines(name, listed)) printLine(line)
     return
   }
-  const blob = await place.undelete(name, version)
+  const blob = await target.undelete(name, version)
   if (json) printJson(describeBlob(blob))
   else
     printLine(
@@ -60,13 +60,13 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
     )
 }
 
-/** A store that runs, or one that does not. */
-interface Place {
+/** A running or a stopped store. */
+interface UndeleteTarget {
   list(name: string): Promise<DeletedVersions>
   undelete(name: string, version: bigint | undefined): Promise<BlobInfo>
 }
 
-async function throughDaemon(args: UndeleteArguments, signal: AbortSignal): Promise<Place> {
+async function throughDaemon(args: UndeleteArguments, signal: AbortSignal): Promise<UndeleteTarget> {
   const { url = new URL(defaultUrl), clusterSecretFile, redis } = args
   if (redis !== undefined) throw usageError('redis: only with a data directory')
   const store = { url, secret: await readClusterSecret(clusterSecretFile) }
@@ -76,7 +76,7 @@ async function throughDaemon(args: UndeleteArguments, signal: AbortSignal): Prom
   }
 }
 
-function inDirectory(directory: string, args: UndeleteArguments): Place {
+function inDirectory(directory: string, args: UndeleteArguments): UndeleteTarget {
   if (args.url !== undefined) throw usageError('give a data directory or --url, not both')
   if (args.clusterSecretFile !== undefined) throw usageError('cluster-secret-file: not with a data directory')
   const { json: quiet } = args

@@ -27,7 +27,7 @@ import {
 import { putBlob } from '../http-transfer.js'
 import { findUploads, readUpload, type Upload } from '../upload-sources.js'
 
-const uploadsAtOnce = 4
+const concurrentUploads = 4
 
 const schema = z.object({
   files: z.array(z.string()),
@@ -47,7 +47,7 @@ export async function runUpload(given: unknown, signal: AbortSignal): Promise<nu
   const secret = await readClusterSecret(args.clusterSecretFile)
   const found = await findUploads(args.files, { name: args.name, allowEmpty: args.allowEmpty, signal })
   try {
-    await using daemon = new Daemon(args.url, { connectionsMax: uploadsAtOnce, secret })
+    await using daemon = new Daemon(args.url, { connectionsMax: concurrentUploads, secret })
     return await uploadAll(found.uploads, { ...args, secret, daemon }, signal)
   } finally {
     await found.release()
@@ -59,7 +59,7 @@ type UploadArguments = z.output<typeof schema> & {
   readonly daemon: Daemon
 }
 
-/** Continues with the other files if one is refused. Returns the exit code. */
+/** Continues with the other files if one is rejected. Returns the exit code. */
 async function uploadAll(
   uploads: readonly Upload[],
   args: UploadArguments,
@@ -84,7 +84,7 @@ async function uploadAll(
     }
   }
   try {
-    await Promise.all(Array.from({ length: uploadsAtOnce }, work))
+    await Promise.all(Array.from({ length: concurrentUploads }, work))
   } finally {
     waiting.length = 0
     progress.stop()
@@ -93,7 +93,7 @@ async function uploadAll(
   return failed === 0 ? exitCodes.done : exitCodes.failed
 }
 
-/** Returns undefined if the file was stored, otherwise the reason why it was refused. Throws if the store cannot be reached. */
+/** Returns undefined if the file was stored, otherwise the reason why it was rejected. Throws if the store is unreachable. */
 async function uploadOne(
   upload: Upload,
   { url, contentType, json, secret, daemon, ...args }: UploadArguments,
@@ -102,7 +102,7 @@ async function uploadOne(
   const { path, name, sizeBytes } = upload
   const address = blobAddress(url, name)
   try {
-    const answer = await putBlob(() => readUpload(upload), {
+    const response = await putBlob(() => readUpload(upload), {
       daemon,
       address,
       signal,
@@ -115,11 +115,11 @@ async function uploadOne(
     const stored = {
       file: path,
       name,
-      url: showAddress(readAddress(url, name, answer.header('x-backpack-shard'))),
+      url: showAddress(readAddress(url, name, response.header('x-backpack-shard'))),
       sizeBytes,
-      created: answer.status === 201,
+      created: response.status === 201,
     }
-    if (json) printJson({ ...stored, etag: answer.header('etag') ?? null })
+    if (json) printJson({ ...stored, etag: response.header('etag') ?? null })
     else printLine(`Stored ${stored.url} (${formatBytes(sizeBytes)})`)
     return undefined
   } catch (error) {
