@@ -1,4 +1,4 @@
-// The places to which lines of JSON are written: a file, or a stream such as standard output.
+// The outputs to which lines of JSON are written: a file, or a stream such as standard output.
 import { once } from 'node:events'
 import fs from 'node:fs/promises'
 import type { Writable } from 'node:stream'
@@ -46,7 +46,10 @@ export class FileOutput implements NdjsonOutput {
   }
 }
 
-/** Returns where a line begins that a killed export did not finish, or the size. An import could read nothing behind such a line. */
+/**
+ * Returns the offset of a line that a killed export left unfinished, or else the file size. An import could read nothing after such a
+ * line.
+ */
 async function endOfLines(path: string, sizeBytes: number): Promise<number> {
   if (sizeBytes === 0) return 0
   const file = await fs.open(path)

@@ -1,4 +1,4 @@
-// Exports blobs as lines of JSON, the data in Base64. Large blobs are written piece by piece.
+// Exports blobs as lines of JSON, the data in Base64. Large blobs are written in chunks.
 import { type ExportSink, factsOf, type PhotoEntry } from '@backpack/transfer'
 
 export interface NdjsonOutput {
@@ -9,13 +9,13 @@ export interface NdjsonOutput {
   close(): Promise<void>
 }
 
-/** Base64 turns three bytes into four characters. Pieces of other lengths would need padding in the middle. */
+/** Base64 turns three bytes into four characters. Chunks of other lengths would need padding in the middle. */
 const base64Bytes = 3
 
 export class NdjsonSink implements ExportSink {
   readonly #output: NdjsonOutput
 
-  /** Takes over the output: close() closes it. */
+  /** Takes ownership of the output: close() closes it. */
   constructor(output: NdjsonOutput) {
     this.#output = output
   }
@@ -36,8 +36,8 @@ export class NdjsonSink implements ExportSink {
 
   async #writeBase64(source: AsyncIterable<Buffer>): Promise<void> {
     let rest: Buffer = Buffer.alloc(0)
-    for await (const part of source) {
-      const bytes = Buffer.concat([rest, part])
+    for await (const chunk of source) {
+      const bytes = Buffer.concat([rest, chunk])
       const whole = bytes.length - (bytes.length % base64Bytes)
       await this.#output.write(bytes.toString('base64', 0, whole))
       rest = bytes.subarray(whole)

@@ -1,5 +1,5 @@
-// Reads the file that `export --format ndjson` writes. A line can be larger than memory. So only the facts of a blob are parsed, and
-// its data is read from its place in the file when it is needed.
+// Reads the file that `export --format ndjson` writes. A line can be larger than memory. So only the descriptive fields of a blob are
+// parsed, and its data is read from its offset in the file when it is needed.
 import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
@@ -15,7 +15,7 @@ import {
 /** No text in JSON can contain this, because its quotes would be escaped. */
 const dataStart = Buffer.from(',"dataBase64":"')
 const lineEnd = '"}\n'
-/** More than the longest name and all other facts need. */
+/** More than the longest name and all other fields need. */
 const factsBytesMax = 64 * 1024
 /** A multiple of four characters, which are three bytes of data. */
 const readBytes = 256 * 1024

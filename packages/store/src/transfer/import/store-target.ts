@@ -7,7 +7,7 @@ import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from '@backpack/
 export class StoreTarget implements ImportTarget {
   readonly #store: Store
 
-  /** Takes over the store: close() closes it. */
+  /** Takes ownership of the store: close() closes it. */
   constructor(store: Store) {
     this.#store = store
   }

@@ -57,7 +57,7 @@ export class DataFiles2013 {
     return `it would end at byte ${offsetBytes + lengthBytes} of data_${fileId}, which has ${sizeBytes} bytes`
   }
 
-  /** Yields the bytes of a location in pieces. Throws LENGTH_MISMATCH if the file ends too early. */
+  /** Yields the bytes of a location in chunks. Throws LENGTH_MISMATCH if the file ends too early. */
   async *read({ fileId, offsetBytes, lengthBytes }: Location2013): AsyncGenerator<Buffer, void, undefined> {
     const handle = this.#files.get(fileId)?.handle
     const endBytes = offsetBytes + lengthBytes

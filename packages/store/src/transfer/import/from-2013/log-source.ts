@@ -1,4 +1,4 @@
-// Imports a 2013 store from its index logs alone, for a store whose Redis is lost. The newest record of each name counts. Every
+// Imports a 2013 store from its index logs alone, for a store whose Redis is lost. The newest record of each name wins. Every
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
 import fs from 'node:fs/promises'
 import { type ImportFinding, type ImportSource, showBytes } from '@backpack/transfer'
@@ -14,7 +14,7 @@ export class LogSource2013 implements ImportSource {
   readonly unit = 'blobs'
   readonly #files: DataFiles2013
 
-  /** Takes over the files: close() closes them. */
+  /** Takes ownership of the files: close() closes them. */
   constructor(files: DataFiles2013) {
     this.#files = files
   }

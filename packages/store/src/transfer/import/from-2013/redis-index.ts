@@ -24,7 +24,7 @@ export class RedisIndex2013 {
   readonly #redis: Redis
   readonly #address: string
   readonly #access: RedisAccess
-  /** Why there is no connection. The command that fails does not say it. */
+  /** Why there is no connection. The command that fails does not report it. */
   #lastError: unknown
 
   private constructor(redis: Redis, address: string, access: RedisAccess) {
@@ -54,7 +54,7 @@ export class RedisIndex2013 {
     })
     const index = new RedisIndex2013(redis, address, access)
     try {
-      const files = await index.#ask(() => redis.hgetall(filesKey))
+      const files = await index.#query(() => redis.hgetall(filesKey))
       if (Object.keys(files).length > 0) return index
     } catch (error) {
       redis.disconnect()
@@ -68,14 +68,14 @@ export class RedisIndex2013 {
   }
 
   size(): Promise<number> {
-    return this.#ask(() => this.#redis.dbsize())
+    return this.#query(() => this.#redis.dbsize())
   }
 
-  /** Yields every name and the location of its blob. A name may come twice. `match` is a pattern of Redis. */
+  /** Yields every name and the location of its blob. A name may come twice. `match` is a Redis pattern. */
   async *entries(match = '*'): AsyncGenerator<IndexEntry2013, void, undefined> {
     let cursor = '0'
     do {
-      const [next, found] = await this.#ask(() =>
+      const [next, found] = await this.#query(() =>
         this.#redis.scanBuffer(cursor, 'MATCH', match, 'COUNT', keysPerScan),
       )
       cursor = next.toString()
@@ -98,10 +98,10 @@ export class RedisIndex2013 {
   }
 
   async #values(keys: readonly Buffer[]): Promise<(Buffer | null)[]> {
-    return keys.length === 0 ? [] : this.#ask(() => this.#redis.mgetBuffer([...keys]))
+    return keys.length === 0 ? [] : this.#query(() => this.#redis.mgetBuffer([...keys]))
   }
 
-  async #ask<T>(command: () => Promise<T>): Promise<T> {
+  async #query<T>(command: () => Promise<T>): Promise<T> {
     try {
       return await command()
     } catch (error) {

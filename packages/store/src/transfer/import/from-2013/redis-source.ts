@@ -10,7 +10,7 @@ export class RedisSource2013 implements ImportSource {
   readonly #files: DataFiles2013
   readonly #index: RedisIndex2013
 
-  /** Takes over the files and the index: close() closes them. */
+  /** Takes ownership of the files and the index: close() closes them. */
   constructor(files: DataFiles2013, index: RedisIndex2013) {
     this.#files = files
     this.#index = index
