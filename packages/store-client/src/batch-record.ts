@@ -1,4 +1,4 @@
-// Makes the record of a photo for a batch. Whatever is unusual goes as a PUT, so that it gets the same answers as ever.
+// Builds the batch record of a photo. Anything unusual is sent as a PUT, so that it gets the same responses as always.
 import {
   type BatchRecord,
   type BlobMetadata,
@@ -10,16 +10,16 @@ import {
 } from '@backpack/protocol'
 import type { PutNodeOptions } from './node-client.js'
 
-/** With larger ones, a request of their own hardly costs anything. */
+/** For larger photos, the overhead of a separate request is negligible. */
 export const batchedBytesMax = 256 * 1024
 
-/** No name of a store's own, and no character that a request target cannot have. */
+/** Excludes a store's reserved names, and characters that are invalid in a request target. */
 const pathPattern = /^\/(?!-\/(?![bup]\/)|stats)[!"$-~]{1,3072}$/
 const typePattern = /^[ -~]{0,255}$/
 const checksumPattern = /^[0-9a-f]{8}$/
 const nothing = Buffer.alloc(0)
 
-/** Undefined if the photo must go alone. */
+/** Undefined if the photo must be sent in a separate request. */
 export function recordOf(
   path: string,
   body: Buffer,
@@ -42,19 +42,19 @@ export function recordOf(
   }
 }
 
-interface EncodedDetails {
+interface EncodedMetadata {
   readonly lines: Buffer
   readonly endSeconds: number
 }
 
-const noMetadata: EncodedDetails = { lines: nothing, endSeconds: 0 }
+const noMetadata: EncodedMetadata = { lines: nothing, endSeconds: 0 }
 
-function encodeMetadata({ headers, expiresAtMs = 0 }: BlobMetadata): EncodedDetails | undefined {
+function encodeMetadata({ headers, expiresAtMs = 0 }: BlobMetadata): EncodedMetadata | undefined {
   try {
-    const kept = headers === undefined ? undefined : headersToStore(headers)
+    const stored = headers === undefined ? undefined : headersToStore(headers)
     return {
-      lines: kept === undefined ? nothing : headerLines(kept),
-      // A date of HTTP has whole seconds.
+      lines: stored === undefined ? nothing : headerLines(stored),
+      // An HTTP date has a resolution of one second.
       endSeconds: Math.floor(expiresAtMs / 1000),
     }
   } catch {

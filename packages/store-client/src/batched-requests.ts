@@ -1,31 +1,31 @@
-// Gathers requests about small photos for a store while others are on their way to it, and sends them as one. A request to an idle store
-// leaves at once. So nobody waits to make a batch larger, and a busy store gets few requests about many photos each.
+// Collects requests for small photos while others are in flight to the same store, and sends them as one batch. A request to an
+// idle store is sent at once. So no request waits for a batch to grow, and a busy store gets few requests with many photos each.
 import { type BatchRecord, batchRecordBytes, batchRecordsMax } from '@backpack/protocol'
 import type { BatchSupport } from './batch-support.js'
 import type { StoreNode } from './node-client.js'
 
-/** While the store works on one request, the next one is on its way. */
-const underWayMax = 2
-/** One more request leaves after this time if none has ended: a connection may be dead. */
-const patienceMs = 250
-/** So much keeps neither side busy for long. */
+/** While the store processes one request, the next one is in transit. */
+const inFlightMax = 2
+/** One more request is sent after this time if none has completed: a connection may be dead. */
+const stallTimeoutMs = 250
+/** A batch of this size keeps neither side busy for long. */
 const bytesMax = 2 * 1024 * 1024
 
 export interface BatchedRequest<Result> {
-  /** Undefined if the photo must go alone. */
+  /** Undefined if the photo must be sent in a separate request. */
   readonly recordOf: () => BatchRecord | undefined
-  /** Sends the request by itself. */
+  /** Sends the request without batching. */
   readonly alone: () => Promise<Result>
   readonly signal: AbortSignal | undefined
 }
 
-/** Undefined: the store knows no batches. Otherwise a result for each record, or the error of it. Throws NODE_AWAY. */
+/** Undefined: the store does not support batches. Otherwise a result or an error for each record. Throws NODE_AWAY. */
 export type SendBatch<Result> = (
   node: StoreNode,
   records: readonly BatchRecord[],
 ) => Promise<readonly (Result | Error)[] | undefined>
 
-type Takers = Pick<BatchSupport, 'has' | 'refused'>
+type SupportCheck = Pick<BatchSupport, 'has' | 'refused'>
 
 interface Waiting<Result> {
   readonly photo: BatchedRequest<Result>
@@ -34,9 +34,9 @@ interface Waiting<Result> {
   readonly reject: (error: unknown) => void
 }
 
-/** For whoever has many requests, and wants few batches more than early answers. */
+/** For callers that have many requests, and prefer few batches to early responses. */
 export interface Patience {
-  /** A batch waits until it has so many requests, */
+  /** A batch waits until it has this many requests, */
   readonly together: number
   /** but not longer than this. */
   readonly waitMs: number
@@ -44,8 +44,8 @@ export interface Patience {
 
 const noPatience: Patience = { together: 1, waitMs: 0 }
 
-/** What is on its way to one store. */
-interface Gate<Result> {
+/** The requests that are queued or in flight for one store. */
+interface StoreQueue<Result> {
   node: StoreNode
   underWay: number
   waiting: Waiting<Result>[]
@@ -54,41 +54,45 @@ interface Gate<Result> {
 }
 
 export class BatchedRequests<Result> {
-  readonly #takers: Takers
+  readonly #batchSupport: SupportCheck
   readonly #send: SendBatch<Result>
   readonly #patience: Patience
-  /** By address, as long as something is on its way there. */
-  readonly #gates = new Map<string, Gate<Result>>()
+  /** By address, as long as a request is queued or in flight. */
+  readonly #queues = new Map<string, StoreQueue<Result>>()
 
-  constructor(takers: Takers, send: SendBatch<Result>, patience = noPatience) {
-    this.#takers = takers
+  constructor(batchSupport: SupportCheck, send: SendBatch<Result>, patience = noPatience) {
+    this.#batchSupport = batchSupport
     this.#send = send
     this.#patience = patience
   }
 
   ask(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
-    const gate = this.#gateOf(node)
-    const isIdle = this.#patience.together === 1 && gate.underWay === 0 && gate.waiting.length === 0
-    if (isIdle || photo.signal?.aborted === true || !this.#takers.has(node)) {
-      return this.#during(gate, photo.alone)
+    const queue = this.#queueOf(node)
+    const isIdle = this.#patience.together === 1 && queue.underWay === 0 && queue.waiting.length === 0
+    if (isIdle || photo.signal?.aborted === true || !this.#batchSupport.has(node)) {
+      return this.#trackInFlight(queue, photo.alone)
     }
     const record = photo.recordOf()
     if (record === undefined) return photo.alone()
-    gate.node = node
-    return this.#gather(gate, photo, record)
+    queue.node = node
+    return this.#enqueue(queue, photo, record)
   }
 
-  async #gather(gate: Gate<Result>, photo: BatchedRequest<Result>, record: BatchRecord): Promise<Result> {
+  async #enqueue(
+    queue: StoreQueue<Result>,
+    photo: BatchedRequest<Result>,
+    record: BatchRecord,
+  ): Promise<Result> {
     const { signal } = photo
     let onAbort: (() => void) | undefined
     try {
       return await new Promise((resolve, reject) => {
         const waiting = { photo, record, resolve, reject }
-        gate.waiting.push(waiting)
-        this.#sendSoon(gate)
+        queue.waiting.push(waiting)
+        this.#sendSoon(queue)
         if (signal === undefined) return
         onAbort = () => {
-          gate.waiting = gate.waiting.filter((each) => each !== waiting)
+          queue.waiting = queue.waiting.filter((each) => each !== waiting)
           reject(signal.reason as Error)
         }
         signal.addEventListener('abort', onAbort, { once: true })
@@ -98,66 +102,66 @@ export class BatchedRequests<Result> {
     }
   }
 
-  #gateOf(node: StoreNode): Gate<Result> {
-    let gate = this.#gates.get(node.url)
-    if (gate === undefined) {
-      gate = { node, underWay: 0, waiting: [], isSending: false, patience: undefined }
-      this.#gates.set(node.url, gate)
+  #queueOf(node: StoreNode): StoreQueue<Result> {
+    let queue = this.#queues.get(node.url)
+    if (queue === undefined) {
+      queue = { node, underWay: 0, waiting: [], isSending: false, patience: undefined }
+      this.#queues.set(node.url, queue)
     }
-    return gate
+    return queue
   }
 
-  async #during<Ended>(gate: Gate<Result>, work: () => Promise<Ended>): Promise<Ended> {
-    gate.underWay++
+  async #trackInFlight<Value>(queue: StoreQueue<Result>, work: () => Promise<Value>): Promise<Value> {
+    queue.underWay++
     try {
       return await work()
     } finally {
-      gate.underWay--
-      clearTimeout(gate.patience)
-      gate.patience = undefined
-      if (gate.waiting.length > 0) this.#sendSoon(gate)
-      else if (gate.underWay === 0) this.#gates.delete(gate.node.url)
+      queue.underWay--
+      clearTimeout(queue.patience)
+      queue.patience = undefined
+      if (queue.waiting.length > 0) this.#sendSoon(queue)
+      else if (queue.underWay === 0) this.#queues.delete(queue.node.url)
     }
   }
 
-  /** What arrives in the same turn goes together. */
-  #sendSoon(gate: Gate<Result>): void {
-    if (gate.isSending) return
-    const isBusy = gate.underWay >= underWayMax
-    if (isBusy || gate.waiting.length < this.#patience.together) {
+  /** Requests that arrive in the same iteration of the event loop are batched. */
+  #sendSoon(queue: StoreQueue<Result>): void {
+    if (queue.isSending) return
+    const isBusy = queue.underWay >= inFlightMax
+    if (isBusy || queue.waiting.length < this.#patience.together) {
       const sendNext = () => {
-        gate.patience = undefined
-        this.#sendNext(gate)
+        queue.patience = undefined
+        this.#sendNext(queue)
       }
-      gate.patience ??= setTimeout(sendNext, isBusy ? patienceMs : this.#patience.waitMs)
+      queue.patience ??= setTimeout(sendNext, isBusy ? stallTimeoutMs : this.#patience.waitMs)
       return
     }
-    gate.isSending = true
+    queue.isSending = true
     setImmediate(() => {
-      gate.isSending = false
-      this.#sendNext(gate)
+      queue.isSending = false
+      this.#sendNext(queue)
     })
   }
 
-  #sendNext(gate: Gate<Result>): void {
-    const photos = takeSome(gate)
+  #sendNext(queue: StoreQueue<Result>): void {
+    const photos = takeBatch(queue)
     const [first] = photos
     if (first === undefined) return
-    if (photos.length === 1) first.resolve(this.#during(gate, first.photo.alone))
-    else void this.#during(gate, () => this.#sendTogether(gate.node, photos))
-    if (gate.waiting.length > 0) this.#sendSoon(gate)
+    if (photos.length === 1) first.resolve(this.#trackInFlight(queue, first.photo.alone))
+    else void this.#trackInFlight(queue, () => this.#sendBatch(queue.node, photos))
+    if (queue.waiting.length > 0) this.#sendSoon(queue)
   }
 
   /** Never rejects. */
-  async #sendTogether(node: StoreNode, photos: readonly Waiting<Result>[]): Promise<void> {
+  async #sendBatch(node: StoreNode, photos: readonly Waiting<Result>[]): Promise<void> {
     try {
       const results = await this.#send(
         node,
         photos.map(({ record }) => record),
       )
       if (results === undefined) {
-        this.#takers.refused(node)
-        // Nobody waits for the others any more.
+        this.#batchSupport.refused(node)
+        // The other requests were aborted, so nobody waits for them.
         const wanted = photos.filter(({ photo }) => photo.signal?.aborted !== true)
         for (const { photo, resolve } of wanted) resolve(photo.alone())
         return
@@ -173,13 +177,13 @@ export class BatchedRequests<Result> {
   }
 }
 
-function takeSome<Result>(gate: Gate<Result>): Waiting<Result>[] {
+function takeBatch<Result>(queue: StoreQueue<Result>): Waiting<Result>[] {
   let bytes = 0
   let count = 0
-  for (const { record } of gate.waiting) {
+  for (const { record } of queue.waiting) {
     bytes += batchRecordBytes(record)
     if (count > 0 && (bytes > bytesMax || count >= batchRecordsMax)) break
     count++
   }
-  return gate.waiting.splice(0, count)
+  return queue.waiting.splice(0, count)
 }

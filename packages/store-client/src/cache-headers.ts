@@ -1,4 +1,4 @@
-// Says in an answer to a client how long browsers and caches may keep the photo.
+// Sets the response headers that tell browsers and caches how long they may cache the photo.
 import {
   accelExpiresOf,
   cacheControlOf,
@@ -8,7 +8,7 @@ import {
 } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 
-/** The headers that every answer has. */
+/** The headers that every response has. */
 export type SetHeaders = Pick<ServerResponse, 'getHeader'>
 
 export interface CachedResponse {
@@ -18,23 +18,28 @@ export interface CachedResponse {
 }
 
 /**
- * Adds to `headers`, whose names are in lower case. A Cache-Control that the response has already was configured, or is that of a
- * personal answer. It stays, but no cache keeps a photo beyond its end.
+ * Adds to `headers`, whose names are in lower case. An existing Cache-Control of the response was configured, or belongs to a
+ * private response. It is preserved, but no cache keeps a photo beyond its expiry.
  */
 export function addCacheHeaders(
   response: SetHeaders,
   headers: Record<string, string>,
   { status, lifetime, caching }: CachedResponse,
 ): void {
-  // That a photo has ended stays true. It may be kept like the news that one was deleted.
+  // An expired photo stays expired, so the response may be cached like that for a deleted photo.
   const expiresAtMs = status === 410 ? undefined : caching.expiresAtMs
   const present = response.getHeader('cache-control')
   if (present === undefined) {
-    const said = cacheControlOf(status, headers['etag'], lifetime, status === 410 ? undefined : caching)
-    if (said !== undefined) headers['cache-control'] = said
+    const cacheControl = cacheControlOf(
+      status,
+      headers['etag'],
+      lifetime,
+      status === 410 ? undefined : caching,
+    )
+    if (cacheControl !== undefined) headers['cache-control'] = cacheControl
   }
   if (expiresAtMs === undefined) return
-  const said = headers['cache-control'] ?? cachedUntil(String(present), expiresAtMs)
-  headers['cache-control'] = said
-  headers['x-accel-expires'] = accelExpiresOf(said)
+  const cacheControl = headers['cache-control'] ?? cachedUntil(String(present), expiresAtMs)
+  headers['cache-control'] = cacheControl
+  headers['x-accel-expires'] = accelExpiresOf(cacheControl)
 }

@@ -1,8 +1,8 @@
 import { ClusterError } from '@backpack/protocol'
 
 /**
- * Yields the bytes of a body, if there are exactly as many as were announced. Otherwise it throws COPY_DAMAGED. The last piece waits
- * until the source has ended. So the other side never gets a body that looks complete and is not.
+ * Yields the bytes of a body, if there are exactly as many as were announced. Otherwise it throws COPY_DAMAGED. The last chunk is
+ * withheld until the source has ended, so the receiver never gets a body that looks complete but is not.
  */
 export async function* exactBody(
   source: AsyncIterable<Buffer>,
@@ -10,11 +10,11 @@ export async function* exactBody(
 ): AsyncGenerator<Buffer, void, undefined> {
   let seenBytes = 0
   let last: Buffer | undefined
-  for await (const piece of source) {
-    seenBytes += piece.length
+  for await (const chunk of source) {
+    seenBytes += chunk.length
     if (seenBytes > sizeBytes) throw wrongLength(`more than ${sizeBytes}`)
-    if (seenBytes < sizeBytes) yield piece
-    else if (piece.length > 0) last = piece
+    if (seenBytes < sizeBytes) yield chunk
+    else if (chunk.length > 0) last = chunk
   }
   if (seenBytes < sizeBytes) throw wrongLength(`${seenBytes} instead of ${sizeBytes}`)
   if (last !== undefined) yield last

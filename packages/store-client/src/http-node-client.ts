@@ -1,5 +1,5 @@
 // Talks to store nodes over HTTP, with one connection pool per node. Redirects are not followed: a store sends none, and only the
-// model decides which node to ask.
+// model decides which node gets a request.
 import {
   bucketOfPath,
   checksumOfBytes,
@@ -56,29 +56,29 @@ const optionsSchema = z.strictObject({
   /** Further requests to the node wait for a connection, within their deadline. */
   connectionsPerNodeMax: z.int().min(1).max(1024).default(64),
   connectMs: z.int().min(1).default(2_000),
-  /** How long a node may be silent while it has to act next. */
+  /** How long a node may be silent while the client is waiting for it. */
   idleMs: z.int().min(1).default(5_000),
 })
 
 export type HttpNodeClientOptions = z.input<typeof optionsSchema> & {
   /** Signs every request. Stores can require that. */
   readonly clusterSecret?: Secret | undefined
-  /** Also reads what a store does not serve before somebody has compared it. For whoever compares. */
+  /** Also reads blobs that an unverified store does not serve until it has been compared. For the process that compares. */
   readonly readsInDoubt?: boolean | undefined
 }
 
 export class HttpNodeClient implements NodeClient {
-  /** For photos. A store answers them faster on connections that had nothing else. */
+  /** For photos. A store serves them faster on connections that have carried no other requests. */
   readonly #requests: StoreRequests
   readonly #others: StoreRequests
   readonly #clusterSecret: Secret | undefined
   readonly #readHeaders: Readonly<Record<string, string>>
   readonly #batches: StoreRequests
-  readonly #detailsKeepers = new MetadataSupport((node) => this.getJson(node, '/-/stats'))
-  readonly #gathered: BatchedRequests<PutNodeResult>
-  readonly #takers = new BatchSupport((node) => this.getJson(node, '/-/stats'))
+  readonly #metadataSupport = new MetadataSupport((node) => this.getJson(node, '/-/stats'))
+  readonly #batched: BatchedRequests<PutNodeResult>
+  readonly #batchSupport = new BatchSupport((node) => this.getJson(node, '/-/stats'))
   readonly #lookups: NameLookups
-  /** For whoever knows in advance what goes from one store to another. */
+  /** For callers that know in advance which photos to copy from one store to another. */
   readonly batches: PhotoBatches
 
   /** Throws INVALID_OPTIONS. */
@@ -92,17 +92,19 @@ export class HttpNodeClient implements NodeClient {
     this.#others = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
     const batches = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
     this.#batches = batches
-    this.batches = new PhotoBatches(batches, this.#takers)
-    this.#gathered = new BatchedRequests(this.#takers, (node, records) => sendBatch(batches, node, records))
+    this.batches = new PhotoBatches(batches, this.#batchSupport)
+    this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
+      sendBatch(batches, node, records),
+    )
     this.#lookups = new NameLookups(batches, this)
     this.#clusterSecret = clusterSecret
   }
 
   async head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult> {
-    const answer = await this.#ask(node, { method: 'HEAD', path, headers: this.#readHeaders, signal })
-    if (answer.status !== 200) return this.#absent(node, answer)
-    await drain(answer)
-    return { outcome: 'found', blob: blobOf(node, answer) }
+    const response = await this.#request(node, { method: 'HEAD', path, headers: this.#readHeaders, signal })
+    if (response.status !== 200) return this.#absent(node, response)
+    await drain(response)
+    return { outcome: 'found', blob: blobOf(node, response) }
   }
 
   lookUp(node: StoreNode, name: string): Promise<HeadResult> {
@@ -111,20 +113,20 @@ export class HttpNodeClient implements NodeClient {
 
   /** The stream fails with NODE_AWAY when it is read and the node sends nothing for `idleMs`. */
   async get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult> {
-    const answer = await this.#ask(node, { method: 'GET', path, headers: this.#readHeaders, signal })
-    if (answer.status !== 200) return this.#absent(node, answer)
+    const response = await this.#request(node, { method: 'GET', path, headers: this.#readHeaders, signal })
+    if (response.status !== 200) return this.#absent(node, response)
     try {
-      return { outcome: 'found', blob: blobOf(node, answer), body: answer.body }
+      return { outcome: 'found', blob: blobOf(node, response), body: response.body }
     } catch (error) {
-      answer.body.destroy()
+      response.body.destroy()
       throw error
     }
   }
 
   /**
-   * Small photos for a store that is busy with others go there together. An error of the body's source is thrown unchanged.
-   * Throws TypeError when a request must be signed and has no checksum. Of an error about a store that needs an upgrade for this
-   * blob, needsUpgrade() is true.
+   * Small photos are batched if the store is busy with others. An error of the body's source is thrown unchanged.
+   * Throws TypeError when a request must be signed and has no checksum. If the store needs an upgrade for this blob,
+   * needsUpgrade() is true of the error.
    */
   async put(
     node: StoreNode,
@@ -136,15 +138,15 @@ export class HttpNodeClient implements NodeClient {
     if (this.#clusterSecret !== undefined && checksum === undefined) {
       throw new TypeError('A body must come with its checksum when requests are signed')
     }
-    if (details !== undefined) await this.#detailsKeepers.check(node)
+    if (details !== undefined) await this.#metadataSupport.check(node)
     if (options.isArriving === true && this.#clusterSecret !== undefined && !Buffer.isBuffer(body)) {
-      // Only a store that takes batches knows a seal behind the body.
-      if (node.storeUuid === undefined || !(await this.#takers.find(node)))
+      // Only a store that accepts batches supports a MAC that trails the body.
+      if (node.storeUuid === undefined || !(await this.#batchSupport.find(node)))
         options = { ...options, isArriving: false, checksum: await checksumOfBytes(body()) }
     }
     const alone = () => this.#putAlone(node, path, body, options)
     if (!Buffer.isBuffer(body) || body.length > batchedBytesMax) return alone()
-    return this.#gathered.ask(node, { recordOf: () => recordOf(path, body, options), alone, signal })
+    return this.#batched.ask(node, { recordOf: () => recordOf(path, body, options), alone, signal })
   }
 
   async #putAlone(
@@ -161,29 +163,29 @@ export class HttpNodeClient implements NodeClient {
     }
     const headers = details === undefined ? plain : { ...plain, ...headersOfMetadata(details) }
     const request = { method: 'PUT', path, headers, body: sent, checksum, isArriving, signal } as const
-    const answer = await this.#requestsFor(request).requestWhole(node, request, {
+    const response = await this.#requestsFor(request).requestWhole(node, request, {
       answerBytesMax: errorResponseBytesMax,
     })
-    const { status } = answer
-    const text = answer.body.toString('utf8')
-    answer.release()
+    const { status } = response
+    const text = response.body.toString('utf8')
+    response.release()
     if (status !== 201 && status !== 204 && status !== 409) {
-      const refusal = errorIn(node, status, text)
+      const error = errorIn(node, status, text)
       throw status === 411 && sent.sizeBytes === 0 && version !== undefined
         ? ofEarlierRelease(node, 'takes no empty photos')
-        : refusal
+        : error
     }
-    if (status === 409) return { outcome: 'older', version: presentVersion(answer.headers) }
-    if (details !== undefined && !hasMetadata(answer.headers)) throw this.#detailsKeepers.dropped(node)
-    return { outcome: 'stored', created: status === 201, ...versionOf(node, status, answer.headers) }
+    if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) }
+    if (details !== undefined && !hasMetadata(response.headers)) throw this.#metadataSupport.dropped(node)
+    return { outcome: 'stored', created: status === 201, ...versionOf(node, status, response.headers) }
   }
 
   keepsDetails(node: StoreNode): Promise<boolean> {
-    return this.#detailsKeepers.has(node)
+    return this.#metadataSupport.has(node)
   }
 
   dropsDetails(node: StoreNode): boolean {
-    return this.#detailsKeepers.lacks(node)
+    return this.#metadataSupport.lacks(node)
   }
 
   async delete(
@@ -193,11 +195,11 @@ export class HttpNodeClient implements NodeClient {
     signal?: AbortSignal,
   ): Promise<DeleteNodeResult> {
     const headers = versionHeader(version)
-    const answer = await this.#ask(node, { method: 'DELETE', path, headers, signal })
-    const { status } = answer
-    if (status !== 204 && status !== 404 && status !== 409) throw await errorResponseOf(node, answer)
-    await drain(answer)
-    const present = presentVersion(answer.headers)
+    const response = await this.#request(node, { method: 'DELETE', path, headers, signal })
+    const { status } = response
+    if (status !== 204 && status !== 404 && status !== 409) throw await errorResponseOf(node, response)
+    await drain(response)
+    const present = presentVersion(response.headers)
     if (status === 404) return { outcome: 'missing' }
     if (status === 409) return { outcome: 'older', version: present }
     if (present === undefined) throw notAStore(node, status, 'no X-Backpack-Version')
@@ -206,7 +208,7 @@ export class HttpNodeClient implements NodeClient {
 
   async deletedVersions(node: StoreNode, path: string, signal?: AbortSignal): Promise<NodeVersions> {
     const request = { method: 'GET', path: undeletePath(path), headers: {}, signal } as const
-    return versionsIn(node, await this.#ask(node, request))
+    return versionsIn(node, await this.#request(node, request))
   }
 
   async undelete(
@@ -215,7 +217,7 @@ export class HttpNodeClient implements NodeClient {
     { version, newVersion }: UndeleteNodeOptions,
   ): Promise<UndeleteNodeResult> {
     const options = Buffer.from(JSON.stringify({ version }))
-    const answer = await this.#ask(node, {
+    const response = await this.#request(node, {
       method: 'POST',
       path: undeletePath(path),
       headers: {
@@ -226,7 +228,7 @@ export class HttpNodeClient implements NodeClient {
       body: new SentBody(options, options.length),
       checksum: await checksumOfBytes(options),
     })
-    return undeletedIn(node, answer)
+    return undeletedIn(node, response)
   }
 
   async getJson(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown> {
@@ -247,7 +249,7 @@ export class HttpNodeClient implements NodeClient {
     return secret && identifyStore(secret, (target) => this.getJson({ id, url }, target, signal))
   }
 
-  /** Ends every connection. Requests under way fail with NODE_AWAY. Idempotent. */
+  /** Closes every connection. Requests in flight fail with NODE_AWAY. Idempotent. */
   async close(): Promise<void> {
     await Promise.all([this.#requests, this.#others, this.#batches].map((each) => each.close()))
   }
@@ -257,9 +259,9 @@ export class HttpNodeClient implements NodeClient {
   }
 
   async #openOwn(node: StoreNode, request: Omit<StoreRequest, 'headers'>): Promise<Readable> {
-    const answer = await this.#ask(node, { ...request, headers: {} })
-    if (answer.status !== 200) throw await errorResponseOf(node, answer)
-    return answer.body
+    const response = await this.#request(node, { ...request, headers: {} })
+    if (response.status !== 200) throw await errorResponseOf(node, response)
+    return response.body
   }
 
   async #readJson(node: StoreNode, target: string, body: Readable): Promise<unknown> {
@@ -271,23 +273,23 @@ export class HttpNodeClient implements NodeClient {
     }
   }
 
-  #ask(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
+  #request(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
     return this.#requestsFor(request).ask(node, request)
   }
 
   #requestsFor({ method, path, isArriving }: StoreRequest): StoreRequests {
-    // The fast lane of a store knows no seal behind a body, and would give the connection up for good.
+    // The fast path of a store does not support a trailing MAC, and would give up the connection permanently.
     if (isArriving === true && this.#clusterSecret !== undefined) return this.#others
     const isOwn = path.startsWith('/-/') && bucketOfPath(path) === undefined
     return method === 'DELETE' || isOwn ? this.#others : this.#requests
   }
 
-  async #absent(node: StoreNode, answer: NodeResponse): Promise<Absence> {
-    if (answer.status !== 404 && answer.status !== 410) throw await errorResponseOf(node, answer)
-    await drain(answer)
-    if (answer.status === 404) return { outcome: 'missing' }
-    const version = presentVersion(answer.headers)
-    const ended = answer.headers['x-backpack-expires-at'] !== undefined
+  async #absent(node: StoreNode, response: NodeResponse): Promise<Absence> {
+    if (response.status !== 404 && response.status !== 410) throw await errorResponseOf(node, response)
+    await drain(response)
+    if (response.status === 404) return { outcome: 'missing' }
+    const version = presentVersion(response.headers)
+    const ended = response.headers['x-backpack-expires-at'] !== undefined
     return ended ? { outcome: 'deleted', version, ended } : { outcome: 'deleted', version }
   }
 }

@@ -1,4 +1,4 @@
-// Finds out which store answers at an address. Only a daemon with the cluster secret can prove it.
+// Identifies the store that responds at an address. Only a daemon with the cluster secret can prove its identity.
 import { codeOf, identityTarget, isProofOf, type Secret, storeUuidPattern } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
@@ -7,7 +7,7 @@ const identitySchema = z.object({ uuid: z.string().regex(storeUuidPattern), proo
 const challengeBytes = 16
 
 /**
- * `getJson` asks the store. Returns undefined if it has no UUID, as in earlier releases, no cluster secret or another one. Throws
+ * `getJson` queries the store. Returns undefined if it has no UUID, as in earlier releases, or no cluster secret or another one. Throws
  * NODE_AWAY.
  */
 export async function identifyStore(
@@ -15,14 +15,14 @@ export async function identifyStore(
   getJson: (target: string) => Promise<unknown>,
 ): Promise<string | undefined> {
   const challenge = randomBytes(challengeBytes).toString('hex')
-  let answer: unknown
+  let response: unknown
   try {
-    answer = await getJson(`${identityTarget}?challenge=${challenge}`)
+    response = await getJson(`${identityTarget}?challenge=${challenge}`)
   } catch (error) {
     if (codeOf(error) === 'NODE_REFUSED') return undefined
     throw error
   }
-  const parsed = identitySchema.safeParse(answer)
+  const parsed = identitySchema.safeParse(response)
   if (!parsed.success) return undefined
   const { uuid: storeUuid, proof } = parsed.data
   return isProofOf(secret, { storeUuid, proof }, challenge) ? storeUuid : undefined

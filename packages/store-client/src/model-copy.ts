@@ -87,7 +87,7 @@ export function writeModelCopy(directory: string, copy: ModelCopy): Promise<void
 
 export interface MessageContext {
   readonly storeUuid: string
-  /** That of the GET which the message responds to. Undefined for a copy on its way to the store. */
+  /** The challenge of the GET that the message responds to. Undefined for a copy that is sent to the store. */
   readonly challenge?: string | undefined
 }
 

@@ -1,4 +1,4 @@
-// Asks stores what they have of a name. Most of them have nothing, and in a batch that answer costs far less than that to a HEAD.
+// Looks up a name on stores. Most of them do not have it, and that result costs far less in a batch than as the response to a HEAD.
 import {
   batchHeadTarget,
   type BatchRecord,
@@ -14,13 +14,13 @@ import { requestBatched } from './send-batch.js'
 import type { StoreRequests } from './store-requests.js'
 
 const missing: HeadResult = { outcome: 'missing' }
-/** Every store that knows buckets takes batches. */
+/** Every store that supports buckets accepts batches. */
 const everyStore = { has: () => true, refused: () => undefined }
 
 export class NameLookups {
   readonly #requests: StoreRequests
   readonly #client: Pick<NodeClient, 'head'>
-  readonly #gathered = new BatchedRequests(everyStore, (node, records) => this.#send(node, records))
+  readonly #batched = new BatchedRequests(everyStore, (node, records) => this.#send(node, records))
 
   constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>) {
     this.#requests = requests
@@ -28,19 +28,19 @@ export class NameLookups {
   }
 
   ask(node: StoreNode, name: string): Promise<HeadResult> {
-    const alone = () => this.#askAlone(node, name)
-    return this.#gathered.ask(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
+    const alone = () => this.#lookUpAlone(node, name)
+    return this.#batched.ask(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
   }
 
-  async #askAlone(node: StoreNode, name: string): Promise<HeadResult> {
+  async #lookUpAlone(node: StoreNode, name: string): Promise<HeadResult> {
     const [result] = (await this.#send(node, [{ name }])) ?? []
     if (result instanceof Error) throw result
     return result ?? this.#client.head(node, pathOfName(name))
   }
 
   async #send(node: StoreNode, records: readonly BatchRecord[]): Promise<(HeadResult | Error)[] | undefined> {
-    const said = await requestBatched(this.#requests, node, { target: batchHeadTarget, records })
-    return said?.map((record) => resultOf(node, record))
+    const results = await requestBatched(this.#requests, node, { target: batchHeadTarget, records })
+    return results?.map((record) => resultOf(node, record))
   }
 }
 

@@ -1,4 +1,4 @@
-// The interface to store nodes over HTTP, for coordinator and replicator. nodes/http-node-client.ts implements it.
+// The interface to store nodes over HTTP, for coordinator and replicator. http-node-client.ts implements it.
 import type { BlobMetadata, BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 
@@ -10,7 +10,7 @@ export interface StoreNode {
   readonly storeUuid?: string | undefined
 }
 
-/** What the headers of a store's answer say about one blob. */
+/** One blob, as described by the headers of a store's response. */
 export interface NodeBlob {
   /** Sixteen hex digits. */
   readonly version: string
@@ -19,21 +19,21 @@ export interface NodeBlob {
   readonly sizeBytes: number
   readonly contentType: string
   readonly lastModified: string | undefined
-  /** What was said of it at the upload, by lower-case name: Cache-Control, Content-Disposition and others. */
+  /** The headers stored at upload, by lower-case name: Cache-Control, Content-Disposition and others. */
   readonly headers?: BlobHeaders | undefined
-  /** From then on the blob counts as deleted. Undefined if it does not end. */
+  /** From then on the blob counts as deleted. Undefined if it does not expire. */
   readonly expiresAtMs?: number | undefined
-  /** The checksum of these two, as eight hex digits. Undefined if there are none. */
+  /** The checksum of the headers and the expiry, as eight hex digits. Undefined if the blob has neither. */
   readonly detailsChecksum?: string | undefined
 }
 
-/** What a node says of a blob that it does not give. */
+/** What a node reports for a blob that it does not serve. */
 export type Absence =
   | { readonly outcome: 'missing' }
   | {
       readonly outcome: 'deleted'
       readonly version: string | undefined
-      /** Nobody deleted the blob: its time is over. */
+      /** The blob was not deleted: it has expired. */
       readonly ended?: true
     }
 
@@ -54,7 +54,7 @@ export type DeleteNodeResult =
   | { readonly outcome: 'missing' }
   | { readonly outcome: 'older'; readonly version: string | undefined }
 
-/** A photo that the node has, or can bring back. */
+/** A photo that the node has, or can restore. */
 export interface NodeVersion {
   /** Sixteen hex digits. */
   readonly version: string
@@ -64,25 +64,25 @@ export interface NodeVersion {
   readonly modifiedAtMs: number
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
-  /** When it was deleted or overwritten, in ms since 1970. Undefined: it is the present photo. */
+  /** When it was deleted or overwritten, in ms since 1970. Undefined: it is the current photo. */
   readonly replacedAtMs?: number | undefined
   /** Whether it was deleted, and not overwritten. */
   readonly deleted: boolean
 }
 
 export interface NodeVersions {
-  /** The newest version, also if that was deleted. Undefined: the node does not know the name. */
+  /** The newest version, even if it was deleted. Undefined: the node does not know the name. */
   readonly present?: string | undefined
   /** The newest first. */
   readonly versions: readonly NodeVersion[]
-  /** For how long the node keeps them. Undefined: only until their space is needed. */
+  /** How long the node retains them. Undefined: only until their space is needed. */
   readonly keepDeletedMs?: number | undefined
 }
 
 export interface UndeleteNodeOptions {
-  /** The photo to bring back. */
+  /** The photo to restore. */
   readonly version: string
-  /** What it gets: the same on every node. */
+  /** The version of the restored photo: the same on every node. */
   readonly newVersion: string
 }
 
@@ -103,9 +103,9 @@ export interface PutNodeOptions {
    * it.
    */
   readonly checksum?: string | undefined
-  /** The body is a stream whose end has not come yet, so `checksum` does not count. */
+  /** The body is a stream that is still arriving, so `checksum` is ignored. */
   readonly isArriving?: boolean | undefined
-  /** Undefined for most blobs. Only stores that keep them get the blob then. */
+  /** Undefined for most blobs. If set, the blob is sent only to stores that support metadata. */
   readonly details?: BlobMetadata | undefined
   readonly signal?: AbortSignal | undefined
 }
@@ -115,32 +115,32 @@ export type ResendableBody = Buffer | (() => Readable)
 
 /**
  * `path` is the blob's target on the node. Every call throws the signal's reason when it is aborted, and two errors:
- * NODE_AWAY: no connection, no answer within the deadline, or a 503 (then with details.status and details.code).
+ * NODE_AWAY: no connection, no response within the deadline, or a 503 (then with details.status and details.code).
  * NODE_REFUSED: any other status, with details.status and details.code.
  */
 export interface NodeClient extends AsyncDisposable {
   head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult>
-  /** Like head(), but by name, and together with others of the same moment. The blob has no date and no checksum of details. */
+  /** Like head(), but by name, and batched with concurrent lookups. The blob has no date and no metadata checksum. */
   lookUp(node: StoreNode, name: string): Promise<HeadResult>
   get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult>
   put(node: StoreNode, path: string, body: ResendableBody, options: PutNodeOptions): Promise<PutNodeResult>
-  /** Whether a blob with details can go there. An earlier release drops them. True if the node does not say. Throws NODE_AWAY. */
+  /** Whether the node can store metadata. An earlier release drops it. True if the node refuses the query. Throws NODE_AWAY. */
   keepsDetails(node: StoreNode): Promise<boolean>
-  /** Whether the node is known to drop details. Asks nobody. */
+  /** Whether the node is known to drop metadata. Sends no request. */
   dropsDetails(node: StoreNode): boolean
   delete(node: StoreNode, path: string, version?: string, signal?: AbortSignal): Promise<DeleteNodeResult>
-  /** What the node can bring back. Of an error about a store of an earlier release, needsUpgrade() is true. */
+  /** The versions that the node can restore. For a store of an earlier release, needsUpgrade() is true of the error. */
   deletedVersions(node: StoreNode, path: string, signal?: AbortSignal): Promise<NodeVersions>
-  /** Brings back a deleted or overwritten photo, with the errors of deletedVersions(). */
+  /** Restores a deleted or overwritten photo. Throws like deletedVersions(). */
   undelete(node: StoreNode, path: string, options: UndeleteNodeOptions): Promise<UndeleteNodeResult>
   /** Gets one of the node's own routes, such as `/-/stats`. Returns the parsed JSON (at most 16 MiB) unchecked. */
   getJson(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown>
-  /** Sends a POST without a body to one of the node's own routes. Returns the parsed JSON of its answer unchecked. */
+  /** Sends a POST without a body to one of the node's own routes. Returns the parsed JSON of its response unchecked. */
   post(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown>
-  /** As getJson(), for answers of any length, such as `/-/digest`. The caller must read the stream to its end or destroy it. */
+  /** As getJson(), for responses of any length, such as `/-/digest`. The caller must read the stream to its end or destroy it. */
   getStream(node: StoreNode, target: string, signal?: AbortSignal): Promise<Readable>
   /**
-   * The UUID of the store that answers at the node's address, if it proves that it has the cluster secret. Undefined if it does
+   * The UUID of the store that responds at the node's address, if it proves that it has the cluster secret. Undefined if it does
    * not, as in earlier releases, and without a secret.
    */
   identify(node: StoreNode, signal?: AbortSignal): Promise<string | undefined>

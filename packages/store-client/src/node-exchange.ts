@@ -1,5 +1,5 @@
-// Sends one request to a node and reads the answer. The deadline limits the node's silence. Time counts only while the node has
-// to act next, not while this process or the body's source has to.
+// Sends one request to a node and reads the response. The deadline limits the node's silence. Time counts only while waiting for
+// the node, not while waiting for this process or the body's source.
 import { Readable } from 'node:stream'
 import type { Dispatcher } from 'undici'
 import { ClusterError } from '@backpack/protocol'
@@ -34,7 +34,7 @@ export interface ExchangePlace {
 }
 
 /**
- * Resolves with the head of the answer. Throws NODE_AWAY, NODE_REFUSED (a header that cannot be sent), the signal's reason when
+ * Resolves with the head of the response. Throws NODE_AWAY, NODE_REFUSED (a header that cannot be sent), the signal's reason when
  * it is aborted, or the error of the body's source.
  */
 export function exchange(place: ExchangePlace, request: NodeRequest): Promise<NodeResponse> {
@@ -42,7 +42,7 @@ export function exchange(place: ExchangePlace, request: NodeRequest): Promise<No
 }
 
 interface Settle {
-  resolve(answer: NodeResponse): void
+  resolve(response: NodeResponse): void
   reject(error: unknown): void
 }
 
@@ -56,7 +56,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   #overdue: NodeJS.Immediate | undefined
   /** The reason when the exchange ended early. */
   #failure: { readonly error: unknown } | undefined
-  #answer: Readable | undefined
+  #responseBody: Readable | undefined
   #over = false
 
   constructor(place: ExchangePlace, request: NodeRequest, settle: Settle) {
@@ -73,8 +73,10 @@ class Exchange implements Dispatcher.DispatchHandler {
     }
     signal?.addEventListener('abort', this.#onAbort, { once: true })
     // The wait for a free connection counts, too. So a dead node costs a request one timeout, not two.
-    this.#nodesTurn(true)
-    const outgoing = body?.outgoing((its) => this.#answer === undefined && this.#nodesTurn(its)) ?? null
+    this.#setWaitingForNode(true)
+    const outgoing =
+      body?.outgoing((isWaiting) => this.#responseBody === undefined && this.#setWaitingForNode(isWaiting)) ??
+      null
     // Without `reset: false`, undici closes the connection after every HEAD.
     const options = { method, path, headers: { ...headers }, body: outgoing as Buffer | null, reset: false }
     this.#place.pool.dispatch(options, this)
@@ -86,16 +88,16 @@ class Exchange implements Dispatcher.DispatchHandler {
       return
     }
     this.#controller = controller
-    if (this.#request.body !== undefined) this.#nodesTurn(true)
+    if (this.#request.body !== undefined) this.#setWaitingForNode(true)
   }
 
   onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: ResponseHeaders): void {
     if (status < 200 || this.#failure !== undefined) return
-    this.#answer = new Readable({
+    this.#responseBody = new Readable({
       highWaterMark: readAheadBytes,
       read: () => {
         if (this.#over) return
-        this.#nodesTurn(true)
+        this.#setWaitingForNode(true)
         controller.resume()
       },
       destroy: (error, done) => {
@@ -104,19 +106,19 @@ class Exchange implements Dispatcher.DispatchHandler {
       },
     })
     // A reader gets the error anyway. Without this listener, an error without a reader would end the process.
-    this.#answer.on('error', () => undefined)
-    this.#settle.resolve({ status, headers, body: this.#answer })
+    this.#responseBody.on('error', () => undefined)
+    this.#settle.resolve({ status, headers, body: this.#responseBody })
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    const wantsMore = this.#answer?.push(chunk) ?? true
-    this.#nodesTurn(wantsMore)
+    const wantsMore = this.#responseBody?.push(chunk) ?? true
+    this.#setWaitingForNode(wantsMore)
     if (!wantsMore) controller.pause()
   }
 
   onResponseEnd(): void {
     this.#end()
-    this.#answer?.push(null)
+    this.#responseBody?.push(null)
   }
 
   onResponseError(_controller: Dispatcher.DispatchController, cause: Error): void {
@@ -138,8 +140,9 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (this.#over) return
     this.#failure = { error }
     this.#end()
-    if (this.#answer === undefined) this.#settle.reject(error)
-    else this.#answer.destroy(error instanceof Error ? error : new Error(String(error), { cause: error }))
+    if (this.#responseBody === undefined) this.#settle.reject(error)
+    else
+      this.#responseBody.destroy(error instanceof Error ? error : new Error(String(error), { cause: error }))
     this.#controller?.abort(new Error('The request was given up'))
   }
 
@@ -151,9 +154,9 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#request.signal?.removeEventListener('abort', this.#onAbort)
   }
 
-  #nodesTurn(its: boolean): void {
+  #setWaitingForNode(isWaiting: boolean): void {
     clearImmediate(this.#overdue)
-    if (this.#over || !its) {
+    if (this.#over || !isWaiting) {
       clearTimeout(this.#timer)
       this.#timer = undefined
     } else if (this.#timer !== undefined) {
@@ -163,7 +166,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     }
   }
 
-  /** If this process was busy for that long, the node's answer may still wait to be read. It is read first. */
+  /** If this process was busy for that long, the node's response may still be waiting to be read. It is read first. */
   #onSilence(): void {
     this.#timer = undefined
     this.#overdue = setImmediate(() => {

@@ -18,7 +18,7 @@ interface UsedPool {
 export class NodePools {
   readonly #options: NodePoolsOptions
   readonly #pools = new Map<string, UsedPool>()
-  #lookedAtMs = performance.now()
+  #checkedAtMs = performance.now()
 
   constructor(options: NodePoolsOptions) {
     this.#options = options
@@ -31,7 +31,7 @@ export class NodePools {
 
   /** The pool of a node. `url` has no trailing slash. */
   get(url: string, nowMs = performance.now()): Dispatcher {
-    if (nowMs - this.#lookedAtMs > unusedMs) this.#closeUnused(nowMs)
+    if (nowMs - this.#checkedAtMs > unusedMs) this.#closeUnused(nowMs)
     const used = this.#pools.get(url) ?? { pool: this.#open(url), usedAtMs: nowMs }
     used.usedAtMs = nowMs
     this.#pools.set(url, used)
@@ -40,7 +40,7 @@ export class NodePools {
 
   #open(url: string): Pool {
     const { connectionsPerNodeMax, connectMs } = this.#options
-    // node-exchange.ts watches the deadlines of answers, to the millisecond. undici is only accurate to a second.
+    // node-exchange.ts enforces the response deadlines, to the millisecond. undici is only accurate to a second.
     return new Pool(url, {
       connections: connectionsPerNodeMax,
       connect: { timeout: connectMs },
@@ -51,7 +51,7 @@ export class NodePools {
 
   /** A closed pool finishes its requests. The next request to the node opens a new pool. */
   #closeUnused(nowMs: number): void {
-    this.#lookedAtMs = nowMs
+    this.#checkedAtMs = nowMs
     for (const [url, { pool, usedAtMs }] of this.#pools) {
       if (nowMs - usedAtMs <= unusedMs) continue
       this.#pools.delete(url)
@@ -59,7 +59,7 @@ export class NodePools {
     }
   }
 
-  /** Ends every connection and the requests on it. */
+  /** Closes every connection and aborts the requests on it. */
   async close(): Promise<void> {
     const pools = [...this.#pools.values()]
     this.#pools.clear()

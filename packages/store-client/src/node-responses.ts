@@ -1,4 +1,4 @@
-// Interprets a node's answers: headers become a blob, refusals become errors. Pure, apart from reading short bodies.
+// Interprets a node's responses: headers become a blob, error responses become errors. Pure, apart from reading short bodies.
 import { ClusterError, parseEtag, versionPattern } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import * as z from 'zod'
@@ -9,10 +9,10 @@ import type { ResponseHeaders, NodeResponse } from './node-exchange.js'
 
 export const errorResponseBytesMax = 64 * 1024
 const lateBytesMax = 64 * 1024 * 1024
-const refusalSchema = z.object({
+const errorResponseSchema = z.object({
   error: z.string().optional(),
   code: z.string().optional(),
-  /** Only if the answer came late. */
+  /** Only in a late response, whose HTTP status was sent before the result was known. */
   status: z.number().optional(),
   version: z.string().optional(),
 })
@@ -74,18 +74,18 @@ export async function errorResponseOf(
 /** Like errorResponseOf(), for a body that was read. */
 export function errorIn(node: StoreNode, status: number, text: string): ClusterError {
   const { error, code } = parseErrorResponse(text)
-  const said = error ?? text.trim().slice(0, 200)
+  const reason = error ?? text.trim().slice(0, 200)
   if (status === 503) {
-    const away = `Store ${showNode(node)} is away: 503 ${said}`
-    return new ClusterError('NODE_AWAY', away, { nodeId: node.id, status, code })
+    const unreachable = `Store ${showNode(node)} is away: 503 ${reason}`
+    return new ClusterError('NODE_AWAY', unreachable, { nodeId: node.id, status, code })
   }
-  const message = `Store ${showNode(node)} refused with ${status}${said === '' ? '' : `: ${said}`}`
-  // Clients may get to read details.said, so it never has the error page of a proxy.
+  const message = `Store ${showNode(node)} refused with ${status}${reason === '' ? '' : `: ${reason}`}`
+  // Clients may see details.said, so it never contains the error page of a proxy.
   return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code, said: error ?? '' })
 }
 
 /**
- * Reads JSON that the store may have needed long to make. Then the status was sent before it, and the status of an error is in the body.
+ * Reads JSON that the store may have taken long to produce. The HTTP status was then sent first, and an error's status is in the body.
  */
 export async function readLate({ status, body }: NodeResponse): Promise<{ status: number; text: string }> {
   const text = await readText(body, lateBytesMax)
@@ -93,37 +93,37 @@ export async function readLate({ status, body }: NodeResponse): Promise<{ status
   return { status: late ?? status, text }
 }
 
-/** Reads a body that does not matter, so that the connection can be used again. */
+/** Discards a body, so that the connection can be reused. */
 export async function drain({ headers, body }: NodeResponse): Promise<void> {
-  // The connection is free already. To read the end of a stream costs as much as many a request.
+  // The connection is already free. Reading the end of a stream costs as much as some entire requests.
   if (headers['content-length'] === '0') return
   await readText(body, errorResponseBytesMax)
 }
 
-/** Reads a short body. Of a longer one it returns the beginning, and the connection ends. */
+/** Reads a short body. A longer one is truncated, and the connection is closed. */
 export async function readText(body: Readable, bytesMax: number): Promise<string> {
   return (await readBytes(body, bytesMax)).toString('utf8')
 }
 
 /** Like readText(), without decoding. */
 export async function readBytes(body: Readable, bytesMax: number): Promise<Buffer> {
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   let bytes = 0
-  for await (const part of body as AsyncIterable<Buffer>) {
-    parts.push(part)
-    bytes += part.length
+  for await (const chunk of body as AsyncIterable<Buffer>) {
+    chunks.push(chunk)
+    bytes += chunk.length
     if (bytes > bytesMax) break
   }
-  return parts.length === 1 && bytes <= bytesMax
-    ? (parts[0] as Buffer)
-    : Buffer.concat(parts).subarray(0, bytesMax)
+  return chunks.length === 1 && bytes <= bytesMax
+    ? (chunks[0] as Buffer)
+    : Buffer.concat(chunks).subarray(0, bytesMax)
 }
 
-export function parseErrorResponse(text: string): z.output<typeof refusalSchema> {
+export function parseErrorResponse(text: string): z.output<typeof errorResponseSchema> {
   try {
-    return refusalSchema.parse(JSON.parse(text))
+    return errorResponseSchema.parse(JSON.parse(text))
   } catch {
-    // The answer comes from a proxy or another server. The caller then uses the plain text.
+    // The response comes from a proxy or another server. The caller then uses the plain text.
     return {}
   }
 }

@@ -1,5 +1,5 @@
-// Reads many small photos of a store in one request, and stores them in another one with one more. This is for repairs, which know in
-// advance what they will copy. The photos stay in the form in which they came.
+// Reads many small photos from a store in one request, and writes them to another store in a second one. This is for repairs, which
+// know in advance what they will copy. The photos stay in the form in which they were received.
 import {
   batchReadTarget,
   batchRecordsMax,
@@ -15,70 +15,70 @@ import { batchBuffers } from './plain/whole-response.js'
 import { requestBatch, damaged } from './send-batch.js'
 import type { StoreRequests } from './store-requests.js'
 
-/** For a store that was not asked before. */
-const firstAskedMax = 128
+/** For the first request to a store. */
+const firstRequestedMax = 128
 
-/** What one request asks for. */
+/** One photo of a read request. */
 export interface WantedPhoto {
   readonly name: string
-  /** Sixteen hex digits. Nothing older comes. */
+  /** Sixteen hex digits. No older version is returned. */
   readonly version: string | undefined
 }
 
-/** The data is not verified. The store that gets it does that. */
+/** The data is not verified. The store that receives it does that. */
 export interface FetchedPhotos extends PassedOn {
-  /** Call it when nobody needs the photos any more. */
+  /** Call it when the photos are no longer needed. */
   release(): void
 }
 
 export class PhotoBatches {
   readonly #requests: StoreRequests
-  readonly #takers: BatchSupport
-  /** By address: how many photos are asked for, so that most of them fit into the answer. */
-  readonly #askedMax = new Map<string, number>()
+  readonly #batchSupport: BatchSupport
+  /** By address: how many photos to request, so that most of them fit into the response. */
+  readonly #requestedMax = new Map<string, number>()
 
-  constructor(requests: StoreRequests, takers: BatchSupport) {
+  constructor(requests: StoreRequests, batchSupport: BatchSupport) {
     this.#requests = requests
-    this.#takers = takers
+    this.#batchSupport = batchSupport
   }
 
-  /** Whether the store knows such requests. False if it does not answer. */
+  /** Whether the store supports such requests. False if it does not respond. */
   knows(node: StoreNode): Promise<boolean> {
-    return this.#takers.find(node)
+    return this.#batchSupport.find(node)
   }
 
-  /** Gets some of the first ones. Returns undefined if the store does not know this. Throws NODE_AWAY and NODE_REFUSED. */
+  /** Fetches some photos from the start of the list. Undefined if the store does not support this. Throws NODE_AWAY and NODE_REFUSED. */
   async fetch(
     node: StoreNode,
     wanted: readonly WantedPhoto[],
     signal?: AbortSignal,
   ): Promise<FetchedPhotos | undefined> {
-    const asked = wanted.slice(0, this.#askedMax.get(node.url) ?? firstAskedMax)
-    const records = asked.map(({ name, version }) => ({
+    const requested = wanted.slice(0, this.#requestedMax.get(node.url) ?? firstRequestedMax)
+    const records = requested.map(({ name, version }) => ({
       name,
       version: version === undefined ? 0n : BigInt(`0x${version}`),
     }))
     const heads = encodeHeads(records, { buffers: batchBuffers })
-    const answer = await requestBatch(this.#requests, {
+    const response = await requestBatch(this.#requests, {
       node,
       target: batchReadTarget,
       heads,
       mayRepeat: true,
       signal,
     })
-    if (answer === undefined) return undefined
-    const names = asked.map(({ name }) => name)
-    const photos = passOnBatch(answer.body, names, batchBuffers)
+    if (response === undefined) return undefined
+    const names = requested.map(({ name }) => name)
+    const photos = passOnBatch(response.body, names, batchBuffers)
     if (typeof photos === 'string') {
-      answer.release()
+      response.release()
       throw damaged(node)
     }
-    this.#noteAnswered(node, asked.length, photos.answered.length)
-    return { ...photos, release: () => answer.release() }
+    this.#adjustRequestedMax(node, requested.length, photos.answered.length)
+    return { ...photos, release: () => response.release() }
   }
 
   /**
-   * Stores photos that were fetched, once. Returns the places of those that the store has now, maybe in a newer version, and otherwise like
+   * Stores fetched photos, once. Returns the positions of those that the store now has, possibly in a newer version. Otherwise like
    * fetch().
    */
   async store(
@@ -86,7 +86,7 @@ export class PhotoBatches {
     { heads, data, places }: FetchedPhotos,
     signal?: AbortSignal,
   ): Promise<readonly number[] | undefined> {
-    const answer = await requestBatch(this.#requests, {
+    const response = await requestBatch(this.#requests, {
       node,
       target: batchTarget,
       heads,
@@ -94,17 +94,17 @@ export class PhotoBatches {
       mayRepeat: true,
       signal,
     })
-    if (answer === undefined) return undefined
-    const statuses = statusesIn(answer.body)
-    answer.release()
+    if (response === undefined) return undefined
+    const statuses = statusesIn(response.body)
+    response.release()
     if (typeof statuses === 'string') throw damaged(node)
     return places.filter((_, at) => isThere(statuses[at]))
   }
 
   /** A store looks up every name before it knows how much fits. */
-  #noteAnswered({ url }: StoreNode, asked: number, answered: number): void {
-    const next = answered < asked ? Math.ceil(answered * 1.1) : asked * 2
-    this.#askedMax.set(url, Math.min(batchRecordsMax, Math.max(1, next)))
+  #adjustRequestedMax({ url }: StoreNode, requested: number, returned: number): void {
+    const next = returned < requested ? Math.ceil(returned * 1.1) : requested * 2
+    this.#requestedMax.set(url, Math.min(batchRecordsMax, Math.max(1, next)))
   }
 }
 

@@ -1,5 +1,5 @@
-// Does the same as proxyRead() for a client whose request was plain, without undici and node:http. What a store sends goes from the
-// memory to which it was read to the client, behind a head that is written before it.
+// Does the same as proxyRead() for a simple client request, without undici and node:http. The store's data is sent to the client
+// directly from the read buffer, after a response head that is written into the buffer in front of it.
 import { type PhotoCaching, photoCachingOf, type PhotoLifetime } from '@backpack/protocol'
 import { endsTurn } from './response-turns.js'
 import { addCacheHeaders } from './cache-headers.js'
@@ -19,11 +19,11 @@ import type { StoreRequests } from './store-requests.js'
 
 export interface PlainClient {
   isGone(): boolean
-  /** The head of an answer, with its last line end. */
+  /** The head of a response, including its final line break. */
   headOf(status: number, headers: Readonly<Record<string, string>>): string
-  /** Returns whether the bytes have left the memory. `onTaken` is called later in any case. */
+  /** Returns whether the bytes were flushed from the buffer. `onTaken` is called later in any case. */
   write(bytes: Buffer, onTaken: () => void): boolean
-  /** The rest of the answer will not come. */
+  /** Aborts the response: the rest of it will not arrive. */
   breakOff(): void
 }
 
@@ -33,13 +33,13 @@ export interface PlainRead {
   readonly method: 'GET' | 'HEAD'
   readonly path: string
   readonly lifetime: Pick<PhotoLifetime, 'maxAgeSeconds'>
-  /** Those of the answers before. */
+  /** The heads of earlier responses. */
   readonly heads: KnownHeads
 }
 
 const noHeaders = { getHeader: () => undefined }
 
-/** Resolves with undefined if only proxyRead() can do it. Then the client has got nothing. Never rejects. */
+/** Resolves with undefined if only proxyRead() can handle the read. The client has then received nothing. Never rejects. */
 export function readPlainly(
   { stores, node, method, path, lifetime, heads }: PlainRead,
   client: PlainClient,
@@ -50,7 +50,7 @@ export function readPlainly(
   })
 }
 
-interface AttemptParts {
+interface AttemptContext {
   readonly maxAgeSeconds: number | undefined
   readonly heads: KnownHeads
   readonly resolve: (end: ReadEnd | undefined) => void
@@ -62,17 +62,17 @@ class PlainAttempt implements ResponseHandler {
   readonly #heads: KnownHeads
   readonly #resolve: (end: ReadEnd | undefined) => void
   #status = 0
-  /** What the client gets before the next part. */
+  /** Sent to the client before the next chunk. */
   #head: Buffer | undefined
   #hasBegun = false
-  /** How the attempt ends if the answer is not for the client. */
+  /** The result of the attempt if the response is not passed on to the client. */
   #unwanted: ReadEnd | undefined
   #explanation: Buffer = Buffer.alloc(0)
-  #line: NodeConnection | undefined
-  /** What the store waits for. */
+  #connection: NodeConnection | undefined
+  /** Why reading from the store is paused. */
   #awaited: 'client' | 'turn' | undefined
 
-  constructor(client: PlainClient, { maxAgeSeconds, heads, resolve }: AttemptParts) {
+  constructor(client: PlainClient, { maxAgeSeconds, heads, resolve }: AttemptContext) {
     this.#client = client
     this.#maxAgeSeconds = maxAgeSeconds
     this.#heads = heads
@@ -83,7 +83,7 @@ class PlainAttempt implements ResponseHandler {
     const known = this.#heads.find(memory, { start, end }, this.#maxAgeSeconds)
     if (known === undefined) return undefined
     this.#status = 200
-    // A part follows at once, so that no other answer can change it before.
+    // A chunk follows immediately, so no other response can change the head in between.
     this.#head = known.answer
     return known
   }
@@ -102,40 +102,40 @@ class PlainAttempt implements ResponseHandler {
       caching,
     })
     this.#head = Buffer.from(this.#client.headOf(status, headers), 'latin1')
-    // How long an answer may be kept can depend on the present time.
+    // How long a response may be cached can depend on the current time.
     const { expiresAtMs, ownExpires } = caching
     if (status === 200 && !head.closes && expiresAtMs === undefined && ownExpires === undefined)
       this.#heads.note(head, Buffer.from(this.#head), this.#maxAgeSeconds)
   }
 
-  onPart({ memory, start, end }: ResponseChunk, line: NodeConnection): boolean {
+  onPart({ memory, start, end }: ResponseChunk, connection: NodeConnection): boolean {
     if (this.#unwanted !== undefined) {
       if (this.#explanation.length < explanationBytesMax)
         this.#explanation = Buffer.concat([this.#explanation, memory.subarray(start, end)])
       return true
     }
     if (this.#client.isGone()) {
-      line.fail(new Error('The client is gone'))
+      connection.fail(new Error('The client is gone'))
       return true
     }
     const headAt = start - (this.#head?.length ?? 0)
     if (this.#head !== undefined) memory.set(this.#head, headAt)
     this.#head = undefined
     this.#hasBegun = true
-    this.#line = line
+    this.#connection = connection
     if (!this.#client.write(memory.subarray(headAt, end), this.#onTaken)) this.#awaited = 'client'
-    else if (endsTurn(end - start, this.#goOn)) this.#awaited = 'turn'
+    else if (endsTurn(end - start, this.#resume)) this.#awaited = 'turn'
     return this.#awaited === undefined
   }
 
   readonly #onTaken = (): void => {
-    if (this.#awaited === 'client') this.#goOn()
+    if (this.#awaited === 'client') this.#resume()
   }
 
-  readonly #goOn = (): void => {
+  readonly #resume = (): void => {
     this.#awaited = undefined
-    if (this.#client.isGone()) this.#line?.fail(new Error('The client is gone'))
-    else this.#line?.goOn()
+    if (this.#client.isGone()) this.#connection?.fail(new Error('The client is gone'))
+    else this.#connection?.goOn()
   }
 
   onEnd(): void {

@@ -1,4 +1,4 @@
-// One attempt to answer a read from one node. The client gets nothing before the node's first body byte has arrived. Until
+// One attempt to serve a read from one node. The client gets nothing before the node's first body byte has arrived. Until
 // then another node can take over. If the node fails later, the connection is closed, so that there is never a short 200.
 import {
   documentPolicyFor,
@@ -19,16 +19,16 @@ import type { PassedOnRequest, StoreRequests } from './store-requests.js'
 export interface ReadRequest extends PassedOnRequest {
   readonly stores: StoreRequests
   readonly node: StoreNode
-  /** If absent, the client gets the node's answer unchanged. */
+  /** If absent, the client gets the node's response unchanged. */
   readonly shape?: ResponseShape
-  /** The node waits while the client has not taken this much. */
+  /** The node is paused while this much is buffered for the client. */
   readonly bufferBytesMax: number
   readonly lifetime: PhotoLifetime
 }
 
 /**
- * Changes or refuses an answer before the client sees any of it. Called only for answers that another node would not
- * improve. If it returns a 'refused' end, nobody gets the body.
+ * Changes or refuses a response before the client sees any of it. Called only for responses that another node would not
+ * improve. If it returns a 'refused' result, the body is discarded.
  */
 export type ResponseShape = (
   status: number,
@@ -49,18 +49,18 @@ export interface UndecidedHeaders {
 }
 
 export type ReadEnd =
-  /** The client got its answer, as far as the node sent it. */
+  /** The client got its response, as far as the node sent it. */
   | { readonly outcome: 'sent' /** False if the node failed in the middle. */; readonly whole: boolean }
   /** The client disconnected first. */
   | { readonly outcome: 'gone' }
   | { readonly outcome: 'missing' }
-  /** Decided by the shape; the client has no answer yet. */
+  /** Decided by the shape; the client has no response yet. */
   | {
       readonly outcome: 'refused'
       readonly status: number
       readonly headers: Readonly<Record<string, string>>
     }
-  /** There was no answer, or another node may have a better one. */
+  /** There was no response, or another node may have a better one. */
   | {
       readonly outcome: 'failed'
       readonly status: number | undefined
@@ -69,7 +69,7 @@ export type ReadEnd =
       readonly damaged?: boolean
     }
 
-/** How much of a failing node's explanation is read. */
+/** How much of a failing node's error body is read. */
 export const explanationBytesMax = 4_096
 
 const passedOn: ReadonlySet<string> = new Set([
@@ -110,16 +110,16 @@ class ReadAttempt implements Dispatcher.DispatchHandler {
   readonly #lifetime: PhotoLifetime
   readonly #resolve: (end: ReadEnd) => void
   readonly #onClose = () => this.#clientIsGone()
-  /** Reached only if answering itself fails. */
+  /** Reached only if responding itself fails. */
   readonly #onFault = () => this.#response.destroy()
   #controller: Dispatcher.DispatchController | undefined
-  /** How the attempt ends if the node's answer is not for the client. */
+  /** The result of the attempt if the node's response is not passed on to the client. */
   #unwanted: ReadEnd | undefined
   #status = 0
   #headers: Record<string, string> = {}
   #caching: PhotoCaching = {}
   #undecided: UndecidedHeaders | undefined
-  /** The beginning of a body whose headers are undecided, or of a failing node's explanation. */
+  /** The beginning of a body whose headers are undecided, or of a failing node's error body. */
   #held: Buffer = Buffer.alloc(0)
   #over = false
 
@@ -158,7 +158,7 @@ class ReadAttempt implements Dispatcher.DispatchHandler {
       return
     }
     this.#unwanted = shaped
-    // A refusal is short, so it may finish. An unwanted blob must not be transferred.
+    // An error response is short, so it may finish. An unwanted blob must not be transferred.
     if (this.#status >= 300) return
     this.#end(shaped)
     controller.abort(new Error('The answer is not wanted'))
@@ -275,7 +275,7 @@ export function headersToPassOn(headers: IncomingHttpHeaders): Record<string, st
   return chosen
 }
 
-/** Undefined if the answer is for the client: found, unchanged, out of range, deleted, or an error in its request. */
+/** Undefined if the response is for the client: found, unchanged, out of range, deleted, or an error in its request. */
 export function unwantedResponse(status: number): ReadEnd | undefined {
   if (status === 404) return { outcome: 'missing' }
   // A 403 means that the store does not accept this coordinator's signature. Stores never redirect.
@@ -285,7 +285,7 @@ export function unwantedResponse(status: number): ReadEnd | undefined {
   return undefined
 }
 
-/** Stores explain their errors in JSON. */
+/** Stores describe their errors in JSON. */
 export function saysDamaged(explanation: Buffer): boolean {
   try {
     return (JSON.parse(explanation.toString()) as { code?: unknown } | null)?.code === 'BLOB_DAMAGED'

@@ -1,8 +1,8 @@
-// Lets large answers take turns. Otherwise a piece of every download would be passed on before the next small request.
+// Schedules large responses fairly. Otherwise a chunk of every download would be passed on before the next small request.
 
-/** Smaller pieces take less time than a turn costs. */
+/** Smaller chunks take less time than scheduling them costs. */
 const largeBytes = 16 * 1024
-/** Of all large pieces in one round of the event loop. To pass on so much takes about a quarter of a millisecond. */
+/** For all large chunks in one iteration of the event loop. Passing on this much takes about a quarter of a millisecond. */
 const roundBytesMax = 256 * 1024
 const resumedPerRound = 4
 
@@ -10,10 +10,10 @@ const waiting: (() => void)[] = []
 let roundBytes = 0
 let isRoundCounted = false
 
-/** Whether an answer must pause after this piece. Then `resume` is called when it may go on. */
-export function endsTurn(pieceBytes: number, resume: () => void): boolean {
-  if (pieceBytes < largeBytes) return false
-  roundBytes += pieceBytes
+/** Whether a response must pause after this chunk. If so, `resume` is called when it may continue. */
+export function endsTurn(chunkBytes: number, resume: () => void): boolean {
+  if (chunkBytes < largeBytes) return false
+  roundBytes += chunkBytes
   countRound()
   if (roundBytes <= roundBytesMax) return false
   waiting.push(resume)

@@ -1,4 +1,4 @@
-// Sends many photos to a store in one request, and reads what it says about each of them.
+// Sends many photos to a store in one request, and reads the result for each of them.
 import {
   batchBytesMax,
   type BatchRecord,
@@ -21,7 +21,7 @@ const answerBytesMax = 2 * batchBytesMax
 
 /**
  * The records have their checksums. Returns a result for each of them, or the error that put() would throw. Returns undefined if
- * the store does not take batches, or not this one. Throws NODE_AWAY, also if the answer is damaged: then the photos may be
+ * the store does not accept batches, or not this one. Throws NODE_AWAY, also if the response is damaged: then the photos may be
  * stored, as after a broken connection.
  */
 export async function sendBatch(
@@ -29,33 +29,33 @@ export async function sendBatch(
   node: StoreNode,
   records: readonly BatchRecord[],
 ): Promise<(PutNodeResult | Error)[] | undefined> {
-  const said = await requestBatched(requests, node, { target: batchTarget, records })
-  return said?.map((each, place) => resultOf(node, each, records[place]?.checksum ?? 0))
+  const results = await requestBatched(requests, node, { target: batchTarget, records })
+  return results?.map((each, place) => resultOf(node, each, records[place]?.checksum ?? 0))
 }
 
-/** Sends a batch. Returns what the store says about each record, in their order. Undefined and errors as in sendBatch(). */
+/** Sends a batch. Returns the store's result for each record, in their order. Undefined and errors as in sendBatch(). */
 export async function requestBatched(
   requests: StoreRequests,
   node: StoreNode,
   { target, records }: { readonly target: string; readonly records: readonly BatchRecord[] },
 ): Promise<ReceivedRecord[] | undefined> {
-  const answer = await requestBatch(requests, { node, target, heads: encodeBatch(records, batchBuffers) })
-  if (answer === undefined) return undefined
-  // It is short, and the records keep parts of it.
-  const batch = readBatch(Buffer.from(answer.body))
-  answer.release()
+  const response = await requestBatch(requests, { node, target, heads: encodeBatch(records, batchBuffers) })
+  if (response === undefined) return undefined
+  // The response is short, and the records keep references into it.
+  const batch = readBatch(Buffer.from(response.body))
+  response.release()
   if (typeof batch === 'string' || !batch.records.every(isIntact)) throw damaged(node)
-  const said: ReceivedRecord[] = []
-  for (const record of batch.records) said[record.place] = record
-  if (records.some((_, place) => said[place] === undefined)) throw damaged(node)
-  return said
+  const results: ReceivedRecord[] = []
+  for (const record of batch.records) results[record.place] = record
+  if (records.some((_, place) => results[place] === undefined)) throw damaged(node)
+  return results
 }
 
 interface BatchRequest {
   readonly node: StoreNode
   readonly target: string
   readonly heads: EncodedBatch
-  /** What follows the heads, if it is somewhere else. */
+  /** The data that follows the heads, if it is in a separate buffer. */
   readonly data?: Buffer | undefined
   /** As in WholeOptions. */
   readonly mayRepeat?: boolean
@@ -63,7 +63,7 @@ interface BatchRequest {
 }
 
 /**
- * Sends a batch, and returns the answer. Undefined and errors as in sendBatch(). The memory of the heads goes back to `batchBuffers`. If
+ * Sends a batch, and returns the response. Undefined and errors as in sendBatch(). The heads' memory is returned to `batchBuffers`. If
  * undici sends the data, it may still read it after an error.
  */
 export async function requestBatch(
@@ -79,22 +79,22 @@ export async function requestBatch(
     checksum: heads.checksum.toString(16).padStart(8, '0'),
     signal,
   } as const
-  const answer = await requests.requestWhole(node, request, { answerBytesMax, mayRepeat })
-  if (answer.status === 200) {
+  const response = await requests.requestWhole(node, request, { answerBytesMax, mayRepeat })
+  if (response.status === 200) {
     // The store has read all of it. Otherwise the socket may still need the memory.
     batchBuffers.giveBack(heads.memory)
-    return answer
+    return response
   }
-  const text = answer.body.toString('utf8', 0, errorResponseBytesMax)
-  answer.release()
-  // Only a store that is away would refuse each photo alone, too. A proxy before it may take no POST, or no body of this size.
-  if (answer.status === 503) throw errorIn(node, answer.status, text)
+  const text = response.body.toString('utf8', 0, errorResponseBytesMax)
+  response.release()
+  // Only an unreachable store would also refuse each photo separately. A proxy in front of it may reject a POST, or a body this large.
+  if (response.status === 503) throw errorIn(node, response.status, text)
   return undefined
 }
 
-function resultOf(node: StoreNode, said: ReceivedRecord, checksum: number): PutNodeResult | Error {
-  const { status, data } = said
-  const version = said.version === 0n ? undefined : formatVersion(said.version)
+function resultOf(node: StoreNode, record: ReceivedRecord, checksum: number): PutNodeResult | Error {
+  const { status, data } = record
+  const version = record.version === 0n ? undefined : formatVersion(record.version)
   if (status === 409) return { outcome: 'older', version }
   if ((status !== 201 && status !== 204) || version === undefined)
     return errorIn(node, status, data.toString('utf8'))

@@ -1,15 +1,15 @@
-// The body of a request on its way to a node. It tells who is silent: the node that does not take the next piece, or the source
+// The body of a request to a node. It distinguishes which side has stalled: the node that does not accept the next chunk, or the source
 // that does not deliver it. The source has its own deadlines.
 import { Readable } from 'node:stream'
 import { BodyMac, macTagBytes, type Secret } from '@backpack/protocol'
 import { exactBody } from './exact-body.js'
 import type { ResendableBody } from './node-client.js'
 
-/** Larger bodies are sent in pieces of this size, to see whether the node takes them. */
-const pieceBytes = 256 * 1024
+/** Larger bodies are sent in chunks of this size, to see whether the node accepts them. */
+const chunkBytes = 256 * 1024
 const nothing = Buffer.alloc(0)
 
-/** Called with true when the node has to act next, else with false. */
+/** Called with true when the request is waiting for the node, else with false. */
 export type NodesTurn = (its: boolean) => void
 
 export class SentBody {
@@ -20,13 +20,13 @@ export class SentBody {
   failure: unknown
   readonly #open: () => Readable
   #source: Readable | undefined
-  #sealBehind: BodyMac | undefined
+  #trailingMac: BodyMac | undefined
   #destroyed = false
 
   /** The size is needed only for a stream. */
   constructor(body: ResendableBody | readonly Buffer[], sizeBytes = 0) {
     const pieces =
-      typeof body === 'function' ? undefined : (Buffer.isBuffer(body) ? [body] : body).flatMap(piecesOf)
+      typeof body === 'function' ? undefined : (Buffer.isBuffer(body) ? [body] : body).flatMap(chunksOf)
     this.pieces = pieces
     this.sizeBytes = pieces === undefined ? sizeBytes : pieces.reduce((sum, { length }) => sum + length, 0)
     this.#open = typeof body === 'function' ? body : () => Readable.from(pieces ?? [])
@@ -34,53 +34,55 @@ export class SentBody {
 
   /** Call it before the body is sent. A stream is opened and read one more time for this. */
   seal(secret: Secret): string | Promise<string> {
-    if (this.pieces === undefined) return this.#sealStream(secret)
-    const seal = new BodyMac(secret)
-    for (const piece of this.pieces) seal.add(piece)
-    return seal.finish()
+    if (this.pieces === undefined) return this.#macOfStream(secret)
+    const mac = new BodyMac(secret)
+    for (const chunk of this.pieces) mac.add(chunk)
+    return mac.finish()
   }
 
-  /** For a stream that cannot be read beforehand: its seal follows it. Returns what the signature must say. */
+  /** For a stream that cannot be read beforehand: its MAC trails it. Returns the values that the signature must cover. */
   sealBehind(secret: Secret): { seal: string; sizeBytes: number } {
-    this.#sealBehind = new BodyMac(secret)
-    return { seal: this.#sealBehind.nonce, sizeBytes: this.sizeBytes + macTagBytes }
+    this.#trailingMac = new BodyMac(secret)
+    return { seal: this.#trailingMac.nonce, sizeBytes: this.sizeBytes + macTagBytes }
   }
 
-  /** What undici sends: the bytes, or pieces at the node's pace. */
-  outgoing(nodesTurn: NodesTurn): Buffer | AsyncIterable<Buffer> {
+  /** What undici sends: the bytes, or chunks as fast as the node accepts them. */
+  outgoing(setWaitingForNode: NodesTurn): Buffer | AsyncIterable<Buffer> {
     const { pieces } = this
-    return pieces !== undefined && pieces.length < 2 ? (pieces[0] ?? nothing) : this.#piecesFor(nodesTurn)
+    return pieces !== undefined && pieces.length < 2
+      ? (pieces[0] ?? nothing)
+      : this.#chunksFor(setWaitingForNode)
   }
 
-  /** Ends the source. Called when the request is over, successful or not. */
+  /** Destroys the source. Called when the request is over, successful or not. */
   destroy(): void {
     this.#destroyed = true
     this.#source?.destroy()
   }
 
-  async #sealStream(secret: Secret): Promise<string> {
-    const seal = new BodyMac(secret)
-    for await (const piece of this.#read()) seal.add(piece)
-    return seal.finish()
+  async #macOfStream(secret: Secret): Promise<string> {
+    const mac = new BodyMac(secret)
+    for await (const chunk of this.#read()) mac.add(chunk)
+    return mac.finish()
   }
 
-  async *#piecesFor(nodesTurn: NodesTurn): AsyncGenerator<Buffer, void, undefined> {
+  async *#chunksFor(setWaitingForNode: NodesTurn): AsyncGenerator<Buffer, void, undefined> {
     if (this.#destroyed) return
-    nodesTurn(false)
+    setWaitingForNode(false)
     try {
-      for await (const piece of exactBody(this.#read(), this.sizeBytes)) {
-        this.#sealBehind?.add(piece)
-        nodesTurn(true)
-        yield piece
-        nodesTurn(false)
+      for await (const chunk of exactBody(this.#read(), this.sizeBytes)) {
+        this.#trailingMac?.add(chunk)
+        setWaitingForNode(true)
+        yield chunk
+        setWaitingForNode(false)
       }
     } catch (error) {
       this.failure = error
       throw error
     }
-    nodesTurn(true)
-    if (this.#sealBehind !== undefined)
-      yield Buffer.from(this.#sealBehind.finish().slice(-macTagBytes), 'latin1')
+    setWaitingForNode(true)
+    if (this.#trailingMac !== undefined)
+      yield Buffer.from(this.#trailingMac.finish().slice(-macTagBytes), 'latin1')
   }
 
   #read(): AsyncIterable<Buffer> {
@@ -89,8 +91,8 @@ export class SentBody {
   }
 }
 
-function piecesOf(bytes: Buffer): Buffer[] {
-  if (bytes.length <= pieceBytes) return bytes.length === 0 ? [] : [bytes]
-  const count = Math.ceil(bytes.length / pieceBytes)
-  return Array.from({ length: count }, (_, at) => bytes.subarray(at * pieceBytes, (at + 1) * pieceBytes))
+function chunksOf(bytes: Buffer): Buffer[] {
+  if (bytes.length <= chunkBytes) return bytes.length === 0 ? [] : [bytes]
+  const count = Math.ceil(bytes.length / chunkBytes)
+  return Array.from({ length: count }, (_, at) => bytes.subarray(at * chunkBytes, (at + 1) * chunkBytes))
 }

@@ -11,13 +11,13 @@ export interface RequestToSign {
   readonly method: string
   /** Sent unchanged. */
   readonly path: string
-  /** Content-Type and X-Backpack-Version are signed. They must be spelled exactly like this. So are the details of a PUT. */
+  /** Content-Type and X-Backpack-Version are signed. They must be spelled exactly like this. The metadata of a PUT is signed too. */
   readonly headers: Readonly<Record<string, string>>
   /** The size of the body. 0: no body. */
   readonly sizeBytes?: number | undefined
   /** CRC-32 of the body, as eight hex digits. */
   readonly checksum?: string | undefined
-  /** The seal of the body. Required for a store whose UUID is known. */
+  /** The MAC of the body. Required for a store whose UUID is known. */
   readonly seal?: string | undefined
 }
 

@@ -1,5 +1,5 @@
 // Finds the UUID to sign for while the model has none for a store, as in the first seconds of a new cluster. A signature without a
-// UUID is valid at every store and has no seal, so only a store that reports having no UUID gets one.
+// UUID is valid at every store and has no body MAC, so only a store that reports having no UUID gets one.
 import { storeUuidPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { readText, errorIn, showNode } from './node-responses.js'

@@ -15,7 +15,7 @@ import { StoreIdentities, type StoreIdentity } from './store-identities.js'
 /** A request target: a slash, then only printable ASCII. Any other character could smuggle in a second request. */
 const targetPattern = /^\/[\u0021-\u007e]*$/
 
-/** In any other header, undici says what is wrong. */
+/** For any other header, undici reports what is wrong. */
 const headerPattern = /^[\w!#$%&'*+.^`|~-]+: [\t\u0020-\u007e\u0080-\u00ff]*$/
 
 const noHeaders = {}
@@ -23,7 +23,7 @@ const unbound: StoreIdentity = {}
 const nothing = Buffer.alloc(0)
 
 export interface StoreRequestsOptions extends NodePoolsOptions {
-  /** How long a node may be silent while it has to act next. */
+  /** How long a node may be silent while the client is waiting for it. */
   readonly silenceMsMax: number
   /** Signs every request. Stores can require that. */
   readonly clusterSecret?: Secret | undefined
@@ -36,16 +36,16 @@ export interface StoreRequest extends NodeRequest {
 }
 
 export interface WholeOptions {
-  /** More of the body is not read. */
+  /** The body is read only up to this size. */
   readonly answerBytesMax: number
   /**
-   * Whether the node may get the request twice at any time. Otherwise undici sends the first one, because behind some proxies only a whole
-   * HTTP client understands the answers.
+   * Whether the node may get the request twice at any time. Otherwise undici sends the first one, because behind some proxies only a
+   * full HTTP client can parse the responses.
    */
   readonly mayRepeat?: boolean | undefined
 }
 
-/** A request without a body whose answer goes to a handler of undici. */
+/** A request without a body whose response goes to an undici handler. */
 export interface PassedOnRequest {
   readonly method: 'GET' | 'HEAD'
   readonly path: string
@@ -59,10 +59,10 @@ export interface PassOnHandler extends Dispatcher.DispatchHandler {
 
 export class StoreRequests {
   readonly #pools: NodePools
-  readonly #lines: NodeConnections
+  readonly #connections: NodeConnections
   readonly #identities: StoreIdentities
-  readonly #linesMax: number
-  /** The addresses of those that have said how long an answer is. */
+  readonly #connectionsMax: number
+  /** The addresses of the nodes that have sent a response with Content-Length. */
   readonly #plainNodes = new Set<string>()
   readonly #silenceMsMax: number
   readonly #clusterSecret: Secret | undefined
@@ -70,14 +70,14 @@ export class StoreRequests {
 
   constructor({ silenceMsMax, clusterSecret, ...pools }: StoreRequestsOptions) {
     this.#pools = new NodePools(pools)
-    this.#lines = new NodeConnections({ connectMs: pools.connectMs, silenceMsMax })
+    this.#connections = new NodeConnections({ connectMs: pools.connectMs, silenceMsMax })
     this.#identities = new StoreIdentities({ connectMs: pools.connectMs, silenceMsMax })
-    this.#linesMax = pools.connectionsPerNodeMax
+    this.#connectionsMax = pools.connectionsPerNodeMax
     this.#silenceMsMax = silenceMsMax
     this.#clusterSecret = clusterSecret
   }
 
-  /** Resolves with the head of the answer. Throws like exchange(). */
+  /** Resolves with the head of the response. Throws like exchange(). */
   async ask(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
     return this.#exchange(node, request, await this.#sign(node, request))
   }
@@ -95,8 +95,8 @@ export class StoreRequests {
   }
 
   /**
-   * Resolves with the answer and its body. Throws like exchange(). A body in memory goes where it costs less than with undici. If the
-   * connection was closed meanwhile, it is sent once more.
+   * Resolves with the response and its body. Throws like exchange(). A body in memory is sent on a connection that costs less than
+   * undici. If the connection was closed meanwhile, it is sent once more.
    */
   async requestWhole(
     node: StoreNode,
@@ -106,18 +106,18 @@ export class StoreRequests {
     const headers = await this.#sign(node, request)
     const isPlain = mayRepeat || this.#plainNodes.has(node.url)
     const plain = isPlain
-      ? await this.#askPlainWhole(node, { ...request, headers }, answerBytesMax)
+      ? await this.#requestPlainWhole(node, { ...request, headers }, answerBytesMax)
       : undefined
     if (plain !== undefined) return plain
-    const answer = await this.#exchange(node, request, headers)
-    const length = answer.headers['content-length']
+    const response = await this.#exchange(node, request, headers)
+    const length = response.headers['content-length']
     if (length !== undefined) this.#plainNodes.add(node.url)
-    // To read the end of a stream costs as much as many a request.
-    const body = length === '0' ? nothing : await readBytes(answer.body, answerBytesMax)
-    return { status: answer.status, headers: answer.headers, body, release: () => undefined }
+    // Reading the end of a stream costs as much as some entire requests.
+    const body = length === '0' ? nothing : await readBytes(response.body, answerBytesMax)
+    return { status: response.status, headers: response.headers, body, release: () => undefined }
   }
 
-  async #askPlainWhole(
+  async #requestPlainWhole(
     node: StoreNode,
     { method, path, headers, body, signal }: StoreRequest,
     answerBytesMax: number,
@@ -125,9 +125,16 @@ export class StoreRequests {
     const request = body?.pieces && linesOf(method, path, headers)
     if (request === undefined) return undefined
     const { url } = node
-    const asked = { url, request, body: body?.pieces, linesMax: this.#linesMax, answerBytesMax, signal }
+    const options = {
+      url,
+      request,
+      body: body?.pieces,
+      linesMax: this.#connectionsMax,
+      answerBytesMax,
+      signal,
+    }
     try {
-      return await requestWhole(this.#lines, asked)
+      return await requestWhole(this.#connections, options)
     } catch (error) {
       if (signal?.aborted === true) throw signal.reason
       throw nodeUnreachable(placeOf(node), (error as Error).message, error)
@@ -144,13 +151,13 @@ export class StoreRequests {
     }
     const secret = this.#clusterSecret
     const { storeUuid } = this.#identityFor(node, path) ?? (await this.identityOf(node, request.signal))
-    const seals = secret !== undefined && storeUuid !== undefined && body !== undefined
-    if (seals && request.isArriving === true) {
+    const needsMac = secret !== undefined && storeUuid !== undefined && body !== undefined
+    if (needsMac && request.isArriving === true) {
       const { seal, sizeBytes } = body.sealBehind(secret)
       const longer = { ...headers, 'Content-Length': String(sizeBytes) }
       return signRequest(secret, { method, path, headers: longer, sizeBytes, seal }, storeUuid)
     }
-    const seal = seals ? await body.seal(secret) : undefined
+    const seal = needsMac ? await body.seal(secret) : undefined
     // Field by field, here and in passOn(): V8 makes slow objects of several spreads.
     const toSign = { method, path, headers, sizeBytes: body?.sizeBytes, checksum, seal }
     return signRequest(secret, toSign, storeUuid)
@@ -188,7 +195,7 @@ export class StoreRequests {
     )
   }
 
-  /** For answers that are passed on as they arrive. undici watches the silence; it is accurate to half a second. */
+  /** For responses that are passed on as they arrive. undici enforces the idle timeout; it is accurate to half a second. */
   passOn(node: StoreNode, request: PassedOnRequest, handler: PassOnHandler): void {
     const { method, path } = request
     const identity = this.#identityFor(node, path)
@@ -219,27 +226,27 @@ export class StoreRequests {
   askPlainly(
     node: StoreNode,
     { method, path }: Pick<PassedOnRequest, 'method' | 'path'>,
-    taker: ResponseHandler,
+    handler: ResponseHandler,
   ): boolean {
     if (this.#closed || !targetPattern.test(path)) return false
     const identity = this.#identityFor(node, path)
     if (identity === undefined) {
       this.identityOf(node).then(
-        () => this.askPlainly(node, { method, path }, taker) || taker.onFailure(undefined),
-        (error: unknown) => taker.onFailure(error as Error),
+        () => this.askPlainly(node, { method, path }, handler) || handler.onFailure(undefined),
+        (error: unknown) => handler.onFailure(error as Error),
       )
       return true
     }
     const signed = signRequest(this.#clusterSecret, { method, path, headers: noHeaders }, identity.storeUuid)
     const lines = linesOf(method, path, signed)
-    const asked = { isHead: method === 'HEAD', taker, body: undefined }
-    return lines !== undefined && this.#lines.ask(node.url, lines, asked)
+    const options = { isHead: method === 'HEAD', taker: handler, body: undefined }
+    return lines !== undefined && this.#connections.ask(node.url, lines, options)
   }
 
-  /** Ends every connection. Requests under way fail with NODE_AWAY. Idempotent. */
+  /** Closes every connection. Requests in flight fail with NODE_AWAY. Idempotent. */
   async close(): Promise<void> {
     this.#closed = true
-    this.#lines.close()
+    this.#connections.close()
     await Promise.all([this.#pools.close(), this.#identities.close()])
   }
 }

@@ -1,4 +1,4 @@
-// Leaves the sizes that were made of a photo with a node that has it, and fetches them again. A node may drop a size at any time.
+// Stores the variants of a photo on a node that has the original, and fetches them again. A node may drop a variant at any time.
 import { crc32, storedVariantBytesMax, pathOfName, variantsTarget } from '@backpack/protocol'
 import { blobOf, checksumOfEtag, drain, readBytes, errorResponseOf } from './node-responses.js'
 import type { StoreNode } from './node-client.js'
@@ -11,7 +11,7 @@ export interface SizeAddress {
   readonly name: string
   /** Of the original: 16 hex digits. */
   readonly version: string
-  /** Tells the sizes of one photo apart. See variantKeyPattern. */
+  /** Distinguishes the variants of one photo. See variantKeyPattern. */
   readonly key: string
 }
 
@@ -20,8 +20,8 @@ export interface StoredVariant {
   readonly data: Buffer
 }
 
-/** Refusals that only mean that the size is not there. NAME_RESERVED is what an earlier release says. */
-const notKeptCodes: ReadonlySet<unknown> = new Set([
+/** Error codes that only mean that the variant is not stored. An earlier release responds with NAME_RESERVED. */
+const notStoredCodes: ReadonlySet<unknown> = new Set([
   'NOT_FOUND',
   'NAME_RESERVED',
   'NAME_INVALID',
@@ -38,22 +38,22 @@ export class StoredVariants {
     this.#requests = requests
   }
 
-  /** Undefined unless the node has the whole size, and serves its original in this version. Throws NODE_AWAY and NODE_REFUSED. */
+  /** Undefined unless the node has the whole variant, and serves its original in this version. Throws NODE_AWAY and NODE_REFUSED. */
   async get(node: StoreNode, address: SizeAddress): Promise<StoredVariant | undefined> {
     if (!address.name.isWellFormed()) return undefined
     const headers = { 'X-Backpack-Version': address.version }
-    const answer = await this.#requests.ask(node, { method: 'GET', path: pathOf(address), headers })
-    if (answer.status !== 200) return requireNotKept(node, answer)
-    // A node ends the answer early if it drops the size meanwhile.
-    const data = await readBytes(answer.body, storedVariantBytesMax).catch(() => undefined)
-    const { etag, contentType } = blobOf(node, answer)
+    const response = await this.#requests.ask(node, { method: 'GET', path: pathOf(address), headers })
+    if (response.status !== 200) return requireNotStored(node, response)
+    // A node ends the response early if it drops the variant meanwhile.
+    const data = await readBytes(response.body, storedVariantBytesMax).catch(() => undefined)
+    const { etag, contentType } = blobOf(node, response)
     return data !== undefined && checksumOf(data) === checksumOfEtag(etag) ? { contentType, data } : undefined
   }
 
-  /** Returns whether the node has kept it, in place of one with the same address. Throws NODE_AWAY and NODE_REFUSED. */
+  /** Returns whether the node has stored it, replacing any variant with the same address. Throws NODE_AWAY and NODE_REFUSED. */
   async put(node: StoreNode, address: SizeAddress, { contentType, data }: StoredVariant): Promise<boolean> {
     if (!address.name.isWellFormed() || data.length > storedVariantBytesMax) return false
-    const answer = await this.#requests.ask(node, {
+    const response = await this.#requests.ask(node, {
       method: 'PUT',
       path: pathOf(address),
       headers: {
@@ -64,9 +64,9 @@ export class StoredVariants {
       body: new SentBody(data),
       checksum: checksumOf(data),
     })
-    const isKept = answer.status === 201
-    await (isKept ? drain(answer) : requireNotKept(node, answer))
-    return isKept
+    const isStored = response.status === 201
+    await (isStored ? drain(response) : requireNotStored(node, response))
+    return isStored
   }
 }
 
@@ -78,7 +78,7 @@ function checksumOf(data: Buffer): string {
   return crc32(data).toString(16).padStart(8, '0')
 }
 
-async function requireNotKept(node: StoreNode, answer: NodeResponse): Promise<undefined> {
-  const refusal = await errorResponseOf(node, answer)
-  if (!notKeptCodes.has(refusal.details['code'])) throw refusal
+async function requireNotStored(node: StoreNode, response: NodeResponse): Promise<undefined> {
+  const error = await errorResponseOf(node, response)
+  if (!notStoredCodes.has(error.details['code'])) throw error
 }

@@ -1,4 +1,4 @@
-// What a store is asked about deleted photos, and what its answers mean.
+// The requests to a store about deleted photos, and what its responses mean.
 import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { ofEarlierRelease } from './metadata-support.js'
@@ -6,7 +6,7 @@ import { notAStore, parseErrorResponse, presentVersion, readLate, errorIn } from
 import type { NodeVersions, StoreNode, UndeleteNodeResult } from './node-client.js'
 import type { NodeResponse } from './node-exchange.js'
 
-/** How stores answer that do not know the request. */
+/** The error codes of stores that do not support the request. */
 const unknownCodes: ReadonlySet<unknown> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
 
 const versionSchema = z.string().regex(versionPattern)
@@ -37,23 +37,23 @@ export function undeletePath(path: string): string {
 }
 
 /** Throws NODE_REFUSED and NODE_AWAY. */
-export async function versionsIn(node: StoreNode, answer: NodeResponse): Promise<NodeVersions> {
-  const { status, text } = await readLate(answer)
-  if (status !== 200) throw refusal(node, status, text)
+export async function versionsIn(node: StoreNode, response: NodeResponse): Promise<NodeVersions> {
+  const { status, text } = await readLate(response)
+  if (status !== 200) throw errorOf(node, status, text)
   return parsed(versionsSchema, node, text)
 }
 
 /** Throws NODE_REFUSED and NODE_AWAY. */
-export async function undeletedIn(node: StoreNode, answer: NodeResponse): Promise<UndeleteNodeResult> {
-  const { status, text } = await readLate(answer)
+export async function undeletedIn(node: StoreNode, response: NodeResponse): Promise<UndeleteNodeResult> {
+  const { status, text } = await readLate(response)
   if (status === 200) return { outcome: 'stored', ...parsed(undeletedSchema, node, text) }
   const { code, version } = parseErrorResponse(text)
-  if (status === 409) return { outcome: 'older', version: presentVersion(answer.headers) ?? version }
+  if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) ?? version }
   if (code === 'VERSION_GONE') return { outcome: 'missing' }
-  throw refusal(node, status, text)
+  throw errorOf(node, status, text)
 }
 
-function refusal(node: StoreNode, status: number, text: string): ClusterError {
+function errorOf(node: StoreNode, status: number, text: string): ClusterError {
   const error = errorIn(node, status, text)
   return unknownCodes.has(detailOf(error, 'code'))
     ? ofEarlierRelease(node, 'cannot bring photos back')

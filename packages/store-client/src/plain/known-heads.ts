@@ -1,5 +1,5 @@
-// Most answers of a store begin like an earlier one, except for a few values of the same length. Then the client gets the head that was
-// made for that one, with the new values. To take a head apart and to make another one would cost more than to send the photo.
+// Most response heads of a store equal an earlier one, except for a few values of the same length. The client then gets the cached
+// head, with the new values. Parsing a head and building another one would cost more than sending the photo.
 import type { ResponseHead } from './response-head.js'
 
 /** Nothing else in the head for the client depends on these. Names in lower case. */
@@ -17,9 +17,9 @@ interface Value {
   readonly to: number | undefined
 }
 
-interface RepeatedParts {
+interface HeadLayout {
   readonly values: readonly Value[]
-  /** That of Content-Length. */
+  /** The value of Content-Length. */
   readonly size: Value
   readonly maxAgeSeconds: number | undefined
   /** Where the value of Date begins in the head for the client. */
@@ -35,15 +35,15 @@ export interface KnownHead {
 
 export class KnownHeads {
   readonly #dateNow: () => string
-  /** The one that was used last comes first. */
+  /** Most recently used first. */
   readonly #heads: RepeatedHead[] = []
 
-  /** `dateNow` returns the present value of Date, which always has the same length. */
+  /** `dateNow` returns the current value of Date, which always has the same length. */
   constructor(dateNow: () => string) {
     this.#dateNow = dateNow
   }
 
-  /** Returns undefined if no answer like this was seen, or if nothing follows the head in `memory[start..end)`. */
+  /** Returns undefined if no similar response was seen, or if nothing follows the head in `memory[start..end)`. */
   find(
     memory: Buffer,
     { start, end }: { start: number; end: number },
@@ -61,16 +61,16 @@ export class KnownHeads {
     return undefined
   }
 
-  /** `answer` is the head that a client gets for `head`. */
-  note({ bytes, headers }: ResponseHead, answer: Buffer, maxAgeSeconds: number | undefined): void {
-    const came = bytes.toString('latin1').toLowerCase()
-    const given = answer.toString('latin1').toLowerCase()
+  /** `clientHead` is the head that a client gets for this head of a store. */
+  note({ bytes, headers }: ResponseHead, clientHead: Buffer, maxAgeSeconds: number | undefined): void {
+    const storeHead = bytes.toString('latin1').toLowerCase()
+    const given = clientHead.toString('latin1').toLowerCase()
     const values: Value[] = []
     for (const name of [dateName, ...valueNames]) {
       const value = headers[name]?.toLowerCase()
       if (value === undefined) continue
       const line = `\r\n${name}: `
-      const from = came.indexOf(`${line}${value}\r\n`)
+      const from = storeHead.indexOf(`${line}${value}\r\n`)
       const to = name === dateName ? undefined : given.indexOf(`${line}${value}\r\n`) + line.length
       if (from < 0 || (to !== undefined && to < line.length)) return
       values.push({ from: from + line.length, length: value.length, to })
@@ -78,8 +78,8 @@ export class KnownHeads {
     const size = values.at(-1)
     const dateAt = given.indexOf(dateLine)
     if (dateAt < 0 || size === undefined) return
-    const parts = { values, size, maxAgeSeconds, dateAt: dateAt + dateLine.length }
-    this.#heads.unshift(new RepeatedHead(bytes, answer, parts))
+    const layout = { values, size, maxAgeSeconds, dateAt: dateAt + dateLine.length }
+    this.#heads.unshift(new RepeatedHead(bytes, clientHead, layout))
     this.#heads.length = Math.min(this.#heads.length, headsMax)
   }
 }
@@ -89,7 +89,7 @@ class RepeatedHead implements KnownHead {
   readonly headBytes: number
   readonly answer: Buffer
   sizeBytes = 0
-  readonly #came: Buffer
+  readonly #storeHead: Buffer
   /** By position in the head of the store: 1 if it is a part of a value. */
   readonly #isValue: Uint8Array
   readonly #values: readonly Value[]
@@ -97,24 +97,24 @@ class RepeatedHead implements KnownHead {
   readonly #dateAt: number
   #date = ''
 
-  constructor(came: Buffer, answer: Buffer, parts: RepeatedParts) {
-    this.#came = Buffer.from(came)
-    this.#isValue = new Uint8Array(came.length)
-    for (const { from, length } of parts.values) this.#isValue.fill(1, from, from + length)
-    this.#values = parts.values
-    this.#size = parts.size
-    this.#dateAt = parts.dateAt
-    this.headBytes = came.length
-    this.answer = answer
-    this.maxAgeSeconds = parts.maxAgeSeconds
+  constructor(storeHead: Buffer, clientHead: Buffer, layout: HeadLayout) {
+    this.#storeHead = Buffer.from(storeHead)
+    this.#isValue = new Uint8Array(storeHead.length)
+    for (const { from, length } of layout.values) this.#isValue.fill(1, from, from + length)
+    this.#values = layout.values
+    this.#size = layout.size
+    this.#dateAt = layout.dateAt
+    this.headBytes = storeHead.length
+    this.answer = clientHead
+    this.maxAgeSeconds = layout.maxAgeSeconds
   }
 
   fits(memory: Buffer, start: number): boolean {
-    const came = this.#came
+    const storeHead = this.#storeHead
     const isValue = this.#isValue
-    for (let at = 0; at < came.length; at++) {
+    for (let at = 0; at < storeHead.length; at++) {
       const byte = memory[start + at] as number
-      if (byte === came[at]) continue
+      if (byte === storeHead[at]) continue
       if (isValue[at] === 0 || byte < 0x20 || byte > 0x7e) return false
     }
     return true

@@ -1,16 +1,16 @@
-// A connection to a store for plain requests, one after the other. Everything is read to the same memory, or to where it will be needed,
-// so that an answer costs little more than its system calls.
+// A connection to a store for simple requests, one at a time. All data is read into the same buffer, or directly into its
+// destination, so that a response costs little more than its system calls.
 import { connect, type Socket } from 'node:net'
 import { type ResponseHead, endOfHead, readResponseHead } from './response-head.js'
 import type { KnownHead } from './known-heads.js'
 
-/** So much may be written before a part of an answer, without copying it. */
+/** This many bytes may be written in front of a response chunk, without copying the chunk. */
 export const headRoomBytes = 4096
 const readBytes = 64 * 1024
-/** Of a body that goes to memory of its own. More would keep the other connections waiting. */
+/** Per read of a body that has its own buffer. More would keep the other connections waiting. */
 const ownReadBytes = 512 * 1024
 
-/** A part of an answer. It is in `memory`, with at least headRoomBytes before it. */
+/** A chunk of a response. It is in `memory`, with at least headRoomBytes before it. */
 export interface ResponseChunk {
   readonly memory: Buffer
   readonly start: number
@@ -18,14 +18,14 @@ export interface ResponseChunk {
 }
 
 export interface ResponseHandler {
-  /** `part` begins with the head of an answer. If the taker knows all about it, onHead() is not called. */
-  onKnownHead?(part: ResponseChunk): Pick<KnownHead, 'headBytes' | 'sizeBytes'> | undefined
-  /** May return memory of the size of the body. Then the body comes there, and onPart() is not called. */
-  onHead(head: ResponseHead, line: NodeConnection): Buffer | undefined
-  /** Returns false if the memory is still needed. Then goOn() must follow. */
-  onPart(part: ResponseChunk, line: NodeConnection): boolean
+  /** `chunk` begins with the head of a response. If the handler recognizes the head, onHead() is not called. */
+  onKnownHead?(chunk: ResponseChunk): Pick<KnownHead, 'headBytes' | 'sizeBytes'> | undefined
+  /** May return a buffer of the size of the body. The body is then read into it, and onPart() is not called. */
+  onHead(head: ResponseHead, connection: NodeConnection): Buffer | undefined
+  /** Returns false if the buffer is still in use. goOn() must then be called later. */
+  onPart(chunk: ResponseChunk, connection: NodeConnection): boolean
   onEnd(): void
-  /** Undefined: only a whole HTTP client understands the answer. Nothing reads the request any more. */
+  /** Undefined: only a full HTTP client can parse the response. Nothing reads the request any more. */
   onFailure(cause: Error | undefined): void
 }
 
@@ -33,44 +33,44 @@ export interface PlainRequest {
   readonly request: string
   readonly isHead: boolean
   readonly taker: ResponseHandler
-  /** Each piece is sent when the store has taken the one before. */
+  /** Each chunk is sent when the store has accepted the previous one. */
   readonly body: readonly Buffer[] | undefined
 }
 
 export interface NodeConnectionContext {
   readonly host: string
   readonly port: number
-  /** The line may have another request. */
-  readonly onFree: (line: NodeConnection) => void
-  /** It broke. `unanswered`: the store closed it without a byte of an answer, though the connection was good before. */
-  readonly onClose: (line: NodeConnection, unanswered: PlainRequest | undefined) => void
+  /** The connection is ready for another request. */
+  readonly onFree: (connection: NodeConnection) => void
+  /** The connection broke. `unanswered`: the store closed it without sending a byte of the response, though it worked before. */
+  readonly onClose: (connection: NodeConnection, unanswered: PlainRequest | undefined) => void
 }
 
 export class NodeConnection {
-  /** Since when the store has to act next, or the line is free. */
+  /** Since when the connection has been waiting for the store, or idle. */
   sinceMs = performance.now()
-  readonly #parts: NodeConnectionContext
+  readonly #context: NodeConnectionContext
   readonly #socket: Socket
   readonly #memory = Buffer.allocUnsafeSlow(headRoomBytes + readBytes)
-  #ask: PlainRequest | undefined
+  #request: PlainRequest | undefined
   #isConnected = false
-  /** Whether the store has answered on this connection before. */
+  /** Whether the store has responded on this connection before. */
   #isProven = false
   #isSending = false
   #hasBegun = false
   /** Undefined before the end of the head. */
   #missingBytes: number | undefined
-  /** Where the taker wants the body. */
+  /** The handler's buffer for the body. */
   #body: Buffer | undefined
   #closes = false
-  /** The memory is not free. */
+  /** The read buffer is still in use. */
   #isHeld = false
-  /** The beginning of a head that comes in several reads. */
+  /** The beginning of a head that spans several reads. */
   #headStart: Buffer | undefined
 
-  constructor(parts: NodeConnectionContext) {
-    this.#parts = parts
-    const { host, port } = parts
+  constructor(context: NodeConnectionContext) {
+    this.#context = context
+    const { host, port } = context
     this.#socket = connect({
       ...{ host, port, noDelay: true },
       onread: { buffer: () => this.#nextMemory(), callback: (count) => this.#onBytes(count) },
@@ -84,49 +84,49 @@ export class NodeConnection {
     this.#socket.on('close', () => this.#break(new Error('The store has closed the connection'), true))
   }
 
-  /** Whether the store has to act next. */
+  /** Whether the connection is waiting for the store. */
   get isWaiting(): boolean {
-    return this.#ask !== undefined && !this.#isHeld
+    return this.#request !== undefined && !this.#isHeld
   }
 
   get isFree(): boolean {
-    return this.#ask === undefined
+    return this.#request === undefined
   }
 
   get isConnected(): boolean {
     return this.#isConnected
   }
 
-  isFor(taker: ResponseHandler): boolean {
-    return this.#ask?.taker === taker
+  isFor(handler: ResponseHandler): boolean {
+    return this.#request?.taker === handler
   }
 
-  send(ask: PlainRequest): void {
-    this.#ask = ask
+  send(request: PlainRequest): void {
+    this.#request = request
     this.#hasBegun = false
     this.#missingBytes = undefined
     this.sinceMs = performance.now()
     const socket = this.#socket
     socket.ref()
-    if (ask.body !== undefined) socket.cork()
-    socket.write(ask.request, 'latin1')
-    if (ask.body === undefined) return
-    this.#sendPiece(ask, ask.body, 0)
+    if (request.body !== undefined) socket.cork()
+    socket.write(request.request, 'latin1')
+    if (request.body === undefined) return
+    this.#sendChunk(request, request.body, 0)
     socket.uncork()
   }
 
-  #sendPiece(ask: PlainRequest, body: readonly Buffer[], at: number): void {
-    const piece = body[at]
-    this.#isSending = piece !== undefined
-    if (piece === undefined) return
-    this.#socket.write(piece, (error) => {
-      if (error || this.#ask !== ask) return
+  #sendChunk(request: PlainRequest, body: readonly Buffer[], at: number): void {
+    const chunk = body[at]
+    this.#isSending = chunk !== undefined
+    if (chunk === undefined) return
+    this.#socket.write(chunk, (error) => {
+      if (error || this.#request !== request) return
       this.sinceMs = performance.now()
-      this.#sendPiece(ask, body, at + 1)
+      this.#sendChunk(request, body, at + 1)
     })
   }
 
-  /** Call it when the memory of a part is free again. */
+  /** Call it when the buffer of a chunk is free again. */
   goOn(): void {
     if (!this.#isHeld) return
     this.#isHeld = false
@@ -135,19 +135,19 @@ export class NodeConnection {
     if (this.#missingBytes === 0) this.#end()
   }
 
-  /** Ends the connection, and the request on it. */
+  /** Closes the connection, and fails the request on it. */
   fail(cause: Error | undefined): void {
     this.#break(cause, false)
   }
 
   #break(cause: Error | undefined, byStore: boolean): void {
-    const ask = this.#ask
-    this.#ask = undefined
+    const request = this.#request
+    this.#request = undefined
     this.#body = undefined
     this.#socket.destroy()
-    const isStale = ask !== undefined && byStore && this.#isProven && !this.#hasBegun
-    this.#parts.onClose(this, isStale ? ask : undefined)
-    if (!isStale) ask?.taker.onFailure(cause)
+    const isStale = request !== undefined && byStore && this.#isProven && !this.#hasBegun
+    this.#context.onClose(this, isStale ? request : undefined)
+    if (!isStale) request?.taker.onFailure(cause)
   }
 
   #nextMemory(): Buffer {
@@ -159,8 +159,8 @@ export class NodeConnection {
 
   /** Returns false if nothing more may be read now. */
   #onBytes(count: number): boolean {
-    const ask = this.#ask
-    if (ask === undefined) {
+    const request = this.#request
+    if (request === undefined) {
       this.fail(new Error('The store sent something that nobody asked for'))
       return false
     }
@@ -168,8 +168,8 @@ export class NodeConnection {
     this.#hasBegun = true
     const isInPlace = this.#body !== undefined
     const end = headRoomBytes + count
-    const start = this.#missingBytes === undefined ? this.#readHead(ask, end) : headRoomBytes
-    if (start === undefined) return this.#ask !== undefined
+    const start = this.#missingBytes === undefined ? this.#readHead(request, end) : headRoomBytes
+    if (start === undefined) return this.#request !== undefined
     const missingBytes = (this.#missingBytes ?? 0) - (end - start)
     if (missingBytes < 0) {
       this.fail(new Error('The store sent more than it had announced'))
@@ -180,29 +180,29 @@ export class NodeConnection {
     const isFree =
       end === start ||
       this.#body !== undefined ||
-      ask.taker.onPart({ memory: this.#memory, start, end }, this)
-    // The taker may have given up.
-    if (this.#ask !== ask) return false
+      request.taker.onPart({ memory: this.#memory, start, end }, this)
+    // The handler may have aborted the request.
+    if (this.#request !== request) return false
     this.#isHeld = !isFree
     if (isFree && missingBytes === 0) this.#end()
     return isFree
   }
 
-  /** Returns where the body begins. Undefined if more of the head must come, or if it is unusual. */
-  #readHead(ask: PlainRequest, end: number): number | undefined {
+  /** Returns where the body begins. Undefined if the head is incomplete or unusual. */
+  #readHead(request: PlainRequest, end: number): number | undefined {
     const start = headRoomBytes
     const known =
-      ask.isHead || this.#headStart !== undefined
+      request.isHead || this.#headStart !== undefined
         ? undefined
-        : ask.taker.onKnownHead?.({ memory: this.#memory, start, end })
+        : request.taker.onKnownHead?.({ memory: this.#memory, start, end })
     if (known !== undefined) {
       this.#closes = false
       this.#missingBytes = known.sizeBytes
       return start + known.headBytes
     }
-    const came = this.#memory.subarray(headRoomBytes, end)
+    const received = this.#memory.subarray(headRoomBytes, end)
     const before = this.#headStart
-    const bytes = before === undefined ? came : Buffer.concat([before, came])
+    const bytes = before === undefined ? received : Buffer.concat([before, received])
     const headBytes = endOfHead(bytes)
     if (headBytes === undefined) {
       this.#headStart = Buffer.from(bytes)
@@ -215,14 +215,14 @@ export class NodeConnection {
       return undefined
     }
     this.#closes = head.closes
-    this.#missingBytes = ask.isHead ? 0 : head.sizeBytes
-    this.#body = ask.taker.onHead(head, this)
-    return this.#ask === ask ? headRoomBytes + headBytes - (before?.length ?? 0) : undefined
+    this.#missingBytes = request.isHead ? 0 : head.sizeBytes
+    this.#body = request.taker.onHead(head, this)
+    return this.#request === request ? headRoomBytes + headBytes - (before?.length ?? 0) : undefined
   }
 
   #end(): void {
-    const ask = this.#ask
-    this.#ask = undefined
+    const request = this.#request
+    this.#request = undefined
     this.#body = undefined
     this.#isProven = true
     this.sinceMs = performance.now()
@@ -230,8 +230,8 @@ export class NodeConnection {
     if (this.#closes || this.#isSending) this.#socket.destroy()
     else {
       this.#socket.unref()
-      this.#parts.onFree(this)
+      this.#context.onFree(this)
     }
-    ask?.taker.onEnd()
+    request?.taker.onEnd()
   }
 }

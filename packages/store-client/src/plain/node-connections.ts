@@ -1,30 +1,30 @@
-// Keeps connections to the stores for plain requests. undici would take longer for one than the store itself.
+// Pools connections to the stores for simple requests. undici would spend more time on such a request than the store itself.
 import { type ResponseHandler, NodeConnection, type PlainRequest } from './node-connection.js'
 
-const lookEveryMs = 250
-/** Shorter than any server keeps a connection. */
+const checkEveryMs = 250
+/** Shorter than any server's keep-alive timeout. */
 const freeMs = 4_000
 
 export interface NodeConnectionsOptions {
   readonly connectMs: number
-  /** How long a store may be silent while it has to act next. */
+  /** How long a store may be silent while the client is waiting for it. */
   readonly silenceMsMax: number
 }
 
-interface Place {
+interface Endpoint {
   readonly host: string
   readonly port: number
   readonly header: string
-  /** The line that was used last comes first. */
+  /** The most recently used connection is reused first. */
   readonly free: NodeConnection[]
   lines: number
 }
 
 export class NodeConnections {
   readonly #options: NodeConnectionsOptions
-  /** By address. Undefined: a whole HTTP client must talk to the store. */
-  readonly #places = new Map<string, Place | undefined>()
-  readonly #lines = new Set<NodeConnection>()
+  /** By address. Undefined: the store requires a full HTTP client. */
+  readonly #endpoints = new Map<string, Endpoint | undefined>()
+  readonly #connections = new Set<NodeConnection>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: NodeConnectionsOptions) {
@@ -32,59 +32,61 @@ export class NodeConnections {
   }
 
   /**
-   * Sends a request line with headers of one line each. Returns false if a whole HTTP client must do it, as for TLS, or if it would need
-   * more than `linesMax` connections to the store. What the store has not begun to answer on an old connection is sent once more.
+   * Sends a request line with single-line headers. Returns false if a full HTTP client is required, as for TLS, or if it would need over
+   * `connectionsMax` connections to the store. A request on a reused connection is resent once if the store has not begun to respond.
    */
   ask(
     url: string,
     lines: string,
-    { isHead, taker, body }: Omit<PlainRequest, 'request'>,
-    linesMax = Number.POSITIVE_INFINITY,
+    { isHead, taker: handler, body }: Omit<PlainRequest, 'request'>,
+    connectionsMax = Number.POSITIVE_INFINITY,
   ): boolean {
-    const place = this.#placeOf(url)
-    if (place === undefined || (place.free.length === 0 && place.lines >= linesMax)) return false
-    const line = place.free.pop() ?? this.#open(place)
+    const endpoint = this.#endpointOf(url)
+    if (endpoint === undefined || (endpoint.free.length === 0 && endpoint.lines >= connectionsMax))
+      return false
+    const connection = endpoint.free.pop() ?? this.#open(endpoint)
     // Field by field: V8 makes a slow object of a spread.
-    line.send({ request: `${lines}${place.header}`, isHead, taker, body })
+    connection.send({ request: `${lines}${endpoint.header}`, isHead, taker: handler, body })
     return true
   }
 
-  /** Ends the request of this taker. */
-  giveUp(taker: ResponseHandler): void {
-    for (const line of this.#lines) if (line.isFor(taker)) line.fail(new Error('The request was given up'))
+  /** Aborts the request of this handler. */
+  giveUp(handler: ResponseHandler): void {
+    for (const connection of this.#connections)
+      if (connection.isFor(handler)) connection.fail(new Error('The request was given up'))
   }
 
-  /** From now on a whole HTTP client talks to this store. */
+  /** From now on a full HTTP client is used for this store. */
   leave(url: string): void {
-    this.#places.set(url, undefined)
+    this.#endpoints.set(url, undefined)
   }
 
-  #open(place: Place): NodeConnection {
-    this.#timer ??= setInterval(() => this.#look(), lookEveryMs).unref()
-    const { host, port, free } = place
-    const line = new NodeConnection({
+  #open(endpoint: Endpoint): NodeConnection {
+    this.#timer ??= setInterval(() => this.#checkTimeouts(), checkEveryMs).unref()
+    const { host, port, free } = endpoint
+    const connection = new NodeConnection({
       ...{ host, port },
       onFree: (it) => free.push(it),
       onClose: (it, unanswered) => {
-        if (!this.#lines.delete(it)) return
-        place.lines--
+        if (!this.#connections.delete(it)) return
+        endpoint.lines--
         const at = free.indexOf(it)
         if (at >= 0) free.splice(at, 1)
-        // The store had closed the connection when the request came. Others may be as old.
-        if (unanswered !== undefined) this.#open(place).send(unanswered)
+        // The store had already closed the connection when the request arrived. Other idle connections may be just as old.
+        if (unanswered !== undefined) this.#open(endpoint).send(unanswered)
       },
     })
-    place.lines++
-    this.#lines.add(line)
-    return line
+    endpoint.lines++
+    this.#connections.add(connection)
+    return connection
   }
 
-  #placeOf(url: string): Place | undefined {
-    const known = this.#places.get(url)
-    if (known !== undefined || this.#places.has(url)) return known
+  #endpointOf(url: string): Endpoint | undefined {
+    const known = this.#endpoints.get(url)
+    if (known !== undefined || this.#endpoints.has(url)) return known
     const { protocol, hostname, port, host, pathname } = new URL(url)
     const isPlain = protocol === 'http:' && pathname === '/'
-    const place = isPlain
+    const endpoint = isPlain
       ? {
           host: hostname.replace(/^\[|\]$/g, ''),
           port: Number(port || 80),
@@ -93,39 +95,40 @@ export class NodeConnections {
           lines: 0,
         }
       : undefined
-    this.#places.set(url, place)
-    return place
+    this.#endpoints.set(url, endpoint)
+    return endpoint
   }
 
-  #look(): void {
-    const overdue = [...this.#lines].filter((line) => this.#isOverdue(line))
-    // If this process was busy for that long, the answer may still wait to be read. It is read first.
+  #checkTimeouts(): void {
+    const overdue = [...this.#connections].filter((connection) => this.#isOverdue(connection))
+    // If this process was busy for that long, the response may still be waiting to be read. It is read first.
     if (overdue.length > 0) setImmediate(() => this.#endOverdue(overdue))
-    if (this.#lines.size > 0) return
+    if (this.#connections.size > 0) return
     clearInterval(this.#timer)
     this.#timer = undefined
-    for (const [url, place] of this.#places) if (place !== undefined) this.#places.delete(url)
+    for (const [url, endpoint] of this.#endpoints) if (endpoint !== undefined) this.#endpoints.delete(url)
   }
 
-  #isOverdue(line: NodeConnection): boolean {
-    return performance.now() - line.sinceMs >= this.#patienceWith(line)
+  #isOverdue(connection: NodeConnection): boolean {
+    return performance.now() - connection.sinceMs >= this.#timeoutOf(connection)
   }
 
-  #patienceWith(line: NodeConnection): number {
+  #timeoutOf(connection: NodeConnection): number {
     const { connectMs, silenceMsMax } = this.#options
-    if (line.isFree) return freeMs
-    if (!line.isWaiting) return Number.POSITIVE_INFINITY
-    return line.isConnected ? silenceMsMax : Math.min(connectMs, silenceMsMax)
+    if (connection.isFree) return freeMs
+    if (!connection.isWaiting) return Number.POSITIVE_INFINITY
+    return connection.isConnected ? silenceMsMax : Math.min(connectMs, silenceMsMax)
   }
 
-  #endOverdue(lines: readonly NodeConnection[]): void {
-    for (const line of lines)
-      if (this.#isOverdue(line)) line.fail(new Error(`it said nothing for ${this.#patienceWith(line)} ms`))
+  #endOverdue(connections: readonly NodeConnection[]): void {
+    for (const connection of connections)
+      if (this.#isOverdue(connection))
+        connection.fail(new Error(`it said nothing for ${this.#timeoutOf(connection)} ms`))
   }
 
-  /** Ends every connection. Requests under way fail. */
+  /** Closes every connection. Requests in flight fail. */
   close(): void {
     clearInterval(this.#timer)
-    for (const line of this.#lines) line.fail(new Error('The client is closed'))
+    for (const connection of this.#connections) connection.fail(new Error('The client is closed'))
   }
 }

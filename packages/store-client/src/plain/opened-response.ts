@@ -1,14 +1,14 @@
-// Takes an answer from a plain connection for somebody who wants its body as a stream.
+// Receives a response from a plain connection for a caller that wants its body as a stream.
 import { ReusedBuffers } from '@backpack/protocol'
 import { Readable } from 'node:stream'
 import type { ResponseHead } from './response-head.js'
 import type { ResponseChunk, ResponseHandler, NodeConnection } from './node-connection.js'
 
-/** A larger body is passed on as it comes. About as much waits in a stream anyway. */
+/** A larger body is passed on as it arrives. A stream buffers about as much anyway. */
 const wholeBytesMax = 128 * 1024
 const memory = new ReusedBuffers({ freeBytesMax: 2 * 1024 * 1024, freeMax: 16 })
 
-/** A body that is in memory already. Whoever calls moveTo() saves the cost of the stream, and need not end it. */
+/** A body that is already in memory. Calling moveTo() saves the cost of the stream, which then need not be ended. */
 export class WholeBody extends Readable {
   readonly #bytes: Buffer
 
@@ -27,7 +27,7 @@ export class WholeBody extends Readable {
     memory.giveBack(this.#bytes)
   }
 
-  /** The same for a caller that keeps the bytes. It must not find other photos in the memory around them. */
+  /** The same for a caller that keeps the bytes. The underlying memory must not expose other photos to it. */
   copyOut(): Buffer {
     const own = Buffer.allocUnsafeSlow(this.length)
     this.moveTo(own, 0)
@@ -45,55 +45,55 @@ export interface OpenedResponse extends Pick<ResponseHead, 'status' | 'headers'>
 }
 
 export interface OpenerContext {
-  /** Undefined: only a whole HTTP client understands the answer. */
-  readonly resolve: (answer: OpenedResponse | undefined) => void
+  /** Undefined: only a full HTTP client can parse the response. */
+  readonly resolve: (response: OpenedResponse | undefined) => void
   readonly reject: (error: Error) => void
   readonly errorOf: (cause: Error | undefined) => Error
 }
 
 export class ResponseOpener implements ResponseHandler {
-  readonly #parts: OpenerContext
+  readonly #context: OpenerContext
   #whole: OpenedResponse | undefined
   #stream: Readable | undefined
 
-  constructor(parts: OpenerContext) {
-    this.#parts = parts
+  constructor(context: OpenerContext) {
+    this.#context = context
   }
 
-  onHead({ status, headers, sizeBytes }: ResponseHead, line: NodeConnection): Buffer | undefined {
+  onHead({ status, headers, sizeBytes }: ResponseHead, connection: NodeConnection): Buffer | undefined {
     if (sizeBytes <= wholeBytesMax) {
       const bytes = memory.take(sizeBytes)
       this.#whole = { status, headers, body: new WholeBody(bytes) }
       return bytes
     }
-    // After the last byte the line belongs to others.
+    // After the last byte the connection belongs to other requests.
     const body = new Readable({
       highWaterMark: wholeBytesMax,
       read: () => {
-        if (line.isFor(this)) line.goOn()
+        if (connection.isFor(this)) connection.goOn()
       },
       destroy: (error, done) => {
-        if (line.isFor(this)) line.fail(new Error('Nobody reads the rest'))
+        if (connection.isFor(this)) connection.fail(new Error('Nobody reads the rest'))
         done(error)
       },
     })
     // It can fail before its reader listens.
     this.#stream = body.on('error', () => undefined)
-    this.#parts.resolve({ status, headers, body })
+    this.#context.resolve({ status, headers, body })
     return undefined
   }
 
-  onPart(part: ResponseChunk): boolean {
-    return this.#stream?.push(Buffer.from(part.memory.subarray(part.start, part.end))) ?? true
+  onPart(chunk: ResponseChunk): boolean {
+    return this.#stream?.push(Buffer.from(chunk.memory.subarray(chunk.start, chunk.end))) ?? true
   }
 
   onEnd(): void {
-    if (this.#stream === undefined) this.#parts.resolve(this.#whole)
+    if (this.#stream === undefined) this.#context.resolve(this.#whole)
     else this.#stream.push(null)
   }
 
   onFailure(cause: Error | undefined): void {
-    const { resolve, reject, errorOf } = this.#parts
+    const { resolve, reject, errorOf } = this.#context
     if (this.#stream !== undefined) this.#stream.destroy(errorOf(cause))
     else if (cause === undefined) resolve(undefined)
     else reject(errorOf(cause))

@@ -1,4 +1,4 @@
-// Reads the head of a store's answer. Whatever is unusual is left to a whole HTTP client. Pure.
+// Parses the head of a store's response. Anything unusual is left to a full HTTP client. Pure.
 import { trimHeaderValue } from '@backpack/protocol'
 
 const headEnd = Buffer.from('\r\n\r\n')
@@ -6,29 +6,29 @@ const statusLine = /^HTTP\/1\.1 ([2-5]\d\d)(?: [\t -~]*)?$/
 const headerLine = /^([\w!#$%&'*+.^`|~-]+):([\t -~]*)$/
 const length = /^\d{1,15}$/
 
-/** What a client gets is little larger. So it has room before the body, in the same memory. */
+/** The head for the client is only slightly larger, so it fits in front of the body, in the same buffer. */
 const headBytesMax = 3072
 
 export interface ResponseHead {
-  /** All of it, with the empty line. The next read overwrites it. */
+  /** The whole head, including the empty line. The next read overwrites it. */
   readonly bytes: Buffer
   readonly status: number
   /** Names in lower case. */
   readonly headers: Readonly<Record<string, string>>
-  /** What Content-Length says. */
+  /** The value of Content-Length. */
   readonly sizeBytes: number
-  /** Whether the store ends the connection after this answer. */
+  /** Whether the store closes the connection after this response. */
   readonly closes: boolean
 }
 
-/** Where the head ends. Undefined if it has not come whole, and -1 if it is too large. */
+/** Where the head ends. Undefined if it is incomplete, and -1 if it is too large. */
 export function endOfHead(bytes: Buffer): number | undefined {
   const found = bytes.subarray(0, headBytesMax).indexOf(headEnd)
   if (found >= 0) return found + headEnd.length
   return bytes.length < headBytesMax ? undefined : -1
 }
 
-/** `bytes` are a whole head. Returns undefined if only a whole HTTP client understands the answer. */
+/** `bytes` are a complete head. Returns undefined if only a full HTTP client can parse the response. */
 export function readResponseHead(bytes: Buffer): ResponseHead | undefined {
   const lines = bytes.toString('latin1', 0, bytes.length - headEnd.length).split('\r\n')
   const status = Number(statusLine.exec(lines[0] ?? '')?.[1] ?? 0)
@@ -51,7 +51,7 @@ interface HeaderLine {
   readonly value: string
 }
 
-/** By their place in the head. Most lines are the same as in the answer before. */
+/** By their position in the head. Most lines are the same as in the previous response. */
 const lastLines: HeaderLine[] = []
 
 function readLine(line: string, at: number): HeaderLine | undefined {

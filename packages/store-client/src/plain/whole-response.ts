@@ -1,4 +1,4 @@
-// Sends a plain request, and keeps the whole answer in memory that is used again. undici takes new memory for every 64 KiB, which costs
+// Sends a simple request, and reads the whole response into a reused buffer. undici allocates memory for every 64 KiB, which costs
 // more than everything else that happens to the bytes.
 import { ReusedBuffers } from '@backpack/protocol'
 import type { ResponseHead } from './response-head.js'
@@ -13,7 +13,7 @@ export interface WholeResponse {
   /** Names in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   readonly body: Buffer
-  /** Call it when nobody needs the body any more. */
+  /** Call it when the body is no longer needed. */
   release(): void
 }
 
@@ -25,11 +25,11 @@ export interface WholeRequest extends Pick<PlainRequest, 'request' | 'body'> {
 }
 
 /**
- * Resolves with undefined if a whole HTTP client must do it. The store may have got the request all the same. Rejects with the reason of
- * the signal, or with what broke the connection. After that, nothing reads the body of the request any more.
+ * Resolves with undefined if a full HTTP client is required. The store may have received the request anyway. Rejects with the reason
+ * of the signal, or with the error that broke the connection. After that, nothing reads the body of the request any more.
  */
 export async function requestWhole(
-  lines: NodeConnections,
+  connections: NodeConnections,
   { url, request, body, linesMax, answerBytesMax, signal }: WholeRequest,
 ): Promise<WholeResponse | undefined> {
   signal?.throwIfAborted()
@@ -37,15 +37,16 @@ export async function requestWhole(
   try {
     return await new Promise((resolve, reject) => {
       const leave = () => {
-        lines.leave(url)
+        connections.leave(url)
         resolve(undefined)
       }
-      const taker = new WholeAnswerTaker(answerBytesMax, { resolve, reject, leave })
-      if (!lines.ask(url, request, { isHead: false, taker, body }, linesMax)) resolve(undefined)
+      const handler = new WholeResponseHandler(answerBytesMax, { resolve, reject, leave })
+      if (!connections.ask(url, request, { isHead: false, taker: handler, body }, linesMax))
+        resolve(undefined)
       else if (signal !== undefined) {
         onAbort = () => {
           reject(signal.reason as Error)
-          lines.giveUp(taker)
+          connections.giveUp(handler)
         }
         signal.addEventListener('abort', onAbort, { once: true })
       }
@@ -56,13 +57,13 @@ export async function requestWhole(
 }
 
 interface Settle {
-  resolve(answer: WholeResponse): void
+  resolve(response: WholeResponse): void
   reject(error: unknown): void
-  /** A whole HTTP client must do it. */
+  /** A full HTTP client is required. */
   leave(): void
 }
 
-class WholeAnswerTaker implements ResponseHandler {
+class WholeResponseHandler implements ResponseHandler {
   readonly #bytesMax: number
   readonly #settle: Settle
   #head: ResponseHead | undefined
@@ -73,16 +74,16 @@ class WholeAnswerTaker implements ResponseHandler {
     this.#settle = settle
   }
 
-  onHead(head: ResponseHead, line: NodeConnection): Buffer | undefined {
+  onHead(head: ResponseHead, connection: NodeConnection): Buffer | undefined {
     this.#head = head
     const { sizeBytes } = head
-    if (sizeBytes > this.#bytesMax) line.fail(undefined)
+    if (sizeBytes > this.#bytesMax) connection.fail(undefined)
     if (sizeBytes === 0 || sizeBytes > this.#bytesMax) return undefined
     this.#memory = batchBuffers.take(sizeBytes)
     return this.#memory
   }
 
-  /** All of the body comes to the memory. */
+  /** The whole body is read directly into the buffer. */
   onPart(): boolean {
     return true
   }
