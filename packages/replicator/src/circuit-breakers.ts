@@ -1,5 +1,5 @@
-// A circuit breaker for each node that fails as a target or as a source. While it is open, no task uses the node. This file asks
-// whether the node is back, so that tasks for other nodes never wait for it.
+// A circuit breaker for each node that fails as a target or as a source. While it is open, no task uses the node. This file probes
+// whether the node has recovered, so that tasks for other nodes never wait for it.
 import type { ServerNode } from '@backpack/cluster-model'
 import { shareTick } from '@backpack/http-server'
 import type { NodeClient } from '@backpack/store-client'
@@ -7,11 +7,11 @@ import { codeOf, lineageTarget } from '@backpack/protocol'
 import * as z from 'zod'
 import type { ReplicatorLimits } from './limits.js'
 
-const lineageSchema = z.object({ node: z.string().optional() })
+const epochHistorySchema = z.object({ node: z.string().optional() })
 
-/** Tells the rest of the cluster. */
+/** Notifies the rest of the cluster. */
 export interface UnreachableListener {
-  /** Leave the node alone for this long. Called again while the node is still away. */
+  /** Do not use the node for this long. Called again while the node is still unreachable. */
   away(nodeId: string, pauseMs: number, reason: string): void
   back(nodeId: string): void
 }
@@ -19,7 +19,7 @@ export interface UnreachableListener {
 export type NodeUse = 'read' | 'write'
 
 interface NodeState {
-  /** Failures in a row of a node that says that it is ready. */
+  /** Consecutive failures of a node that reports being ready. */
   readonly hiccups: Record<NodeUse, number>
   pauseMs: number
   away: { readonly why: 'silent' | 'failing' | 'full'; untilMs: number } | undefined
@@ -32,11 +32,11 @@ export class CircuitBreakers {
   readonly #nodes: Pick<NodeClient, 'getJson'>
   readonly #limits: Limits
   readonly #listener: UnreachableListener
-  /** The node's present address in the model. */
+  /** The node's current address in the model. */
   readonly #addressOf: (nodeId: string) => ServerNode | undefined
-  readonly #areTogether: (oneId: string, otherId: string) => boolean
+  readonly #areInSameShard: (oneId: string, otherId: string) => boolean
   readonly #states = new Map<string, NodeState>()
-  readonly #stopLooks: () => void
+  readonly #stopChecks: () => void
 
   constructor(
     {
@@ -57,8 +57,8 @@ export class CircuitBreakers {
     this.#limits = limits
     this.#listener = listener
     this.#addressOf = addressOf
-    this.#areTogether = areTogether
-    this.#stopLooks = shareTick(Math.min(limits.probeEveryMs, limits.pauseMsMin), () => this.#look())
+    this.#areInSameShard = areTogether
+    this.#stopChecks = shareTick(Math.min(limits.probeEveryMs, limits.pauseMsMin), () => this.#checkAll())
   }
 
   has(nodeId: string): boolean {
@@ -77,7 +77,7 @@ export class CircuitBreakers {
   }
 
   /**
-   * Call this when the node did not answer. Resolves when it is known whether the node is away: it may only have dropped one
+   * Call this when the node did not respond. Resolves when it is known whether the node is unreachable: it may only have dropped one
    * connection.
    */
   async noteFailure(node: ServerNode, use: NodeUse, reason: string): Promise<void> {
@@ -85,29 +85,29 @@ export class CircuitBreakers {
     if (state.away !== undefined) return
     const ready = await this.#isReady(node, state)
     if (this.has(node.id)) return
-    if (!ready) this.#leaveAlone(node.id, state, 'silent', reason)
+    if (!ready) this.#pause(node.id, state, 'silent', reason)
     else if (++state.hiccups[use] >= this.#limits.hiccupsMax) {
-      this.#leaveAlone(node.id, state, 'failing', reason)
+      this.#pause(node.id, state, 'failing', reason)
     }
   }
 
   noteFull({ id }: ServerNode, reason: string): void {
     const state = this.#stateOf(id)
-    if (state.away === undefined) this.#leaveAlone(id, state, 'full', reason)
+    if (state.away === undefined) this.#pause(id, state, 'full', reason)
   }
 
-  /** For a repair: ends the pauses of nodes that answer now, whatever went wrong before. Never rejects. */
+  /** For a repair: ends the pauses of nodes that respond now, whatever failed before. Never rejects. */
   async tryAgain(nodes: readonly ServerNode[]): Promise<void> {
-    const look = async (node: ServerNode) => {
+    const check = async (node: ServerNode) => {
       const state = this.#states.get(node.id)
       if (state?.away === undefined || !(await this.#isReady(node, state))) return
-      if (state.away !== undefined) this.#end(node.id, state)
+      if (state.away !== undefined) this.#endPause(node.id, state)
     }
-    await Promise.all(nodes.map(look))
+    await Promise.all(nodes.map(check))
   }
 
   close(): void {
-    this.#stopLooks()
+    this.#stopChecks()
   }
 
   #stateOf(nodeId: string): NodeState {
@@ -123,24 +123,19 @@ export class CircuitBreakers {
     return state
   }
 
-  #leaveAlone(
-    nodeId: string,
-    state: NodeState,
-    why: NonNullable<NodeState['away']>['why'],
-    reason: string,
-  ): void {
+  #pause(nodeId: string, state: NodeState, why: NonNullable<NodeState['away']>['why'], reason: string): void {
     const { pauseMsMin, pauseMsMax } = this.#limits
     state.pauseMs = Math.min(pauseMsMax, Math.max(pauseMsMin, state.pauseMs * 2))
     state.away = { why, untilMs: performance.now() + state.pauseMs }
     this.#listener.away(nodeId, state.pauseMs, reason)
   }
 
-  #look(): void {
-    for (const [id, state] of this.#states) if (state.away !== undefined) void this.#lookAt(id, state)
+  #checkAll(): void {
+    for (const [id, state] of this.#states) if (state.away !== undefined) void this.#check(id, state)
   }
 
-  /** A silent node is back when it says that it is ready. A full one, or one that failed while ready, is back after its pause. */
-  async #lookAt(nodeId: string, state: NodeState): Promise<void> {
+  /** An unresponsive node recovers when it reports being ready. A full one, or one that failed while ready, does after its pause. */
+  async #check(nodeId: string, state: NodeState): Promise<void> {
     const node = this.#addressOf(nodeId)
     if (node === undefined) {
       this.#states.delete(nodeId)
@@ -152,13 +147,13 @@ export class CircuitBreakers {
     if (away === undefined) return
     const over = performance.now() >= away.untilMs
     if (ready && (away.why === 'silent' || over)) {
-      this.#end(nodeId, state)
+      this.#endPause(nodeId, state)
     } else if (over) {
-      this.#leaveAlone(nodeId, state, away.why, 'it is still away')
+      this.#pause(nodeId, state, away.why, 'it is still away')
     }
   }
 
-  #end(nodeId: string, state: NodeState): void {
+  #endPause(nodeId: string, state: NodeState): void {
     state.away = undefined
     state.hiccups.read = 0
     state.hiccups.write = 0
@@ -167,21 +162,21 @@ export class CircuitBreakers {
 
   /** One request at a time. All callers share it. */
   #isReady(node: ServerNode, state: NodeState): Promise<boolean> {
-    state.probe ??= this.#ask(node).finally(() => {
+    state.probe ??= this.#probe(node).finally(() => {
       state.probe = undefined
     })
     return state.probe
   }
 
-  async #ask(node: ServerNode): Promise<boolean> {
+  async #probe(node: ServerNode): Promise<boolean> {
     const signal = AbortSignal.timeout(this.#limits.probeMs)
     try {
       await this.#nodes.getJson(node, '/-/ready', signal)
-      // Somebody may have put in the disk of another shard. The tasks would change photos of the same names there.
-      const { data } = lineageSchema.safeParse(await this.#nodes.getJson(node, lineageTarget, signal))
-      return data?.node === undefined || this.#areTogether(node.id, data.node)
+      // The disk of another shard may have been installed. The tasks would change photos of the same names there.
+      const { data } = epochHistorySchema.safeParse(await this.#nodes.getJson(node, lineageTarget, signal))
+      return data?.node === undefined || this.#areInSameShard(node.id, data.node)
     } catch (error) {
-      // Any answer means that the node is up. If it has another fault, the next task will meet it.
+      // Any response means that the node is up. If it has another fault, the next task will detect it.
       return codeOf(error) === 'NODE_REFUSED'
     }
   }

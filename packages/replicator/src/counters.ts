@@ -13,11 +13,11 @@ export class ReplicatorCounters {
   failed = 0
   /** Tasks that were parked. */
   parked = 0
-  /** Comparisons of a shard that have ended. */
+  /** Finished comparisons of a shard. */
   repairs = 0
-  /** Blobs and tombstones that repairs brought to a node. */
+  /** Blobs and tombstones that repairs copied to a node. */
   repaired = 0
-  /** Called with the duration of each task that ended well. */
+  /** Called with the duration of each successful task. */
   onDone: (seconds: number) => void = () => undefined
 }
 
@@ -31,9 +31,9 @@ export interface ReplicatorStats {
   readonly failed: number
   readonly parked: number
   readonly underWay: number
-  /** Ids of nodes that are left alone because they are away or full. */
+  /** Ids of nodes that are paused because they are unreachable or full. */
   readonly awayNodes: readonly string[]
-  /** Comparisons of a shard that have ended, and the blobs and tombstones that they brought to a node. */
+  /** Finished comparisons of a shard, and the blobs and tombstones that they copied to a node. */
   readonly repairs: number
   readonly repaired: number
   /** Ids of shards whose nodes are being compared here now. */
@@ -41,6 +41,6 @@ export interface ReplicatorStats {
   /** By id of a shard: why its nodes may drop no further tombstones since the last comparison. */
   readonly tombstonesStay: Readonly<Record<string, string>>
   readonly queueAnswers: boolean
-  /** Undefined while the queue does not answer. */
+  /** Undefined while the queue is unreachable. */
   readonly queue: QueueFigures | undefined
 }

@@ -5,35 +5,35 @@ const secondMs = 1_000
 export const replicatorLimits = {
   /** A blob up to this size is copied through memory in one piece. A larger one is streamed, and read twice if it must be signed. */
   memoryBodyBytesMax: 4 * 1024 * 1024,
-  /** How long a copy waits for the versions of the nodes that are neither its target nor its source. Later answers do not count. */
+  /** How long a copy waits for the versions of the nodes that are neither its target nor its source. Later responses are ignored. */
   compareMs: secondMs,
-  /** The wait before the queue is asked again when it had nothing due, unless it tells of a new task. It doubles each time. */
+  /** The wait before polling the queue again when nothing was due, unless it announces a new task. It doubles each time. */
   pollMsMin: 10,
   pollMsMax: 1_000,
-  /** The same after a while without tasks: Redis says when one comes. */
+  /** The same wait after a while without tasks: Redis announces a new one. */
   pollMsAtRest: 5_000,
-  /** The same wait while no server of the queue answers. */
+  /** The same wait while no server of the queue is reachable. */
   queueAwayMsMin: 100,
   queueAwayMsMax: 2 * secondMs,
-  /** A node that says that it is ready still counts as away after this many failures in a row. */
+  /** A node that reports being ready still counts as unreachable after this many consecutive failures. */
   hiccupsMax: 3,
-  /** How long a node that is away is left alone. The time doubles each time that it is still away. */
+  /** How long an unreachable node is paused. The time doubles each time that it is still unreachable. */
   pauseMsMin: secondMs,
   pauseMsMax: 60 * secondMs,
-  /** How often a node that is away is asked whether it is back, and how long it may take to answer. */
+  /** How often an unreachable node is probed, and how long it may take to respond. */
   probeEveryMs: 2 * secondMs,
   probeMs: 2 * secondMs,
   /** A task whose blob is on no node is parked at this failure. */
   attemptsWithoutSource: 5,
-  /** Any other task is parked at this failure, unless it only waits for nodes that are away. */
+  /** Any other task is parked at this failure, unless it only waits for unreachable nodes. */
   attemptsMax: 20,
-  /** A younger task is not closed because the model does not know its target: the model may be late. */
+  /** A younger task is not closed just because the model lacks its target: the model may be stale. */
   modelLagMs: 60 * secondMs,
-  /** How long a model that was read for such a task also serves others. */
+  /** How long a model that was read for such a task is cached for others. */
   freshModelMs: 5 * secondMs,
-  /** How often a target that takes its copies is noted as answering. */
+  /** How often a target that accepts its copies is marked as reachable. */
   answeringEveryMs: 60 * secondMs,
-  /** How long close() waits for tasks under way. */
+  /** How long close() waits for tasks in flight. */
   closeMs: 10 * secondMs,
 } as const
 

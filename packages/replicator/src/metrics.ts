@@ -62,7 +62,7 @@ export class ReplicatorMetrics {
     return this.#registry.render()
   }
 
-  /** While the queue is away, its figures are unknown and left out. */
+  /** While the queue is unreachable, its figures are unknown and omitted. */
   #setQueue(figures: QueueFigures | undefined): void {
     const needsRepair = figures && Object.keys(figures.needsRepair).length
     const seconds = figures && figures.oldestAgeMs / 1_000

@@ -41,7 +41,7 @@ export interface ReplicatorOptions {
   repairEveryMs?: number | undefined
   /**
    * Stores may drop a tombstone when all nodes of its shard have known it for so long. Make it longer than the age of any backup
-   * that you may restore, and the time that a node may be away. Default: 10 days.
+   * that you may restore, and the time that a node may be unreachable. Default: 10 days.
    */
   keepTombstonesMs?: number | undefined
   /** Where metrics and health are served, if there is a port. Default: 127.0.0.1. */

@@ -1,5 +1,5 @@
 // The model as last seen, and freshly read where that matters. The watch may be a moment behind a change, or longer while the
-// tree is away.
+// tree is unreachable.
 import {
   type ClusterSnapshot,
   type ClusterTree,

@@ -33,13 +33,13 @@ const repairConnections = 64
 export class Replicator implements AsyncDisposable {
   /** Where metrics and health are served. Undefined without a port. */
   readonly url: string | undefined
-  readonly #parts: RunningParts
+  readonly #context: ReplicatorContext
   readonly #closers: Closer[]
   #closing: Promise<void> | undefined
 
-  private constructor(url: string | undefined, parts: RunningParts, closers: Closer[]) {
+  private constructor(url: string | undefined, context: ReplicatorContext, closers: Closer[]) {
     this.url = url
-    this.#parts = parts
+    this.#context = context
     this.#closers = closers
   }
 
@@ -53,16 +53,16 @@ export class Replicator implements AsyncDisposable {
     const closers: Closer[] = []
     try {
       const cluster = await openCluster(resolved, closers)
-      const parts = startParts(resolved, cluster, closers)
-      startRepairs(resolved, parts, cluster, closers)
-      const server = await listen(resolved, parts, closers)
+      const context = startContext(resolved, cluster, closers)
+      startRepairs(resolved, context, cluster, closers)
+      const server = await listen(resolved, context, closers)
       const registration = await registerDaemon(cluster.tree, {
         kind: 'replicator',
         url: server?.url,
         packageVersion: packageVersion(),
       })
       closers.push(() => registration.close())
-      return new Replicator(server?.url, parts, closers)
+      return new Replicator(server?.url, context, closers)
     } catch (error) {
       await closeAll(closers)
       throw error
@@ -71,21 +71,21 @@ export class Replicator implements AsyncDisposable {
 
   /** False while there is no cluster at this root. The replicator waits for one. */
   get hasCluster(): boolean {
-    return this.#parts.copy.model.hasCluster
+    return this.#context.copy.model.hasCluster
   }
 
-  /** The present model, frozen. */
+  /** The current model, frozen. */
   get snapshot(): ClusterSnapshot {
-    return this.#parts.copy.model.snapshot
+    return this.#context.copy.model.snapshot
   }
 
   /** Never throws. */
   stats(): Promise<ReplicatorStats> {
-    return statsOf(this.#parts)
+    return statsOf(this.#context)
   }
 
   /**
-   * Takes no more tasks. Finishes those under way for at most 10 s and gives the rest back. Then closes what was opened here. A
+   * Claims no more tasks. Finishes those in flight for at most 10 s and releases the rest. Then closes what was opened here. A
    * tree or a queue that was given stays open. Idempotent.
    */
   close(): Promise<void> {
@@ -98,7 +98,7 @@ export class Replicator implements AsyncDisposable {
   }
 }
 
-interface RunningParts {
+interface ReplicatorContext {
   readonly queue: ReplicationQueue
   readonly copy: CopyContext
   readonly counters: ReplicatorCounters
@@ -107,11 +107,11 @@ interface RunningParts {
   repairs: RepairLoop | undefined
 }
 
-function startParts(
+function startContext(
   { concurrency, leaseMs, bandwidthBytesPerSecond, clusterSecret, limits, log }: ResolvedOptions,
   { tree, watch, queue }: OpenCluster,
   closers: Closer[],
-): RunningParts {
+): ReplicatorContext {
   const nodes = new HttpNodeClient({
     connectionsPerNodeMax: 2 * concurrency + repairConnections,
     clusterSecret,
@@ -138,12 +138,12 @@ function startParts(
 
 function startRepairs(
   { repairEveryMs, keepTombstonesMs, repairLimits, log }: ResolvedOptions,
-  parts: RunningParts,
+  context: ReplicatorContext,
   { tree, watch, queue }: OpenCluster,
   closers: Closer[],
 ): void {
   if (repairEveryMs === 0) return
-  const { copy, counters } = parts
+  const { copy, counters } = context
   const repairs = new RepairLoop({
     ...{ tree, watch, queue, nodes: copy.nodes, repairEveryMs, keepTombstonesMs, log, limits: repairLimits },
     copyTask: (task, signal) => copyTask(copy, task, signal),
@@ -159,7 +159,7 @@ function startRepairs(
       counters.repaired += copied + deleted
     },
   })
-  parts.repairs = repairs
+  context.repairs = repairs
   closers.push(() => repairs.close())
 }
 
@@ -171,7 +171,13 @@ async function copyTask(copy: CopyContext, task: Task, signal: AbortSignal): Pro
   return 'failed'
 }
 
-async function statsOf({ queue, copy, counters, loop, repairs }: RunningParts): Promise<ReplicatorStats> {
+async function statsOf({
+  queue,
+  copy,
+  counters,
+  loop,
+  repairs,
+}: ReplicatorContext): Promise<ReplicatorStats> {
   const { onDone: _, ...counts } = counters
   return {
     ...counts,
@@ -186,7 +192,7 @@ async function statsOf({ queue, copy, counters, loop, repairs }: RunningParts): 
 
 async function listen(
   { host, port }: ResolvedOptions,
-  parts: RunningParts,
+  context: ReplicatorContext,
   closers: Closer[],
 ): Promise<StatusServer | undefined> {
   if (port === undefined) return undefined
@@ -194,13 +200,13 @@ async function listen(
   const { ReplicatorMetrics } = await import('./metrics.js')
   const { startStatusServer } = await import('./http/status-server.js')
   const metrics = new ReplicatorMetrics()
-  parts.counters.onDone = (seconds) => metrics.observe(seconds)
+  context.counters.onDone = (seconds) => metrics.observe(seconds)
   const source = {
     metricsType: metrics.contentType,
-    metrics: async () => metrics.render(await statsOf(parts)),
-    ready: () => parts.loop.queueAnswers,
+    metrics: async () => metrics.render(await statsOf(context)),
+    ready: () => context.loop.queueAnswers,
   }
-  const server = await startStatusServer(source, { host, port, log: parts.copy.log })
+  const server = await startStatusServer(source, { host, port, log: context.copy.log })
   closers.push(() => server.close())
   return server
 }

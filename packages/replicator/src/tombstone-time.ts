@@ -1,5 +1,5 @@
-// Asks a store which tombstones it may have dropped: those with versions before a time that a replicator has given it. The same answer
-// names its damaged photos.
+// Queries which tombstones a store may have dropped: those with versions before a time that a replicator has given it. The same
+// response lists its damaged photos.
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import * as z from 'zod'

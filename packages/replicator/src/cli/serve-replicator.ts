@@ -20,7 +20,7 @@ export interface DaemonSettings extends ServeArguments {
 }
 
 /**
- * Works until `signal` aborts, then finishes the tasks under way and returns 0. Throws CliError when it cannot read the cluster's
+ * Works until `signal` aborts, then finishes the tasks in flight and returns 0. Throws CliError when it cannot read the cluster's
  * model or cannot listen.
  */
 export async function serveReplicator(settings: DaemonSettings, signal: AbortSignal): Promise<number> {

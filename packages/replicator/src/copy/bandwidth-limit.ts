@@ -1,9 +1,9 @@
-// Limits how many blob bytes are copied per second. It is a token bucket. All copies take small pieces from it in turn, so that a
+// Throttles the blob bytes copied per second, with a token bucket. All copies draw from it in small chunks, in turn, so that a
 // large blob does not hold up the small ones.
 import { setTimeout as sleep } from 'node:timers/promises'
 
-const pieceBytes = 64 * 1024
-/** After a pause, the bytes of this much time may go at once. */
+const chunkBytes = 64 * 1024
+/** After an idle period, this much time's worth of bytes may be sent in a burst. */
 const burstMs = 100
 const secondMs = 1_000
 
@@ -32,8 +32,8 @@ export class BandwidthLimit {
   /** Resolves when this many bytes may be sent. Rejects when aborted. */
   async take(bytes: number, signal?: AbortSignal): Promise<void> {
     if (this.#bytesPerSecond === undefined) return
-    for (let left = bytes; left > 0; left -= pieceBytes) {
-      const waitMs = this.#pay(Math.min(left, pieceBytes), this.#bytesPerSecond)
+    for (let left = bytes; left > 0; left -= chunkBytes) {
+      const waitMs = this.#pay(Math.min(left, chunkBytes), this.#bytesPerSecond)
       if (waitMs > 0) await this.#clock.sleep(waitMs, signal)
     }
   }

@@ -1,5 +1,5 @@
-// The bytes of a blob on their way from one node to another. The length, and the checksum in the source's ETag, are checked
-// before the target gets the last piece. So a blob that was damaged on the way is stored nowhere.
+// The bytes of a blob in transit from one node to another. The length, and the checksum in the source's ETag, are checked
+// before the target gets the last chunk. So a blob that was damaged in transit is stored nowhere.
 import type { NodeBlob } from '@backpack/store-client'
 import { ClusterError, crc32 } from '@backpack/protocol'
 import { Readable } from 'node:stream'
@@ -9,26 +9,26 @@ const etagChecksum = /-([0-9a-f]{8})"$/
 
 /** The whole body. Throws COPY_DAMAGED and the errors of the stream. */
 export async function readWhole(body: Readable, blob: NodeBlob): Promise<Buffer> {
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   const sum = new RunningSum(blob)
-  for await (const part of body as AsyncIterable<Buffer>) {
-    sum.add(part)
-    parts.push(part)
+  for await (const chunk of body as AsyncIterable<Buffer>) {
+    sum.add(chunk)
+    chunks.push(chunk)
   }
   sum.check()
-  return Buffer.concat(parts)
+  return Buffer.concat(chunks)
 }
 
 export interface PassingBodyContext {
   readonly body: Readable
   readonly blob: NodeBlob
-  /** Gets the same body again. A body that must be signed is read once for that, and once to be sent. */
+  /** Fetches the same body again. A body that must be signed is read once for that, and once to be sent. */
   readonly again: () => Promise<Readable>
   readonly bandwidth: BandwidthLimit
   readonly signal: AbortSignal
 }
 
-/** A body that is passed on, no faster than the limit allows. */
+/** A body that is forwarded, throttled to the bandwidth limit. */
 export class PassingBody {
   readonly #body: Readable
   readonly #blob: NodeBlob
@@ -36,7 +36,7 @@ export class PassingBody {
   readonly #signal: AbortSignal
   readonly #again: () => Promise<Readable>
   #opened = false
-  /** The error of reading the body, also COPY_DAMAGED. Then the target is not to blame. */
+  /** The error from reading the body, including COPY_DAMAGED. If set, the failure is not the target's. */
   failure: { readonly error: unknown } | undefined
 
   constructor({ body, blob, again, bandwidth, signal }: PassingBodyContext) {
@@ -48,20 +48,20 @@ export class PassingBody {
   }
 
   open(): Readable {
-    return Readable.from(this.#pieces(), { objectMode: false, highWaterMark: 1 })
+    return Readable.from(this.#chunks(), { objectMode: false, highWaterMark: 1 })
   }
 
-  async *#pieces(): AsyncGenerator<Buffer, void, undefined> {
+  async *#chunks(): AsyncGenerator<Buffer, void, undefined> {
     const sum = new RunningSum(this.#blob)
     let held: Buffer | undefined
     try {
       const body = this.#opened ? await this.#again() : this.#body
       this.#opened = true
-      for await (const part of body as AsyncIterable<Buffer>) {
-        sum.add(part)
-        await this.#bandwidth.take(part.length, this.#signal)
+      for await (const chunk of body as AsyncIterable<Buffer>) {
+        sum.add(chunk)
+        await this.#bandwidth.take(chunk.length, this.#signal)
         if (held !== undefined) yield held
-        held = part
+        held = chunk
       }
       sum.check()
     } catch (error) {
@@ -81,9 +81,9 @@ class RunningSum {
     this.#blob = blob
   }
 
-  add(part: Buffer): void {
-    this.#bytes += part.length
-    this.#checksum = crc32(part, this.#checksum)
+  add(chunk: Buffer): void {
+    this.#bytes += chunk.length
+    this.#checksum = crc32(chunk, this.#checksum)
     if (this.#bytes > this.#blob.sizeBytes) this.#refuse(`more than its ${this.#blob.sizeBytes} bytes came`)
   }
 

@@ -1,16 +1,16 @@
-// Chooses which nodes to ask for a blob, and in which order. Pure.
+// Chooses which nodes to request a blob from, and in which order. Pure.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 
 /**
- * The nodes of the shard, those that the task names first. Nodes that are away come last. The target is never among them, and
+ * The nodes of the shard, those that the task names first. Unreachable nodes come last. The target is never among them, and
  * neither is a node of another shard, whatever the task names.
  */
 export function chooseSources(
   { from, to }: Pick<Task, 'from' | 'to'>,
   { nodes }: Pick<Shard, 'nodes'>,
-  isAway: (nodeId: string) => boolean,
+  isUnreachable: (nodeId: string) => boolean,
 ): ServerNode[] {
   const named = from.flatMap((id) => nodes.find((node) => node.id === id) ?? [])
   const sources = [...new Set([...named, ...nodes])].filter(({ id }) => id !== to)
-  return [...sources.filter(({ id }) => !isAway(id)), ...sources.filter(({ id }) => isAway(id))]
+  return [...sources.filter(({ id }) => !isUnreachable(id)), ...sources.filter(({ id }) => isUnreachable(id))]
 }

@@ -1,44 +1,44 @@
-// Copies many small photos from one node to another with few requests. It does only what is simple. Everything else is left to
-// copyBlob(), which knows what to do when a node is away or refuses.
+// Copies many small photos from one node to another with few requests. It handles only the simple cases. Everything else is left to
+// copyBlob(), which handles nodes that are unreachable or refuse.
 import type { Task } from '@backpack/cluster-model'
 import { codeOf, storedNameOfTarget } from '@backpack/protocol'
 import type { FetchedPhotos, StoreNode } from '@backpack/store-client'
 import type { CopyContext } from './copy-context.js'
 import { placeTask } from './place-task.js'
 
-type TogetherParts = Pick<CopyContext, 'model' | 'breakers' | 'bandwidth' | 'batches'>
+type BatchContext = Pick<CopyContext, 'model' | 'breakers' | 'bandwidth' | 'batches'>
 
 /** The tasks must have the same target and the same first source. Returns those that are not done. Never rejects because of a node. */
 export async function copyBatch(
-  parts: TogetherParts,
+  context: BatchContext,
   tasks: readonly Task[],
   signal: AbortSignal,
   onCopied: (count: number) => void = () => {},
 ): Promise<readonly Task[]> {
-  const nodes = nodesOf(parts, tasks[0])
+  const nodes = nodesOf(context, tasks[0])
   if (nodes === undefined) return tasks
   const { source, target } = nodes
   const left = new Set(tasks)
   try {
-    const know = await Promise.all([source, target].map((node) => parts.batches.knows(node)))
-    let waiting = know.includes(false) ? [] : tasks.map(wantedFor)
+    const supported = await Promise.all([source, target].map((node) => context.batches.knows(node)))
+    let waiting = supported.includes(false) ? [] : tasks.map(wantedFor)
     while (waiting.length > 0) {
-      const fetched = await parts.batches.fetch(source, waiting, signal)
+      const fetched = await context.batches.fetch(source, waiting, signal)
       if (fetched === undefined || fetched.answered.length === 0) break
-      const stored = await passOn(parts, target, fetched, signal)
+      const stored = await forward(context, target, fetched, signal)
       for (const place of stored) left.delete((waiting[place] as Wanted).task)
       onCopied(stored.length)
-      const answered = new Set(fetched.answered)
-      waiting = waiting.filter((_, place) => !answered.has(place))
+      const returned = new Set(fetched.answered)
+      waiting = waiting.filter((_, place) => !returned.has(place))
       // The next ones would most likely fail, too.
       if (fetched.places.length > 0 && stored.length === 0) break
     }
     if (left.size < tasks.length) {
-      parts.breakers.noteSuccess(source.id, 'read')
-      parts.breakers.noteSuccess(target.id, 'write')
+      context.breakers.noteSuccess(source.id, 'read')
+      context.breakers.noteSuccess(target.id, 'write')
     }
   } catch (error) {
-    // copyBlob() finds out what it means.
+    // copyBlob() determines what the error means.
     if (codeOf(error) === undefined && !signal.aborted) throw error
   }
   return [...left]
@@ -54,9 +54,9 @@ function wantedFor(task: Task): Wanted {
   return { task, name: storedNameOfTarget(task.path), version: task.version }
 }
 
-/** Returns the places of the photos that the target has now. */
-async function passOn(
-  { batches, bandwidth }: TogetherParts,
+/** Returns the positions of the photos that the target now has. */
+async function forward(
+  { batches, bandwidth }: BatchContext,
   target: StoreNode,
   photos: FetchedPhotos,
   signal: AbortSignal,
@@ -70,9 +70,9 @@ async function passOn(
   }
 }
 
-/** Undefined if one of them is away, or not in its place any more. */
+/** Undefined if either node is unreachable, or no longer in the shard. */
 function nodesOf(
-  { model, breakers }: TogetherParts,
+  { model, breakers }: BatchContext,
   task: Task | undefined,
 ): { source: StoreNode; target: StoreNode } | undefined {
   const place = task && placeTask(task, model.snapshot)

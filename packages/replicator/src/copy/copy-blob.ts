@@ -1,4 +1,4 @@
-// Copies one blob. The steps are in reading order: ask what the nodes have, ask a source, pass the bytes on, compare the ETags.
+// Copies one blob. The steps are in reading order: probe the replicas, request it from a source, forward the bytes, compare the ETags.
 import { type ServerNode, type Task } from '@backpack/cluster-model'
 import {
   checksumOfEtag,
@@ -25,11 +25,11 @@ interface CopyRequest {
   readonly task: Task
   readonly target: ServerNode
   readonly signal: AbortSignal
-  /** What the target has, as far as it was asked. */
+  /** What the target has, if it was probed. */
   readonly there: HeadResult | undefined
   /** Nothing older is copied. */
   readonly atLeast: string | undefined
-  /** The checksum of the details that a copy of this version must have. */
+  /** The checksum of the metadata that a copy of this version must have. */
   readonly details?: string | undefined
 }
 
@@ -38,66 +38,66 @@ interface CopyRequest {
  * target's store promises. Rejects with the signal's reason.
  */
 export async function copyBlob(
-  parts: CopyContext,
+  context: CopyContext,
   { task, place, isHint }: { task: Task; place: TaskPlace; isHint: boolean },
   signal: AbortSignal,
 ): Promise<TaskResult> {
-  const { breakers, limits } = parts
+  const { breakers, limits } = context
   const { path, version } = task
   const { target, shard } = place
   const sources = chooseSources(task, shard, (id) => breakers.has(id))
   const hopeless = sources.length > 0 && sources.every(({ id }) => breakers.has(id))
   const [source, ...others] = sources
-  // The first source is asked for the blob itself, which is one request less.
-  const around =
-    hopeless || !isHint ? {} : await probeReplicas(parts, { path, version, target, source, others, signal })
-  if ('result' in around) return around.result
-  const { there, newest, details } = around
+  // The blob itself is requested from the first source, which saves one request.
+  const probed =
+    hopeless || !isHint ? {} : await probeReplicas(context, { path, version, target, source, others, signal })
+  if ('result' in probed) return probed.result
+  const { there, newest, details } = probed
   const wanted = newestOf([version, newest])
   const request = { task, target, signal, there }
-  let copied = await copyFromAny(parts, sources, { ...request, atLeast: wanted, details })
+  let copied = await copyFromAny(context, sources, { ...request, atLeast: wanted, details })
   // If the newest version cannot be read anywhere, the one that the task names is better than none.
   if ('misses' in copied && (wanted !== version || details !== undefined)) {
-    copied = await copyFromAny(parts, sources, { ...request, atLeast: version })
+    copied = await copyFromAny(context, sources, { ...request, atLeast: version })
   }
   if ('result' in copied) return copied.result
   const { misses } = copied
   const isNowhere =
     there?.outcome === 'missing' && misses.length > 0 && misses.every(({ isEmpty }) => isEmpty)
-  if (isNowhere && (await isSettled(parts, { target, version, signal }))) return done('gone')
+  if (isNowhere && (await isSettled(context, { target, version, signal }))) return done('gone')
   return failedAtAll(limits, task.op, misses)
 }
 
 async function copyFromAny(
-  parts: CopyContext,
+  context: CopyContext,
   sources: readonly ServerNode[],
   request: CopyRequest,
 ): Promise<{ result: TaskResult } | { misses: readonly Miss[] }> {
   const misses: Miss[] = []
   for (const source of sources) {
-    const answer = parts.breakers.has(source.id)
+    const attempt = context.breakers.has(source.id)
       ? { miss: { why: 'away', reason: `${source.id} is away` } as const }
-      : await copyFrom(parts, source, request)
-    if ('result' in answer) return answer
-    misses.push(answer.miss)
+      : await copyFrom(context, source, request)
+    if ('result' in attempt) return attempt
+    misses.push(attempt.miss)
   }
   return { misses }
 }
 
-/** Asks one source. After a miss the caller asks the next one. */
+/** Tries one source. After a miss the caller tries the next one. */
 async function copyFrom(
-  parts: CopyContext,
+  context: CopyContext,
   source: ServerNode,
   request: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {
   const { task, target, signal, there, atLeast, details = '' } = request
-  const waits = await waitForUpgrade(parts, { path: task.path, source, target, signal })
+  const waits = await waitForUpgrade(context, { path: task.path, source, target, signal })
   if (waits !== undefined) return { result: waits }
   let got: GetResult
   try {
-    got = await parts.nodes.get(source, task.path, signal)
+    got = await context.nodes.get(source, task.path, signal)
   } catch (error) {
-    return sourceFailure(parts, source, error, signal)
+    return sourceFailure(context, source, error, signal)
   }
   if (got.outcome === 'missing')
     return { miss: { why: 'absent', reason: `${source.id} answers 404`, isEmpty: true } }
@@ -109,10 +109,10 @@ async function copyFrom(
     if (isAsGood(there, got)) return { result: done('present') }
     if (got.ended === true && there !== undefined && there.outcome !== 'found')
       return { result: done('gone') }
-    return { result: await deleteBlob(parts, { ...task, op: 'delete', version }, target, signal) }
+    return { result: await deleteBlob(context, { ...task, op: 'delete', version }, target, signal) }
   }
   const { blob, body } = got
-  // The stream always ends here, because until then it holds a connection.
+  // The stream is always destroyed here, because until then it holds a connection.
   body.on('error', () => undefined)
   try {
     if (isOlder(blob.version, atLeast)) {
@@ -122,49 +122,49 @@ async function copyFrom(
       return { miss: { why: 'absent', reason: `${source.id} has lost the headers of ${blob.version}` } }
     }
     if (isAsGood(there, got)) return { result: done('present') }
-    return await passOn(parts, { source, blob, body }, request)
+    return await forward(context, { source, blob, body }, request)
   } finally {
     body.destroy()
   }
 }
 
-async function passOn(
-  parts: CopyContext,
+async function forward(
+  context: CopyContext,
   { source, blob, body }: { source: ServerNode; blob: NodeBlob; body: Readable },
   { task, target, signal }: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {
   const { sizeBytes, contentType, version, headers, expiresAtMs } = blob
   const again = async () => {
-    const got = await parts.nodes.get(source, task.path, signal)
+    const got = await context.nodes.get(source, task.path, signal)
     if (got.outcome === 'found' && got.blob.etag === blob.etag) return got.body
     if (got.outcome === 'found') got.body.destroy()
     throw new ClusterError('COPY_DAMAGED', `${source.id} has another version by now`)
   }
-  const passing = new PassingBody({ body, blob, again, bandwidth: parts.bandwidth, signal })
+  const passing = new PassingBody({ body, blob, again, bandwidth: context.bandwidth, signal })
   let whole: Buffer | undefined
   let put: PutNodeResult
   try {
-    if (sizeBytes <= parts.limits.memoryBodyBytesMax) whole = await readWhole(body, blob)
+    if (sizeBytes <= context.limits.memoryBodyBytesMax) whole = await readWhole(body, blob)
   } catch (error) {
-    return sourceFailure(parts, source, error, signal)
+    return sourceFailure(context, source, error, signal)
   }
-  if (whole !== undefined) await parts.bandwidth.take(sizeBytes, signal)
+  if (whole !== undefined) await context.bandwidth.take(sizeBytes, signal)
   try {
     const checksum = checksumOfEtag(blob.etag)
     const details = blob.detailsChecksum === undefined ? undefined : { headers, expiresAtMs }
     const options = { sizeBytes, contentType, version, checksum, details, signal }
-    put = await parts.nodes.put(target, task.path, whole ?? (() => passing.open()), options)
+    put = await context.nodes.put(target, task.path, whole ?? (() => passing.open()), options)
   } catch (error) {
-    if (passing.failure !== undefined) return sourceFailure(parts, source, passing.failure.error, signal)
+    if (passing.failure !== undefined) return sourceFailure(context, source, passing.failure.error, signal)
     signal.throwIfAborted()
-    return { result: await targetFailure(parts, target, error) }
+    return { result: await targetFailure(context, target, error) }
   }
-  parts.breakers.noteSuccess(source.id, 'read')
-  parts.breakers.noteSuccess(target.id, 'write')
+  context.breakers.noteSuccess(source.id, 'read')
+  context.breakers.noteSuccess(target.id, 'write')
   if (put.outcome === 'older') return { result: done('present') }
   if (put.etag !== blob.etag) {
     const reason = `The copy at ${target.id} has the ETag ${put.etag} instead of ${blob.etag} as at ${source.id}`
-    parts.log.error({ path: task.path, source: source.id, target: target.id }, reason)
+    context.log.error({ path: task.path, source: source.id, target: target.id }, reason)
     return { result: { outcome: 'refused', reason } }
   }
   return { result: put.created ? done('copied', sizeBytes) : done('present') }

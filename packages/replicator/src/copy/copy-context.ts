@@ -1,4 +1,4 @@
-// The parts of a replicator that its tasks use. replicator.ts puts them together.
+// The dependencies of a replicator's tasks. replicator.ts assembles them.
 import type { NodeClient, PhotoBatches } from '@backpack/store-client'
 import type { CircuitBreakers } from '../circuit-breakers.js'
 import type { BandwidthLimit } from './bandwidth-limit.js'

@@ -6,18 +6,18 @@ import { done, type TaskResult } from './task-result.js'
 
 /** After 'done' the target has the tombstone, or a newer blob. Rejects with the signal's reason. */
 export async function deleteBlob(
-  parts: CopyContext,
+  context: CopyContext,
   { path, version }: Task,
   target: ServerNode,
   signal: AbortSignal,
 ): Promise<TaskResult> {
   if (version === undefined) return { outcome: 'refused', reason: 'A delete must say its version' }
   try {
-    const { outcome } = await parts.nodes.delete(target, path, version, signal)
-    parts.breakers.noteSuccess(target.id, 'write')
+    const { outcome } = await context.nodes.delete(target, path, version, signal)
+    context.breakers.noteSuccess(target.id, 'write')
     return done(outcome === 'deleted' ? 'deleted' : 'present')
   } catch (error) {
     signal.throwIfAborted()
-    return targetFailure(parts, target, error)
+    return targetFailure(context, target, error)
   }
 }

@@ -1,5 +1,5 @@
-// Deletes a photo of a bucket that was replaced or deleted in another shard while the target was away. Like every task this one is a
-// hint: only a node of the same bucket that has a higher version can make the photo go.
+// Deletes a photo of a bucket that was replaced or deleted in another shard while the target was unreachable. Like every task, this is
+// a hint: the photo is deleted only if a node of the same bucket has a higher version.
 import type { ClusterSnapshot, ServerNode, Task } from '@backpack/cluster-model'
 import { bucketOfPath, versionBefore } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
@@ -21,23 +21,23 @@ export function successorsOf(
 
 /** Rejects with the signal's reason. */
 export async function dropReplaced(
-  parts: CopyContext,
+  context: CopyContext,
   { task, target, successors }: { task: Task; target: ServerNode; successors: readonly ServerNode[] },
   signal: AbortSignal,
 ): Promise<TaskResult> {
-  const around = await probeReplicas(parts, {
+  const probed = await probeReplicas(context, {
     path: task.path,
     version: undefined,
     target,
     others: successors,
     signal,
   })
-  if ('result' in around) return around.result
-  const { there, newest } = around
+  if ('result' in probed) return probed.result
+  const { there, newest } = probed
   if (there !== undefined && there.outcome !== 'found') return done('present')
   const present = there?.blob.version ?? ''
   if (newest !== undefined && newest > present)
-    return deleteBlob(parts, { ...task, version: versionBefore(newest) }, target, signal)
+    return deleteBlob(context, { ...task, version: versionBefore(newest) }, target, signal)
   if (present > (task.version ?? '')) return done('present')
-  return failed('No node has the tombstone, and no other shard a newer photo', parts.limits.attemptsMax)
+  return failed('No node has the tombstone, and no other shard a newer photo', context.limits.attemptsMax)
 }

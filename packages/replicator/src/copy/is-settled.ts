@@ -1,5 +1,5 @@
 // Recognises a task that outlived its photo. All nodes knew the photo and its deletion, and have dropped the tombstone since. Such a
-// task comes back with a queue server that was away for weeks.
+// task reappears when a queue server returns after being unreachable for weeks.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, msOfVersion } from '@backpack/protocol'
 import { queryTombstoneTime } from '../tombstone-time.js'

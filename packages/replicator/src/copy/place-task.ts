@@ -1,4 +1,4 @@
-// Finds a task's place in the present model, which may have changed since the task was queued. Pure.
+// Finds a task's target and shard in the current model, which may have changed since the task was queued. Pure.
 import type { ClusterSnapshot, ServerNode, Shard, Task } from '@backpack/cluster-model'
 
 /** The target is one of the shard's nodes. */
@@ -7,7 +7,7 @@ export interface TaskPlace {
   readonly shard: Shard
 }
 
-/** Returns the reason when the task has no place any more. A task of 2013 names no shard. It belongs to that of its target. */
+/** Returns the reason if the model no longer has the task's place. A task of 2013 names no shard, and belongs to that of its target. */
 export function placeTask(
   { to, shard: shardId }: Pick<Task, 'to' | 'shard'>,
   { servers, shards }: ClusterSnapshot,
@@ -21,7 +21,7 @@ export function placeTask(
   }
   const target = nodeOf(shard, to)
   if (target === undefined) return { gone: `server ${to} is not in shard ${shard.id}` }
-  // A server that leaves the shard may have what the others still lack.
+  // A server that is leaving the shard may have blobs that the others still lack.
   const nodes = [...shard.nodes, ...(shard.leaving ?? [])]
   return { target, shard: shard.leaving === undefined ? shard : { ...shard, nodes } }
 }

@@ -1,4 +1,4 @@
-// Asks nodes what they have of a blob, before it is copied. Only headers are read.
+// Probes the nodes for their version of a blob, before it is copied. Only headers are read.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
@@ -8,11 +8,11 @@ import { targetFailure } from './target-failure.js'
 import { done, type TaskResult } from './task-result.js'
 
 export interface Around {
-  /** What the target has. Undefined when it does not say. */
+  /** What the target has. Undefined if it does not report that. */
   readonly there?: HeadResult | undefined
   /** The newest version of a blob or tombstone at the other nodes. */
   readonly newest?: string | undefined
-  /** The checksum of its details, if a node has any. Another node may have lost them. */
+  /** The checksum of its metadata, if a node has any. Another node may have lost the metadata. */
   readonly details?: string | undefined
 }
 
@@ -21,41 +21,41 @@ export interface LookRequest {
   /** The version that the task names. */
   readonly version: string | undefined
   readonly target: ServerNode
-  /** The node that will be asked for the blob. */
+  /** The node from which the blob will be requested. */
   readonly source?: ServerNode | undefined
-  /** Further nodes to ask. Those that are away or slow are left out. */
+  /** Further nodes to probe. Unreachable or slow ones are skipped. */
   readonly others: readonly ServerNode[]
   readonly signal: AbortSignal
 }
 
-/** Asks all nodes at once. Returns a result instead if no copy is needed or the target fails. */
+/** Probes all nodes concurrently. Returns a result instead if no copy is needed or the target fails. */
 export async function probeReplicas(
-  parts: CopyContext,
+  context: CopyContext,
   { path, version, target, source, others, signal }: LookRequest,
 ): Promise<Around | { readonly result: TaskResult }> {
-  const { breakers, limits } = parts
-  const lookAt = (node: ServerNode) =>
-    breakers.has(node.id) ? undefined : within(limits.compareMs, headAt(parts, node, path, signal))
-  const [looked, ...heads] = await Promise.all([
-    lookAtTarget(parts, target, path, signal),
-    ...others.map(lookAt),
+  const { breakers, limits } = context
+  const probe = (node: ServerNode) =>
+    breakers.has(node.id) ? undefined : within(limits.compareMs, headAt(context, node, path, signal))
+  const [atTarget, ...heads] = await Promise.all([
+    probeTarget(context, target, path, signal),
+    ...others.map(probe),
   ])
-  if ('result' in looked) return looked
-  const { there } = looked
+  if ('result' in atTarget) return atTarget
+  const { there } = atTarget
   const { newest, details } = newestAmong(heads)
-  const around = { there, newest, details }
+  const probed = { there, newest, details }
   const wanted = newestOf([version, newest])
-  // Without a version in the task, only its source can tell whether the target has enough.
-  if (version === undefined || wanted === undefined) return around
-  if (!hasCopy(there, { version: wanted, details: wanted === newest ? details : undefined })) return around
-  // An earlier release may have copied the blob without its details.
+  // Without a version in the task, only its source can tell whether the target is up to date.
+  if (version === undefined || wanted === undefined) return probed
+  if (!hasCopy(there, { version: wanted, details: wanted === newest ? details : undefined })) return probed
+  // An earlier release may have copied the blob without its metadata.
   const isBare = there?.outcome === 'found' && there.blob.detailsChecksum === undefined
-  const atSource = isBare && source !== undefined ? await lookAt(source) : undefined
+  const atSource = isBare && source !== undefined ? await probe(source) : undefined
   if (atSource === undefined || isAsGood(there, atSource)) return { result: done('present') }
   return { there, ...newestAmong([...heads, atSource]) }
 }
 
-/** Whether the target needs nothing of what another node has. Of equal versions a tombstone wins, then the one with details. */
+/** Whether the target needs nothing from another node. Among equal versions a tombstone wins, then the one with metadata. */
 export function isAsGood(there: HeadResult | undefined, other: HeadResult): boolean {
   const version = versionIn(other)
   if (version === undefined) return true
@@ -81,21 +81,21 @@ function newestAmong(heads: readonly (HeadResult | undefined)[]): Pick<Around, '
   return { newest, details: newestOf(details) }
 }
 
-/** Also the highest checksum. Hex digits of equal length compare as text. */
+/** Also finds the highest checksum. Hex digits of equal length compare as text. */
 export function newestOf(versions: readonly (string | undefined)[]): string | undefined {
   return versions.reduce((newest, version) => {
     return newest === undefined || (version !== undefined && version > newest) ? version : newest
   }, undefined)
 }
 
-async function lookAtTarget(
-  parts: CopyContext,
+async function probeTarget(
+  context: CopyContext,
   target: ServerNode,
   path: string,
   signal: AbortSignal,
 ): Promise<{ readonly there: HeadResult | undefined } | { readonly result: TaskResult }> {
   try {
-    return { there: await parts.nodes.head(target, path, signal) }
+    return { there: await context.nodes.head(target, path, signal) }
   } catch (error) {
     signal.throwIfAborted()
     const status = detailOf(error, 'status')
@@ -103,33 +103,33 @@ async function lookAtTarget(
     if (codeOf(error) === 'NODE_REFUSED' && typeof status === 'number' && status >= 500) {
       return { there: undefined }
     }
-    return { result: await targetFailure(parts, target, error) }
+    return { result: await targetFailure(context, target, error) }
   }
 }
 
-/** Undefined when the node does not say. */
+/** Undefined if the request to the node fails. */
 async function headAt(
-  parts: CopyContext,
+  context: CopyContext,
   node: ServerNode,
   path: string,
   signal: AbortSignal,
 ): Promise<HeadResult | undefined> {
   try {
-    return await parts.nodes.head(node, path, signal)
+    return await context.nodes.head(node, path, signal)
   } catch (error) {
-    await sourceFailure(parts, node, error, signal)
+    await sourceFailure(context, node, error, signal)
     return undefined
   }
 }
 
-/** One slow node must not delay all copies of its shard. Undefined when the answer comes later or fails later. */
-async function within<Answer>(waitMs: number, answer: Promise<Answer>): Promise<Answer | undefined> {
+/** One slow node must not delay all copies of its shard. Undefined if the response arrives or fails after the timeout. */
+async function within<Result>(waitMs: number, response: Promise<Result>): Promise<Result | undefined> {
   let timer: NodeJS.Timeout | undefined
-  const late = new Promise<undefined>((resolve) => {
+  const timeout = new Promise<undefined>((resolve) => {
     timer = setTimeout(() => resolve(undefined), waitMs)
   })
   try {
-    return await Promise.race([answer, late])
+    return await Promise.race([response, timeout])
   } finally {
     clearTimeout(timer)
   }

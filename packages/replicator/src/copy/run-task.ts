@@ -1,6 +1,6 @@
-// Runs one task, from the model to its result. Tasks of the queue and of a repair both go this way. A task of the queue is only a
-// hint, because whoever can write to the queue's Redis can make one up, and the replicator signs its requests for him. So the
-// model says which nodes are asked, and these nodes say what is copied or deleted.
+// Runs one task, from the model to its result. Used for tasks of both the queue and repairs. A task of the queue is only a hint,
+// because anyone who can write to the queue's Redis can forge one, and the replicator signs the resulting requests. So the
+// model determines which nodes are queried, and these nodes determine what is copied or deleted.
 import type { Task } from '@backpack/cluster-model'
 import { codeOf, messageOf, storedNameOfTarget, pathOfName } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
@@ -15,7 +15,7 @@ export interface TaskToRun {
   /** When the task was queued, in ms since 1970. Undefined counts as long ago. */
   readonly queuedAtMs: number | undefined
   /**
-   * Whether the nodes must be asked what they have. False for a repair, which has just compared them: its target is known to lack
+   * Whether the nodes must be probed first. False for a repair, which has just compared them: its target is known to lack
    * the blob, or to have the version with a wrong checksum.
    */
   readonly isHint: boolean
@@ -23,24 +23,25 @@ export interface TaskToRun {
 
 /** Rejects only with the signal's reason. Failures of nodes and of the model become results. */
 export async function runTask(
-  parts: CopyContext,
+  context: CopyContext,
   { task: given, queuedAtMs, isHint }: TaskToRun,
   signal: AbortSignal,
 ): Promise<TaskResult> {
-  const known = placeTask(given, parts.model.snapshot)
-  const place = 'gone' in known ? await lookAgain(parts, { task: given, queuedAtMs }) : known
+  const known = placeTask(given, context.model.snapshot)
+  const place = 'gone' in known ? await recheckModel(context, { task: given, queuedAtMs }) : known
   if ('outcome' in place) return place
-  if (parts.breakers.has(place.target.id)) return { outcome: 'target-away', reason: 'the target is away' }
+  if (context.breakers.has(place.target.id)) return { outcome: 'target-away', reason: 'the target is away' }
   const path = pathOfTask(given)
   if (typeof path !== 'string') return path
   const task = { ...given, path }
-  if (task.op === 'delete' && !isHint) return deleteBlob(parts, task, place.target, signal)
-  const successors = successorsOf(task, place, parts.model.snapshot)
-  if (successors !== undefined) return dropReplaced(parts, { task, target: place.target, successors }, signal)
-  return copyBlob(parts, { task, place, isHint }, signal)
+  if (task.op === 'delete' && !isHint) return deleteBlob(context, task, place.target, signal)
+  const successors = successorsOf(task, place, context.model.snapshot)
+  if (successors !== undefined)
+    return dropReplaced(context, { task, target: place.target, successors }, signal)
+  return copyBlob(context, { task, place, isHint }, signal)
 }
 
-/** The target of its name in the only spelling that cannot mean one of the stores' own routes. */
+/** The request target for the task's name, in the only spelling that cannot mean one of the stores' own routes. */
 function pathOfTask({ path }: Task): string | TaskResult {
   try {
     return pathOfName(storedNameOfTarget(path))
@@ -51,10 +52,10 @@ function pathOfTask({ path }: Task): string | TaskResult {
 }
 
 /**
- * Closes a task whose target is no longer in its place. But if the model may be late or has a problem, the task waits, and is
- * parked in the end.
+ * Closes a task whose target is no longer in its shard. But if the model may be stale or has a problem, the task waits, and is
+ * eventually parked.
  */
-async function lookAgain(
+async function recheckModel(
   { model, limits, log }: CopyContext,
   { task, queuedAtMs }: Omit<TaskToRun, 'isHint'>,
 ): Promise<TaskPlace | TaskResult> {

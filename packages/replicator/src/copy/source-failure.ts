@@ -6,7 +6,7 @@ import type { CopyContext } from './copy-context.js'
 import { failed, type TaskResult } from './task-result.js'
 
 /**
- * Why a source could not help. 'absent': it has no blob that is new enough. 'away': it does not answer. 'failing': it refuses, or
+ * Why a source could not be used. 'absent': it has no blob that is new enough. 'away': it is unreachable. 'failing': it refuses, or
  * its blob is damaged.
  */
 export interface Miss {
@@ -18,7 +18,7 @@ export interface Miss {
 
 /** Rethrows errors that are not from a node, and the signal's reason. */
 export async function sourceFailure(
-  parts: CopyContext,
+  context: CopyContext,
   source: ServerNode,
   error: unknown,
   signal: AbortSignal,
@@ -27,7 +27,7 @@ export async function sourceFailure(
   const reason = messageOf(error)
   switch (codeOf(error)) {
     case 'NODE_AWAY':
-      await parts.breakers.noteFailure(source, 'read', reason)
+      await context.breakers.noteFailure(source, 'read', reason)
       return { miss: { why: 'away', reason } }
     case 'COPY_DAMAGED':
       return { miss: { why: 'failing', reason: `${source.id}: ${reason}` } }
@@ -42,7 +42,7 @@ export async function sourceFailure(
   }
 }
 
-/** A task that waits for a source that is away is never parked. A task whose blob is nowhere is parked soon. */
+/** A task that waits for an unreachable source is never parked. A task whose blob is on no node is parked soon. */
 export function failedAtAll(limits: ReplicatorLimits, op: Task['op'], misses: readonly Miss[]): TaskResult {
   const what = op === 'copy' ? 'blob' : 'tombstone'
   const reasons = misses.map(({ reason }) => reason).join('; ')

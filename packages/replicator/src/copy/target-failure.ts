@@ -6,15 +6,15 @@ import type { CopyContext } from './copy-context.js'
 import { failed, type TaskResult } from './task-result.js'
 
 /**
- * The target takes no blob at all: its disk is full, it has another cluster secret than we, or it has the disk of another shard. A proxy
- * in front of a store that is away answers 502 as well.
+ * The target accepts no blob at all: its disk is full, it has a different cluster secret, or it has the disk of another shard. A proxy
+ * in front of an unreachable store also responds with 502.
  */
-const takesNothing: ReadonlySet<unknown> = new Set([507, 403, 502])
+const refusesAllStatuses: ReadonlySet<unknown> = new Set([507, 403, 502])
 /** The store would refuse this blob again. */
 const finalStatuses: ReadonlySet<unknown> = new Set([400, 405, 411, 413, 414])
 
-/** These pass: a version ahead of the target's clock is valid a moment later, and a damaged body can be sent again. */
-const passing: ReadonlySet<unknown> = new Set(['VERSION_INVALID', 'CHECKSUM_MISMATCH'])
+/** Transient errors: a version ahead of the target's clock is valid a moment later, and a damaged body can be sent again. */
+const transientCodes: ReadonlySet<unknown> = new Set(['VERSION_INVALID', 'CHECKSUM_MISMATCH'])
 
 /** Rethrows errors that are not from a node. */
 export async function targetFailure(
@@ -37,10 +37,10 @@ export async function targetFailure(
       throw error
   }
   const status = detailOf(error, 'status')
-  if (takesNothing.has(status)) {
+  if (refusesAllStatuses.has(status)) {
     breakers.noteFull(target, reason)
     return { outcome: 'target-away', reason }
   }
-  const final = finalStatuses.has(status) && !passing.has(detailOf(error, 'code'))
+  const final = finalStatuses.has(status) && !transientCodes.has(detailOf(error, 'code'))
   return final ? { outcome: 'refused', reason } : failed(reason, limits.attemptsMax)
 }

@@ -4,13 +4,13 @@ export type TaskResult =
   /** Nothing is left to do: the task may be closed. */
   | {
       readonly outcome: 'done'
-      /** 'copied' and 'deleted' changed the target. 'present': nothing had to change. 'gone': nobody needs it any more. */
+      /** 'copied' and 'deleted' changed the target. 'present': nothing had to change. 'gone': the task is obsolete. */
       readonly how: 'copied' | 'deleted' | 'present' | 'gone'
       readonly bytes: number
     }
   /** To be tried again. After `attemptsMax` failures the task is parked. */
   | { readonly outcome: 'failed'; readonly reason: string; readonly attemptsMax: number }
-  /** The target is away or full, so no task for it can go on. */
+  /** The target is unreachable or full, so no task for it can proceed. */
   | { readonly outcome: 'target-away'; readonly reason: string }
   /** Another attempt would not help. */
   | { readonly outcome: 'refused'; readonly reason: string }

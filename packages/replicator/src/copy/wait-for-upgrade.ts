@@ -1,4 +1,4 @@
-// A store of an earlier release would lose the headers of a photo, or its end. Such tasks wait until it is upgraded, all others go on.
+// A store of an earlier release would lose a photo's headers or expiry. Such tasks wait until it is upgraded; all others proceed.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
@@ -12,7 +12,7 @@ export interface UpgradeQuestion {
   readonly signal: AbortSignal
 }
 
-/** Undefined if the copy can be tried. Asks nobody as long as no store has refused a photo for this reason. */
+/** Undefined if the copy can be tried. Sends no request as long as no store has refused a photo for this reason. */
 export async function waitForUpgrade(
   { nodes }: Pick<CopyContext, 'nodes'>,
   { path, source, target, signal }: UpgradeQuestion,

@@ -1,4 +1,4 @@
-// What the cluster remembers of each node's past, also when another replicator takes over.
+// The cluster's record of each node's epoch history. It persists when another replicator takes over.
 import {
   type ClusterTree,
   type EpochRecord,
@@ -28,7 +28,7 @@ export class EpochRecords {
   }
 
   /** Throws TREE_AWAY, TREE_CLOSED, and VERSION_MISMATCH or NODE_EXISTS if another replicator writes at the same time. */
-  write(nodeId: string, past: EpochRecord): Promise<void> {
-    return writeNode(this.#tree, pathOf(nodeId), epochRecordCodec.encode(past))
+  write(nodeId: string, record: EpochRecord): Promise<void> {
+    return writeNode(this.#tree, pathOf(nodeId), epochRecordCodec.encode(record))
   }
 }

@@ -1,5 +1,5 @@
-// Replaces photos that a store knows to be damaged by copies from the other nodes. The store names some of them. If there are more, its
-// whole shard is compared, because digests leave out damaged photos.
+// Replaces photos that a store knows to be damaged with copies from the other nodes. The store lists some of them. If there are more,
+// its whole shard is compared, because digests omit damaged photos.
 import type { ServerNode, Task } from '@backpack/cluster-model'
 import { pathOfName } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'

@@ -1,13 +1,13 @@
-// Whether a store still is the node that a replicator knows. Pure.
+// Decides from its epoch history whether a store is still the node that a replicator knows. Pure.
 import type { EpochRecord } from '@backpack/cluster-model'
 import type { LineageReport } from '@backpack/protocol'
 
 export type EpochProblem = NonNullable<EpochRecord['problem']>
 
-/** Between the clock of a store and the times of its files. */
+/** The tolerance between the clock of a store and the timestamps of its files. */
 const fileTimesMs = 1_000
 
-/** Undefined if the store is what it was. `isForeign` says whether a node belongs to another shard. */
+/** Undefined if the store is unchanged. `isForeign` returns whether a node belongs to another shard. */
 export function judgeEpochs(
   known: Pick<EpochRecord, 'run' | 'changedAtMs'> | undefined,
   report: LineageReport,
@@ -19,6 +19,6 @@ export function judgeEpochs(
   if (known?.run === undefined) return 'new'
   if (known.run === run) return undefined
   if (!earlierRuns.includes(known.run)) return isEmpty ? 'emptied' : 'put back'
-  // The run began with less than the one before had: the disk went back, or lost what was never synced.
+  // The epoch began with less data than the previous one had: the disk was rolled back, or lost what was never synced.
   return openedWithChangeMs + fileTimesMs < (known.changedAtMs ?? 0) ? 'put back' : undefined
 }

@@ -1,5 +1,5 @@
-// Keeps asking one store for its past. The store holds each question for a few seconds, so that a restart is noticed at once without
-// asking often.
+// Long-polls one store for its epoch history. The store holds each request for a few seconds, so that a restart is noticed at once
+// without frequent requests.
 import type { ServerNode } from '@backpack/cluster-model'
 import { detailOf, type LineageReport, lineageTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
@@ -7,10 +7,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 
 const holdMs = 4_000
-/** After a failure. The first reads of a store that starts wait for its replicator. */
+/** After a failure. The first reads of a starting store wait for its replicator. */
 const retryMs = 250
-/** A store of an earlier release has no lineage. */
-const askOldStoreMs = 60_000
+/** A store of an earlier release has no epoch history. */
+const pollOldStoreMs = 60_000
 
 const reportSchema: z.ZodType<LineageReport> = z.object({
   run: z.string(),
@@ -24,7 +24,7 @@ const reportSchema: z.ZodType<LineageReport> = z.object({
   isEmpty: z.boolean(),
 })
 
-/** 'silent': it does not answer. 'unknown': it is of an earlier release. */
+/** 'silent': the store is unreachable. 'unknown': it is of an earlier release. */
 export type NodeNews = LineageReport | 'silent' | 'unknown'
 
 export function isReport(news: NodeNews | undefined): news is LineageReport {
@@ -42,17 +42,17 @@ export function isBack(before: NodeNews | undefined, now: NodeNews): boolean {
 export interface NodeWatchContext {
   readonly nodes: Pick<NodeClient, 'getJson'>
   readonly node: ServerNode
-  /** The next question waits for it. Must not reject. */
+  /** The next request waits for this callback. Must not reject. */
   readonly onNews: (news: NodeNews) => Promise<void>
 }
 
 export class NodeWatch {
-  readonly #parts: NodeWatchContext
+  readonly #context: NodeWatchContext
   readonly #closing = new AbortController()
   readonly #running: Promise<void>
 
-  constructor(parts: NodeWatchContext) {
-    this.#parts = parts
+  constructor(context: NodeWatchContext) {
+    this.#context = context
     this.#running = this.#run()
   }
 
@@ -69,28 +69,28 @@ export class NodeWatch {
   async #run(): Promise<void> {
     const { signal } = this.#closing
     for (let held = 0; !signal.aborted; ) {
-      const news = await this.#ask(held)
+      const news = await this.#query(held)
       if (signal.aborted) return
-      await this.#parts.onNews(news)
+      await this.#context.onNews(news)
       held = typeof news === 'string' ? 0 : holdMs
-      const waitMs = news === 'silent' ? retryMs : news === 'unknown' ? askOldStoreMs : 0
+      const waitMs = news === 'silent' ? retryMs : news === 'unknown' ? pollOldStoreMs : 0
       if (waitMs > 0) await delay(waitMs, undefined, { signal }).catch(() => undefined)
     }
   }
 
-  #ask(waitMs: number): Promise<NodeNews> {
-    return queryNodeState(this.#parts, { waitMs, signal: this.#closing.signal })
+  #query(waitMs: number): Promise<NodeNews> {
+    return queryNodeState(this.#context, { waitMs, signal: this.#closing.signal })
   }
 }
 
-/** The store answers after `waitMs`. Never rejects: `onSilent` is told why there is no answer. */
+/** The store responds after `waitMs`. Never rejects: if there is no response, `onSilent` is called with the error. */
 export async function queryNodeState(
   { nodes, node }: Pick<NodeWatchContext, 'nodes' | 'node'>,
   { waitMs, signal, onSilent }: { waitMs: number; signal: AbortSignal; onSilent?: (error: unknown) => void },
 ): Promise<NodeNews> {
   try {
-    const answer = await nodes.getJson(node, `${lineageTarget}?wait=${waitMs}`, signal)
-    return reportSchema.safeParse(answer).data ?? 'unknown'
+    const response = await nodes.getJson(node, `${lineageTarget}?wait=${waitMs}`, signal)
+    return reportSchema.safeParse(response).data ?? 'unknown'
   } catch (error) {
     if (detailOf(error, 'status') === 404) return 'unknown'
     onSilent?.(error)

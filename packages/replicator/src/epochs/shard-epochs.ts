@@ -1,5 +1,5 @@
-// Watches the nodes of a shard that this process leads. A node that is not what it was is in need: it must be compared with the others.
-// Until then one that came back from a backup is told not to serve it, as long as others can answer.
+// Watches the nodes of a shard that this process leads. A node that was wiped, restored or replaced must be compared with the others.
+// Until then, one that was restored from a backup is told not to serve its data, as long as other nodes can serve reads.
 import type { EpochRecord, ServerNode, Shard } from '@backpack/cluster-model'
 import { type LineageReport, lineageTarget, type LineageVerdict } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -9,9 +9,9 @@ import { judgeEpochs, type EpochProblem } from './judge-epochs.js'
 import { answers, queryNodeState, isBack, isReport, type NodeNews, NodeWatch } from './node-watch.js'
 import type { EpochRecords } from './epoch-records.js'
 
-/** The last change of a sound node is written down this often, because each edit stays in ZooKeeper's log for good. */
-const noteEveryMs = 10 * 60_000
-/** After this time a silent node is away. Then one that was put back answers in its place. */
+/** The last change of a healthy node is recorded only this often, because each write stays in ZooKeeper's log permanently. */
+const recordEveryMs = 10 * 60_000
+/** After this time an unresponsive node counts as unreachable. A restored node then serves reads in its place. */
 const silentMsMax = 10_000
 
 export interface ShardEpochsContext {
@@ -21,9 +21,9 @@ export interface ShardEpochsContext {
   readonly copyTask: HealerContext['copyTask']
   /** The shard of a server in the model. */
   readonly shardOf: (nodeId: string) => string | undefined
-  /** Called when a node must be compared, and when any node comes back before that is done. */
+  /** Called when a node must be compared, and when any node returns before that is done. */
   readonly onNeed: () => void
-  /** Called when a node answers that was silent or was restarted. */
+  /** Called when a node responds that was unreachable or was restarted. */
   readonly onBack?: () => void
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
 }
@@ -37,32 +37,32 @@ interface KnownNode {
   /** The last report that `past` takes into account. Undefined until `past` was read from the tree. */
   judged: LineageReport | undefined
   notedAtMs: number
-  /** False if the tree may still have something else. */
+  /** False if the record in the tree may still differ. */
   isNoted: boolean
-  /** What the store was told last, in which run. */
+  /** The last verdict sent to the store, and in which epoch. */
   told: string
-  /** How many damages were noted, in which run, when the node was last healed. */
+  /** The store's epoch and count of detected damage when the node was last healed. */
   healed: string
-  /** There is more damage than the store names. */
+  /** There is more damage than the store lists. */
   hasMoreDamage: boolean
 }
 
-/** By node id: its run, and the damage that was known, when a repair began. */
+/** By node id: its epoch, and the damage that was known, when a repair began. */
 export type BegunRepair = ReadonlyMap<string, { readonly run: string; readonly healed: string }>
 
 export class ShardEpochs {
   readonly #shardId: string
-  readonly #parts: ShardEpochsContext
+  readonly #context: ShardEpochsContext
   readonly #known = new Map<string, KnownNode>()
 
-  constructor(shardId: string, parts: ShardEpochsContext) {
+  constructor(shardId: string, context: ShardEpochsContext) {
     this.#shardId = shardId
-    this.#parts = parts
+    this.#context = context
   }
 
   /** Watches these nodes from now on, and no others. */
   async follow({ nodes }: Pick<Shard, 'nodes'>): Promise<void> {
-    // A store with a new disk has another UUID, and answers only what is signed for that one.
+    // A store with a new disk has another UUID, and accepts only requests signed for that one.
     const placeOf = ({ url, storeUuid }: ServerNode) => `${url} ${storeUuid}`
     const places = new Map(nodes.map((node) => [node.id, placeOf(node)]))
     const gone = [...this.#known].filter(([id, { node }]) => places.get(id) !== placeOf(node))
@@ -75,7 +75,7 @@ export class ShardEpochs {
     await this.follow({ nodes: [] })
   }
 
-  /** The nodes that answer and must be compared. None if there is no other node to compare them with. */
+  /** The nodes that are reachable and must be compared. None if there is no other node to compare them with. */
   inNeed(): ServerNode[] {
     const all = [...this.#known.values()]
     if (all.filter(({ news }) => answers(news)).length < 2) return []
@@ -86,25 +86,25 @@ export class ShardEpochs {
     })
   }
 
-  /** Whether there are several nodes, and all of them answer. */
+  /** Whether there are several nodes, and all of them are reachable. */
   canAllBeCompared(): boolean {
     const all = [...this.#known.values()]
     return all.length > 1 && all.every(({ news }) => answers(news))
   }
 
   /**
-   * Nodes with the disk of another shard. They must not be compared: their photos would go to the wrong shard. All are asked now, because a
-   * disk may have been swapped since they last said what they are. For the same reason those that are `silent` now must stay out.
+   * Nodes with the disk of another shard. They must not be compared: their photos would go to the wrong shard. All are queried now,
+   * because a disk may have been swapped since their last report. For the same reason those that are `silent` now must be excluded.
    */
   async findMisplaced(nodes: readonly ServerNode[], signal: AbortSignal) {
     const misplaced = new Set(this.#having('misplaced'))
     const silent = new Map<string, unknown>()
-    const ask = async (node: ServerNode) => {
+    const query = async (node: ServerNode) => {
       const onSilent = (error: unknown) => silent.set(node.id, error)
-      const news = await queryNodeState({ nodes: this.#parts.nodes, node }, { waitMs: 0, signal, onSilent })
+      const news = await queryNodeState({ nodes: this.#context.nodes, node }, { waitMs: 0, signal, onSilent })
       if (isReport(news) && news.node !== undefined && this.#isForeign(news.node)) misplaced.add(node.id)
     }
-    await Promise.all(nodes.filter(({ id }) => !misplaced.has(id)).map(ask))
+    await Promise.all(nodes.filter(({ id }) => !misplaced.has(id)).map(query))
     return { misplaced, silent }
   }
 
@@ -113,7 +113,7 @@ export class ShardEpochs {
     return this.#having('put back')
   }
 
-  /** Call it before a comparison, and give the result to settle(). */
+  /** Call it before a comparison, and pass the result to settle(). */
   begin(): BegunRepair {
     const begun = new Map<string, { run: string; healed: string }>()
     for (const [id, { news, healed }] of this.#known)
@@ -123,24 +123,27 @@ export class ShardEpochs {
 
   /**
    * Call it when all nodes were compared and nothing is missing. A node that was restarted meanwhile is compared again. Returns false if a
-   * node could not be told.
+   * node could not be notified.
    */
   async settle(begun: BegunRepair): Promise<boolean> {
-    let areTold = true
+    let areNotified = true
     for (const [id, known] of this.#known) {
       const { past, news } = known
       // Damage that was found meanwhile may have come too late for the comparison.
       if (begun.get(id)?.healed === known.healed) known.hasMoreDamage = false
       if (past?.problem === undefined || past.problem === 'misplaced') continue
       if (!isReport(news) || begun.get(id)?.run !== news.run) continue
-      if (!(await this.#tell(known, 'sound'))) {
-        areTold = false
+      if (!(await this.#sendVerdict(known, 'sound'))) {
+        areNotified = false
         continue
       }
-      this.#parts.log.info({ node: id, shard: this.#shardId, was: past.problem }, 'a node is complete again')
-      await this.#note(known, { run: news.run, changedAtMs: news.changedAtMs })
+      this.#context.log.info(
+        { node: id, shard: this.#shardId, was: past.problem },
+        'a node is complete again',
+      )
+      await this.#record(known, { run: news.run, changedAtMs: news.changedAtMs })
     }
-    return areTold
+    return areNotified
   }
 
   #watch(node: ServerNode): void {
@@ -149,15 +152,15 @@ export class ShardEpochs {
       if (known?.watch !== watch) return
       const wasSilent = !isReport(known.news)
       const before = needOf(known)
-      if (isBack(known.news, news)) this.#parts.onBack?.()
+      if (isBack(known.news, news)) this.#context.onBack?.()
       known.news = news
       if (news !== 'silent') known.answeredAtMs = performance.now()
       if (isReport(news)) await this.#judge(known, news)
-      await this.#tellAll()
+      await this.#sendVerdicts()
       if (isReport(news)) await this.#heal(known, news)
-      if ((wasSilent || needOf(known) !== before) && this.inNeed().length > 0) this.#parts.onNeed()
+      if ((wasSilent || needOf(known) !== before) && this.inNeed().length > 0) this.#context.onNeed()
     }
-    const watch: NodeWatch = new NodeWatch({ nodes: this.#parts.nodes, node, onNews })
+    const watch: NodeWatch = new NodeWatch({ nodes: this.#context.nodes, node, onNews })
     this.#known.set(node.id, {
       ...{
         node,
@@ -181,21 +184,21 @@ export class ShardEpochs {
     if (damagesNoted === 0 || known.healed === found || past?.problem === 'misplaced') return
     const siblings = [...this.#known.values()].flatMap((each) => (each === known ? [] : [each.node]))
     try {
-      const left = await healDamage(this.#parts, { shardId: this.#shardId, node, siblings }, watch.signal)
+      const left = await healDamage(this.#context, { shardId: this.#shardId, node, siblings }, watch.signal)
       known.healed = found
       known.hasMoreDamage = left > 0
     } catch (err) {
       if (!watch.signal.aborted)
-        this.#parts.log.info({ err, node: node.id }, 'damaged photos are not replaced yet')
+        this.#context.log.info({ err, node: node.id }, 'damaged photos are not replaced yet')
     }
   }
 
   async #judge(known: KnownNode, report: LineageReport): Promise<void> {
     const { id } = known.node
     try {
-      if (known.judged === undefined) known.past = await this.#parts.records.read(id)
+      if (known.judged === undefined) known.past = await this.#context.records.read(id)
     } catch {
-      // Without the tree nobody leads a shard. The next answer tries again.
+      // Without the tree nobody leads a shard. This is retried with the next report.
       return
     }
     known.judged = report
@@ -204,71 +207,71 @@ export class ShardEpochs {
     if (judged === undefined) {
       const isDue =
         !known.isNoted ||
-        (performance.now() - known.notedAtMs > noteEveryMs && past?.changedAtMs !== report.changedAtMs)
+        (performance.now() - known.notedAtMs > recordEveryMs && past?.changedAtMs !== report.changedAtMs)
       const next = { run: report.run, changedAtMs: report.changedAtMs }
-      if (past?.run !== report.run || past.problem !== undefined || isDue) await this.#note(known, next)
+      if (past?.run !== report.run || past.problem !== undefined || isDue) await this.#record(known, next)
       else known.past = next
       return
     }
-    // What was noticed first stays the reason: an emptied node is not empty any more when its refill has begun.
+    // The first problem detected remains the reason: a wiped node is no longer empty once its refill has begun.
     const isWorse = judged === 'misplaced' || report.inDoubt
     const problem = isWorse ? judged : (past?.problem ?? judged)
     // There is nothing to compare it with until the shard has another node.
     if (problem === 'new' && this.#known.size < 2) return
     if (problem === past?.problem) {
-      if (!known.isNoted) await this.#note(known, past)
+      if (!known.isNoted) await this.#record(known, past)
       return
     }
     const about = { node: id, shard: this.#shardId, problem }
-    if (problem === 'new') this.#parts.log.info(about, 'a node was never compared with its shard')
-    else this.#parts.log.warn(about, 'a node is not what it was')
-    await this.#note(known, { ...past, problem, sinceMs: Date.now() })
+    if (problem === 'new') this.#context.log.info(about, 'a node was never compared with its shard')
+    else this.#context.log.warn(about, 'a node is not what it was')
+    await this.#record(known, { ...past, problem, sinceMs: Date.now() })
   }
 
   /** A node that is in no shard any more, or in this one, may have been given another id. */
   #isForeign(nodeId: string): boolean {
-    const shardId = this.#parts.shardOf(nodeId)
+    const shardId = this.#context.shardOf(nodeId)
     return shardId !== undefined && shardId !== this.#shardId
   }
 
-  async #note(known: KnownNode, past: EpochRecord): Promise<void> {
+  async #record(known: KnownNode, past: EpochRecord): Promise<void> {
     known.past = past
     known.notedAtMs = performance.now()
     try {
-      await this.#parts.records.write(known.node.id, past)
+      await this.#context.records.write(known.node.id, past)
       known.isNoted = true
     } catch (err) {
-      // The next look writes it.
+      // The next check writes it.
       known.isNoted = false
-      this.#parts.log.info({ err, node: known.node.id }, 'the past of a node was not noted')
+      this.#context.log.info({ err, node: known.node.id }, 'the past of a node was not noted')
     }
   }
 
-  async #tellAll(): Promise<void> {
+  async #sendVerdicts(): Promise<void> {
     const all = [...this.#known.values()]
-    const canOthersAnswer = all.some(canAnswer)
+    const canOthersServe = all.some(canServeReads)
     for (const known of all) {
       const problem = known.past?.problem
-      if (problem === 'misplaced') await this.#tell(known, 'misplaced')
-      else if (problem === 'put back') await this.#tell(known, canOthersAnswer ? 'doubt' : 'alone')
+      if (problem === 'misplaced') await this.#sendVerdict(known, 'misplaced')
+      else if (problem === 'put back') await this.#sendVerdict(known, canOthersServe ? 'doubt' : 'alone')
       else if (known.judged?.awaitsVerdict === true && known.judged === known.news)
-        await this.#tell(known, 'known')
+        await this.#sendVerdict(known, 'known')
     }
   }
 
-  /** Returns whether the store knows it. */
-  async #tell(known: KnownNode, verdict: LineageVerdict): Promise<boolean> {
+  /** Returns whether the store has received the verdict. */
+  async #sendVerdict(known: KnownNode, verdict: LineageVerdict): Promise<boolean> {
     const { node, news } = known
     if (!isReport(news)) return false
-    const told = `${news.run} ${verdict}`
-    if (known.told === told) return true
+    const sent = `${news.run} ${verdict}`
+    if (known.told === sent) return true
     try {
       const query = new URLSearchParams({ node: node.id, verdict, run: news.run })
-      await this.#parts.nodes.post(node, `${lineageTarget}?${query.toString()}`)
-      known.told = told
+      await this.#context.nodes.post(node, `${lineageTarget}?${query.toString()}`)
+      known.told = sent
       return true
     } catch (err) {
-      this.#parts.log.info({ err, node: node.id }, 'a node could not be told what it is')
+      this.#context.log.info({ err, node: node.id }, 'a node could not be told what it is')
       return false
     }
   }
@@ -278,8 +281,8 @@ export class ShardEpochs {
   }
 }
 
-/** Whether readers may ask this node instead of one that was put back. One that is only late, or was not asked yet, counts as well. */
-function canAnswer({ news, answeredAtMs, past }: KnownNode): boolean {
+/** Whether this node can serve reads instead of a restored one. A node that is only slow, or was not queried yet, also counts. */
+function canServeReads({ news, answeredAtMs, past }: KnownNode): boolean {
   if (news === 'silent') return performance.now() - answeredAtMs < silentMsMax
   if (!isReport(news)) return true
   const problem = past?.problem

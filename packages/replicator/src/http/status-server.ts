@@ -37,7 +37,7 @@ export interface StatusServer {
   close(): Promise<void>
 }
 
-interface Answer {
+interface StatusResponse {
   readonly status: number
   readonly type: string
   readonly text: string
@@ -63,14 +63,14 @@ async function respond(
   response: ServerResponse,
 ): Promise<void> {
   request.resume()
-  const { status, type, text } = await answer(source, request)
+  const { status, type, text } = await handle(source, request)
   const headers = { 'Content-Type': type, 'Content-Length': Buffer.byteLength(text) }
   if (status === 503) response.setHeader('Retry-After', '1')
   if (status === 405) response.setHeader('Allow', 'GET, HEAD')
   response.writeHead(status, headers).end(text)
 }
 
-async function answer(source: StatusSource, { method, url = '/' }: IncomingMessage): Promise<Answer> {
+async function handle(source: StatusSource, { method, url = '/' }: IncomingMessage): Promise<StatusResponse> {
   if (method !== 'GET' && method !== 'HEAD') return json(405, { error: 'This method is not served' })
   switch (url.split('?')[0]) {
     case '/-/live':
@@ -88,6 +88,6 @@ async function answer(source: StatusSource, { method, url = '/' }: IncomingMessa
   }
 }
 
-function json(status: number, value: object): Answer {
+function json(status: number, value: object): StatusResponse {
   return { status, type: 'application/json', text: JSON.stringify(value) }
 }

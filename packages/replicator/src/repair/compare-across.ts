@@ -1,5 +1,5 @@
-// Compares a shard with the other shards of its buckets: for each name that it got lately, they must not have an older photo. Until that
-// is certain, its tombstones are all that keeps such a photo from coming back.
+// Compares a shard with the other shards of its buckets: for each name that it received recently, they must not have an older photo.
+// Until that is verified, only its tombstones keep such a photo from reappearing.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import { bucketOfName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
@@ -9,13 +9,13 @@ import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
 import { planSlices } from './plan-slices.js'
 
 const sliceNamesMax = 50_000
-/** For each node, so many names are asked for at once. */
-const togetherMax = 250
+/** For each node, this many names are looked up at once. */
+const lookupsAtOnce = 250
 
 export interface AcrossOptions extends DigestQuery {
   readonly nodes: Pick<NodeClient, 'getStream' | 'lookUp' | 'delete'>
   readonly snapshot: ClusterSnapshot
-  /** The times of the versions to look at: from and to, in ms since 1970. */
+  /** The time ranges of the versions to compare: from and to, in ms since 1970. */
   readonly spans: readonly (readonly [number, number])[]
 }
 
@@ -34,11 +34,11 @@ export async function compareAcross(shard: Shard, options: AcrossOptions): Promi
   if (others.size === 0 || node === undefined) return undefined
   try {
     for await (const needles of needlesOf(node, options)) {
-      const asked = needles.flatMap((needle) => {
+      const requests = needles.flatMap((needle) => {
         const nodes = others.get(bucketOfName(needle.name) ?? '') ?? []
         return nodes.map((other) => dropIfOlder(other, needle, options))
       })
-      await Promise.all(asked)
+      await Promise.all(requests)
     }
     return undefined
   } catch (error) {
@@ -63,9 +63,9 @@ async function* needlesOf(
     const limits = { needlesMax: 4 * sliceNamesMax, bytesMax: Number.POSITIVE_INFINITY }
     const listing = await readListing(options, node, { ...slice, ...limits })
     const needles = listing === 'long' ? [] : [...listing.values()]
-    for (let at = 0; at < needles.length; at += togetherMax) {
+    for (let at = 0; at < needles.length; at += lookupsAtOnce) {
       options.signal.throwIfAborted()
-      yield needles.slice(at, at + togetherMax)
+      yield needles.slice(at, at + lookupsAtOnce)
     }
   }
 }

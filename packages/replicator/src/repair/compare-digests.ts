@@ -1,4 +1,4 @@
-// Finds the buckets in which the nodes of a shard differ. The digest of the first node is kept (384 bytes per hour that has
+// Finds the buckets in which the nodes of a shard differ. The digest of the first node is held in memory (384 bytes per hour that has
 // blobs). Those of the others are compared with it one after the other, so that nobody waits for a slow node. Pure.
 import { type BucketDigest, type BucketNumber, slotsPerHour } from './digest-lines.js'
 
@@ -18,10 +18,10 @@ export class DigestComparison {
   /** The digest of the first node, by hour. */
   readonly #hours = new Map<number, Uint32Array>()
   readonly #differing = new Map<BucketNumber, number>()
-  /** The buckets that the present node has: one bit per slot, by hour. */
+  /** The buckets that the current node has: one bit per slot, by hour. */
   readonly #seen = new Map<number, number>()
 
-  /** Keeps a bucket of the first node. */
+  /** Stores a bucket of the first node. */
   keep(digest: BucketDigest): void {
     const fields = fieldsOf(digest)
     const { hour, slot } = placeOf(digest.bucket)
@@ -41,13 +41,13 @@ export class DigestComparison {
   compare(digest: BucketDigest): void {
     const { hour, slot } = placeOf(digest.bucket)
     this.#seen.set(hour, (this.#seen.get(hour) ?? 0) | (1 << slot))
-    const kept = this.#hours.get(hour)?.subarray(slot * fieldsPerSlot, (slot + 1) * fieldsPerSlot)
+    const stored = this.#hours.get(hour)?.subarray(slot * fieldsPerSlot, (slot + 1) * fieldsPerSlot)
     const fields = fieldsOf(digest)
-    if (kept !== undefined && fields.every((field, at) => field === kept[at])) return
+    if (stored !== undefined && fields.every((field, at) => field === stored[at])) return
     this.#note(digest.bucket, digest.live.count + digest.tombstones.count)
   }
 
-  /** Call this after the last bucket of that node. Buckets that did not come are missing there. */
+  /** Call this after the last bucket of that node. Buckets that were not received are missing on it. */
   end(): void {
     for (const [hour, slots] of this.#hours) {
       const seen = this.#seen.get(hour) ?? 0
@@ -65,7 +65,7 @@ export class DigestComparison {
       for (let slot = 0; slot < slotsPerHour; slot++) {
         const bucket = hour * slotsPerHour + slot
         const differing = this.#differing.get(bucket)
-        const names = differing ?? this.#keptNames(bucket)
+        const names = differing ?? this.#storedNames(bucket)
         if (names > 0) yield { bucket, names, differs: differing !== undefined }
       }
     }
@@ -77,11 +77,11 @@ export class DigestComparison {
   }
 
   #note(bucket: BucketNumber, names: number): void {
-    const most = Math.max(names, this.#differing.get(bucket) ?? 0, this.#keptNames(bucket))
+    const most = Math.max(names, this.#differing.get(bucket) ?? 0, this.#storedNames(bucket))
     this.#differing.set(bucket, most)
   }
 
-  #keptNames(bucket: BucketNumber): number {
+  #storedNames(bucket: BucketNumber): number {
     const { hour, slot } = placeOf(bucket)
     const slots = this.#hours.get(hour)
     return slots === undefined ? 0 : namesIn(slots, slot)

@@ -1,5 +1,5 @@
 // Finds which nodes lack a blob and which ones have it. For each name the newest needle wins. Every store uses the same order:
-// version, tombstone, checksum, details. Pure.
+// version, tombstone, checksum, metadata. Pure.
 import { type Task } from '@backpack/cluster-model'
 import { pathOfName } from '@backpack/protocol'
 import type { ListedNeedle } from './digest-lines.js'
@@ -8,8 +8,8 @@ import type { ListedNeedle } from './digest-lines.js'
 export type Listing = ReadonlyMap<string, ListedNeedle>
 
 /**
- * One task for each node and name that must change, in the order of the listed names. `droppers` are nodes that cannot keep details, so
- * that nothing with details is copied to them.
+ * One task for each node and name that must change, in the order of the listed names. `droppers` are nodes that cannot store metadata,
+ * so nothing with metadata is copied to them.
  */
 export function* compareNames(
   shard: string,
@@ -55,7 +55,7 @@ export function compareNeedles(a: ListedNeedle, b: ListedNeedle): number {
   if (a.version !== b.version) return a.version > b.version ? 1 : -1
   if (a.tombstone !== b.tombstone) return a.tombstone ? 1 : -1
   if (a.checksum !== b.checksum) return a.checksum > b.checksum ? 1 : -1
-  const [detailsA, detailsB] = [a.details ?? '', b.details ?? '']
-  if (detailsA === detailsB) return 0
-  return detailsA > detailsB ? 1 : -1
+  const [metadataA, metadataB] = [a.details ?? '', b.details ?? '']
+  if (metadataA === metadataB) return 0
+  return metadataA > metadataB ? 1 : -1
 }

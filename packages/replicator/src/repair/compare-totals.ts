@@ -1,9 +1,9 @@
-// Most comparisons find nothing. Then one line from each node is enough.
+// Most comparisons find no difference. Then one line of totals from each node is enough.
 import type { ServerNode } from '@backpack/cluster-model'
 import { type DigestQuery, readTotal } from './query-digests.js'
 
 /**
- * Returns how many buckets the nodes have if all are equal. Otherwise undefined, also if a node does not answer, or is of an earlier
+ * Returns how many buckets the nodes have if all are equal. Otherwise undefined, also if a node is unreachable, or is of an earlier
  * release. Never rejects.
  */
 export async function compareTotals(

@@ -23,7 +23,7 @@ export const bucketLineSchema = z
   .object({ bucket: z.string().regex(bucketPattern), live: sumSchema, tombstones: sumSchema })
   .transform(({ bucket, live, tombstones }) => ({ bucket: parseBucket(bucket), live, tombstones }))
 
-/** All buckets of a node together. */
+/** The totals over all buckets of a node. */
 export const totalLineSchema = z.object({ buckets: z.int().min(0), live: sumSchema, tombstones: sumSchema })
 export type DigestTotal = z.output<typeof totalLineSchema>
 
@@ -35,7 +35,7 @@ export const entryLineSchema = z.object({
   version: z.string().regex(versionPattern),
   checksum: z.string().regex(/^[0-9a-f]{8}$/),
   tombstone: z.boolean(),
-  /** The checksum of its headers and its end. Missing if there are none, or if the store has lost them. */
+  /** The checksum of its headers and its expiry. Missing if there are none, or if the store has lost them. */
   details: z
     .string()
     .regex(/^[0-9a-f]{8}$/)
@@ -46,8 +46,8 @@ const plainEntry =
   /^\{"name":"([^"\\\p{Cc}]+)","version":"([0-9a-f]{16})","checksum":"([0-9a-f]{8})","tombstone":(true|false)\}$/u
 
 /**
- * Reads the line of a needle as stores write nearly all of them. That takes a fraction of the time of JSON and a schema. Undefined for
- * others, which may be right, too.
+ * Parses a needle's line in the form that stores nearly always write. That takes a fraction of the time of JSON and a schema. Undefined
+ * for other lines, which may also be valid.
  */
 export function readPlainEntry(line: string): ListedNeedle | undefined {
   const [, name, version, checksum, tombstone] = plainEntry.exec(line) ?? []

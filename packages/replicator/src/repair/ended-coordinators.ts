@@ -1,16 +1,16 @@
-// A coordinator that is killed may have given an upload or a delete to only some nodes, and queued nothing. Its client got no answer, but
-// readers would get different ones until the next round. So a shard is compared when a coordinator has ended. The tree remembers who was
-// there, because the leader of the shard may have ended with the same machine.
+// A killed coordinator may have sent an upload or a delete to only some nodes, and queued nothing. Its client got no response, but reads
+// would be inconsistent until the next round. So a shard is compared when a coordinator has exited. The tree records which ones were
+// running, because the leader of the shard may have gone down with the same machine.
 import { type ClusterSnapshot, type ClusterTree, treePaths, writeNode } from '@backpack/cluster-model'
 import * as z from 'zod'
 
-/** For each ms of such a comparison, the stores have so many without one, also if a coordinator ends again and again. */
+/** For each ms of such a comparison, the stores get this many ms without one, even if a coordinator exits repeatedly. */
 const restPerMs = 4
 
 const noteSchema = z.object({
   /** Their names below `/daemons`. */
   running: z.array(z.string()),
-  /** How many have ended since the shard was compared for that. */
+  /** How many have exited since the shard was last compared for that reason. */
   ended: z.int().min(0),
 })
 
@@ -56,7 +56,7 @@ export class EndedCoordinators {
     return this.#note.ended > 0 && performance.now() >= this.#restUntilMs
   }
 
-  /** `repair` returns whether it was whole. It does not count for coordinators that end meanwhile. */
+  /** `repair` returns whether it was complete. It does not cover coordinators that exit meanwhile. */
   async settleBy(repair: () => Promise<boolean>): Promise<void> {
     const note = this.#note
     const { ended } = note
@@ -67,7 +67,7 @@ export class EndedCoordinators {
   }
 }
 
-/** A note that cannot be read may have named anybody. */
+/** An unreadable record may have listed any coordinator. */
 function decode(data: Buffer): Note {
   try {
     return noteSchema.parse(JSON.parse(data.toString()))

@@ -1,7 +1,7 @@
-// Finds the copies that go the same way, so that they can be made together. Pure.
+// Groups the copies with the same source and target, so that they can be batched. Pure.
 import type { Task } from '@backpack/cluster-model'
 
-/** A group has no more, so that several can be under way. */
+/** The maximum size of a group, so that several can be in flight. */
 const groupMax = 1_000
 
 export interface TaskGroups {
@@ -11,7 +11,7 @@ export interface TaskGroups {
 }
 
 export function groupTasks(tasks: Iterable<Task>): TaskGroups {
-  const ways = new Map<string, Task[]>()
+  const routes = new Map<string, Task[]>()
   const others: Task[] = []
   let last: { source: string; to: string; group: Task[] } | undefined
   for (const task of tasks) {
@@ -21,17 +21,17 @@ export function groupTasks(tasks: Iterable<Task>): TaskGroups {
       others.push(task)
       continue
     }
-    // Most go the same way as the one before.
+    // Most tasks have the same source and target as the previous one.
     if (last?.source !== source || last.to !== to) {
-      const way = `${source} ${to}`
-      const group = ways.get(way) ?? []
-      ways.set(way, group)
+      const route = `${source} ${to}`
+      const group = routes.get(route) ?? []
+      routes.set(route, group)
       last = { source, to, group }
     }
     last.group.push(task)
   }
   const groups: Task[][] = []
-  for (const group of ways.values())
+  for (const group of routes.values())
     for (let at = 0; at < group.length; at += groupMax) groups.push(group.slice(at, at + groupMax))
   return { groups, others }
 }

@@ -1,5 +1,5 @@
-// A store with a new disk has a new UUID, and takes only what is signed for that one. A repair is the first to write to it, so it does not wait
-// until a coordinator has noticed. The store proves with the cluster secret that it belongs here.
+// A store with a new disk has a new UUID, and accepts only requests signed for that one. A repair is the first to write to it, so it
+// does not wait until a coordinator has noticed. The store proves with the cluster secret that it belongs to the cluster.
 import {
   type ClusterTree,
   type ClusterWatch,
@@ -13,7 +13,7 @@ import type { NodeClient } from '@backpack/store-client'
 import { setTimeout as delay } from 'node:timers/promises'
 
 const knownMsMax = 5_000
-const lookAgainMs = 20
+const recheckMs = 20
 const triesMax = 20
 
 export interface LearnUuidsContext {
@@ -25,18 +25,18 @@ export interface LearnUuidsContext {
 
 /** Returns the shard with its nodes as they are now. Never rejects: what a store refuses is noticed later. */
 export async function learnUuids(
-  parts: LearnUuidsContext,
+  context: LearnUuidsContext,
   shard: Shard,
   signal: AbortSignal,
 ): Promise<Shard> {
-  const { watch } = parts
-  const learnt = await Promise.all(shard.nodes.map((node) => learnOne(parts, node, signal)))
+  const { watch } = context
+  const learnt = await Promise.all(shard.nodes.map((node) => learnOne(context, node, signal)))
   const isKnown = () =>
     shard.nodes.every(({ id }, at) => {
       return learnt[at] === undefined || watch.snapshot.servers.get(id)?.storeUuid === learnt[at]
     })
   const deadlineMs = performance.now() + knownMsMax
-  while (!isKnown() && performance.now() < deadlineMs && !signal.aborted) await delay(lookAgainMs)
+  while (!isKnown() && performance.now() < deadlineMs && !signal.aborted) await delay(recheckMs)
   return { ...shard, nodes: shard.nodes.map((node) => watch.snapshot.servers.get(node.id) ?? node) }
 }
 
@@ -50,7 +50,7 @@ async function learnOne(
   try {
     const uuid = await nodes.identify(node, signal)
     if (uuid === undefined || uuid === node.storeUuid) return undefined
-    // Two servers are one store, or one is a copy: a coordinator says so.
+    // Two servers are the same store, or one is a copy: a coordinator reports that.
     if ([...watch.snapshot.servers.values()].some(({ storeUuid }) => storeUuid === uuid)) return undefined
     await publish(tree, node.id, uuid)
     return uuid
@@ -68,7 +68,7 @@ async function publish(tree: ClusterTree, nodeId: string, uuid: string): Promise
       return
     } catch (error) {
       if (codeOf(error) !== 'VERSION_MISMATCH' || tries === triesMax) throw error
-      await delay(Math.random() * lookAgainMs)
+      await delay(Math.random() * recheckMs)
     }
   }
 }

@@ -1,6 +1,6 @@
-// Finds hours with very many names of which some nodes have none, as after an import and a lost disk. Slices would divide such an hour by
-// the hashes of the names, so each would read here and there in all its volumes. But there is nothing to compare: one listing can be
-// copied while it comes. Pure.
+// Finds hours with very many names that some nodes lack entirely, as after an import and a lost disk. Slices would divide such an hour
+// by the hashes of the names, so each would cause scattered reads in all its volumes. But there is nothing to compare: one listing
+// can be copied as it arrives. Pure.
 import type { ComparedBucket } from './compare-digests.js'
 import { type BucketDigest, slotsPerHour } from './digest-lines.js'
 import type { Slice } from './plan-slices.js'
@@ -30,7 +30,7 @@ export class MissingHours {
     seen.sum += BigInt(`0x${live.sum}${tombstones.sum}`)
   }
 
-  /** Those with more than `namesMax` names. The digests of these nodes must have been added whole. */
+  /** The hours with more than `namesMax` names. The digests of these nodes must have been added completely. */
   find(nodeIds: readonly string[], namesMax: number): MissingHour[] {
     const found = new Map<number, MissingHour>()
     for (const nodeId of nodeIds) {
@@ -47,7 +47,7 @@ export class MissingHours {
   }
 }
 
-/** The buckets, of which those in these hours do not differ. */
+/** The buckets, with those in these hours marked as not differing. */
 export function* withoutHours(
   buckets: Iterable<ComparedBucket>,
   hours: readonly MissingHour[],

@@ -9,7 +9,7 @@ export interface Slice {
   readonly to: BucketNumber
   readonly part: number
   readonly parts: number
-  /** About so many. */
+  /** An estimate. */
   readonly names: number
 }
 

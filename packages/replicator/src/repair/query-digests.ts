@@ -1,4 +1,4 @@
-// Reads digests and listings from a node, line by line. A node that is busy with another digest is asked again.
+// Reads digests and listings from a node, line by line. The request is retried if the node is busy with another digest.
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
@@ -23,19 +23,19 @@ import {
 import type { Slice } from './plan-slices.js'
 
 const attemptsMax = 4
-const askAgainMs = 1_000
+const retryMs = 1_000
 
 export interface DigestQuery {
   readonly nodes: Pick<NodeClient, 'getStream'>
   /** Only versions before this time count, in ms since 1970. */
   readonly beforeMs: number
-  /** Digests leave out older tombstones. Undefined: none, as in earlier releases. */
+  /** Digests omit older tombstones. Undefined: none are omitted, as in earlier releases. */
   readonly tombstonesFromMs?: number | undefined
   readonly signal: AbortSignal
 }
 
 /**
- * Calls `take` with every bucket of the node. Throws NODE_AWAY, NODE_REFUSED, and COPY_DAMAGED for an answer that is not a
+ * Calls `take` with every bucket of the node. Throws NODE_AWAY, NODE_REFUSED, and COPY_DAMAGED for a response that is not a
  * store's.
  */
 export async function readDigest(
@@ -80,7 +80,7 @@ export async function readListing(
   return 'long'
 }
 
-/** Like readListing(), in pages that end after `bytesMax`. The node waits until the next one is wanted, but not for ever. */
+/** Like readListing(), in pages that end after `bytesMax`. The node waits until the next page is read, but not indefinitely. */
 export async function* readPages(
   query: DigestQuery,
   node: ServerNode,
@@ -129,16 +129,16 @@ async function open({ nodes, signal }: DigestQuery, node: ServerNode, target: st
     } catch (error) {
       const busy = codeOf(error) === 'NODE_AWAY' && detailOf(error, 'status') === 503
       if (!busy || attempt === attemptsMax) throw error
-      await delay(askAgainMs, undefined, { signal })
+      await delay(retryMs, undefined, { signal })
     }
   }
 }
 
-/** The lines as they come, without their line feeds. Empty lines are skipped: a store sends them while it is busy reading. */
+/** The lines as they arrive, without their line feeds. Empty lines are skipped: a store sends them while it is busy reading. */
 async function* linesOf(body: Readable, node: ServerNode): AsyncGenerator<string[], void, undefined> {
   let rest: Buffer = Buffer.alloc(0)
-  for await (const piece of body as AsyncIterable<Buffer>) {
-    const bytes = rest.length === 0 ? piece : Buffer.concat([rest, piece])
+  for await (const chunk of body as AsyncIterable<Buffer>) {
+    const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
     const at = bytes.lastIndexOf(10) + 1
     yield bytes
       .toString('utf8', 0, at)

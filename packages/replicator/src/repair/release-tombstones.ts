@@ -26,12 +26,12 @@ export async function releaseTombstones(
   { report, tombstones, beforeMs }: Compared & { readonly beforeMs: number },
   { nodes, watch, keepTombstonesMs, log, leadership }: ReleaseParts,
 ): Promise<string | undefined> {
-  // The model leaves out a node that it cannot read.
+  // The model omits a node that it cannot read.
   const [problem] = watch.snapshot.problems
   const { signal } = leadership
   if (signal.aborted || !leadership.held()) return undefined
   const safeBeforeMs = Math.max(0, Math.min(beforeMs, tombstones.clockMs) - keepTombstonesMs)
-  // What is new since the last time, and once more what may go now: a shard may have come back from a backup since.
+  // What is new since the last time, and again what may be dropped now: a shard may have been restored from a backup since.
   const { droppedBeforeMs } = tombstones
   const spans = [
     [droppedBeforeMs, safeBeforeMs],

@@ -1,5 +1,5 @@
 // Repairs the shards that this process leads: each one every few hours, and at once when a node missed too much. One replicator
-// of the cluster leads a shard, until it ends or leads more than its share.
+// of the cluster leads a shard, until it exits or leads more than its share.
 import {
   type ClusterTree,
   keepNode,
@@ -22,7 +22,7 @@ import { SharedWork } from './shared-work.js'
 const secondMs = 1_000
 
 export const repairLoopLimits = {
-  /** How often the loop looks for something to do. */
+  /** How often the loop checks for work. */
   lookEveryMs: 10 * secondMs,
   /** The regular round does not compare younger blobs, because the queue is still copying them. */
   settleMs: 5 * 60 * secondMs,
@@ -31,7 +31,7 @@ export const repairLoopLimits = {
   retryMsMax: 60 * 60 * secondMs,
   /** How many shards are repaired at once. */
   shardsAtOnce: 4,
-  /** Progress is written to the tree no more often. */
+  /** The minimum interval between writes of progress to the tree. */
   writeStateEveryMs: 5 * secondMs,
   /** How often a replicator that leads more than its share lets another one lead a shard. */
   shareEveryMs: 15 * secondMs,
@@ -63,10 +63,10 @@ export class RepairLoop {
   readonly #requests: RepairRequests
   readonly #work: SharedWork
   #closed = false
-  /** Undefined during a look. */
+  /** Undefined during a check. */
   #timer: NodeJS.Timeout | undefined
   #isUrgent = false
-  #looking: Promise<void>
+  #checking: Promise<void>
 
   /** Starts at once. No error stops it before close(). */
   constructor(options: RepairLoopOptions) {
@@ -76,9 +76,9 @@ export class RepairLoop {
     const { writeStateEveryMs: writeEveryMs, settleMs, shareEveryMs } = this.#limits
     this.#states = new RepairStates({ tree, log, writeEveryMs })
     this.#repairs = new ShardRepairs(options, { states: this.#states, settleMs })
-    this.#requests = new RepairRequests(tree, log, () => this.#lookSoon())
+    this.#requests = new RepairRequests(tree, log, () => this.#checkSoon())
     this.#work = new SharedWork(watch, shareEveryMs)
-    this.#looking = this.#look()
+    this.#checking = this.#check()
   }
 
   /** Shards whose nodes are being compared here now. */
@@ -86,7 +86,7 @@ export class RepairLoop {
     return [...this.#shards].flatMap(([id, { running }]) => (running === undefined ? [] : [id]))
   }
 
-  /** By shard that this process leads: why its last regular comparison let no further tombstones go. */
+  /** By shard that this process leads: why its last regular comparison released no further tombstones. */
   get tombstonesStay(): Record<string, string> {
     const reasons: Record<string, string> = {}
     for (const [id, leadership] of this.#shards) {
@@ -96,30 +96,30 @@ export class RepairLoop {
     return reasons
   }
 
-  /** Ends the repairs under way and lets other replicators lead. Idempotent. */
+  /** Aborts the running repairs and lets other replicators lead. Idempotent. */
   async close(): Promise<void> {
     this.#closed = true
     clearTimeout(this.#timer)
     this.#requests.close()
-    await this.#looking
+    await this.#checking
     const shards = [...this.#shards.values()]
     this.#shards.clear()
     await Promise.all(shards.map((leadership) => leadership.close(() => this.#states.close())))
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     try {
       await this.#followShards()
       const needing = await this.#nodesInNeed()
       const led = await this.#led()
-      const asked = await this.#requests.read(new Set(led.map(({ shard }) => shard.id)))
-      // What somebody waits for and nodes in need go first. Regular rounds get the remaining places.
+      const requested = await this.#requests.read(new Set(led.map(({ shard }) => shard.id)))
+      // Requested repairs and nodes that need repair go first. Regular rounds get the remaining slots.
       for (const { shard, leadership } of led) {
         const nodes = inNeed(shard, needing)
-        const request = asked.get(shard.id)
+        const request = requested.get(shard.id)
         const isNeeded = nodes.length > 0 || leadership.past.inNeed().length > 0
         if (request !== undefined && (leadership.mayRetry() || !leadership.hasFailed))
-          this.#start(leadership, () => this.#answer({ shard, leadership }, request, nodes))
+          this.#start(leadership, () => this.#handleRequest({ shard, leadership }, request, nodes))
         else if (isNeeded && leadership.mayRetry())
           this.#start(leadership, () => this.#repairs.inNeed(shard, leadership, nodes))
       }
@@ -139,7 +139,7 @@ export class RepairLoop {
     if (this.#closed) return
     const waitMs = this.#isUrgent ? 0 : this.#limits.lookEveryMs
     this.#isUrgent = false
-    this.#timer = setTimeout(() => this.#lookNow(), waitMs)
+    this.#timer = setTimeout(() => this.#checkNow(), waitMs)
   }
 
   /** The shards that this process leads now. */
@@ -159,7 +159,7 @@ export class RepairLoop {
     return led
   }
 
-  async #answer(
+  async #handleRequest(
     { shard, leadership }: LedShard,
     request: WaitingRepair,
     needing: readonly ServerNode[],
@@ -181,18 +181,18 @@ export class RepairLoop {
     await leadership.close(() => this.#states.leave(given))
   }
 
-  #lookNow(): void {
+  #checkNow(): void {
     this.#timer = undefined
-    this.#looking = this.#look()
+    this.#checking = this.#check()
   }
 
-  /** After the present look, if there is one. */
-  #lookSoon(): void {
+  /** After the current check, if one is running. */
+  #checkSoon(): void {
     this.#isUrgent = true
     if (this.#timer === undefined || this.#closed) return
     clearTimeout(this.#timer)
     this.#isUrgent = false
-    this.#lookNow()
+    this.#checkNow()
   }
 
   async #followShards(): Promise<void> {
@@ -202,23 +202,26 @@ export class RepairLoop {
     for (const [id] of gone) this.#shards.delete(id)
     for (const id of shards.keys()) {
       if (this.#shards.has(id)) continue
-      // Leaders of earlier releases do not look at requests.
+      // Leaders of earlier releases ignore requests.
       const who = Buffer.from(JSON.stringify({ ...thisProcess, takesRequests: true }))
       const leaveToOthersMs = () =>
         this.#work.leaveToOthersMs([...this.#shards.values()].filter((each) => each.held()).length)
-      const onTakenOver = () => this.#lookSoon()
+      const onTakenOver = () => this.#checkSoon()
       const node = keepNode(tree, `${treePaths.repairs}/${id}`, who, { leaveToOthersMs, onTakenOver })
-      // Stores that have just started let reads wait for the leader's verdict.
-      void node.tried().then(() => node.held() && this.#lookSoon())
-      const past = this.#watchPast(id)
+      // Stores that have just started delay reads until the leader's verdict.
+      void node.tried().then(() => node.held() && this.#checkSoon())
+      const epochs = this.#watchEpochs(id)
       const coordinators = new EndedCoordinators(tree, id)
-      this.#shards.set(id, new ShardLeadership(node, past, coordinators, { repairEveryMs, ...this.#limits }))
+      this.#shards.set(
+        id,
+        new ShardLeadership(node, epochs, coordinators, { repairEveryMs, ...this.#limits }),
+      )
     }
     for (const [id, { nodes }] of shards) this.#shards.get(id)?.follow(nodes.map((node) => node.id))
     await Promise.all(gone.map(([, leadership]) => leadership.close()))
   }
 
-  #watchPast(shardId: string): ShardEpochs {
+  #watchEpochs(shardId: string): ShardEpochs {
     const { tree, watch, nodes, copyTask, log } = this.#options
     return new ShardEpochs(shardId, {
       ...{ nodes, copyTask, log, records: new EpochRecords(tree) },
@@ -227,7 +230,7 @@ export class RepairLoop {
       onBack: () => this.#shards.get(shardId)?.noteNodeBack(),
       onNeed: () => {
         this.#shards.get(shardId)?.retryNow()
-        this.#lookSoon()
+        this.#checkSoon()
       },
     })
   }
@@ -241,7 +244,7 @@ export class RepairLoop {
     }
   }
 
-  /** `repair` returns false if there was nothing to do. Then the next look comes when it is due, as it would find the same. */
+  /** `repair` returns false if there was nothing to do. Then the next check is not brought forward, as it would find the same. */
   #start(leadership: ShardLeadership, repair: () => Promise<boolean | void>): void {
     if (leadership.running !== undefined || this.running.length >= this.#limits.shardsAtOnce) return
     leadership.begin()
@@ -253,7 +256,7 @@ export class RepairLoop {
       })
       .then((isDone) => {
         leadership.running = undefined
-        if (isDone !== false) this.#lookSoon()
+        if (isDone !== false) this.#checkSoon()
       })
   }
 }

@@ -4,8 +4,8 @@ import { nameOfPath } from '@backpack/protocol'
 import type { Listing } from './compare-names.js'
 import type { Slice } from './plan-slices.js'
 
-/** The speed is that of the last looks: copies of large photos are slower than those of small ones. */
-const speedLooksMax = 12
+/** The speed is computed from the most recent samples: large photos are copied more slowly than small ones. */
+const speedSamplesMax = 12
 
 export interface RepairCounts {
   readonly copied: number
@@ -13,7 +13,7 @@ export interface RepairCounts {
   readonly failed: number
 }
 
-/** Damaged photos that a store knows of, by server. A store names only some of them. */
+/** Damaged photos that a store knows of, by server. A store lists only some of them. */
 export type KnownDamage = ReadonlyMap<string, { readonly count: number; readonly names: ReadonlySet<string> }>
 
 export interface RepairFigures {
@@ -28,7 +28,7 @@ type Kind = 'missing' | 'extra' | 'different' | 'damaged'
 
 export class RepairProgress {
   readonly startedAtMs = Date.now()
-  /** The counts of the repair under way. */
+  /** The counts of the running repair. */
   counts: RepairCounts = { copied: 0, deleted: 0, failed: 0 }
   readonly #damage: KnownDamage
   readonly #nodes = new Map<string, Record<Kind, number>>()
@@ -37,7 +37,7 @@ export class RepairProgress {
   #names = 0
   #namesListed = 0
   #found = 0
-  readonly #looks: { readonly atMs: number; readonly done: number }[] = []
+  readonly #samples: { readonly atMs: number; readonly done: number }[] = []
 
   constructor(nodeIds: Iterable<string>, damage: KnownDamage = new Map()) {
     this.#damage = damage
@@ -49,7 +49,7 @@ export class RepairProgress {
     for (const { names } of slices) this.#names += names
     if (slices.length === 0) return
     this.#phase = 'copying'
-    if (this.#looks.length === 0) this.#look()
+    if (this.#samples.length === 0) this.#sample()
   }
 
   /** Call this for each slice, before anything is copied. */
@@ -85,15 +85,15 @@ export class RepairProgress {
     return copied + deleted + failed
   }
 
-  #look(): void {
-    this.#looks.push({ atMs: performance.now(), done: this.#done() })
-    if (this.#looks.length > speedLooksMax) this.#looks.shift()
+  #sample(): void {
+    this.#samples.push({ atMs: performance.now(), done: this.#done() })
+    if (this.#samples.length > speedSamplesMax) this.#samples.shift()
   }
 
   #restMs(left: number): number | undefined {
-    const [first] = this.#looks
+    const [first] = this.#samples
     if (first === undefined) return undefined
-    this.#look()
+    this.#sample()
     const done = this.#done() - first.done
     return done === 0 ? undefined : Math.round(((performance.now() - first.atMs) / done) * left)
   }

@@ -22,12 +22,13 @@ export interface RepairReport {
 
 /** Why the nodes may still lack deletions. Undefined if the comparison found them equal. */
 export function differenceIn({
-  unreachable: [away],
+  unreachable: [firstUnreachable],
   complete,
   failed,
   differing,
 }: RepairReport): string | undefined {
-  if (away !== undefined) return `store ${away.nodeId} was not compared: ${away.reason}`
+  if (firstUnreachable !== undefined)
+    return `store ${firstUnreachable.nodeId} was not compared: ${firstUnreachable.reason}`
   if (!complete) return 'the comparison ended early'
   if (failed > 0) return `copies that failed: ${failed}`
   return differing > 0 ? 'the nodes still differ after a repair' : undefined

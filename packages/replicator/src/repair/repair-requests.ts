@@ -1,5 +1,5 @@
-// What admins ask for: repairs and comparisons of a shard. A request stays in the tree until it is done, so that another replicator goes
-// on if this one is killed.
+// The requests of administrators: repairs and comparisons of a shard. A request stays in the tree until it is done, so that another
+// replicator continues if this one is killed.
 import {
   type ClusterTree,
   type RepairRequest,
@@ -10,10 +10,10 @@ import {
 import { codeOf, messageOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 
-/** Whoever asked reads the result sooner, unless he is gone. */
-const answeredMsMax = 60_000
+/** The requester reads the result within this time, unless it has exited. */
+const resultRetentionMs = 60_000
 
-/** Requests for the same thing are done together. */
+/** Identical requests are handled together. */
 export interface WaitingRepair extends Pick<RepairRequest, 'node' | 'dryRun'> {
   readonly paths: readonly string[]
 }
@@ -39,19 +39,19 @@ export class RepairRequests {
       const request = await this.#readOne(path)
       if (request?.result === undefined) {
         if (request !== undefined) found.push({ path, request })
-      } else if (Date.now() - request.result.endedAtMs > answeredMsMax) await this.#remove(path)
+      } else if (Date.now() - request.result.endedAtMs > resultRetentionMs) await this.#remove(path)
     }
     found.sort((one, other) => one.request.askedAtMs - other.request.askedAtMs)
-    const asked = new Map<string, WaitingRepair>()
+    const requested = new Map<string, WaitingRepair>()
     for (const { request } of found) {
       const { shard, node, dryRun } = request
-      if (asked.has(shard)) continue
+      if (requested.has(shard)) continue
       const same = found.filter(
         ({ request: each }) => each.shard === shard && each.node === node && each.dryRun === dryRun,
       )
-      asked.set(shard, { node, dryRun, paths: same.map(({ path }) => path) })
+      requested.set(shard, { node, dryRun, paths: same.map(({ path }) => path) })
     }
-    return asked
+    return requested
   }
 
   /** Throws TREE_AWAY, TREE_CLOSED, and VERSION_MISMATCH if somebody changed a request meanwhile. */

@@ -1,4 +1,4 @@
-// Says how a repair ended, for people and for the tree. Pure.
+// Describes the result of a repair, for people and for the tree. Pure.
 import type { RepairResult } from '@backpack/cluster-model'
 import type { KnownDamage, RepairProgress } from './repair-progress.js'
 import { isWhole, type RepairReport } from './repair-report.js'
@@ -8,10 +8,10 @@ export interface EndedRepair {
   readonly progress: RepairProgress
   readonly dryRun: boolean
   readonly onlyTo: string | undefined
-  /** When the comparison began, and when it had ended. */
+  /** The damage when the comparison began, and when it had ended. */
   readonly damage: KnownDamage
   readonly damageLeft: KnownDamage
-  /** Nodes that were left out, because they have the disk of another shard. */
+  /** Nodes that were excluded, because they have the disk of another shard. */
   readonly misplaced: Iterable<string>
 }
 
@@ -35,8 +35,8 @@ function problemsOf({ report, damage, damageLeft, misplaced }: EndedRepair, node
   if (!report.complete && report.unreachable.length === 0) problems.push('the comparison ended early')
   if (!isWhole(report)) return problems
   for (const [id, { count }] of damage) {
-    const unmended = count - (nodes[id]?.damaged ?? count)
-    const lost = Math.min(unmended, damageLeft.get(id)?.count ?? unmended)
+    const unrepaired = count - (nodes[id]?.damaged ?? count)
+    const lost = Math.min(unrepaired, damageLeft.get(id)?.count ?? unrepaired)
     const photos = lost === 1 ? '1 damaged photo' : `${lost} damaged photos`
     if (lost > 0) problems.push(`server ${id} has ${photos} that no other server can give`)
   }

@@ -32,7 +32,7 @@ class ShardRepair {
   readonly #limits: RepairLimits
   readonly #tasks: RepairTasks
   readonly #unreachable = new Map<string, string>()
-  /** Deletes of photos that only nodes have that came back from a backup. */
+  /** Deletes of photos that exist only on nodes restored from a backup. */
   readonly #forgotten = new WeakSet<Task>()
   /** Of the last comparison. */
   #missingHours: readonly MissingHour[] = []
@@ -72,8 +72,8 @@ class ShardRepair {
 
   /** Hardly any node has versions from the future. To find that out takes a fraction of the time of a digest. */
   async #mayHaveFrom(from: BucketNumber): Promise<boolean> {
-    const answers = this.#reachable().map((node) => mayHaveFrom(this.#options, node, from))
-    return (await Promise.all(answers)).includes(true)
+    const results = this.#reachable().map((node) => mayHaveFrom(this.#options, node, from))
+    return (await Promise.all(results)).includes(true)
   }
 
   /** Compares the buckets from `from` on. False when the repair ended early. */
@@ -103,12 +103,12 @@ class ShardRepair {
         continue
       }
       if (listings.size < 2) return false
-      await this.#mend(slice, listings)
+      await this.#repairSlice(slice, listings)
     }
     return !this.#stopped()
   }
 
-  async #mend(slice: Pick<Slice, 'names'>, listings: ReadonlyMap<string, Listing>): Promise<void> {
+  async #repairSlice(slice: Pick<Slice, 'names'>, listings: ReadonlyMap<string, Listing>): Promise<void> {
     const { shard, progress, mended, dryRun } = this.#options
     const found = compareNames(shard.id, listings, await this.#droppersIn(listings))
     const tasks = [...this.#withoutRevived(found)].filter(({ to }) => mended === undefined || mended.has(to))
@@ -116,7 +116,7 @@ class ShardRepair {
     if (dryRun !== true) await this.#tasks.run(tasks)
   }
 
-  /** Copies an hour in the order of the volumes. Returns false if it did not get to the end: then slices do the rest. */
+  /** Copies an hour in the order of the volumes. Returns false if it did not finish: then slices do the rest. */
   async #fill(query: DigestQuery, hour: MissingHour): Promise<boolean> {
     const nodes = this.#reachable()
     const source = nodes.find(({ id }) => hour.holders.includes(id))
@@ -126,11 +126,11 @@ class ShardRepair {
       for await (const { listing } of readPages(query, source, { ...hour, ...limits })) {
         if (this.#stopped() || this.#reachable().length < nodes.length) return false
         const listingOf = (id: string): Listing => (hour.holders.includes(id) ? listing : new Map())
-        await this.#mend({ names: listing.size }, new Map(nodes.map(({ id }) => [id, listingOf(id)])))
+        await this.#repairSlice({ names: listing.size }, new Map(nodes.map(({ id }) => [id, listingOf(id)])))
       }
       return true
     } catch {
-      // A store ends a listing that waits for long, as it does while large photos are copied. Other errors come again in the slices.
+      // A store aborts a listing that is stalled for long, as happens while large photos are copied. Other errors recur in the slices.
       return false
     }
   }
@@ -139,7 +139,7 @@ class ShardRepair {
     return this.#options.signal.aborted || this.#options.mayGoOn?.() === false
   }
 
-  /** Some nodes may have dropped old tombstones, so all leave them out. */
+  /** Some nodes may have dropped old tombstones, so all nodes omit them. */
   async #compareWithoutDropped(
     query: DigestQuery,
     from: BucketNumber,
@@ -192,7 +192,7 @@ class ShardRepair {
   ): Promise<ReadonlyMap<string, Listing> | 'long'> {
     const listings = new Map<string, Listing>()
     let isLong = false
-    const ask = async (node: ServerNode) => {
+    const list = async (node: ServerNode) => {
       try {
         const listing = await readListing(query, node, { ...slice, ...limits })
         if (listing === 'long') isLong = true
@@ -201,13 +201,13 @@ class ShardRepair {
         this.#leaveOut(node, error)
       }
     }
-    await Promise.all(this.#reachable().map(ask))
+    await Promise.all(this.#reachable().map(list))
     return isLong ? 'long' : listings
   }
 
   /**
    * A photo that is older than the tombstones that were dropped, and that only outdated nodes have, was deleted meanwhile if these
-   * nodes came back from a backup. Otherwise it may have been stored by hand, and is copied.
+   * nodes were restored from a backup. Otherwise it may have been stored manually, and is copied.
    */
   *#withoutRevived(tasks: Iterable<Task>): Generator<Task, void, undefined> {
     const { tombstones: { droppedBeforeMs = 0, outdated } = {}, putBack } = this.#options
@@ -239,7 +239,7 @@ class ShardRepair {
     }
   }
 
-  /** Asks only if there are details at all. A node that does not answer counts as one that keeps them. */
+  /** Queries the nodes only if any blob has metadata. An unreachable node counts as one that stores metadata. */
   async #droppersIn(listings: ReadonlyMap<string, Listing>): Promise<ReadonlySet<string>> {
     const { keepsDetails } = this.#options
     const droppers = new Set<string>()

@@ -1,5 +1,5 @@
-// Publishes how far the repairs of this process are. Everything that is written stays in ZooKeeper's log for good. So all repairs share
-// one write in some seconds, except for the beginning and the end of those that somebody asked for.
+// Publishes the progress of this process's repairs. Every write stays in ZooKeeper's log permanently. So all repairs share one write
+// every few seconds, except for the beginning and the end of requested repairs.
 import {
   type ClusterTree,
   type RepairResult,
@@ -29,7 +29,7 @@ export interface ShownRepair {
 type Results = Partial<Pick<RepairState, 'last' | 'lastDryRun'>>
 
 interface Shown extends ShownRepair {
-  /** Of repairs that ended before it was their turn to be written. */
+  /** The results of repairs that ended before their turn to be written. */
   readonly earlier: Results
   result?: RepairResult
 }
@@ -37,21 +37,21 @@ interface Shown extends ShownRepair {
 export const thisProcess = { hostname: hostname(), pid: process.pid }
 
 export class RepairStates {
-  readonly #parts: RepairStatesContext
-  /** By shard: what is under way, or has ended and is not written yet. The one that was written last stands last. */
+  readonly #context: RepairStatesContext
+  /** By shard: the repair that is running, or has ended and is not written yet. The most recently written one is last. */
   readonly #shown = new Map<string, Shown>()
   #timer: NodeJS.Timeout | undefined
-  /** One write at a time: of two for the same shard one would fail. */
+  /** One write at a time: of two concurrent writes for the same shard, one would fail. */
   #writing: Promise<void> = Promise.resolve()
 
-  constructor(parts: RepairStatesContext) {
-    this.#parts = parts
+  constructor(context: RepairStatesContext) {
+    this.#context = context
   }
 
   /** Undefined if there was no repair yet. Throws TREE_AWAY and TREE_CLOSED. */
   async read(shardId: string): Promise<RepairState | undefined> {
     const path = treePaths.repairState(shardId)
-    const node = await this.#parts.tree.get(path)
+    const node = await this.#context.tree.get(path)
     if (node === undefined) return undefined
     try {
       return repairStateCodec.decode(path, node.data)
@@ -64,7 +64,7 @@ export class RepairStates {
   begin(repair: ShownRepair): void {
     const before = this.#shown.get(repair.shardId)
     this.#shown.set(repair.shardId, { ...repair, earlier: before === undefined ? {} : resultsOf(before) })
-    this.#timer ??= setInterval(() => void this.#writeNext(), this.#parts.writeEveryMs).unref()
+    this.#timer ??= setInterval(() => void this.#writeNext(), this.#context.writeEveryMs).unref()
   }
 
   end(shardId: string, result: RepairResult): void {
@@ -78,7 +78,7 @@ export class RepairStates {
     if (shown !== undefined) await this.#write(shown)
   }
 
-  /** A repair that was ended early stays unfinished in the tree, so that the next leader goes on at once. */
+  /** An aborted repair stays unfinished in the tree, so that the next leader resumes it at once. */
   async leave(shardId: string): Promise<void> {
     await this.writeNow(shardId)
     this.#shown.delete(shardId)
@@ -122,9 +122,9 @@ export class RepairStates {
         ...{ startedAtMs: progress.startedAtMs, updatedAtMs: Date.now() },
       }
       const path = treePaths.repairState(shardId)
-      await writeNode(this.#parts.tree, path, repairStateCodec.encode(state))
+      await writeNode(this.#context.tree, path, repairStateCodec.encode(state))
     } catch (err) {
-      this.#parts.log.info({ err, shard: shardId }, 'the state of a repair was not written')
+      this.#context.log.info({ err, shard: shardId }, 'the state of a repair was not written')
     }
   }
 }

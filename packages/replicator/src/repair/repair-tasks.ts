@@ -7,8 +7,8 @@ import { groupTasks } from './group-tasks.js'
 export type CopyTask = (task: Task, signal: AbortSignal) => Promise<'done' | 'failed'>
 
 /**
- * Makes copies with the same target and the same first source. Returns the tasks that are not done. It may say earlier how many more are
- * done.
+ * Makes copies with the same target and the same first source. Returns the tasks that are not done. It may report progress earlier,
+ * by calling `onCopied` with the number of additional tasks done.
  */
 export type CopyBatch = (
   tasks: readonly Task[],
@@ -16,17 +16,17 @@ export type CopyBatch = (
   onCopied: (count: number) => void,
 ) => Promise<readonly Task[]>
 
-/** Of the groups that are copied together. While one is read, another one is stored. */
+/** How many batches are copied concurrently. While one is read, another one is stored. */
 const groupsAtOnce = 3
 
 export interface RepairTasksOptions {
   readonly copyTask: CopyTask
-  /** Default: everything goes one by one. */
+  /** Default: everything is copied one by one. */
   readonly copyBatch?: CopyBatch | undefined
   readonly tasksAtOnce: number
   readonly failuresMax: number
   readonly signal: AbortSignal
-  /** Called with a node for which too much fails. */
+  /** Called with a node that has too many failures. */
   readonly leaveOut: (nodeId: string, reason: string) => void
 }
 
@@ -40,24 +40,24 @@ export class RepairTasks {
     this.#options = options
   }
 
-  /** Resolves when all tasks are done. After the signal aborts, it only waits for those under way. */
+  /** Resolves when all tasks are done. After the signal aborts, it only waits for those in flight. */
   async run(tasks: Iterable<Task>): Promise<void> {
     const { copyBatch } = this.#options
-    await this.#runEach(copyBatch === undefined ? tasks : await this.#runTogether(tasks, copyBatch))
+    await this.#runEach(copyBatch === undefined ? tasks : await this.#runBatched(tasks, copyBatch))
   }
 
   /** Returns the tasks that must be done one by one. */
-  async #runTogether(tasks: Iterable<Task>, copyBatch: CopyBatch): Promise<readonly Task[]> {
+  async #runBatched(tasks: Iterable<Task>, copyBatch: CopyBatch): Promise<readonly Task[]> {
     const { signal } = this.#options
     const { groups, others: left } = groupTasks(tasks)
     const work = async () => {
       for (let group = groups.shift(); group !== undefined && !signal.aborted; group = groups.shift()) {
-        let told = 0
+        let reported = 0
         const notDone = await copyBatch(group, signal, (count) => {
-          told += count
+          reported += count
           this.counts.copied += count
         })
-        this.counts.copied += group.length - notDone.length - told
+        this.counts.copied += group.length - notDone.length - reported
         for (const task of notDone) left.push(task)
       }
     }

@@ -18,14 +18,14 @@ export class ShardLeadership {
   isTaken = false
   /** Whether the last repair ended with an error of the cluster. */
   hasFailed = false
-  /** Why the last regular comparison let no further tombstones go. */
+  /** Why the last regular comparison released no further tombstones. */
   tombstonesStay: string | undefined
   /** Older versions were compared with the other shards of their buckets, in ms since 1970. */
   comparedAcrossMs = 0
   readonly #closing = new AbortController()
   readonly #leadership: KeptNode
   readonly #times: ShardTimes
-  /** What its nodes were, and are. */
+  /** The epoch history and current state of its nodes. */
   readonly past: ShardEpochs
   readonly coordinators: EndedCoordinators
   /** On the clock of performance.now(). */
@@ -37,16 +37,16 @@ export class ShardLeadership {
   /** Whether a node has come back since the last repair began. */
   #isNodeBack = false
 
-  constructor(leadership: KeptNode, past: ShardEpochs, coordinators: EndedCoordinators, times: ShardTimes) {
+  constructor(leadership: KeptNode, epochs: ShardEpochs, coordinators: EndedCoordinators, times: ShardTimes) {
     this.coordinators = coordinators
-    this.past = past
+    this.past = epochs
     this.#leadership = leadership
     this.#times = times
     this.#retryMs = times.retryMsMin
     this.#dueAtMs = performance.now() + Math.random() * times.repairEveryMs
   }
 
-  /** Aborts when the repair under way must end. */
+  /** Aborts when the running repair must end. */
   get signal(): AbortSignal {
     return this.#closing.signal
   }
@@ -55,7 +55,7 @@ export class ShardLeadership {
     return this.#leadership.held()
   }
 
-  /** Call this when this process begins to lead the shard. It goes on where another one ended. */
+  /** Call this when this process begins to lead the shard. It resumes where the previous leader stopped. */
   take(state: RepairState | undefined): void {
     this.isTaken = true
     if (state === undefined) return
@@ -84,7 +84,7 @@ export class ShardLeadership {
     this.#retryAtMs = 0
   }
 
-  /** The repair under way may have given the node up already. Then the next one does not wait either. */
+  /** The running repair may already have given up on the node. In that case, too, the next repair does not wait. */
   noteNodeBack(): void {
     this.#isNodeBack = true
     this.#retryMs = this.#times.retryMsMin
@@ -117,7 +117,7 @@ export class ShardLeadership {
     this.#retryMs = Math.min(this.#retryMs * 2, retryMsMax)
   }
 
-  /** Ends the repair under way and lets another replicator lead. `last` is called before that. */
+  /** Aborts the running repair and lets another replicator lead. `last` is called before that. */
   async close(last?: () => Promise<void>): Promise<void> {
     this.#closing.abort(new Error('The shard is not repaired here any more'))
     await Promise.all([this.running, this.past.close()])

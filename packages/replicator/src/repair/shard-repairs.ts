@@ -1,4 +1,4 @@
-// Compares and repairs one shard: in the regular round, when a node missed too much, or because somebody asked for it.
+// Compares and repairs one shard: in the regular round, when a node missed too much, or on request.
 import type {
   ClusterWatch,
   RepairResult,
@@ -23,8 +23,8 @@ import type { CopyTask, CopyBatch } from './repair-tasks.js'
 import type { ShardLeadership } from './shard-leadership.js'
 import { queryTombstones } from './shard-tombstones.js'
 
-/** A comparison that copies nothing leaves out younger photos, because they may still be on their way. */
-const onTheWayMs = 10_000
+/** A dry run omits younger photos, because they may still be in flight. */
+const inFlightMs = 10_000
 
 export interface ShardRepairsOptions {
   readonly watch: Pick<ClusterWatch, 'snapshot'>
@@ -36,7 +36,7 @@ export interface ShardRepairsOptions {
   readonly keepsDetails?: (node: ServerNode) => Promise<boolean>
   /** Called before each repair. Returns the shard as it is now. Default: nothing has to be prepared. */
   readonly prepare?: (shard: Shard, signal: AbortSignal) => Promise<Shard>
-  /** Nodes may drop a tombstone when they all have known it for so long. */
+  /** Nodes may drop a tombstone when they all have known it for this long. */
   readonly keepTombstonesMs: number
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
   /** Called after every repair, for metrics. */
@@ -69,9 +69,9 @@ export class ShardRepairs {
   async round(shard: Shard, leadership: ShardLeadership): Promise<void> {
     const beforeMs = Date.now() - this.#settleMs
     let compared = await this.#repair(shard, leadership, { beforeMs })
-    // Tombstones may go only if a comparison finds the nodes equal. Copies alone do not prove that.
-    const isMended = isWhole(compared.report) && compared.report.differing > 0
-    if (isMended && compared.tombstones.obstacle === undefined)
+    // Tombstones may be dropped only if a comparison finds the nodes equal. Copies alone do not prove that.
+    const isRepaired = isWhole(compared.report) && compared.report.differing > 0
+    if (isRepaired && compared.tombstones.obstacle === undefined)
       compared = await this.#repair(shard, leadership, { beforeMs })
     if (isWhole(compared.report)) leadership.done()
     else leadership.retryLater()
@@ -82,15 +82,15 @@ export class ShardRepairs {
     )
   }
 
-  /** For nodes that missed too much for the queue, and those that are not what they were. Returns false if all of them are away. */
+  /** For nodes that missed too much for the queue, and wiped, restored or replaced ones. Returns false if all are unreachable. */
   async inNeed(shard: Shard, leadership: ShardLeadership, nodes: readonly ServerNode[]): Promise<boolean> {
-    const answering = await this.#answering(nodes, leadership.signal)
+    const answering = await this.#reachable(nodes, leadership.signal)
     if (answering.length === 0 && leadership.past.inNeed().length === 0) return false
     await this.#complete(shard, leadership, { answering })
     return true
   }
 
-  /** For what coordinators left half done. The regular round stays due when it is, because only that lets tombstones go. */
+  /** For writes that coordinators left incomplete. The regular round stays on schedule, because only it releases tombstones. */
   afterCoordinators(shard: Shard, leadership: ShardLeadership): Promise<void> {
     return leadership.coordinators.settleBy(async () => {
       const { report } = await this.#repair(shard, leadership, { beforeMs: versionMsEnd })
@@ -99,17 +99,17 @@ export class ShardRepairs {
     })
   }
 
-  /** Undefined if it ended early, because this process leads the shard no more. Then another replicator must go on. */
+  /** Undefined if it ended early, because this process no longer leads the shard. Another replicator must then continue. */
   async asked(
     shard: Shard,
     leadership: ShardLeadership,
     { node, dryRun, needing }: Pick<WaitingRepair, 'node' | 'dryRun'> & { needing: readonly ServerNode[] },
   ): Promise<RepairResult | undefined> {
     if (node === undefined && !dryRun) {
-      const answering = await this.#answering(needing, leadership.signal)
+      const answering = await this.#reachable(needing, leadership.signal)
       return this.#complete(shard, leadership, { answering, isAsked: true })
     }
-    const beforeMs = dryRun ? Date.now() - onTheWayMs : versionMsEnd
+    const beforeMs = dryRun ? Date.now() - inFlightMs : versionMsEnd
     return (await this.#repair(shard, leadership, { beforeMs, dryRun, onlyTo: node, isAsked: true })).result
   }
 
@@ -148,9 +148,9 @@ export class ShardRepairs {
     const mended = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
     const { nodes, copyTask, copyBatch, keepsDetails, keepTombstonesMs, limits = {} } = this.#options
     const { signal } = leadership
-    const asked = await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
-    const obstacle = obstacleOf(leaving, misplaced) ?? asked.obstacle
-    const tombstones = { ...asked, obstacle }
+    const queried = await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
+    const obstacle = obstacleOf(leaving, misplaced) ?? queried.obstacle
+    const tombstones = { ...queried, obstacle }
     const { damage } = tombstones
     const progress = new RepairProgress(mended, damage)
     const mayGoOn = () => leadership.held()
@@ -166,10 +166,10 @@ export class ShardRepairs {
     })
     const isInterrupted = leadership.signal.aborted || !leadership.held()
     const wasDamaged = [...damage.values()].some(({ count }) => count > 0)
-    // Damage is also mended beside the comparison, which then finds nothing there.
+    // Damage is also repaired outside the comparison, which then finds nothing there.
     const { damage: damageLeft } = wasDamaged
       ? await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
-      : asked
+      : queried
     const ended = { report, progress, dryRun, onlyTo, damage, damageLeft, misplaced }
     const result = isInterrupted ? undefined : resultOf(ended, thisProcess)
     if (result === undefined) await this.#states.leave(shard.id)
@@ -177,11 +177,11 @@ export class ShardRepairs {
       this.#states.end(shard.id, result)
       if (isAsked) await this.#states.writeNow(shard.id)
     }
-    if (!dryRun) this.#tell(report, tombstones.outdated)
+    if (!dryRun) this.#report(report, tombstones.outdated)
     return { report, tombstones, result }
   }
 
-  #tell(report: RepairReport, outdated: ReadonlySet<string>): void {
+  #report(report: RepairReport, outdated: ReadonlySet<string>): void {
     const { log, onReport } = this.#options
     if (isWhole(report)) log.info({ ...report }, 'shard compared')
     else log.warn({ ...report }, 'shard compared in part')
@@ -194,7 +194,7 @@ export class ShardRepairs {
     onReport?.(report)
   }
 
-  /** Without another node that has the tombstone, because all have dropped it. */
+  /** Deletes without a source node that has the tombstone, because all have dropped it. */
   async #forget(shard: Shard, { to, path, version }: Task): Promise<'done' | 'failed'> {
     const node = shard.nodes.find(({ id }) => id === to)
     if (node === undefined) return 'failed'
@@ -202,8 +202,8 @@ export class ShardRepairs {
     return 'done'
   }
 
-  /** A node that is away is not repaired: the queue would keep its tasks again, and they would only pile up. */
-  async #answering(nodes: readonly ServerNode[], signal: AbortSignal): Promise<ServerNode[]> {
+  /** An unreachable node is not repaired: the queue would keep its tasks again, and they would only pile up. */
+  async #reachable(nodes: readonly ServerNode[], signal: AbortSignal): Promise<ServerNode[]> {
     const answering: ServerNode[] = []
     for (const node of nodes) {
       try {
@@ -218,7 +218,7 @@ export class ShardRepairs {
   }
 }
 
-/** Why the others must remember deletes: a server that gets none now still has photos of the shard, or its own disk will come back. */
+/** Why the others must keep tombstones: a server that gets no deletes now still has photos of the shard, or its own disk will return. */
 function obstacleOf([left]: readonly ServerNode[], misplaced: ReadonlySet<string>): string | undefined {
   if (left !== undefined) return `server ${left.id} leaves the shard`
   const [id] = misplaced

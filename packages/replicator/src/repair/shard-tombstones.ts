@@ -1,6 +1,6 @@
 // Decides which tombstones the nodes of a shard may drop, and how they are compared while only some have done so. When a comparison
 // of all nodes leaves no difference, they all know every deletion before it. They are told a time that is some days earlier, because
-// a node may come back from a backup of last week.
+// a node may be restored from last week's backup.
 import type { ServerNode } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
@@ -9,13 +9,13 @@ import { queryTombstoneTime, type TombstoneTime } from '../tombstone-time.js'
 export interface ShardTombstones {
   /** Some nodes may have dropped tombstones with versions before this time, in ms since 1970. 0: none has. */
   readonly droppedBeforeMs: number
-  /** Whether every node can leave them out of its digest. Those of earlier releases cannot. */
+  /** Whether every node can omit them from its digest. Those of earlier releases cannot. */
   readonly canBeLeftOut: boolean
   /** Nodes that may have photos that were deleted so long ago that others have dropped the tombstone. */
   readonly outdated: ReadonlySet<string>
-  /** The slowest clock of the nodes. A clock that runs ahead must not make the days shorter. */
+  /** The slowest clock of the nodes. A clock that runs ahead must not shorten the retention period. */
   readonly clockMs: number
-  /** Why no further tombstones may go, whatever a comparison finds. */
+  /** Why no further tombstones may be dropped, whatever a comparison finds. */
   readonly obstacle: string | undefined
   /** By node: what it cannot read any more. */
   readonly damage: ReadonlyMap<string, TombstoneTime['damaged']>
@@ -34,7 +34,7 @@ export async function queryTombstones(
 ): Promise<ShardTombstones> {
   const times = new Map<string, TombstoneTime>()
   const obstacles: string[] = []
-  const ask = async (node: ServerNode) => {
+  const query = async (node: ServerNode) => {
     try {
       const time = await queryTombstoneTime(nodes, node, signal)
       times.set(node.id, time)
@@ -44,7 +44,7 @@ export async function queryTombstones(
       obstacles.push(`store ${node.id} does not answer: ${messageOf(error)}`)
     }
   }
-  await Promise.all(shardNodes.map(ask))
+  await Promise.all(shardNodes.map(query))
   const known = [...times.values()]
   const droppedBeforeMs = Math.max(0, ...known.map(({ safeBeforeMs }) => safeBeforeMs))
   const isOutdated = ({ safeBeforeMs }: TombstoneTime) => safeBeforeMs + keepTombstonesMs < droppedBeforeMs
@@ -58,20 +58,20 @@ export async function queryTombstones(
   }
 }
 
-/** Returns why a node did not take the time. */
+/** Returns why a node did not accept the time. */
 export async function tellTombstones(
   shardNodes: readonly ServerNode[],
   safeBeforeMs: number,
   { nodes, signal }: { nodes: Pick<NodeClient, 'post'>; signal: AbortSignal },
 ): Promise<string | undefined> {
-  const refusals: string[] = []
-  const tell = async (node: ServerNode) => {
+  const errors: string[] = []
+  const notify = async (node: ServerNode) => {
     try {
       await nodes.post(node, `/-/tombstones?safeBefore=${safeBeforeMs}`, signal)
     } catch (error) {
-      refusals.push(messageOf(error))
+      errors.push(messageOf(error))
     }
   }
-  await Promise.all(shardNodes.map(tell))
-  return refusals[0]
+  await Promise.all(shardNodes.map(notify))
+  return errors[0]
 }

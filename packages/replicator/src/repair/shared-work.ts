@@ -1,5 +1,5 @@
-// Spreads the shards over the replicators. A free shard goes to the one that leads least, because it is the quickest to take it. And who
-// leads more than its share gives up a shard now and then, between repairs.
+// Spreads the shards over the replicators. A free shard goes to the one that leads the fewest, because it is the quickest to take it.
+// A replicator that leads more than its share occasionally gives up a shard, between repairs.
 import type { ClusterWatch } from '@backpack/cluster-model'
 
 /** Longer than it takes to notice that a shard is free. */
@@ -23,7 +23,7 @@ export class SharedWork {
     this.#nextAtMs = performance.now() + everyMs
   }
 
-  /** How long to leave a free shard to others, when this replicator leads so many. */
+  /** How long to leave a free shard to others, when this replicator leads `ledCount` shards. */
   leaveToOthersMs(ledCount: number): number {
     return this.#replicators() > 1 ? Math.min(leaveMsMax, leaveMsEach * ledCount) : 0
   }

@@ -1,10 +1,10 @@
-// Claims tasks from the queue. Logs once when the queue is away, and once when it is back.
+// Claims tasks from the queue. Logs once when the queue becomes unreachable, and once when it recovers.
 import type { Claim, ClaimOptions, ReplicationQueue } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { ReplicatorLimits } from '../limits.js'
 
-/** From one second to five takes about a minute. */
+/** The poll interval grows from one second to five in about a minute. */
 const restGrowth = 1.1
 
 export class Claimer {
@@ -12,7 +12,7 @@ export class Claimer {
   readonly #limits: ReplicatorLimits
   readonly #log: DaemonLog
   #pollMs: number
-  #awayMs = 0
+  #backoffMs = 0
 
   constructor(
     queue: Pick<ReplicationQueue, 'claim'>,
@@ -24,9 +24,9 @@ export class Claimer {
     this.#pollMs = limits.pollMsMin
   }
 
-  /** Whether the last claim was answered. */
+  /** Whether the queue responded to the last claim. */
   get queueAnswers(): boolean {
-    return this.#awayMs === 0
+    return this.#backoffMs === 0
   }
 
   #longer(): number {
@@ -41,17 +41,17 @@ export class Claimer {
     const { pollMsMin, queueAwayMsMin, queueAwayMsMax } = this.#limits
     try {
       const claims = await this.#queue.claim(options)
-      if (this.#awayMs > 0) this.#log.info({}, 'the queue is back')
-      this.#awayMs = 0
+      if (this.#backoffMs > 0) this.#log.info({}, 'the queue is back')
+      this.#backoffMs = 0
       this.#pollMs = claims.length > 0 ? pollMsMin : this.#longer()
       return { claims, waitMs: claims.length === options.limit ? 0 : this.#pollMs }
     } catch (error) {
-      if (this.#awayMs === 0) {
+      if (this.#backoffMs === 0) {
         const message = codeOf(error) === 'QUEUE_AWAY' ? 'the queue is away' : 'the queue gave no tasks'
         this.#log.warn({ err: error }, message)
       }
-      this.#awayMs = Math.min(queueAwayMsMax, Math.max(queueAwayMsMin, this.#awayMs * 2))
-      return { claims: [], waitMs: this.#awayMs }
+      this.#backoffMs = Math.min(queueAwayMsMax, Math.max(queueAwayMsMin, this.#backoffMs * 2))
+      return { claims: [], waitMs: this.#backoffMs }
     }
   }
 }

@@ -30,7 +30,7 @@ export async function settleTask(parts: SettleContext, claim: Claim, result: Tas
       counters.failed++
       return park(parts, claim, result.reason)
     case 'target-away':
-      // The pause of the target has already given back most of its tasks.
+      // The pause of the target has already released most of its tasks.
       return giveBack(queue, claim)
   }
 }

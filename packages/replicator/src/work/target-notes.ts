@@ -1,4 +1,4 @@
-// Tells the queue, and so the other replicators, which targets to leave alone and which ones answer. The calls run one after the
+// Tells the queue, and so the other replicators, which targets are paused and which are reachable. The calls run one after the
 // other, so that the end of a pause never overtakes its beginning. Failures are only logged, because these notes only save work.
 import type { ReplicationQueue } from '@backpack/cluster-model'
 import type { UnreachableListener } from '../circuit-breakers.js'
@@ -8,9 +8,9 @@ export class TargetNotes implements UnreachableListener {
   readonly #queue: ReplicationQueue
   readonly #log: DaemonLog
   readonly #answeringEveryMs: number
-  /** When the queue was last told that a node answers, on the clock of performance.now(). */
-  readonly #toldMs = new Map<string, number>()
-  readonly #away = new Set<string>()
+  /** When the queue was last told that a node is reachable, on the clock of performance.now(). */
+  readonly #notifiedMs = new Map<string, number>()
+  readonly #unreachable = new Set<string>()
   #last: Promise<void> = Promise.resolve()
 
   constructor(
@@ -23,38 +23,39 @@ export class TargetNotes implements UnreachableListener {
   }
 
   away(nodeId: string, pauseMs: number, reason: string): void {
-    if (!this.#away.has(nodeId)) this.#log.warn({ node: nodeId, reason }, 'a node is away; its tasks wait')
-    this.#away.add(nodeId)
-    this.#toldMs.delete(nodeId)
-    this.#tell(async () => {
+    if (!this.#unreachable.has(nodeId))
+      this.#log.warn({ node: nodeId, reason }, 'a node is away; its tasks wait')
+    this.#unreachable.add(nodeId)
+    this.#notifiedMs.delete(nodeId)
+    this.#notify(async () => {
       await this.#queue.markTarget(nodeId, 'failing')
       await this.#queue.pauseTarget(nodeId, pauseMs)
     })
   }
 
   back(nodeId: string): void {
-    if (this.#away.delete(nodeId)) this.#log.info({ node: nodeId }, 'a node is back')
-    this.#tell(async () => {
+    if (this.#unreachable.delete(nodeId)) this.#log.info({ node: nodeId }, 'a node is back')
+    this.#notify(async () => {
       await this.#queue.markTarget(nodeId, 'answering')
       await this.#queue.pauseTarget(nodeId, 0)
     })
   }
 
-  /** Call this when a task of the target ended well. Another replicator may have noted the target as failing, and died. */
+  /** Call this when a task of the target succeeded. Another replicator may have marked the target as failing, and died. */
   answered(nodeId: string): void {
-    const toldMs = this.#toldMs.get(nodeId)
+    const notifiedMs = this.#notifiedMs.get(nodeId)
     const nowMs = performance.now()
-    if (toldMs !== undefined && nowMs - toldMs < this.#answeringEveryMs) return
-    this.#toldMs.set(nodeId, nowMs)
-    this.#tell(() => this.#queue.markTarget(nodeId, 'answering'))
+    if (notifiedMs !== undefined && nowMs - notifiedMs < this.#answeringEveryMs) return
+    this.#notifiedMs.set(nodeId, nowMs)
+    this.#notify(() => this.#queue.markTarget(nodeId, 'answering'))
   }
 
-  /** Resolves when the queue was told everything. */
+  /** Resolves when all notifications have been sent to the queue. */
   idle(): Promise<void> {
     return this.#last
   }
 
-  #tell(what: () => Promise<void>): void {
+  #notify(what: () => Promise<void>): void {
     this.#last = this.#last.then(async () => {
       try {
         await what()

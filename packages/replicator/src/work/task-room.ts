@@ -2,7 +2,7 @@
 
 export interface RoomOptions {
   readonly concurrency: number
-  /** The targets of the tasks under way. */
+  /** The targets of the tasks in flight. */
   readonly underWay: readonly string[]
   readonly away: readonly string[]
 }

@@ -10,7 +10,7 @@ import { Claimer } from './claimer.js'
 import { giveBack, settleTask, type SettleContext } from './settle-task.js'
 import { roomFor } from './task-room.js'
 
-/** How often a lease is prolonged within its time. */
+/** How often a lease is renewed within its duration. */
 const renewalsPerLease = 3
 
 export interface WorkContext extends SettleContext {
@@ -25,10 +25,10 @@ interface InFlight {
 }
 
 export class WorkLoop {
-  readonly #parts: WorkContext
+  readonly #context: WorkContext
   readonly #breakers: CircuitBreakers
   readonly #claimer: Claimer
-  readonly #underWay = new Map<string, InFlight>()
+  readonly #inFlight = new Map<string, InFlight>()
   /** The ids of tasks that have run, while their result is being reported to the queue. */
   readonly #settling = new Set<string>()
   readonly #abort = new AbortController()
@@ -36,75 +36,75 @@ export class WorkLoop {
   readonly #running: Promise<void>
   readonly #endListening: (() => void) | undefined
   #closing = false
-  /** Whether a task came since the last claim. */
-  #isTold = false
+  /** Whether a task was announced since the last claim. */
+  #isNotified = false
   #wake: () => void = () => undefined
 
   /** Starts at once. */
-  constructor(parts: WorkContext) {
-    this.#parts = parts
-    this.#breakers = parts.copy.breakers
-    // Every request under way adds a listener.
+  constructor(context: WorkContext) {
+    this.#context = context
+    this.#breakers = context.copy.breakers
+    // Every request in flight adds a listener.
     setMaxListeners(0, this.#abort.signal)
-    this.#claimer = new Claimer(parts.queue, parts.copy)
-    this.#renewals = setInterval(() => void this.#renew(), parts.leaseMs / renewalsPerLease)
-    this.#endListening = parts.queue.onTask?.(() => {
-      this.#isTold = true
+    this.#claimer = new Claimer(context.queue, context.copy)
+    this.#renewals = setInterval(() => void this.#renew(), context.leaseMs / renewalsPerLease)
+    this.#endListening = context.queue.onTask?.(() => {
+      this.#isNotified = true
       this.#wake()
     })
     this.#running = this.#run()
   }
 
-  /** How many tasks are under way. */
+  /** How many tasks are in flight. */
   get size(): number {
-    return this.#underWay.size
+    return this.#inFlight.size
   }
 
   get queueAnswers(): boolean {
     return this.#claimer.queueAnswers
   }
 
-  /** Takes no more tasks. Lets those under way end for `withinMs`, and gives the rest back. */
+  /** Claims no more tasks. Gives those in flight `withinMs` to finish, and releases the rest. */
   async close(withinMs: number): Promise<void> {
     this.#closing = true
     this.#endListening?.()
     this.#wake()
     await this.#running
     const timer = setTimeout(() => this.#abort.abort(new Error('The replicator is closing')), withinMs)
-    await Promise.all([...this.#underWay.values()].map(({ ended }) => ended))
+    await Promise.all([...this.#inFlight.values()].map(({ ended }) => ended))
     clearTimeout(timer)
     clearInterval(this.#renewals)
   }
 
   async #run(): Promise<void> {
-    const { concurrency, leaseMs, copy } = this.#parts
+    const { concurrency, leaseMs, copy } = this.#context
     while (!this.#closing) {
-      const underWay = [...this.#underWay.values()].map(({ claim }) => claim.task.to)
+      const underWay = [...this.#inFlight.values()].map(({ claim }) => claim.task.to)
       const room = roomFor({ concurrency, underWay, away: this.#breakers.ids() })
       if (room.limit === 0) {
         await this.#pause(leaseMs)
         continue
       }
-      this.#isTold = false
+      this.#isNotified = false
       const { claims, waitMs } = await this.#claimer.claim({ ...room, leaseMs })
       if (this.#closing) await this.#giveBack(claims)
       else for (const claim of claims) this.#start(claim)
-      // Nothing tells that tasks are due again because their node is back.
+      // There is no notification when tasks are due again because their node has recovered.
       const pauseMs = this.#breakers.ids().length > 0 ? Math.min(waitMs, copy.limits.pollMsMax) : waitMs
-      if (pauseMs > 0 && !this.#closing && !this.#isTold) await this.#pause(pauseMs)
+      if (pauseMs > 0 && !this.#closing && !this.#isNotified) await this.#pause(pauseMs)
     }
   }
 
   async #giveBack(claims: readonly Claim[]): Promise<void> {
-    const { queue, log } = this.#parts
+    const { queue, log } = this.#context
     try {
-      for (const claim of claims) if (!this.#underWay.has(claim.id)) await giveBack(queue, claim)
+      for (const claim of claims) if (!this.#inFlight.has(claim.id)) await giveBack(queue, claim)
     } catch (error) {
       log.warn({ err: error }, 'tasks were not given back; they are due when their leases end')
     }
   }
 
-  /** Waits until a task comes or ends, at most `waitMs`. */
+  /** Waits until a task arrives or ends, at most `waitMs`. */
   #pause(waitMs: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, waitMs)
@@ -116,27 +116,27 @@ export class WorkLoop {
   }
 
   #start(claim: Claim): void {
-    const previous = this.#underWay.get(claim.id)
-    // A pause of its target may have given back a task that is still running here. Its result settles this claim too.
+    const previous = this.#inFlight.get(claim.id)
+    // A pause of its target may have released a task that is still running here. Its result settles this claim too.
     if (previous !== undefined && !this.#settling.has(claim.id)) return
     // A failed task can be due again before the queue has confirmed the failure. Then this claim is its next attempt.
     const work = previous === undefined ? this.#work(claim) : previous.ended.then(() => this.#work(claim))
     const ended = work.finally(() => {
-      if (this.#underWay.get(claim.id)?.claim === claim) this.#underWay.delete(claim.id)
+      if (this.#inFlight.get(claim.id)?.claim === claim) this.#inFlight.delete(claim.id)
       this.#wake()
     })
-    this.#underWay.set(claim.id, { claim, ended })
+    this.#inFlight.set(claim.id, { claim, ended })
   }
 
   /** Never rejects. */
   async #work(claim: Claim): Promise<void> {
-    const { queue, counters, log } = this.#parts
+    const { queue, counters, log } = this.#context
     const startedAtMs = performance.now()
     try {
       const result = await this.#runTask(claim)
       this.#settling.add(claim.id)
       if (result === undefined) return await giveBack(queue, claim)
-      await settleTask(this.#parts, claim, result)
+      await settleTask(this.#context, claim, result)
       if (result.outcome === 'done') counters.onDone((performance.now() - startedAtMs) / 1_000)
     } catch (error) {
       log.warn({ err: error, path: claim.task.path }, 'the queue was not told how a task ended')
@@ -147,7 +147,7 @@ export class WorkLoop {
 
   /** Undefined when close() ended it early. */
   async #runTask(claim: Claim): Promise<TaskResult | undefined> {
-    const { copy, log } = this.#parts
+    const { copy, log } = this.#context
     try {
       return await runTask(copy, { ...claim, isHint: true }, this.#abort.signal)
     } catch (error) {
@@ -158,8 +158,8 @@ export class WorkLoop {
   }
 
   async #renew(): Promise<void> {
-    const { queue, leaseMs, log } = this.#parts
-    const ids = [...this.#underWay.keys()]
+    const { queue, leaseMs, log } = this.#context
+    const ids = [...this.#inFlight.keys()]
     if (ids.length === 0) return
     try {
       await queue.renew(ids, leaseMs)
