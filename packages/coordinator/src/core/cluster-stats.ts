@@ -25,7 +25,7 @@ export function sizesOf({ shards }: ClusterSnapshot): ClusterSizes {
   return { totalBytes, usedBytes, availableBytes, shards: shards.size, writableShards }
 }
 
-/** The answer of `GET /stats`, with the names and units of 2013. */
+/** The response to `GET /stats`, with the names and units of 2013. */
 export async function statsOf2013({ watch, uploads, queue }: CoordinatorContext, startedAtMs: number) {
   const { totalBytes, usedBytes, availableBytes, shards, writableShards } = sizesOf(watch.snapshot)
   const figures = (await queue.figures()) ?? queue.lastFigures

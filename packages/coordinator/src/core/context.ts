@@ -1,4 +1,4 @@
-// The parts of a coordinator that its flows use. make-context.ts puts them together.
+// The dependencies that a coordinator's operations use. make-context.ts assembles them.
 import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
@@ -23,7 +23,7 @@ import type { UploadReceiver } from './receive/receive-upload.js'
 import type { OrphanCopies } from './nodes/orphan-copies.js'
 import type { UploadCounters } from './receive/upload-counters.js'
 
-/** An upload in parts. */
+/** A multipart upload. */
 export interface PartsOwner {
   readonly bucket: string
   readonly name: string
@@ -38,24 +38,24 @@ export interface UploadedImage {
 }
 
 export interface UploadWatcher {
-  /** The details have the facts added. Undefined if it is no picture, or was not measured. Never rejects. */
+  /** The returned metadata includes the image facts. Undefined if it is no picture, or was not measured. Never rejects. */
   describe(upload: UploadedImage): Promise<{ image: ImageFacts; details: BlobMetadata } | undefined>
-  /** With the name that stores have. */
+  /** Takes the stored name. */
   stored(address: { readonly name: string; readonly shardId: string }, image: ImageFacts | undefined): void
 }
 
 export interface CoordinatorContext {
-  /** There is a watcher if the options want something of uploaded pictures. */
+  /** There is a watcher if the options require processing of uploaded images. */
   readonly images: { watcher?: UploadWatcher }
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly nodes: NodeClient
-  /** For reads whose answers are passed on as they arrive. They have connections of their own. */
+  /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
   readonly reads: StoreRequests
   readonly health: NodeHealth
   readonly places: KnownPlaces
   readonly partLists: PartListCache
-  /** Has the parts of an upload removed some time later, except those that its photo has then. */
+  /** Schedules the removal of an upload's parts, except those that its photo uses by then. */
   readonly releaseParts: (owner: PartsOwner) => void
   readonly lateNodes: Stragglers
   readonly queue: QueueLink
@@ -71,7 +71,7 @@ export interface CoordinatorContext {
   readonly givenUp: OrphanCopies
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
-  /** How many nodes get an upload before its answer if it does not say. Undefined: all that are up. */
+  /** How many nodes get an upload before its response, unless the upload specifies it. Undefined: all that are up. */
   readonly copies: number | undefined
   readonly random: () => number
   /** Measurements of uploads to the nodes. */
@@ -80,6 +80,6 @@ export interface CoordinatorContext {
   readonly nodeStats: NodeStats
   /** The current limits. A configuration can change them. */
   readonly freeSpaceLimits: () => FreeSpaceLimits
-  /** Whether the node answered the last request, as far as is known. */
+  /** Whether the node responded to the last request, as far as is known. */
   readonly isUp: (node: ServerNode) => boolean
 }

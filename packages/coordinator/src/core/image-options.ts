@@ -3,13 +3,13 @@
 export const imageLimits = {
   /** The child processes that work on pictures. Default: one for each processor. */
   workers: 0,
-  /** So many sizes may wait for them, for so long. Further ones get 503. */
+  /** How many variants may wait for them, and for how long. Further ones get 503. */
   waitingMax: 128,
   waitMs: 20_000,
-  /** A child process that needs more for one picture is ended. */
+  /** A child process that needs more for one picture is terminated. */
   workMs: 20_000,
   memoryBytesMax: 1024 ** 3,
-  /** It also ends after so long without work. */
+  /** It also exits after this long without work. */
   idleMs: 60_000,
   originalBytesMax: 64 * 1024 ** 2,
   originalPixelsMax: 210_000_000,
@@ -22,17 +22,17 @@ export type ImageLimits = Readonly<typeof imageLimits>
 
 /** docs/images.md explains them. */
 export interface ImageOptions {
-  /** A YAML or JSON file that has these options. Those that are given here come first. */
+  /** A YAML or JSON file that has these options. Those that are given here take precedence. */
   readonly configFile?: string | undefined
   /** For `?size=thumb`: `{ thumb: 'w=200&h=200&fit=crop' }`. */
   readonly sizes?: Readonly<Record<string, string>> | undefined
-  /** Besides named and signed sizes, only these widths are made. Default: any size, unless there is a token. */
+  /** Besides named and signed variants, only these widths are made. Default: any dimensions, unless there is a token. */
   readonly widths?: readonly number[] | undefined
-  /** Has the token with which sizes are signed. */
+  /** Contains the token with which variants are signed. */
   readonly tokenFile?: string | undefined
-  /** The answer for what cannot be resized. Default: 'refuse', which is 415. */
+  /** The response for what cannot be resized. Default: 'refuse', which is 415. */
   readonly unresizable?: 'refuse' | 'original' | undefined
-  /** Sizes that are made after each upload: names, or queries. */
+  /** Variants that are made after each upload: names, or queries. */
   readonly presets?: readonly string[] | undefined
   /** Whether uploads are measured. Default: if there are presets. */
   readonly describe?: boolean | undefined
@@ -44,13 +44,13 @@ export interface ImageFacts {
   /** Upright, in pixels. */
   readonly width: number
   readonly height: number
-  /** By its bytes, whatever the upload said. */
+  /** Detected from its bytes, whatever the upload declared. */
   readonly type: string
   /** In Base64. */
   readonly thumbhash: string
 }
 
-/** The headers in which a photo keeps them. */
+/** The headers in which a photo stores them. */
 export function headersOfFacts(image: ImageFacts): Record<string, string> {
   return Object.fromEntries(
     Object.entries(image).map(([name, value]) => [`x-amz-meta-image-${name}`, String(value)]),

@@ -13,34 +13,34 @@ export const coordinatorLimits = {
   /** The limit for all bodies in memory together. Beyond this, small ones go to spool files, too. */
   bodyMemoryBytesMax: 64 * mebibyte,
   /**
-   * Large uploads that are sent to stores while they arrive. Further ones are received first, so that slow clients cannot take all places
-   * of a store.
+   * Large uploads that are sent to stores while they arrive. Further ones are received first, so that slow clients cannot occupy all
+   * upload slots of a store.
    */
   sentEarlyMax: 16,
-  /** Uploads under way, from their headers to their answer. */
+  /** Uploads in flight, from their headers to their response. */
   uploadsMax: 512,
-  /** How long an upload may bring nothing: a phone loses its signal for minutes. */
+  /** How long an upload may send no data: a phone loses its signal for minutes. */
   bodySilenceMs: 180_000,
   /** Slowest acceptable upload, measured over each window. */
   bodyBytesPerSecondMin: 1024,
   bodyWindowMs: 300_000,
-  /** Small uploads go to the same shard if they begin within this time, at most so many of so many bytes. */
+  /** Small uploads go to the same shard if they begin within this time, up to this count and size. */
   sameShardMs: 2,
   sameShardUploadsMax: 64,
   sameShardBytesMax: 256 * 1024,
   /** How many shards are tried for one upload. */
   shardsTriedMax: 4,
-  /** When one node has an upload, the others have as long again, and this. Then they get it through the queue. */
+  /** When one node has stored an upload, the others time out at twice its time plus this. They then get it through the queue. */
   furtherCopiesMs: 2_000,
-  /** How often an upload tries a node that was late, to see whether it is fast again. */
+  /** How often an upload tries a straggler, to see whether it is fast again. */
   lateNodeTriedEveryMs: 10_000,
-  /** How long a missing copy that a read found may still be on its way, before it is queued. */
+  /** How long a missing copy that a read found may still be in flight, before it is queued. */
   readRepairAfterMs: 5_000,
-  /** How much of an answer may wait here for a slow client. Beyond this the node has to wait (backpressure). */
+  /** How much of a response may be buffered for a slow client. Beyond this the node has to wait (backpressure). */
   answerBufferBytesMax: 128 * 1024,
-  /** How many uploads can push their tasks to the queue together. */
+  /** How many uploads can push their tasks to the queue in one batch. */
   pushesPerBatchMax: 256,
-  /** After a queue took nothing, it counts as away for this long. */
+  /** After the queue has accepted nothing, it counts as unreachable for this long. */
   queueAwayMs: 1_000,
   /** The maximum age of the queue's figures. */
   queueFiguresMs: 1_000,
@@ -53,16 +53,16 @@ export const coordinatorLimits = {
   headersMs: 10_000,
   /** How long a kept-alive connection may have no request. */
   keepAliveMs: 72_000,
-  /** How long a client may read nothing of its answer. */
+  /** How long a client may read nothing of its response. */
   stalledMs: 60_000,
-  /** The slowest acceptable reader, measured over each window in which an answer waits for it. */
+  /** The slowest acceptable reader, measured over each window in which a response waits for it. */
   answerBytesPerSecondMin: 1024,
   answerWindowMs: 60_000,
   /** Request line and headers together. */
   headerBytesMax: 16 * 1024,
   headersCountMax: 100,
   connectionsMax: 1_024,
-  /** How many requests of a connection may wait for answers to earlier ones. Nothing is read behind them. */
+  /** How many requests of a connection may wait for responses to earlier ones. Nothing is read after them. */
   pipelinedMax: 16,
   /**
    * How many requests of a client may begin together. The next ones wait for new connections and for the requests of others. Uploads
@@ -70,46 +70,46 @@ export const coordinatorLimits = {
    */
   begunTogetherMax: 8,
   /**
-   * One client may use up a limit for all of them together. This part of the limit is there in addition, for clients that have little
-   * under way.
+   * One client may use up a limit that all clients share. This fraction of the limit is available in addition, for clients with
+   * little in flight.
    */
   spareRatio: 0.25,
   /** How often these deadlines are checked. Each may be noticed this much later. */
   checkEveryMs: 1_000,
-  /** How long drain() waits for requests under way. */
+  /** How long drain() waits for requests in flight. */
   drainMs: 30_000,
   /** The leading coordinator publishes the sizes of the shards at least this often. */
   sizesEveryMs: 3_000,
   /** The coordinator logs a warning if its clock and that of a store differ by more than this. */
   clockDifferenceMsMax: 5_000,
-  /** How many nodes are asked for their statistics at once. */
+  /** How many nodes are queried for their statistics concurrently. */
   statsAskedMax: 16,
   /** Statistics that come later are ignored. */
   statsAnswerMs: 2_000,
-  /** After this many rounds without an answer, the statistics of a node are forgotten. */
+  /** After this many rounds without a response, the statistics of a node are forgotten. */
   statsMissedMax: 3,
-  /** After so many rounds in which nothing changed, nodes are asked more seldom. */
+  /** After this many rounds in which nothing changed, nodes are polled less often. */
   statsQuietRounds: 10,
-  /** So many times as seldom, until something happens. */
+  /** The factor by which the interval then grows, until something changes. */
   restFactor: 5,
-  /** How many copies that uploads gave up wait for their delete, and how long they wait for a node that is away. */
+  /** How many orphan copies may wait to be deleted, and how long they wait for an unreachable node. */
   givenUpCopiesMax: 10_000,
   givenUpCopyMs: 3_600_000,
-  /** How often a failed node is asked whether it is back. */
+  /** How often a failed node is probed for recovery. */
   probeFailedEveryMs: 1_000,
-  /** Every fifth round asks all nodes, not only those that failed. */
+  /** Every fifth round probes all nodes, not only those that failed. */
   probeAllRounds: 5,
   probeAnswerMs: 2_000,
-  /** For so many names in buckets, and for so long, a coordinator remembers the shard. */
+  /** For how many names in buckets, and for how long, a coordinator caches the shard. */
   knownPlacesMax: 100_000,
   knownPlaceMs: 60_000,
-  /** How long a write with a condition waits for others of the same name. */
+  /** How long a conditional write waits for others of the same name. */
   nameLockMs: 10_000,
-  /** How long a listing waits for a store that makes its index of names. */
+  /** How long a listing waits for a store that is building its name index. */
   nameIndexMs: 5_000,
-  /** An upload in parts ends after this time. */
+  /** A multipart upload expires after this time. */
   partUploadMs: 86_400_000,
-  /** Parts stay so long after their photo or upload has gone, for requests that are under way. */
+  /** How long parts remain after their photo or upload is gone, for requests in flight. */
   partsGraceMs: 300_000,
   /** How often the leading coordinator looks for parts that nobody has removed. */
   partsSweepEveryMs: 3_600_000,
@@ -122,7 +122,7 @@ export const coordinatorLimits = {
 
 export type CoordinatorLimits = { readonly [Limit in keyof typeof coordinatorLimits]: number }
 
-/** The parts of a shard's capacity that uploads leave free, each 0 to 1. */
+/** The fractions of a shard's capacity that uploads leave free, each 0 to 1. */
 export interface FreeSpaceLimits {
   /** A shard with less free space is used only if nothing better exists. */
   readonly soft: number

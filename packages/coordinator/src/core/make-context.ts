@@ -1,4 +1,4 @@
-// Puts the parts of a coordinator together, after its tree, model and queue were opened.
+// Assembles the context of a coordinator, after its tree, model and queue were opened.
 import {
   type Closer,
   type ClusterTree,
@@ -77,7 +77,7 @@ export function makeContext(
   const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits })
   const givenUp = new OrphanCopies({ nodes, health, limits, log })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
-  const parts: CoordinatorContext = {
+  const context: CoordinatorContext = {
     tree,
     watch,
     nodes,
@@ -86,7 +86,7 @@ export function makeContext(
     images: {},
     places: new KnownPlaces(limits),
     partLists: new PartListCache(),
-    releaseParts: (owner) => upkeep.release(owner),
+    releaseParts: (owner) => maintenance.release(owner),
     lateNodes: new Stragglers(limits.lateNodeTriedEveryMs),
     isUp: ({ id }) => health.isUp(id),
     queue: queueLink,
@@ -107,8 +107,8 @@ export function makeContext(
     nodeStats,
     freeSpaceLimits,
   }
-  const probe = new NodeProbe(parts)
-  const upkeep = new PartsMaintenance(parts, () => sizes.held)
+  const probe = new NodeProbe(context)
+  const maintenance = new PartsMaintenance(context, () => sizes.held)
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -118,18 +118,18 @@ export function makeContext(
     () => probe.close(),
     () => givenUp.close(),
     () => readRepair.close(),
-    () => upkeep.close(),
+    () => maintenance.close(),
   )
   if (statsd !== undefined) {
-    const reporter = new StatsdReporter(parts, statsd)
+    const reporter = new StatsdReporter(context, statsd)
     closers.push(() => reporter.close())
   }
-  return parts
+  return context
 }
 
 function startNodeStats(
   { limits, log, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
-  { watch, nodes, health, writes, sizes, uuids, onRound }: StatsParts,
+  { watch, nodes, health, writes, sizes, uuids, onRound }: StatsContext,
 ): NodeStats {
   const clocks = new ClockCheck({ log, differenceMsMax: limits.clockDifferenceMsMax })
   return new NodeStats({
@@ -139,18 +139,18 @@ function startNodeStats(
     limits,
     // The leader publishes the sizes for all coordinators, so its own configuration must not delay them.
     everyMs: () => (sizes.held ? Math.min(limits.sizesEveryMs, statsEveryMs()) : statsEveryMs()),
-    onRound: async (answered, signal) => {
+    onRound: async (responded, signal) => {
       writes.keep(watch.snapshot.servers)
-      clocks.note(answered)
+      clocks.note(responded)
       onRound()
       if (!sizes.held) return
-      await sizes.publish(answered, signal)
-      await uuids.publish(answered, signal)
+      await sizes.publish(responded, signal)
+      await uuids.publish(responded, signal)
     },
   })
 }
 
-interface StatsParts {
+interface StatsContext {
   readonly watch: ClusterWatch
   readonly nodes: HttpNodeClient
   readonly health: NodeHealth

@@ -37,7 +37,10 @@ export interface CoordinatorOptions {
   redis?: RedisAccessOptions | undefined
   /** The cluster's secret, 16 to 4,096 bytes. It signs every request to a store. It is wrapped at once and never logged. */
   clusterSecret?: string | undefined
-  /** How many nodes get an upload before its answer if it does not say. The others get it through the queue. Default: all that are up. */
+  /**
+   * How many nodes get an upload before its response, unless the upload specifies it. The others get it through the queue. Default:
+   * all that are up.
+   */
   copies?: number | undefined
   /** The directory for bodies above 1 MiB. It is made if it is missing. Default: /var/tmp. */
   spoolDirectory?: string | undefined
@@ -51,7 +54,7 @@ export interface CoordinatorOptions {
   random?: (() => number) | undefined
   /** How full shards may become. Called at every upload, so that it may change. */
   freeSpaceLimits?: (() => FreeSpaceLimits) | undefined
-  /** The time between two rounds that ask the nodes for statistics, in ms. Called before each round. */
+  /** The time between two rounds that poll the nodes for statistics, in ms. Called before each round. */
   statsEveryMs?: (() => number) | undefined
   /** For listenImages(), and for what is done with uploaded pictures. */
   images?: ImageOptions | undefined

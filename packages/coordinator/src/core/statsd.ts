@@ -14,14 +14,14 @@ export interface StatsdAddress {
 }
 
 export class StatsdReporter {
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   readonly #client: StatsD
   readonly #timer: NodeJS.Timeout
   /** Only the first failure is a warning. */
   #isMissed = false
 
-  constructor(parts: CoordinatorContext, { host, port }: StatsdAddress) {
-    this.#parts = parts
+  constructor(context: CoordinatorContext, { host, port }: StatsdAddress) {
+    this.#context = context
     // Without `cacheDns`: that takes an IPv6 address for a name that has both, and its socket can send only to IPv4.
     this.#client = new StatsD({
       host,
@@ -30,19 +30,19 @@ export class StatsdReporter {
       maxBufferSize: datagramBytesMax,
       bufferFlushInterval: flushEveryMs,
       errorHandler: (error) => {
-        parts.log[this.#isMissed ? 'info' : 'warn']({ err: error }, 'statsd was not reached')
+        context.log[this.#isMissed ? 'info' : 'warn']({ err: error }, 'statsd was not reached')
         this.#isMissed = true
       },
     })
-    parts.uploads.onEnd = (end, tookMs) => this.#count(end, tookMs)
-    this.#timer = setInterval(() => void this.#gauge(), parts.limits.statsdEveryMs).unref()
+    context.uploads.onEnd = (end, tookMs) => this.#count(end, tookMs)
+    this.#timer = setInterval(() => void this.#gauge(), context.limits.statsdEveryMs).unref()
     void this.#gauge()
   }
 
   /** Sends the metrics that are still waiting. Never rejects. */
   close(): Promise<void> {
     clearInterval(this.#timer)
-    this.#parts.uploads.onEnd = undefined
+    this.#context.uploads.onEnd = undefined
     return new Promise((resolve) => this.#client.close(() => resolve()))
   }
 
@@ -54,7 +54,7 @@ export class StatsdReporter {
   }
 
   async #gauge(): Promise<void> {
-    const { watch, queue } = this.#parts
+    const { watch, queue } = this.#context
     const client = this.#client
     const figures = await queue.figures()
     const { totalBytes, usedBytes, availableBytes, shards } = sizesOf(watch.snapshot)

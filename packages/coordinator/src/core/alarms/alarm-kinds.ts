@@ -1,7 +1,7 @@
 // What can be wrong with a cluster, how bad it is, and what to do about it. The codes are API: they are in JSON and in metrics.
 
 /**
- * 'critical': photos cannot be read, uploaded or copied, or soon will not be. 'warning': something must be mended, and the cluster
+ * 'critical': photos cannot be read, uploaded or copied, or soon will not be. 'warning': something must be fixed, and the cluster
  * works meanwhile. 'info': good to know.
  */
 export const severities = ['critical', 'warning', 'info'] as const
@@ -9,7 +9,7 @@ export const severities = ['critical', 'warning', 'info'] as const
 export type Severity = (typeof severities)[number]
 
 interface AlarmKind {
-  /** Without a full stop. The message of an alarm says it in detail. */
+  /** Without a full stop. The message of an alarm gives the details. */
   readonly meaning: string
   readonly severity: Severity
   readonly remedy: string

@@ -1,5 +1,5 @@
-// Collects what a coordinator knows and judges it. Keeps what goes beyond one moment: since when each alarm lasts, and what the shards
-// had before their nodes went away.
+// Collects what a coordinator knows and evaluates it. Keeps the state that spans rounds: when each alarm began, and what the shards
+// had before their nodes became unreachable.
 import { type ClusterTree, type ClusterWatch, type QueueFigures } from '@backpack/cluster-model'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from '../nodes/node-health.js'
@@ -22,7 +22,7 @@ export interface AlarmWatchContext {
 }
 
 export class AlarmWatch {
-  readonly #parts: AlarmWatchContext
+  readonly #context: AlarmWatchContext
   readonly #notes: ReplicatorNotes
   readonly #listeners = new Set<(news: AlarmNews) => void>()
   readonly #news = new NewsFinder()
@@ -34,49 +34,49 @@ export class AlarmWatch {
   #parkedAtMs = Number.NEGATIVE_INFINITY
   #round: Promise<void> | undefined
 
-  constructor(parts: AlarmWatchContext) {
-    this.#parts = parts
-    this.#notes = new ReplicatorNotes(parts.tree)
+  constructor(context: AlarmWatchContext) {
+    this.#context = context
+    this.#notes = new ReplicatorNotes(context.tree)
   }
 
-  /** What was wrong at the last look, each code once. For health checks, which must not wait for ZooKeeper. */
+  /** What was wrong at the last evaluation, each code once. For health checks, which must not wait for ZooKeeper. */
   get codes(): readonly Alarm['code'][] {
     return this.#codes
   }
 
   /** What is wrong now. */
   async look(): Promise<ClusterCondition> {
-    return this.#judge(await this.#parts.queue.figures())
+    return this.#judge(await this.#context.queue.figures())
   }
 
-  /** Whether a replicator has found that the node is not what it was, and has not completed it yet. */
+  /** Whether a replicator has found that the node was wiped, restored or replaced, and has not finished repairing it. */
   async isIncomplete(nodeId: string): Promise<boolean> {
     return (await this.#notes.read()).pasts.get(nodeId)?.problem !== undefined
   }
 
-  /** Looks, and tells the listeners what is new. To be called every few seconds. */
+  /** Evaluates the alarms and notifies the listeners of changes. Call it every few seconds. */
   round(): Promise<void> {
-    this.#round ??= this.#lookAndTell().finally(() => {
+    this.#round ??= this.#evaluateAndNotify().finally(() => {
       this.#round = undefined
     })
     return this.#round
   }
 
-  /** The listener must not throw. Returns a function that ends the calls. */
+  /** The listener must not throw. Returns a function that unsubscribes it. */
   onNews(listener: (news: AlarmNews) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Waits for a round under way. Idempotent. */
+  /** Waits for a round in progress. Idempotent. */
   async close(): Promise<void> {
     this.#listeners.clear()
     await this.#round
     this.#notes.close()
   }
 
-  async #lookAndTell(): Promise<void> {
-    const { alarms } = await this.#judge(await this.#parts.queue.askFigures())
+  async #evaluateAndNotify(): Promise<void> {
+    const { alarms } = await this.#judge(await this.#context.queue.askFigures())
     // So the first listener hears of everything that is wrong already.
     if (this.#listeners.size === 0) return
     const news = this.#news.next(alarms)
@@ -95,7 +95,7 @@ export class AlarmWatch {
   }
 
   async #collect(figures: QueueFigures | undefined): Promise<ClusterFacts> {
-    const { tree, watch, health, nodeStats, limits } = this.#parts
+    const { tree, watch, health, nodeStats, limits } = this.#context
     const notes = await this.#notes.read()
     const parked = await this.#countParked(figures)
     return {
@@ -118,18 +118,18 @@ export class AlarmWatch {
   async #countParked(figures: QueueFigures | undefined): Promise<ReadonlyMap<string, number>> {
     if (figures?.parked === 0) this.#parked = new Map()
     if (figures === undefined || figures.parked === 0) return this.#parked
-    const { queue, limits } = this.#parts
+    const { queue, limits } = this.#context
     if (performance.now() - this.#parkedAtMs < limits.parkedCountedMs) return this.#parked
     try {
       this.#parked = countByTarget(await queue.queue.parked(limits.parkedListedMax))
       this.#parkedAtMs = performance.now()
     } catch {
-      // The queue has just gone. Its figures will say so.
+      // The queue has just become unreachable. Its figures will show that.
     }
     return this.#parked
   }
 
-  /** Alarms that do not know their beginning get the time when they were first seen. */
+  /** Alarms without a start time get the time when they were first seen. */
   #dated(alarms: readonly Alarm[], atMs: number): Alarm[] {
     const before = this.#sinceMs
     this.#sinceMs = new Map()

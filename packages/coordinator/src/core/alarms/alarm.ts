@@ -7,7 +7,7 @@ export interface Alarm {
   /** The ids of what it is about, if it is about one shard or node. */
   readonly shard?: string | undefined
   readonly node?: string | undefined
-  /** In ms since 1970. Undefined if nobody knows. */
+  /** In ms since 1970. Undefined if unknown. */
   readonly sinceMs?: number | undefined
   /** A sentence. It may change while the alarm lasts. */
   readonly message: string
@@ -15,16 +15,16 @@ export interface Alarm {
   readonly remedy: string
 }
 
-type AlarmParts = Pick<Alarm, 'shard' | 'node' | 'sinceMs'>
+type AlarmFields = Pick<Alarm, 'shard' | 'node' | 'sinceMs'>
 
-export function raise(code: AlarmCode, message: string, parts: AlarmParts = {}): Alarm {
+export function raise(code: AlarmCode, message: string, fields: AlarmFields = {}): Alarm {
   const { severity, remedy } = alarmKinds[code]
-  return { code, severity, ...parts, message, remedy }
+  return { code, severity, ...fields, message, remedy }
 }
 
 /** Two alarms with the same key are about the same thing. */
 export function keyOf({ code, shard, node, message }: Alarm): string {
-  // The model can have several problems at once, which differ only in their sentence.
+  // The model can have several problems at once, which differ only in their message.
   return JSON.stringify([code, shard, node, code === 'MODEL_PROBLEM' ? message : ''])
 }
 

@@ -1,4 +1,4 @@
-// Works out what is wrong with a cluster. The command, the HTTP answer, the metrics and the page all show this. Pure.
+// Works out what is wrong with a cluster. The command, the HTTP response, the metrics and the page all show this. Pure.
 import { isOneProcess, type RepairState } from '@backpack/cluster-model'
 import { type Alarm, raise, sortAlarms } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
@@ -15,11 +15,11 @@ export interface ClusterCondition {
   readonly underReplicated: number | undefined
   /** By shard id. */
   readonly copies: ReadonlyMap<string, ShardCopies>
-  /** Those under way, by shard id. */
+  /** Repairs in progress, by shard id. */
   readonly repairs: ReadonlyMap<string, ShownRepair>
 }
 
-/** How far the repair of a shard is. */
+/** The progress of a shard's repair. */
 export interface ShownRepair {
   readonly phase: 'comparing' | 'copying'
   /** Copies and deletes, and how many there will probably be. */
@@ -37,11 +37,11 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     const ofShard = id === undefined ? undefined : copies.get(id)
     return alarmsOfNode(node, ofShard && { id: id as string, copies: ofShard }, facts)
   })
-  const away = [...shards.values()].filter(({ nodes }) => {
+  const unreachable = [...shards.values()].filter(({ nodes }) => {
     return nodes.length > 0 && nodes.every(({ id }) => !facts.node(id).isUp)
   })
   const alarms = sortAlarms([
-    ...away.map(({ id }) => raise('SHARD_AWAY', `No node of shard ${id} answers`, { shard: id })),
+    ...unreachable.map(({ id }) => raise('SHARD_AWAY', `No node of shard ${id} answers`, { shard: id })),
     ...ofNodes,
     ...alarmsOfRepairs(facts),
     ...alarmsOfQueue(facts),

@@ -3,7 +3,7 @@ import type { RepairState, Shard } from '@backpack/cluster-model'
 import type { ClusterFacts } from './cluster-facts.js'
 
 export interface ShardCopies {
-  /** The photos of the shard. Undefined if no node says how many it has. */
+  /** The photos of the shard. Undefined if no node reports how many it has. */
   readonly photos: number | undefined
   /** How many of them have too few copies. Undefined if that is unknown. */
   readonly missing: number | undefined
@@ -18,7 +18,7 @@ export function copiesOf({ id, nodes }: Pick<Shard, 'id' | 'nodes'>, facts: Clus
   const byNode = new Map(nodes.map((node) => [node.id, lackOf(node.id, { photos, repair, facts })]))
   const lacks = [...byNode.values()]
   const missing = lacks.reduce(sum, 0)
-  // A photo that two nodes lack should count once, but nobody knows which these are.
+  // A photo that two nodes lack should count once, but it is unknown which photos these are.
   const most = Math.max(photos ?? Number.POSITIVE_INFINITY, ...lacks.map((lack) => lack ?? 0))
   return { photos, missing: missing && Math.min(missing, most), byNode }
 }
@@ -42,7 +42,7 @@ function lackOf(
   if (!isUp || problem === 'misplaced') return photos
   if (queue === undefined) return undefined
   const queued = (queue.byTarget?.[nodeId] ?? 0) + (parked.get(nodeId) ?? 0)
-  // An empty store may not have been noticed by a replicator yet. Other differences can be photos that have just ended.
+  // An empty store may not have been noticed by a replicator yet. Other differences can be photos that have just expired.
   const isComplete = problem === undefined && queue.needsRepair[nodeId] === undefined && figures?.blobs !== 0
   // The copies that will replace damaged ones may be in the queue already.
   if (isComplete) return Math.max(queued, figures?.damagedBlobs ?? 0)
@@ -50,7 +50,7 @@ function lackOf(
   return Math.max(photos - figures.blobs, queued, foundBy(repair, nodeId))
 }
 
-/** A node that came back from a backup can have as many photos as the others, and yet lack some. */
+/** A node that was restored from a backup can have as many photos as the others, and yet lack some. */
 function foundBy(repair: RepairState | undefined, nodeId: string): number {
   const found = repair?.nodes[nodeId]
   if (found === undefined || repair?.phase !== 'copying') return 0

@@ -4,7 +4,7 @@ import { formatBytes } from '@backpack/command-line'
 import { type Alarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
-/** With less than this part of their capacity, the shards are nearly full. */
+/** With less than this fraction of their capacity, the shards are nearly full. */
 const freeRatioMin = 0.05
 const kinds = ['store', 'replicator', 'coordinator'] as const
 
@@ -27,7 +27,7 @@ function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
   let roomBytes = 0
   let allBytes = 0
   for (const { capacityBytes, currentBytes } of writable) {
-    // A problem of the model, which is named anyway.
+    // A problem of the model, which is reported anyway.
     if (capacityBytes === undefined) return []
     allBytes += capacityBytes
     roomBytes += Math.max(0, capacityBytes - currentBytes)

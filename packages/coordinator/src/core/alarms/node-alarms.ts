@@ -6,7 +6,7 @@ import { type Alarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import type { ShardCopies } from './missing-copies.js'
 
-/** With less than this part of its disk, a store is nearly full. */
+/** With less than this fraction of its disk, a store is nearly full. */
 const freeRatioMin = 0.05
 const minuteMs = 60_000
 
@@ -27,9 +27,9 @@ export function alarmsOfNode(node: ServerNode, shard: ShardOfNode | undefined, f
       }),
     ]
   }
-  const parts = { ...about, name: `Node ${node.id}` }
-  const refill = shard === undefined ? [] : alarmOfPast(parts, shard, facts)
-  return figures === undefined ? refill : [...refill, ...alarmsOfFigures(parts, figures, facts)]
+  const subject = { ...about, name: `Node ${node.id}` }
+  const refill = shard === undefined ? [] : alarmOfEpochHistory(subject, shard, facts)
+  return figures === undefined ? refill : [...refill, ...alarmsOfFigures(subject, figures, facts)]
 }
 
 interface About {
@@ -84,7 +84,7 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
   return alarms
 }
 
-const codesOfPast = {
+const codesOfEpochProblem = {
   new: 'NODE_NEW',
   emptied: 'NODE_EMPTIED',
   'put back': 'NODE_PUT_BACK',
@@ -98,13 +98,15 @@ const sentences: Readonly<Record<NonNullable<EpochRecord['problem']>, string>> =
   misplaced: 'has the disk of a node of another shard',
 }
 
-function alarmOfPast({ name, ...about }: About, shard: ShardOfNode, facts: ClusterFacts): Alarm[] {
-  const past = facts.pasts.get(about.node)
+function alarmOfEpochHistory({ name, ...about }: About, shard: ShardOfNode, facts: ClusterFacts): Alarm[] {
+  const epochRecord = facts.pasts.get(about.node)
   const lacks = describeLack(shard, about.node, facts)
-  if (past?.problem !== undefined) {
-    const { problem, sinceMs } = past
+  if (epochRecord?.problem !== undefined) {
+    const { problem, sinceMs } = epochRecord
     const ending = problem === 'misplaced' ? '' : lacks
-    return [raise(codesOfPast[problem], `${name} ${sentences[problem]}${ending}`, { ...about, sinceMs })]
+    return [
+      raise(codesOfEpochProblem[problem], `${name} ${sentences[problem]}${ending}`, { ...about, sinceMs }),
+    ]
   }
   const sinceMs = facts.queue?.needsRepair[about.node]
   if (sinceMs === undefined) return []

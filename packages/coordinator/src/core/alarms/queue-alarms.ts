@@ -4,7 +4,7 @@ import { countOf, formatCount } from '@backpack/command-line'
 import { type Alarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
-/** Replicators need seconds. After a lost server of the queue, its tasks are due after one more minute. */
+/** Replicators need seconds. After a queue server is lost, its tasks are due after one more minute. */
 const lateMs = 120_000
 
 export function alarmsOfQueue(facts: ClusterFacts): Alarm[] {
@@ -22,11 +22,11 @@ function alarmsOfServers({ servers, serversUp, serversTaking = serversUp }: Queu
   if (serversTaking >= servers) return []
   const silent = servers - serversUp
   const refusing = serversUp - serversTaking
-  const parts = [
+  const clauses = [
     ...(silent > 0 ? [`${silent} of ${countOf(servers, 'server')} of the queue do not answer`] : []),
     ...(refusing > 0 ? [`${refusing} of ${countOf(servers, 'server')} of the queue take no tasks`] : []),
   ]
-  return [raise('QUEUE_SERVER_AWAY', parts.join(', and '))]
+  return [raise('QUEUE_SERVER_AWAY', clauses.join(', and '))]
 }
 
 function alarmsOfTasks(queue: QueueFigures, { atMs, node }: ClusterFacts): Alarm[] {

@@ -11,21 +11,21 @@ import {
 import type { ClusterFacts } from './cluster-facts.js'
 
 export class ReplicatorNotes {
-  readonly #pasts: WatchedFolder<EpochRecord>
+  readonly #epochRecords: WatchedFolder<EpochRecord>
   readonly #repairs: WatchedFolder<RepairState>
 
   constructor(tree: ClusterTree) {
-    this.#pasts = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
+    this.#epochRecords = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
     this.#repairs = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
   }
 
   async read(): Promise<Pick<ClusterFacts, 'pasts' | 'repairs'>> {
-    const [pasts, repairs] = await Promise.all([this.#pasts.read(), this.#repairs.read()])
+    const [pasts, repairs] = await Promise.all([this.#epochRecords.read(), this.#repairs.read()])
     return { pasts, repairs }
   }
 
   close(): void {
-    this.#pasts.close()
+    this.#epochRecords.close()
     this.#repairs.close()
   }
 }

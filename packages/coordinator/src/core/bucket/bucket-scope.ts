@@ -1,4 +1,4 @@
-// What every call to a bucket works with, and how the shards of the bucket are asked.
+// The scope of every call to a bucket, and how the shards of the bucket are queried.
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
 import type { CoordinatorContext } from '../context.js'
@@ -9,8 +9,8 @@ export interface BucketScope {
 }
 
 /** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
-export function bucketOf({ parts, bucketName }: BucketScope): NamedBucket {
-  const bucket = parts.watch.snapshot.buckets.get(bucketName)
+export function bucketOf({ parts: context, bucketName }: BucketScope): NamedBucket {
+  const bucket = context.watch.snapshot.buckets.get(bucketName)
   if (bucket === undefined) {
     const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` makes one`
     throw new ClusterError('BUCKET_UNKNOWN', message)
@@ -26,30 +26,30 @@ export function storedNameOf({ bucketName }: BucketScope, name: string): string 
   return namespaceOf(bucketName, 'photo') + name
 }
 
-export interface NodeSaid<Said> {
+export interface NodeSaid<Result> {
   readonly shard: Shard
   readonly node: ServerNode
-  readonly said: Said
+  readonly said: Result
 }
 
-export interface ShardResponses<Said> {
-  readonly answers: readonly NodeSaid<Said>[]
-  /** Shards for which no node has answered that should have everything. */
+export interface ShardResponses<Result> {
+  readonly answers: readonly NodeSaid<Result>[]
+  /** Shards for which no node that should be complete has responded. */
   readonly away: readonly Shard[]
-  /** Whether every single node has answered. */
+  /** Whether every single node has responded. */
   readonly isComplete: boolean
-  /** Why one has not. */
+  /** Why a node has not responded. */
   readonly cause: unknown
 }
 
-/** Asks the nodes of these shards at once. Those that are down would delay every request, so they are left out. */
-export async function queryShards<Said>(
-  parts: CoordinatorContext,
+/** Queries the nodes of these shards concurrently. Those that are down would delay every request, so they are left out. */
+export async function queryShards<Result>(
+  context: CoordinatorContext,
   shards: readonly Shard[],
-  ask: (node: ServerNode) => Promise<Said>,
-): Promise<ShardResponses<Said>> {
-  const answers: NodeSaid<Said>[] = []
-  const asked: Promise<unknown>[] = []
+  request: (node: ServerNode) => Promise<Result>,
+): Promise<ShardResponses<Result>> {
+  const answers: NodeSaid<Result>[] = []
+  const requests: Promise<unknown>[] = []
   let cause: unknown
   let nodeCount = 0
   const onFailure = (error: unknown) => {
@@ -58,25 +58,30 @@ export async function queryShards<Said>(
   }
   for (const shard of shards) {
     nodeCount += Math.max(1, shard.nodes.length)
-    for (const node of shard.nodes.filter(parts.isUp))
-      asked.push(ask(node).then((said) => answers.push({ shard, node, said }), onFailure))
+    for (const node of shard.nodes.filter(context.isUp))
+      requests.push(request(node).then((said) => answers.push({ shard, node, said }), onFailure))
   }
-  await Promise.all(asked)
+  await Promise.all(requests)
   const isComplete = answers.length === nodeCount
-  return { answers, away: isComplete ? [] : await findAway(parts, shards, answers), isComplete, cause }
+  return {
+    answers,
+    away: isComplete ? [] : await findUnreachable(context, shards, answers),
+    isComplete,
+    cause,
+  }
 }
 
-async function findAway(
+async function findUnreachable(
   { alarms, health, limits }: CoordinatorContext,
   shards: readonly Shard[],
   answers: readonly NodeSaid<unknown>[],
 ): Promise<Shard[]> {
-  const answered = new Set(answers.map(({ node }) => node.id))
+  const responded = new Set(answers.map(({ node }) => node.id))
   const away: Shard[] = []
   for (const shard of shards) {
-    const nodes = shard.nodes.filter(({ id }) => answered.has(id))
+    const nodes = shard.nodes.filter(({ id }) => responded.has(id))
     if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
-    // One that has just come back may still wait for its copies.
+    // A node that has just recovered may still be waiting for its copies.
     const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.knownPlaceMs))
     const incomplete = await Promise.all(steady.map(({ id }) => alarms.isIncomplete(id)))
     if (incomplete.every(Boolean)) away.push(shard)
@@ -84,14 +89,14 @@ async function findAway(
   return away
 }
 
-/** Throws NODES_AWAY if a shard is away. */
+/** Throws NODES_AWAY if a shard is unreachable. */
 export function requireEveryShard({ away, cause }: Pick<ShardResponses<unknown>, 'away' | 'cause'>): void {
   if (away.length === 0) return
   const ids = away.map(({ id }) => id).join(',')
   throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket does not answer`, { cause })
 }
 
-/** Throws NODES_AWAY unless all have answered. */
+/** Throws NODES_AWAY unless all nodes have responded. */
 export function requireEveryNode({ isComplete, cause }: ShardResponses<unknown>): void {
   if (!isComplete) throw new ClusterError('NODES_AWAY', 'Not all nodes of the bucket answer', { cause })
 }

@@ -32,13 +32,13 @@ export interface Photo extends ListedPhoto {
 
 export interface OpenPhoto {
   readonly photo: Photo
-  /** The bytes that the body has, both included. Undefined if no range was asked for. */
+  /** The bytes that the body has, both included. Undefined if no range was requested. */
   readonly range: { readonly start: number; readonly end: number } | undefined
   /** Ends with an error if the rest cannot be read. Read it to its end, or destroy it. */
   readonly body: Readable
 }
 
-/** From `start` to `end`, which is included and may be behind the photo's, or the `last` so many bytes. */
+/** From `start` to `end`, which is included and may be beyond the end of the photo, or the `last` N bytes. */
 export type PhotoRange =
   | { readonly start: number; readonly end?: number | undefined }
   | { readonly last: number }
@@ -67,9 +67,9 @@ export interface BodyOptions {
 
 export interface PageOptions {
   readonly prefix?: string | undefined
-  /** Names that have this behind the prefix are listed together, up to there, like the files of a folder. */
+  /** Names that have this after the prefix are grouped up to that point, like the files of a folder. */
   readonly delimiter?: string | undefined
-  /** Go on behind this name or folder. */
+  /** Continue after this name or folder. */
   readonly after?: string | undefined
   /** Photos and folders together. 1 to 1,000, which is the default. */
   readonly limit?: number | undefined
@@ -85,7 +85,7 @@ export interface PhotoPage {
 
 /**
  * A name is any well-formed text of 1 to 1,024 bytes. Nothing here checks the access list. Every call can throw BUCKET_UNKNOWN,
- * NAME_INVALID, NAME_TOO_LONG, and NODES_AWAY if the answer depends on a shard that is away.
+ * NAME_INVALID, NAME_TOO_LONG, and NODES_AWAY if the result depends on a shard that is unreachable.
  */
 export interface Bucket<Body = PhotoBody> {
   readonly name: string
@@ -96,9 +96,9 @@ export interface Bucket<Body = PhotoBody> {
   head(name: string): Promise<Photo | undefined>
   /** Returns whether there was such a photo. */
   delete(name: string, options?: WriteConditions): Promise<boolean>
-  /** Brings back this version, or else the one before the present one. Has the guarantees and errors of Coordinator.undelete(). */
+  /** Restores this version, or else the one before the current one. Has the guarantees and errors of Coordinator.undelete(). */
   undelete(name: string, options?: { readonly version?: string | undefined }): Promise<UndeleteReceipt>
-  /** Says what undelete() could bring back. */
+  /** Lists the versions that undelete() could restore. */
   deletedVersions(name: string): Promise<ShardVersions>
   /** Has every photo that was acknowledged before the call, and none that was deleted before it. */
   list(options?: PageOptions): Promise<PhotoPage>
@@ -118,7 +118,7 @@ export interface UploadedPart extends Pick<ListedPhoto, 'sizeBytes' | 'etag' | '
 export interface PartPageOptions {
   /** Only parts with higher numbers. Default: 0. */
   readonly after?: number | undefined
-  /** At most so many. Default: all. */
+  /** The maximum number of parts. Default: all. */
   readonly limit?: number | undefined
 }
 
@@ -131,7 +131,7 @@ export interface UploadPage {
 }
 
 export interface CompleteOptions extends WriteConditions {
-  /** Every part but the last must have so many bytes, or the call throws PART_TOO_SMALL. Default: 0. */
+  /** Every part but the last must have at least this many bytes, or the call throws PART_TOO_SMALL. Default: 0. */
   readonly partBytesMin?: number | undefined
   /** The CRC-32 that the whole must have, or the call throws CHECKSUM_MISMATCH. */
   readonly checksum?: string | undefined
@@ -141,7 +141,7 @@ export interface CompleteOptions extends WriteConditions {
   readonly checkSizes?: ((sizesBytes: readonly number[]) => Promise<void>) | undefined
 }
 
-/** Photos that come in parts. Calls throw UPLOAD_UNKNOWN once the upload was completed or aborted, or is a day old. */
+/** Multipart uploads. Calls throw UPLOAD_UNKNOWN once the upload was completed or aborted, or is a day old. */
 export interface PartUploads<Body = PhotoBody> {
   begin(name: string, options?: PhotoOptions): Promise<UploadAddress>
   /** Throws PART_INVALID for a wrong number. */
@@ -150,12 +150,12 @@ export interface PartUploads<Body = PhotoBody> {
     body: Body,
     options?: BodyOptions,
   ): Promise<UploadedPart>
-  /** The last one that came of each number, in the order of the numbers. */
+  /** The most recently uploaded part of each number, in order of number. */
   parts(upload: UploadAddress, options?: PartPageOptions): Promise<UploadedPart[]>
   /** Makes a photo of these parts. It may be repeated. Throws PART_INVALID if one is unknown, or if their numbers do not rise. */
   complete(
     upload: UploadAddress,
-    parts: readonly Pick<UploadedPart, 'number' | 'etag'>[],
+    context: readonly Pick<UploadedPart, 'number' | 'etag'>[],
     options?: CompleteOptions,
   ): Promise<ListedPhoto>
   abort(upload: UploadAddress): Promise<void>

@@ -1,4 +1,4 @@
-// Writes that depend on the present photo. No single store can decide about them, so they take turns by a lock in the tree.
+// Conditional writes. No single store can evaluate their conditions, so a lock in the tree serializes them.
 import { takeLock, type TreeLock, treePaths } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { hash, randomUUID } from 'node:crypto'
@@ -22,7 +22,7 @@ export async function lockName({ parts: { tree, limits } }: BucketScope, name: s
 /** Throws PRECONDITION_FAILED (details.exists) and NODES_AWAY. */
 export function checkConditions(finding: Finding, { ifMatch, ifNoneMatch }: WriteConditions): void {
   const live = liveIn(finding)
-  // The node that has answered for this shard may have missed a change.
+  // The node that has responded for this shard may have missed a change.
   if (live !== undefined && hasConditions({ ifMatch, ifNoneMatch }) && finding.away.includes(live.shard))
     requireEveryShard(finding)
   const etag = live && listedPhotoOf('', live.shard.id, live.blob).etag

@@ -23,7 +23,7 @@ export interface LiveNeedle extends Needle {
 }
 
 export interface Finding extends ShardResponses<HeadResult> {
-  /** Undefined if no node that answered knows the name. */
+  /** Undefined if no node that responded knows the name. */
   readonly newest: Needle | undefined
 }
 
@@ -40,15 +40,15 @@ export function lookUp(
   return queryNode(health, node, () => nodes.lookUp(node, name))
 }
 
-/** Asks these shards once. */
+/** Queries these shards once. */
 export async function findIn(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   shards: readonly Shard[],
   name: string,
   purpose: Purpose = 'read',
 ): Promise<Finding> {
-  const { answers, away, isComplete, cause } = await queryShards(parts, shards, (node) =>
-    lookUp(parts, node, name),
+  const { answers, away, isComplete, cause } = await queryShards(context, shards, (node) =>
+    lookUp(context, node, name),
   )
   let newest: Needle | undefined
   for (const { shard, said } of answers) {
@@ -56,7 +56,7 @@ export async function findIn(
     const needle = { shard, version: versionIn(said), blob: said.outcome === 'found' ? said.blob : undefined }
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
-  if (purpose === 'read' && isLive(newest)) queueReadRepair(parts, { name, newest, answers })
+  if (purpose === 'read' && isLive(newest)) queueReadRepair(context, { name, newest, answers })
   return { answers, away, isComplete, cause, newest }
 }
 
@@ -72,8 +72,8 @@ function queueReadRepair(
 }
 
 /**
- * A photo that moves is written to one shard and then gets a tombstone in another. Whoever asks the first too early and the second late
- * enough sees only that, so a tombstone counts when it is seen for the second time.
+ * A photo that moves is written to one shard and then gets a tombstone in another. A reader that queries the first too early and the
+ * second late enough sees only that, so a tombstone counts when it is seen for the second time.
  */
 export async function findName(scope: BucketScope, name: string, purpose?: Purpose): Promise<Finding> {
   let seen: string | undefined
@@ -87,7 +87,7 @@ export async function findName(scope: BucketScope, name: string, purpose?: Purpo
   }
 }
 
-/** Undefined if there is no such blob. Throws NODES_AWAY if a shard that is away may have one. */
+/** Undefined if there is no such blob. Throws NODES_AWAY if an unreachable shard may have one. */
 export function liveIn(finding: Finding): LiveNeedle | undefined {
   if (isLive(finding.newest)) return finding.newest
   requireEveryShard(finding)

@@ -1,4 +1,4 @@
-// Lists the names of a bucket in order. A node lists no tombstones, so those that have not listed a name are asked whether they know better.
+// Lists the names of a bucket in order. Nodes list no tombstones, so those that omit a name are queried for a newer version.
 import type { ServerNode } from '@backpack/cluster-model'
 import { ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
@@ -16,7 +16,7 @@ import {
 import { listedPhotoOf } from './photo-of.js'
 
 const pageLinesMax = 1_000
-/** So many questions of one listing are under way at once. */
+/** The maximum number of lookups in flight for one listing. */
 const lookupsMax = 8_000
 
 const textSchema = z
@@ -66,7 +66,7 @@ export async function listNames(scope: BucketScope, query: NameQuery, count: num
   const shardCount = bucketOf(scope).shards.length
   const found: NameLine[] = []
   let { after } = query
-  // At first a little more than the share of a shard. The names of one time may all be in the same one, so it grows.
+  // At first a little more than the share of a shard. Names written at the same time may all be in one shard, so it grows.
   for (let share = Math.ceil((1.25 * count) / shardCount) + 16; ; share *= 2) {
     const limit = Math.min(share, count - found.length + 16, 2 * pageLinesMax)
     const page = await readMergedPage(scope, { ...query, after }, limit)
@@ -107,20 +107,24 @@ async function verify(
     const isThere = siblings.length === 0 || (await listNames(scope, { prefix: name }, 1)).length > 0
     return isThere ? line : undefined
   }
-  // An empty needle may stand for a photo in parts. Only its headers tell.
+  // An empty needle may stand for a multipart photo. Only its headers tell.
   if (siblings.length === 0 && blob.sizeBytes > 0) {
-    const asked: Promise<boolean>[] = []
+    const lookups: Promise<boolean>[] = []
     for (const [id, [node]] of nodes)
-      if (id !== shard.id && node !== undefined) asked.push(mayKnowBetter(scope, node, line))
-    if (!(await Promise.all(asked)).includes(true)) return line
+      if (id !== shard.id && node !== undefined) lookups.push(mayHaveNewer(scope, node, line))
+    if (!(await Promise.all(lookups)).includes(true)) return line
   }
   const live = liveIn(await findName(scope, name))
   return live && { name, shard: live.shard, blob: live.blob }
 }
 
-function mayKnowBetter({ parts }: BucketScope, node: ServerNode, { name, blob }: NameLine): Promise<boolean> {
-  return lookUp(parts, node, name).then(
-    (said) => versionIn(said) >= (blob?.version ?? ''),
+function mayHaveNewer(
+  { parts: context }: BucketScope,
+  node: ServerNode,
+  { name, blob }: NameLine,
+): Promise<boolean> {
+  return lookUp(context, node, name).then(
+    (result) => versionIn(result) >= (blob?.version ?? ''),
     (error: unknown) => {
       if (codeOf(error) === undefined) throw error
       return true

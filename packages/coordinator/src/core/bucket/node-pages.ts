@@ -1,4 +1,4 @@
-// Asks all nodes of a bucket for a page of their names, and merges the pages as far as all of them reach.
+// Requests a page of names from all nodes of a bucket, and merges the pages over the range that all of them cover.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, detailOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
@@ -18,7 +18,7 @@ export interface NameQuery {
   readonly prefix: string
   readonly delimiter?: string | undefined
   readonly after?: string | undefined
-  /** Who must answer. Default: every shard. */
+  /** Who must respond. Default: every shard. */
   readonly needs?: 'nobody' | 'every shard' | 'every node' | undefined
 }
 
@@ -37,13 +37,13 @@ export interface MergedLine extends NameLine {
 export interface MergedPage {
   /** In order, and each name once, with its highest version. */
   readonly lines: readonly MergedLine[]
-  /** The nodes that have answered, by shard id. */
+  /** The nodes that have responded, by shard id. */
   readonly nodes: ReadonlyMap<string, readonly ServerNode[]>
   /** Undefined if no node has more. */
   readonly next: string | undefined
 }
 
-const askAgainMs = 200
+const retryDelayMs = 200
 const silentMs = 1_000
 
 /** `limit` is for each node. Throws NODES_AWAY and NOT_CONFIGURED. */
@@ -52,9 +52,9 @@ export async function readMergedPage(
   query: NameQuery,
   limit: number,
 ): Promise<MergedPage> {
-  const first = await askPages(scope, query, limit)
+  const first = await queryPages(scope, query, limit)
   // A photo that moves to another shard can be in none of the pages of one moment. But then it is in those of the next.
-  const second = bucketOf(scope).shards.length === 1 ? [] : await askPages(scope, query, limit)
+  const second = bucketOf(scope).shards.length === 1 ? [] : await queryPages(scope, query, limit)
   const texts = new Map(first.map(({ node, said }) => [node.id, said]))
   const byName = new Map<string, MergedLine>()
   let next: string | undefined
@@ -78,34 +78,35 @@ export async function readMergedPage(
   return { lines: lines.sort((one, other) => compareNames(one.name, other.name)), nodes, next }
 }
 
-async function askPages(
+async function queryPages(
   scope: BucketScope,
   { prefix, delimiter, after = '', needs = 'every shard' }: NameQuery,
   limit: number,
 ): Promise<readonly NodeSaid<string>[]> {
   const { nodes, limits } = scope.parts
   const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
-  const ask = async (node: ServerNode) => text(await nodes.getStream(node, `/-/names?${query.toString()}`))
+  const request = async (node: ServerNode) =>
+    text(await nodes.getStream(node, `/-/names?${query.toString()}`))
   const deadlineMs = performance.now() + limits.nameIndexMs
   let wasSilent = false
   while (true) {
-    const askedAtMs = performance.now()
-    const asked = await queryShards(scope.parts, bucketOf(scope).shards, ask)
-    const { cause, away, answers } = asked
+    const queriedAtMs = performance.now()
+    const responses = await queryShards(scope.parts, bucketOf(scope).shards, request)
+    const { cause, away, answers } = responses
     const code = away.length === 0 ? undefined : detailOf(cause, 'code')
     if (code === 'NAME_INDEX_OFF') {
       const message = `Shard ${away[0]?.id} cannot list names. ${String(detailOf(cause, 'said'))}`
       throw new ClusterError('NOT_CONFIGURED', message, { cause })
     }
-    // A busy store can be silent for a while when it starts its index. Then it counts as down until the next probe.
+    // A busy store can be unresponsive for a while when it starts its index. Then it counts as down until the next probe.
     wasSilent =
-      away.length > 0 && ((wasSilent && needs !== 'nobody') || performance.now() - askedAtMs > silentMs)
+      away.length > 0 && ((wasSilent && needs !== 'nobody') || performance.now() - queriedAtMs > silentMs)
     if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent) || performance.now() > deadlineMs) {
-      if (needs === 'every shard') requireEveryShard(asked)
-      if (needs === 'every node') requireEveryNode(asked)
+      if (needs === 'every shard') requireEveryShard(responses)
+      if (needs === 'every node') requireEveryNode(responses)
       return answers
     }
-    await setTimeout(askAgainMs)
+    await setTimeout(retryDelayMs)
   }
 }
 

@@ -1,4 +1,4 @@
-// Puts the calls of a bucket together, for the library and for the S3 listener.
+// Assembles the methods of a bucket, for the library and for the S3 listener.
 import type { CoordinatorContext } from '../context.js'
 import type { Bucket } from './bucket.js'
 import { listPhotos } from './list-names.js'
@@ -13,19 +13,19 @@ import { deletePhoto, metadataOfPhoto, putPhoto } from './write-photo.js'
 /** Every call goes through it. */
 type Run = <Result>(call: () => Promise<Result>) => Promise<Result>
 
-/** Asks nobody. If there is no such bucket, its calls throw. */
+/** Sends no request. If there is no such bucket, its calls throw. */
 export function openBucket(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   bucketName: string,
   run: Run = (call) => call(),
 ): Bucket<BucketBody> {
-  const scope = { parts, bucketName }
+  const scope = { parts: context, bucketName }
   return {
     name: bucketName,
     put: (name, body, options = {}) =>
       run(async () => {
         const { contentType, sizeBytes, client } = options
-        if (typeof body !== 'function' && (sizeBytes ?? 0) > parts.limits.blobBytesMax)
+        if (typeof body !== 'function' && (sizeBytes ?? 0) > context.limits.blobBytesMax)
           return putInParts(scope, { name, body }, options)
         const details = metadataOfPhoto(options)
         return putPhoto(scope, { name, body, contentType, details, sizeBytes, client }, options)

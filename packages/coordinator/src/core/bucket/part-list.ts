@@ -39,7 +39,7 @@ export async function readPartList(
   return listSchema.parse(list)
 }
 
-/** The first part is open when it resolves, so that most failures come before an answer has begun. */
+/** The first part is open when it resolves, so that most failures come before a response has begun. */
 export async function readParts(
   scope: BucketScope,
   pointer: PartsPointer,
@@ -63,7 +63,7 @@ export async function readParts(
   }
   const rest = bodies()
   const { value: first } = await rest.next()
-  // Until somebody reads, nobody else listens. He gets the error then.
+  // Until the stream is read, it has no other error listener. The reader gets the error then.
   first?.on('error', () => undefined)
   async function* chunks() {
     if (first !== undefined) yield* first as AsyncIterable<Buffer>

@@ -1,5 +1,5 @@
-// Decides when parts are looked at: some minutes after their photo or upload has gone, and in a slow sweep. The sweep finds what was
-// abandoned, has ended, or was forgotten because a coordinator stopped.
+// Decides when parts are checked: some minutes after their photo or upload is gone, and in a slow sweep. The sweep finds what was
+// abandoned, has expired, or was forgotten because a coordinator stopped.
 import { shareTick } from '@backpack/http-server'
 import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
 import type { CoordinatorContext, PartsOwner } from '../context.js'
@@ -9,7 +9,7 @@ import { removeUnusedParts } from './remove-parts.js'
 
 const waitingMax = 100_000
 const triesMax = 12
-/** Of the photos in parts that a sweep has seen before, it looks at so many again. */
+/** A sweep rechecks at most this many multipart photos that earlier sweeps have seen. */
 const revisitedMax = 20_000
 const ticksPerGrace = 5
 
@@ -19,14 +19,14 @@ interface Waiting extends PartsOwner {
   readonly tries: number
 }
 
-/** The folders of the last uploads that were looked at. */
+/** The folders of the last uploads that were checked. */
 interface Cursors {
   ended: string
   revisited: string
 }
 
 export class PartsMaintenance {
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   readonly #leads: () => boolean
   readonly #waiting: Waiting[] = []
   /** By bucket. */
@@ -36,10 +36,10 @@ export class PartsMaintenance {
   #running: Promise<void> | undefined
   #closed = false
 
-  constructor(parts: CoordinatorContext, leads: () => boolean) {
-    this.#parts = parts
+  constructor(context: CoordinatorContext, leads: () => boolean) {
+    this.#context = context
     this.#leads = leads
-    this.#stopTicks = shareTick(parts.limits.partsGraceMs / ticksPerGrace, () => {
+    this.#stopTicks = shareTick(context.limits.partsGraceMs / ticksPerGrace, () => {
       this.#running ??= this.#run().finally(() => {
         this.#running = undefined
       })
@@ -47,7 +47,7 @@ export class PartsMaintenance {
   }
 
   release(owner: PartsOwner, tries = 0): void {
-    const dueAtMs = performance.now() + this.#parts.limits.partsGraceMs
+    const dueAtMs = performance.now() + this.#context.limits.partsGraceMs
     if (this.#waiting.length < waitingMax && tries < triesMax)
       this.#waiting.push({ ...owner, dueAtMs, tries })
   }
@@ -61,29 +61,29 @@ export class PartsMaintenance {
 
   /** Never rejects. */
   async #run(): Promise<void> {
-    const parts = this.#parts
+    const context = this.#context
     const due = this.#waiting.findLastIndex(({ dueAtMs }) => dueAtMs <= performance.now()) + 1
     for (const owner of this.#waiting.splice(0, due)) {
       if (this.#closed) return
-      const isDone = await removeUnusedParts({ parts, bucketName: owner.bucket }, owner).catch(
+      const isDone = await removeUnusedParts({ parts: context, bucketName: owner.bucket }, owner).catch(
         this.#onFailure,
       )
       if (!isDone) this.release(owner, owner.tries + 1)
     }
-    if (!this.#leads() || performance.now() - this.#sweptAtMs < parts.limits.partsSweepEveryMs) return
+    if (!this.#leads() || performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs) return
     this.#sweptAtMs = performance.now()
-    for (const bucketName of parts.watch.snapshot.buckets.keys())
-      if (!this.#closed) await this.#sweep({ parts, bucketName }).catch(this.#onFailure)
+    for (const bucketName of context.watch.snapshot.buckets.keys())
+      if (!this.#closed) await this.#sweep({ parts: context, bucketName }).catch(this.#onFailure)
   }
 
   async #sweep(scope: BucketScope): Promise<void> {
-    const { partUploadMs, partsGraceMs } = this.#parts.limits
+    const { partUploadMs, partsGraceMs } = this.#context.limits
     const prefix = namespaceOf(scope.bucketName, 'part')
     const endedBeforeMs = Date.now() - partUploadMs - partsGraceMs
     const ended = prefix + formatVersion(BigInt(Math.floor(endedBeforeMs - partUploadMs)) << 16n)
     const cursors = this.#cursors.get(scope.bucketName) ?? { ended, revisited: '' }
     this.#cursors.set(scope.bucketName, cursors)
-    // Returns whether it has come to the end.
+    // Returns whether it has reached the end.
     const walk = async (cursor: keyof Cursors, countMax: number) => {
       let count = 0
       for await (const { name } of walkNames(scope, {
@@ -108,7 +108,7 @@ export class PartsMaintenance {
   /** Returns whether there is nothing more to try. */
   readonly #onFailure = (err: unknown): boolean => {
     if (codeOf(err) === 'BUCKET_UNKNOWN') return true
-    this.#parts.log.warn({ err }, 'parts that no photo needs are removed later')
+    this.#context.log.warn({ err }, 'parts that no photo needs are removed later')
     return false
   }
 }

@@ -1,10 +1,10 @@
-// What the needle of a name says about its photo. That of a photo in parts is empty, and has a header that leads to the list of the parts.
+// What a needle says about its photo. The needle of a multipart photo is empty, and has a header that points to the part list.
 // docs/formats/buckets.md describes both. Pure.
 import { type BlobHeaders, msOfVersion, namespaceOf } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { ListedPhoto, Photo } from './bucket.js'
 
-/** It has a name that stores keep and copy like any other. Clients can neither set nor see it. */
+/** It has a name that stores persist and copy like any other. Clients can neither set nor see it. */
 export const partsHeader = 'x-amz-meta-backpack-parts'
 
 export interface PartsPointer {
@@ -26,7 +26,7 @@ export function pointerHeader({ uploadId, listId, sizeBytes, checksum }: PartsPo
   return { [partsHeader]: `${uploadId} ${listId} ${sizeBytes} ${checksum}` }
 }
 
-/** What stands before the names of the parts and lists of an upload. */
+/** The prefix of the names of the parts and lists of an upload. */
 export function folderOfUpload(bucketName: string, uploadId: string): string {
   return `${namespaceOf(bucketName, 'part')}${uploadId}/`
 }

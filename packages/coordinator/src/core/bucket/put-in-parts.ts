@@ -1,4 +1,4 @@
-// Stores a body that is too large for one needle as an upload in parts.
+// Stores a body that is too large for one needle as a multipart upload.
 import { ClusterError } from '@backpack/protocol'
 import type { BucketScope } from './bucket-scope.js'
 import type {
@@ -38,7 +38,7 @@ export async function putInParts(
   }
 }
 
-/** The same bytes, in chunks of which none goes over a multiple of `partBytes`. */
+/** The same bytes, in chunks that never cross a multiple of `partBytes`. */
 async function* cutAt(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   partBytes: number,

@@ -11,10 +11,10 @@ import type { OpenPhoto } from './bucket.js'
 export interface WantedNeedle {
   readonly shard: Shard
   readonly name: string
-  /** A node that has an older one is passed over. */
+  /** A node that has an older version is skipped. */
   readonly versionMin?: string | undefined
   readonly range?: OpenPhoto['range']
-  /** A node that has another one is passed over. */
+  /** A node that has another ETag is skipped. */
   readonly etag?: string | undefined
 }
 
@@ -26,21 +26,21 @@ export interface OpenNeedle {
 
 /** Undefined if the shard does not have it, or not any more. Throws NODES_AWAY if a node that fails may have it. */
 export async function readNeedle(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   wanted: WantedNeedle,
 ): Promise<OpenNeedle | undefined> {
   const { shard, name } = wanted
   const lacking: ServerNode[] = []
   let cause: unknown
-  for (const node of orderNodes(shard.nodes, name, parts.isUp)) {
+  for (const node of orderNodes(shard.nodes, name, context.isUp)) {
     try {
-      const read = await queryNode(parts.health, node, () => readAt(parts, node, wanted))
+      const read = await queryNode(context.health, node, () => readAt(context, node, wanted))
       if (read === 'deleted') return undefined
       if (read === 'lacking') {
         lacking.push(node)
         continue
       }
-      if (lacking.length > 0) parts.readRepair.note({ shardId: shard.id, name, lacking, from: node })
+      if (lacking.length > 0) context.readRepair.note({ shardId: shard.id, name, lacking, from: node })
       return read
     } catch (error) {
       if (codeOf(error) === undefined) throw error
@@ -62,18 +62,18 @@ async function readAt(
   if (etag !== undefined) headers['If-Match'] = etag
   const path = pathOfName(name)
   const isPlain = range === undefined && etag === undefined
-  const answer = await (isPlain ? reads.get(node, path) : reads.ask(node, { method: 'GET', path, headers }))
-  const { status, body } = answer
+  const response = await (isPlain ? reads.get(node, path) : reads.ask(node, { method: 'GET', path, headers }))
+  const { status, body } = response
   if (status === 404 || status === 410 || status === 412) {
-    await drain(answer)
-    return status === 410 && String(answer.headers['x-backpack-version']) >= versionMin
+    await drain(response)
+    return status === 410 && String(response.headers['x-backpack-version']) >= versionMin
       ? 'deleted'
       : 'lacking'
   }
-  if (status !== (range === undefined ? 200 : 206)) throw await errorResponseOf(node, answer)
+  if (status !== (range === undefined ? 200 : 206)) throw await errorResponseOf(node, response)
   let isWanted = false
   try {
-    const blob = blobOf(node, answer)
+    const blob = blobOf(node, response)
     isWanted = blob.version >= versionMin
     return isWanted ? { blob, body } : 'lacking'
   } finally {

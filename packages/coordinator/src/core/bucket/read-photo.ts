@@ -1,4 +1,4 @@
-// Reads a photo of a bucket: from the shard where it was a moment ago, or else from where all shards say that it is.
+// Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
 import type { Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
@@ -8,7 +8,7 @@ import { readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
 import { readNeedle, type WantedNeedle } from './read-needle.js'
 
-/** The photo may be replaced between the question where it is and the read. */
+/** The photo may be replaced between the lookup and the read. */
 const triesMax = 5
 
 /** See Bucket.head(). */
@@ -25,7 +25,7 @@ export async function getPhoto(
 ): Promise<OpenPhoto | undefined> {
   const name = storedNameOf(scope, photoName)
   const likely = range === undefined ? likelyPlace(scope, name) : undefined
-  const there = likely && (await openWhole(scope, photoName, likely).catch(unlessAway))
+  const there = likely && (await openWhole(scope, photoName, likely).catch(ignoreUnreachable))
   if (there !== undefined) return there
   for (let tries = 0; tries < triesMax; tries++) {
     const live = await findLive(scope, name)
@@ -38,7 +38,7 @@ export async function getPhoto(
   throw new ClusterError('COORDINATOR_BUSY', 'The photo changes faster than it can be read: try again')
 }
 
-/** Undefined if all shards must be asked. One that was away may still have a photo that has moved. */
+/** Undefined if all shards must be queried. One that was unreachable may still have a photo that has moved. */
 function likelyPlace(scope: BucketScope, name: string): WantedNeedle | undefined {
   const { places, health, limits } = scope.parts
   const { shards } = bucketOf(scope)
@@ -50,7 +50,7 @@ function likelyPlace(scope: BucketScope, name: string): WantedNeedle | undefined
   return { shard, name, versionMin: known?.version }
 }
 
-/** By the name that stores have. Throws NODES_AWAY. */
+/** Takes the stored name. Throws NODES_AWAY. */
 export async function findLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
   const likely = likelyPlace(scope, name)
   if (likely?.versionMin !== undefined) {
@@ -60,7 +60,7 @@ export async function findLive(scope: BucketScope, name: string): Promise<LiveNe
   const versionMin = scope.parts.places.get(name)?.version ?? ''
   const finding = await findName(scope, name)
   const { newest, away } = finding
-  // What has replaced it is on a node that does not answer.
+  // Its replacement is on a node that does not respond.
   if (isLive(newest) && newest.version < versionMin) requireEveryNode(finding)
   if (newest !== undefined && away.length === 0)
     scope.parts.places.note(name, newest.shard.id, newest.version)
@@ -116,7 +116,7 @@ export function rangeIn({ sizeBytes }: Photo, range: PhotoRange): NonNullable<Op
   throw new ClusterError('RANGE_INVALID', `The photo has ${sizeBytes} bytes`, { sizeBytes })
 }
 
-function unlessAway(error: unknown): undefined {
+function ignoreUnreachable(error: unknown): undefined {
   if (codeOf(error) !== 'NODES_AWAY') throw error
   return undefined
 }

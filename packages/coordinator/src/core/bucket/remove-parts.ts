@@ -1,4 +1,4 @@
-// Removes the parts of an upload that no photo has. A mistake here would cost a photo, so nothing goes while any node is silent or incomplete.
+// Removes the parts of an upload that no photo uses. A mistake would lose a photo, so none go while a node is unreachable or incomplete.
 import type { TreeLock } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
 import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
@@ -29,7 +29,7 @@ export async function removeUnusedParts(scope: BucketScope, upload: Upload): Pro
     // The lists come last in this order, so after a kill they still tell whose parts are left.
     for await (const { name, shard, blob } of walkNames(scope, { prefix })) {
       const id = name.slice(prefix.length)
-      // Most looks find nothing to remove, and need no lock.
+      // Most checks find nothing to remove, and need no lock.
       if (lock === undefined && !used.has(id)) {
         lock = await lockParts(scope, upload.uploadId)
         used = await surelyUsedIds(scope, upload)
@@ -46,7 +46,7 @@ export async function removeUnusedParts(scope: BucketScope, upload: Upload): Pro
   }
 }
 
-/** Whoever removes parts and whoever brings their photo back take turns. Throws like lockName(). */
+/** Serializes the removal of parts with the undelete of their photo. Throws like lockName(). */
 export function lockParts(scope: BucketScope, uploadId: string): Promise<TreeLock> {
   return lockName(scope, folderOfUpload(scope.bucketName, uploadId))
 }
@@ -93,7 +93,7 @@ async function usedIds(
   const { newest } = await findSurely(scope, storedNameOf(scope, upload.name))
   if (newest === undefined) return noneIfYoung(scope, upload.uploadId)
   const pointer = newest.blob && pointerIn(newest.blob)
-  // Whoever released the parts has waited already. The sweep comes at any time.
+  // Whoever released the parts has waited already. The sweep can run at any time.
   if (pointer?.uploadId !== upload.uploadId)
     return isSweep && isRecent(newest.version) ? undefined : new Set()
   const { parts } = await readPartList(scope, pointer)

@@ -1,4 +1,4 @@
-// Brings back a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
+// Restores a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
 import { restoreVersion, type UndeleteReceipt, versionsAt } from '../undelete/handle-undelete.js'
@@ -17,7 +17,7 @@ import { folderOfUpload, listedPhotoOf, type PartsPointer, pointerIn, withoutPoi
 import { lockParts } from './remove-parts.js'
 import { dropOlder } from './write-needle.js'
 
-/** A store searches for those together that are asked for together. */
+/** A store batches the searches for parts that are requested concurrently. */
 const partsAtOnce = 16
 
 /** See Bucket.undelete(). */
@@ -86,7 +86,7 @@ async function undeleteParts(scope: BucketScope, pointer: PartsPointer): Promise
   const undelete = async (id: string, among: readonly Shard[]) => {
     const name = folderOfUpload(scope.bucketName, pointer.uploadId) + id
     const finding = await findIn(scope.parts, among, name)
-    // One that is silent may have a tombstone, which would take the part away later.
+    // An unreachable node may have a tombstone, which would delete the part later.
     requireEveryNode(finding)
     if (!isLive(finding.newest)) await restoreVersion(scope.parts, placeOf(scope, name, among))
   }

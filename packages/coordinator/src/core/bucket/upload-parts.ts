@@ -1,4 +1,4 @@
-// Takes the parts of an upload, and makes a photo of them without moving a byte.
+// Receives the parts of an upload, and makes a photo of them without copying any data.
 import { ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
 import { formatChecksum } from '../receive/receive-upload.js'
@@ -71,17 +71,17 @@ export async function completeUpload(
   { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto> {
   const { name, uploadId } = upload
-  const kept = await readUploadOptions(scope, upload)
+  const begunOptions = await readUploadOptions(scope, upload)
   const before = await completedBefore(scope, upload, { wanted, ...options }).catch((error: unknown) => {
-    // Like other uploads, an open one goes on while a shard is away.
-    if (kept === undefined || codeOf(error) !== 'NODES_AWAY') throw error
+    // Like other uploads, an open one goes on while a shard is unreachable.
+    if (begunOptions === undefined || codeOf(error) !== 'NODES_AWAY') throw error
   })
   if (before !== undefined) {
-    if (kept !== undefined) await closeIfOpen(scope, upload)
+    if (begunOptions !== undefined) await closeIfOpen(scope, upload)
     return before
   }
-  if (kept === undefined) throw uploadUnknown()
-  const expiresAtMs = expiryOf(kept, options)
+  if (begunOptions === undefined) throw uploadUnknown()
+  const expiresAtMs = expiryOf(begunOptions, options)
   const parts = await findParts(scope, upload, wanted)
   const whole = await sumUp(parts, options)
   const list: PartList = {
@@ -97,16 +97,21 @@ export async function completeUpload(
   })
   const pointer = { uploadId, listId, ...whole }
   const { sizeBytes } = whole
-  const said = { headers: { ...kept.headers, ...pointerHeader(pointer) }, expiresAtMs }
+  const givenMetadata = { headers: { ...begunOptions.headers, ...pointerHeader(pointer) }, expiresAtMs }
   const { watcher } = scope.parts.images
   const body = () => readParts(scope, pointer, { start: 0, end: sizeBytes - 1 })
-  const described = await watcher?.describe({ body, sizeBytes, contentType: kept.contentType, details: said })
-  // If it is aborted from now on, the photo is there long before anybody looks for parts to remove.
+  const described = await watcher?.describe({
+    body,
+    sizeBytes,
+    contentType: begunOptions.contentType,
+    details: givenMetadata,
+  })
+  // If it is aborted from now on, the photo is there long before anything searches for parts to remove.
   await requireOpen(scope, upload)
-  const details = described?.details ?? said
+  const details = described?.details ?? givenMetadata
   const photo = await putPhoto(
     scope,
-    { name, body: nothing, contentType: kept.contentType, details },
+    { name, body: nothing, contentType: begunOptions.contentType, details },
     options,
   )
   await closeIfOpen(scope, upload)
@@ -126,7 +131,7 @@ function expiryOf(begun: PhotoOptions, { expiresAtMs }: CompleteOptions): number
   )
 }
 
-/** For a client that has missed the first answer. Undefined unless the photo is made of just these parts. */
+/** For a client that has missed the first response. Undefined unless the photo is made of just these parts. */
 async function completedBefore(
   scope: BucketScope,
   upload: UploadAddress,
@@ -149,7 +154,7 @@ async function closeIfOpen(scope: BucketScope, upload: UploadAddress): Promise<v
   })
 }
 
-/** A shard that is away matters only if a part is not found without it. */
+/** An unreachable shard matters only if a part is not found without it. */
 async function findParts(
   scope: BucketScope,
   upload: UploadAddress,

@@ -1,4 +1,4 @@
-// An upload in parts is open as long as its record is there: a needle that says what the photo will keep, and ends by itself.
+// A multipart upload is open as long as its record exists: an expiring needle with the metadata that the photo will get.
 import { checkNameInBucket, ClusterError, headersToStore, msOfVersion, namespaceOf } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { mintVersion } from '../mint-version.js'
@@ -40,12 +40,12 @@ export async function beginUpload(
   // It begins with the time, so that ids sort by age.
   const upload = { name, uploadId: mintVersion() + randomBytes(8).toString('hex') }
   const { contentType } = options
-  const kept: PhotoOptions = { contentType, ...metadataOfPhoto(options) }
-  // What the photo cannot keep is refused now, and not after all parts have come.
-  headersToStore({ ...kept.headers, [partsHeader]: 'x'.repeat(pointerLengthMax) })
+  const storedOptions: PhotoOptions = { contentType, ...metadataOfPhoto(options) }
+  // Metadata that the photo cannot store is rejected now, not after all parts have arrived.
+  headersToStore({ ...storedOptions.headers, [partsHeader]: 'x'.repeat(pointerLengthMax) })
   await writeNeedle(scope, {
     name: recordNameOf(scope, upload),
-    body: Buffer.from(JSON.stringify(kept)),
+    body: Buffer.from(JSON.stringify(storedOptions)),
     contentType,
     details: metadataOfPhoto({ expiresAtMs: Date.now() + scope.parts.limits.partUploadMs }),
   })
@@ -67,7 +67,7 @@ export async function requireOpen(scope: BucketScope, upload: UploadAddress): Pr
   return record
 }
 
-/** Parts that no photo has go some time later. Throws UPLOAD_UNKNOWN. */
+/** Parts that no photo uses are removed some time later. Throws UPLOAD_UNKNOWN. */
 export async function closeUpload(scope: BucketScope, upload: UploadAddress): Promise<void> {
   await deleteNeedle(scope, recordNameOf(scope, upload), await requireOpen(scope, upload))
   scope.parts.releaseParts({ bucket: scope.bucketName, name: upload.name, uploadId: upload.uploadId })

@@ -20,10 +20,10 @@ export interface NeedleToWrite extends BodyOptions {
 }
 
 export function receiverOf(
-  { parts }: BucketScope,
+  { parts: context }: BucketScope,
   { body, sizeBytes }: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
 ): PutRequest['receive'] {
-  return typeof body === 'function' ? body : () => parts.receiver.receiveFrom(body, sizeBytes)
+  return typeof body === 'function' ? body : () => context.receiver.receiveFrom(body, sizeBytes)
 }
 
 /** Like handlePut(). */
@@ -48,11 +48,11 @@ export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<
 
 /** Returns the version of the tombstone. Throws like handleDelete(). */
 export function deleteNeedle(
-  { parts }: BucketScope,
+  { parts: context }: BucketScope,
   name: string,
   { shard, version }: Pick<Needle, 'shard' | 'version'>,
 ): Promise<string> {
-  return writeTombstones(parts, shard, { path: pathOfName(name), newerThan: version })
+  return writeTombstones(context, shard, { path: pathOfName(name), newerThan: version })
 }
 
 /**
@@ -64,27 +64,27 @@ export async function dropOlder(
   name: string,
   written: { readonly shardId: string; readonly version: string },
 ): Promise<void> {
-  const { parts } = scope
-  parts.places.note(name, written.shardId, written.version)
+  const { parts: context } = scope
+  context.places.note(name, written.shardId, written.version)
   const { shards } = bucketOf(scope)
   const own = shards.find(({ id }) => id === written.shardId)
   if (shards.length === 1 || own === undefined) return
   const others = shards.filter((shard) => shard !== own)
-  const { newest, answers, away } = await findIn(parts, others, name, 'write')
+  const { newest, answers, away } = await findIn(context, others, name, 'write')
   if (newest === undefined && away.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
   const winner = isBeaten ? newest : { shard: own, version: written.version }
-  parts.places.note(name, winner.shard.id, winner.version)
+  context.places.note(name, winner.shard.id, winner.version)
   const holders = answers.flatMap(({ shard, said }) => (said.outcome === 'found' ? shard : []))
   const losers = new Set([own, ...holders, ...away])
   losers.delete(winner.shard)
   const [path, version] = [pathOfName(name), versionBefore(winner.version)]
   const drop = async (shard: Shard) => {
-    const asked = shard === own || holders.includes(shard) ? shard.nodes.filter(parts.isUp) : []
-    const results = await Promise.all(asked.map((node) => deleteAt(parts, node, path, version)))
-    const left = shard.nodes.filter((node) => results[asked.indexOf(node)] === undefined)
+    const queried = shard === own || holders.includes(shard) ? shard.nodes.filter(context.isUp) : []
+    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
+    const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)
     if (left.length > 0)
-      await queueDeletes(parts, { shardId: shard.id, path, version, from: winner.shard.nodes, away: left })
+      await queueDeletes(context, { shardId: shard.id, path, version, from: winner.shard.nodes, away: left })
   }
   await Promise.all([...losers].map(drop))
 }

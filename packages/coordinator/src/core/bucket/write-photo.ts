@@ -35,7 +35,7 @@ export async function putPhoto(
   }
   let before = await find()
   let lock: TreeLock | undefined
-  // The lock is taken when the body is there, so that a slow client keeps nobody waiting.
+  // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
   const receiveAndLock = async () => {
     const received = await receiverOf(scope, photo)(undefined)
     try {
@@ -82,7 +82,7 @@ export async function deletePhoto(
     const { newest, answers, isComplete } = finding
     // A delete that failed half-way may have left the photo on some nodes.
     const isLeft = !isComplete || answers.some(({ said }) => said.outcome === 'found')
-    const place = newest ?? silentPlace(scope, finding)
+    const place = newest ?? unreachablePlace(scope, finding)
     if (place === undefined || !isLeft) return false
     const version = await deleteNeedle(scope, name, place)
     releaseParts(scope, photoName, finding)
@@ -93,17 +93,17 @@ export async function deletePhoto(
   }
 }
 
-/** A node that has not answered may have the only copy. A tombstone in its shard outranks that. */
-function silentPlace(
+/** A node that has not responded may have the only copy. A tombstone in its shard outranks that. */
+function unreachablePlace(
   scope: BucketScope,
   { answers }: Finding,
 ): Pick<Needle, 'shard' | 'version'> | undefined {
-  const answered = new Set(answers.map(({ node }) => node.id))
-  const shard = bucketOf(scope).shards.find(({ nodes }) => nodes.some(({ id }) => !answered.has(id)))
+  const responded = new Set(answers.map(({ node }) => node.id))
+  const shard = bucketOf(scope).shards.find(({ nodes }) => nodes.some(({ id }) => !responded.has(id)))
   return shard && { shard, version: formatVersion(0n) }
 }
 
-function releaseParts({ parts, bucketName }: BucketScope, name: string, { newest }: Finding): void {
+function releaseParts({ parts: context, bucketName }: BucketScope, name: string, { newest }: Finding): void {
   const pointer = newest?.blob && pointerIn(newest.blob)
-  if (pointer !== undefined) parts.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId })
+  if (pointer !== undefined) context.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId })
 }

@@ -1,4 +1,4 @@
-// Sends a delete to all nodes of the shard at once. Nodes that are away get it from the queue.
+// Sends a delete to all nodes of the shard at once. Unreachable nodes get it from the queue.
 import { type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
 import type { DeleteNodeResult, HeadResult } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
@@ -16,40 +16,40 @@ export type DeleteReceipt =
 const roundsMax = 3
 
 /**
- * Resolves when every node that answers has a tombstone and each other node has a task. 'missing': every node says that it
+ * Resolves when every node that responds has a tombstone and each other node has a task. 'missing': every node reports that it
  * never had the blob. Throws NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, QUEUE_AWAY, and NODES_AWAY if the
- * nodes do not take the delete, or if some do not answer and the others do not have the blob.
+ * nodes do not accept the delete, or if some do not respond and the others do not have the blob.
  */
 export async function handleDelete(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { shardId, name }: BlobAddress,
 ): Promise<DeleteReceipt> {
   checkName(name)
-  const shard = shardToRead(parts, shardId)
+  const shard = shardToRead(context, shardId)
   if (shard === undefined) return { outcome: 'missing' }
   const path = pathOfName(name)
-  const present = await findPresent(parts, shard.nodes, path)
+  const present = await findPresent(context, shard.nodes, path)
   if (present === undefined) return { outcome: 'missing' }
-  // A node that did not answer may have a blob that is newer than the tombstone.
+  // A node that did not respond may have a blob that is newer than the tombstone.
   if (present.deleted && present.everybodyAnswered) return { outcome: 'deleted', version: present.version }
   return {
     outcome: 'deleted',
-    version: await writeTombstones(parts, shard, { path, newerThan: present.version }),
+    version: await writeTombstones(context, shard, { path, newerThan: present.version }),
   }
 }
 
-/** The second half of handleDelete(), for whoever knows that the shard has the blob. Returns the version of the tombstones. */
+/** The second half of handleDelete(), for callers that know that the shard has the blob. Returns the version of the tombstones. */
 export async function writeTombstones(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { id: shardId, nodes }: Shard,
   { path, newerThan }: { readonly path: string; readonly newerThan: string },
 ): Promise<string> {
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = mintVersion(newest)
-    const asked = nodesToQuery(parts, nodes)
-    const results = await Promise.all(asked.map((node) => deleteAt(parts, node, path, version)))
-    const reached = asked.filter((_, at) => results[at] !== undefined)
+    const queried = nodesToQuery(context, nodes)
+    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
+    const reached = queried.filter((_, at) => results[at] !== undefined)
     if (reached.length === 0) break
     const away = nodes.filter((node) => !reached.includes(node))
     // A newer blob was uploaded meanwhile, or by a coordinator whose clock is ahead. The delete still came after it.
@@ -60,7 +60,7 @@ export async function writeTombstones(
       newest = newer.sort().at(-1) ?? newest
       continue
     }
-    if (away.length > 0) await queueDeletes(parts, { shardId, path, version, from: nodes, away })
+    if (away.length > 0) await queueDeletes(context, { shardId, path, version, from: nodes, away })
     return version
   }
   throw new ClusterError('NODES_AWAY', `The nodes of shard ${shardId} do not all take the delete: try again`)
@@ -72,73 +72,73 @@ interface Present {
   readonly everybodyAnswered: boolean
 }
 
-/** Stands for the version of a tombstone if a node does not tell it. Every real version is newer. */
+/** Stands for the version of a tombstone if a node does not report it. Every real version is newer. */
 const oldestVersion = '0'.repeat(16)
 
 /**
- * Returns the newest version that any node has; a live blob comes before tombstones. Undefined if every node says that
- * there never was one. Throws NODES_AWAY if no node that answers has anything, but some do not answer.
+ * Returns the newest version that any node has; a live blob comes before tombstones. Undefined if every node reports that
+ * there never was one. Throws NODES_AWAY if no node that responds has anything, but some do not respond.
  */
 async function findPresent(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   nodes: readonly ServerNode[],
   path: string,
 ): Promise<Present | undefined> {
-  const asked = nodesToQuery(parts, nodes)
-  const answers = (await Promise.all(asked.map((node) => headAt(parts, node, path)))).filter(
-    (answer) => answer !== undefined,
+  const queried = nodesToQuery(context, nodes)
+  const responses = (await Promise.all(queried.map((node) => headAt(context, node, path)))).filter(
+    (response) => response !== undefined,
   )
-  const live = answers.flatMap((answer) => (answer.outcome === 'found' ? [answer.blob.version] : []))
-  const dead = answers.flatMap((answer) =>
-    answer.outcome === 'deleted' ? [answer.version ?? oldestVersion] : [],
+  const live = responses.flatMap((response) => (response.outcome === 'found' ? [response.blob.version] : []))
+  const dead = responses.flatMap((response) =>
+    response.outcome === 'deleted' ? [response.version ?? oldestVersion] : [],
   )
   const [newestLive] = live.sort().slice(-1)
   const [newestDead] = dead.sort().slice(-1)
-  const away = nodes.length - answers.length
+  const away = nodes.length - responses.length
   const everybodyAnswered = away === 0
   if (newestLive !== undefined) return { version: newestLive, deleted: false, everybodyAnswered }
   if (newestDead !== undefined) return { version: newestDead, deleted: true, everybodyAnswered }
-  if (!everybodyAnswered) throw nodesAway(away, nodes.length)
+  if (!everybodyAnswered) throw nodesUnreachable(away, nodes.length)
   return undefined
 }
 
-function nodesAway(away: number, all: number): ClusterError {
+function nodesUnreachable(away: number, all: number): ClusterError {
   return new ClusterError('NODES_AWAY', `${away} of ${all} nodes do not answer`)
 }
 
-/** Undefined when the node is away or fails. */
+/** Undefined when the node is unreachable or fails. */
 async function headAt(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   node: ServerNode,
   path: string,
 ): Promise<HeadResult | undefined> {
   try {
-    return await queryNode(parts.health, node, () => parts.nodes.head(node, path))
+    return await queryNode(context.health, node, () => context.nodes.head(node, path))
   } catch (error) {
     if (codeOf(error) === undefined) throw error
     return undefined
   }
 }
 
-/** Undefined when the node is away or fails. */
+/** Undefined when the node is unreachable or fails. */
 export async function deleteAt(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   node: ServerNode,
   path: string,
   version: string,
 ): Promise<DeleteNodeResult | undefined> {
   try {
-    return await queryNode(parts.health, node, () => parts.nodes.delete(node, path, version))
+    return await queryNode(context.health, node, () => context.nodes.delete(node, path, version))
   } catch (error) {
     if (codeOf(error) === undefined) throw error
-    parts.log.warn({ err: error, node: node.id }, 'a node did not take a delete')
+    context.log.warn({ err: error, node: node.id }, 'a node did not take a delete')
     return undefined
   }
 }
 
 /** Throws QUEUE_AWAY. */
 export async function queueDeletes(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   options: {
     readonly shardId: string
     readonly path: string
@@ -152,7 +152,7 @@ export async function queueDeletes(
     const others = from.filter((node) => !away.includes(node)).map((node) => node.id)
     return { op: 'delete', shard: shardId, path, version, from: others, to: id }
   })
-  if (await parts.queue.push(tasks)) return
+  if (await context.queue.push(tasks)) return
   throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks and not every node can be reached', {
     version,
   })

@@ -1,4 +1,4 @@
-// Remembers for some time in which shard a photo of a bucket was, so that a read need not ask all of them.
+// Caches for some time which shard had a photo of a bucket, so that a read need not query all of them.
 import type { CoordinatorLimits } from '../limits.js'
 
 export interface KnownPlace {
@@ -12,7 +12,7 @@ type PlaceLimits = Pick<CoordinatorLimits, 'knownPlacesMax' | 'knownPlaceMs'>
 
 export class KnownPlaces {
   readonly #limits: PlaceLimits
-  // The older half is dropped at once: to remove the first entry of a Map again and again takes ever longer.
+  // The older half is dropped at once: repeatedly removing the first entry of a Map gets ever slower.
   #newer = new Map<string, KnownPlace>()
   #older = new Map<string, KnownPlace>()
 
@@ -25,7 +25,7 @@ export class KnownPlaces {
     return place && performance.now() - place.seenAtMs < this.#limits.knownPlaceMs ? place : undefined
   }
 
-  /** Also for a tombstone: then no read is content with an older photo. */
+  /** Also for a tombstone: then no read accepts an older photo. */
   note(name: string, shardId: string, version: string): void {
     if ((this.get(name)?.version ?? '') > version) return
     if (this.#newer.size >= this.#limits.knownPlacesMax / 2)

@@ -4,11 +4,11 @@
 import type { FreeSpaceLimits } from '../limits.js'
 
 export interface NodeFigures {
-  /** The size of volumes and index logs, including uploads since the node was asked. */
+  /** The size of volumes and index logs, including uploads since the node was polled. */
   readonly usedBytes: number
-  /** How much the node's disk can take until its reserve is reached. Undefined if the node does not say. */
+  /** How much the node's disk can take until its reserve is reached. Undefined if the node does not report it. */
   readonly availableBytes: number | undefined
-  /** The number of live blobs, including uploads since the node was asked. Undefined if the node cannot tell. */
+  /** The number of live blobs, including uploads since the node was polled. Undefined if the node cannot tell. */
   readonly blobs: number | undefined
   /** Undefined for a store of an earlier release. */
   readonly storeUuid?: string | undefined
@@ -16,7 +16,7 @@ export interface NodeFigures {
   readonly clockAheadMs?: number | undefined
   /** Whether it serves photos. Undefined for a store of an earlier release. */
   readonly isReady?: boolean | undefined
-  /** Volumes that a failure of the disk has closed. */
+  /** Volumes that were sealed after a disk failure. */
   readonly sealedVolumes?: number | undefined
   /** Photos that are known to be damaged. */
   readonly damagedBlobs?: number | undefined
@@ -32,7 +32,7 @@ export interface WriteMeasurement {
 }
 
 export interface NodeMeasurement {
-  /** Whether it answered the last request. */
+  /** Whether it responded to the last request. */
   readonly up: boolean
   /** Undefined if the node never sent them, or not for a while. */
   readonly figures: NodeFigures | undefined
@@ -42,11 +42,11 @@ export interface NodeMeasurement {
 
 export interface Measurements {
   readonly freeSpaceLimits: FreeSpaceLimits
-  /** Bytes under way to each shard, by its id. They are not part of any other size yet. */
+  /** Bytes in flight to each shard, by its id. They are not part of any other size yet. */
   readonly inFlightBytes: ReadonlyMap<string, number>
-  /** Uploads under way to each shard, by its id. */
+  /** Uploads in flight to each shard, by its id. */
   readonly inFlightUploads: ReadonlyMap<string, number>
-  /** The time per byte that is assumed for a node without measurements: that of the usual measured node. */
+  /** The time per byte that is assumed for a node without measurements: that of the typical measured node. */
   readonly usualUsPerByte: number
   readonly node: (id: string) => NodeMeasurement
   /** Returns a number from 0 to below 1. */

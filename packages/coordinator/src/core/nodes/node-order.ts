@@ -1,4 +1,4 @@
-// The order in which the nodes of a shard are asked for a name. For one name every coordinator begins with the same node,
+// The order in which the nodes of a shard are queried for a name. For one name every coordinator begins with the same node,
 // so that overwrites meet there. Over many names, each node comes first equally often.
 import type { ServerNode } from '@backpack/cluster-model'
 

@@ -1,4 +1,4 @@
-// Finds out which nodes are up, so that no client's request has to try a failed node. Failed nodes are asked every second,
+// Finds out which nodes are up, so that no client's request has to try a failed node. Failed nodes are probed every second,
 // the others less often.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import { shareTick } from '@backpack/http-server'
@@ -15,15 +15,15 @@ export interface ProbeContext {
 }
 
 export class NodeProbe {
-  readonly #parts: ProbeContext
+  readonly #context: ProbeContext
   readonly #stopRounds: () => void
-  readonly #asked = new Set<string>()
+  readonly #inFlight = new Set<string>()
   readonly #closed = new AbortController()
   #rounds = 0
 
-  constructor(parts: ProbeContext) {
-    this.#parts = parts
-    this.#stopRounds = shareTick(parts.limits.probeFailedEveryMs, () => this.#round())
+  constructor(context: ProbeContext) {
+    this.#context = context
+    this.#stopRounds = shareTick(context.limits.probeFailedEveryMs, () => this.#round())
     this.#round()
   }
 
@@ -33,27 +33,27 @@ export class NodeProbe {
   }
 
   /**
-   * The first round and every `probeAllRounds`-th after it ask all nodes that were silent since, the others only failed ones. While no
-   * client needs a node, all nodes are asked more seldom.
+   * The first round and every `probeAllRounds`-th after it probe all nodes that were silent since, the others only failed ones. While no
+   * client needs a node, all nodes are probed less often.
    */
   #round(): void {
-    const { watch, health, limits } = this.#parts
+    const { watch, health, limits } = this.#context
     const { probeAllRounds, restFactor } = limits
     const round = this.#rounds++
     const isDue = round % probeAllRounds === 0
     const all = isDue && (health.takeChosen() || round % (probeAllRounds * restFactor) === 0)
-    const answered = all ? health.takeAnswered() : undefined
+    const responded = all ? health.takeAnswered() : undefined
     for (const node of watch.snapshot.servers.values()) {
-      if (health.downSinceMs(node.id) === undefined && (answered?.has(node.id) ?? true)) continue
+      if (health.downSinceMs(node.id) === undefined && (responded?.has(node.id) ?? true)) continue
       // Each node gets only one request at a time.
-      if (this.#asked.has(node.id)) continue
+      if (this.#inFlight.has(node.id)) continue
       void this.#probe(node)
     }
   }
 
   async #probe(node: ServerNode): Promise<void> {
-    const { nodes, health, limits } = this.#parts
-    this.#asked.add(node.id)
+    const { nodes, health, limits } = this.#context
+    this.#inFlight.add(node.id)
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), limits.probeAnswerMs)
     const signal = AbortSignal.any([late.signal, this.#closed.signal])
@@ -63,7 +63,7 @@ export class NodeProbe {
       if (!this.#closed.signal.aborted) health.noteFailure(node.id)
     } finally {
       clearTimeout(timer)
-      this.#asked.delete(node.id)
+      this.#inFlight.delete(node.id)
     }
   }
 }

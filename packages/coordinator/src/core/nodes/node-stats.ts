@@ -1,4 +1,4 @@
-// Asks every node in rounds how much it holds and how much its disk can take. Adds the uploads of this coordinator since
+// Polls every node in rounds for how much it holds and how much its disk can take. Adds the uploads of this coordinator since
 // then, so that limits also hold between two rounds.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
@@ -15,43 +15,43 @@ export interface NodeStatsContext {
   readonly limits: CoordinatorLimits
   /** The time between two rounds, in ms. Called before each round. */
   readonly everyMs: () => number
-  /** Called after each round with the answers, by node id. Must not throw. */
-  readonly onRound: (answered: ReadonlyMap<string, NodeFigures>, signal: AbortSignal) => Promise<void>
+  /** Called after each round with the responses, by node id. Must not throw. */
+  readonly onRound: (responded: ReadonlyMap<string, NodeFigures>, signal: AbortSignal) => Promise<void>
 }
 
 interface Known {
   readonly figures: NodeFigures
-  /** Stored by this coordinator since the node was asked. */
+  /** Stored by this coordinator since the node was polled. */
   storedBytes: number
   storedBlobs: number
   missedRounds: number
 }
 
 export class NodeStats {
-  readonly #parts: NodeStatsContext
+  readonly #context: NodeStatsContext
   readonly #known = new Map<string, Known>()
-  /** Uploads while the node is being asked. Its answer may not include them, so they are added. */
+  /** Uploads while the node is being polled. Its response may not include them, so they are added. */
   readonly #storedMeanwhile = new Map<string, { bytes: number; blobs: number }>()
   readonly #closed = new AbortController()
   #timer: NodeJS.Timeout | undefined
   #round: Promise<void> = Promise.resolve()
-  #askedAtMs = Date.now()
+  #queriedAtMs = Date.now()
   /** Rounds in a row in which nothing changed. */
   #quietRounds = 0
   readonly #endWatching: () => void
 
-  constructor(parts: NodeStatsContext) {
-    this.#parts = parts
-    this.#endWatching = parts.watch.onChange(() => this.#wake())
+  constructor(context: NodeStatsContext) {
+    this.#context = context
+    this.#endWatching = context.watch.onChange(() => this.#wake())
     this.#later(0)
   }
 
   /** When the last round ended, in ms since 1970. Before that, when this object was made. */
   get askedAtMs(): number {
-    return this.#askedAtMs
+    return this.#queriedAtMs
   }
 
-  /** Undefined if the node did not answer in any of the last rounds. */
+  /** Undefined if the node did not respond in any of the last rounds. */
   of(nodeId: string): NodeFigures | undefined {
     const known = this.#known.get(nodeId)
     if (known === undefined) return undefined
@@ -80,7 +80,7 @@ export class NodeStats {
     this.#wake()
   }
 
-  /** Aborts a round under way. Idempotent. */
+  /** Aborts a round in progress. Idempotent. */
   async close(): Promise<void> {
     this.#closed.abort()
     this.#endWatching()
@@ -91,59 +91,59 @@ export class NodeStats {
   #later(waitMs: number): void {
     this.#timer = setTimeout(() => {
       this.#timer = undefined
-      this.#round = this.#askAll().finally(() => {
-        const { everyMs, limits } = this.#parts
-        const factor = this.#rests ? limits.restFactor : 1
+      this.#round = this.#queryAll().finally(() => {
+        const { everyMs, limits } = this.#context
+        const factor = this.#isIdle ? limits.restFactor : 1
         if (!this.#closed.signal.aborted) this.#later(everyMs() * factor)
       })
     }, waitMs).unref()
   }
 
-  get #rests(): boolean {
-    return this.#quietRounds >= this.#parts.limits.statsQuietRounds
+  get #isIdle(): boolean {
+    return this.#quietRounds >= this.#context.limits.statsQuietRounds
   }
 
-  /** Asks often again. */
+  /** Returns to frequent polling. */
   #wake(): void {
-    const restsNow = this.#rests && this.#timer !== undefined
+    const isIdleNow = this.#isIdle && this.#timer !== undefined
     this.#quietRounds = 0
-    if (!restsNow || this.#closed.signal.aborted) return
+    if (!isIdleNow || this.#closed.signal.aborted) return
     clearTimeout(this.#timer)
-    this.#later(this.#parts.everyMs())
+    this.#later(this.#context.everyMs())
   }
 
-  async #askAll(): Promise<void> {
-    const { watch, limits, onRound } = this.#parts
+  async #queryAll(): Promise<void> {
+    const { watch, limits, onRound } = this.#context
     const { servers } = watch.snapshot
-    const answered = new Map<string, NodeFigures>()
+    const responded = new Map<string, NodeFigures>()
     const before = new Map([...this.#known].map(([id, { figures }]) => [id, figures]))
     this.#quietRounds++
     const waiting = [...servers.values()]
-    const askOne = async () => {
+    const queryOne = async () => {
       for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
-        const figures = await this.#ask(node)
-        if (figures !== undefined) answered.set(node.id, figures)
+        const figures = await this.#query(node)
+        if (figures !== undefined) responded.set(node.id, figures)
       }
     }
-    await Promise.all(Array.from({ length: limits.statsAskedMax }, askOne))
-    this.#askedAtMs = Date.now()
-    const isQuiet = [...servers.keys()].every((id) => isSame(before.get(id), answered.get(id)))
+    await Promise.all(Array.from({ length: limits.statsAskedMax }, queryOne))
+    this.#queriedAtMs = Date.now()
+    const isQuiet = [...servers.keys()].every((id) => isSame(before.get(id), responded.get(id)))
     if (!isQuiet) this.#quietRounds = 0
     for (const id of this.#known.keys()) if (!servers.has(id)) this.#known.delete(id)
-    if (!this.#closed.signal.aborted) await onRound(answered, this.#closed.signal)
+    if (!this.#closed.signal.aborted) await onRound(responded, this.#closed.signal)
   }
 
-  async #ask(node: ServerNode): Promise<NodeFigures | undefined> {
-    const { nodes, health, limits } = this.#parts
+  async #query(node: ServerNode): Promise<NodeFigures | undefined> {
+    const { nodes, health, limits } = this.#context
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), limits.statsAnswerMs)
     const signal = AbortSignal.any([late.signal, this.#closed.signal])
     const meanwhile = { bytes: 0, blobs: 0 }
     this.#storedMeanwhile.set(node.id, meanwhile)
-    const askedAtMs = Date.now()
+    const queriedAtMs = Date.now()
     try {
       const stats = await queryNode(health, node, () => nodes.getJson(node, '/-/stats', signal))
-      const figures = figuresOf(stats, askedAtMs)
+      const figures = figuresOf(stats, queriedAtMs)
       if (figures === undefined) this.#missed(node.id)
       else {
         const { bytes, blobs } = meanwhile
@@ -164,7 +164,7 @@ export class NodeStats {
     const known = this.#known.get(nodeId)
     if (known === undefined) return
     known.missedRounds++
-    if (known.missedRounds >= this.#parts.limits.statsMissedMax) this.#known.delete(nodeId)
+    if (known.missedRounds >= this.#context.limits.statsMissedMax) this.#known.delete(nodeId)
   }
 }
 

@@ -16,7 +16,7 @@ export interface OrphanContext {
   readonly log: DaemonLog
 }
 
-interface GivenUpCopy {
+interface OrphanCopy {
   readonly node: ServerNode
   readonly path: string
   readonly version: string
@@ -24,20 +24,20 @@ interface GivenUpCopy {
 }
 
 export class OrphanCopies {
-  readonly #parts: OrphanContext
+  readonly #context: OrphanContext
   readonly #stopRounds: () => void
   readonly #closed = new AbortController()
-  #waiting: GivenUpCopy[] = []
+  #waiting: OrphanCopy[] = []
   #running: Promise<void> | undefined
 
-  constructor(parts: OrphanContext) {
-    this.#parts = parts
-    this.#stopRounds = shareTick(parts.limits.probeFailedEveryMs, () => this.#start())
+  constructor(context: OrphanContext) {
+    this.#context = context
+    this.#stopRounds = shareTick(context.limits.probeFailedEveryMs, () => this.#start())
   }
 
-  /** Returns at once. A node that is away gets its delete when it is back, also if the upload reaches it only then. */
+  /** Returns at once. An unreachable node gets its delete when it is back, also if the upload reaches it only then. */
   add({ nodes }: Shard, { path, version }: { path: string; version: string }): void {
-    const { limits, log } = this.#parts
+    const { limits, log } = this.#context
     const sinceMs = performance.now()
     for (const node of nodes) this.#waiting.push({ node, path, version, sinceMs })
     const tooMany = this.#waiting.splice(0, this.#waiting.length - limits.givenUpCopiesMax)
@@ -45,7 +45,7 @@ export class OrphanCopies {
     this.#start()
   }
 
-  /** Forgets the copies on nodes that are away. Idempotent. */
+  /** Forgets the copies on unreachable nodes. Idempotent. */
   async close(): Promise<void> {
     this.#stopRounds()
     this.#closed.abort()
@@ -59,29 +59,29 @@ export class OrphanCopies {
     })
   }
 
-  /** Goes once through the copies that wait now. */
+  /** Makes one pass over the copies that are waiting now. */
   async #run(): Promise<void> {
-    const { health, limits, log } = this.#parts
+    const { health, limits, log } = this.#context
     const copies = this.#waiting
     this.#waiting = []
     for (const copy of copies) {
       const { node, path, sinceMs } = copy
-      const away = health.downSinceMs(node.id) !== undefined || this.#closed.signal.aborted
-      if (!away && (await this.#remove(copy))) continue
+      const unreachable = health.downSinceMs(node.id) !== undefined || this.#closed.signal.aborted
+      if (!unreachable && (await this.#remove(copy))) continue
       if (performance.now() - sinceMs < limits.givenUpCopyMs) this.#waiting.push(copy)
       else log.warn({ node: node.id, path }, 'a copy that was given up may stay: its node was away too long')
     }
   }
 
-  /** False if the node must be asked again. */
-  async #remove({ node, path, version }: GivenUpCopy): Promise<boolean> {
-    const { nodes, health, log } = this.#parts
+  /** False if the request must be retried. */
+  async #remove({ node, path, version }: OrphanCopy): Promise<boolean> {
+    const { nodes, health, log } = this.#context
     const { signal } = this.#closed
     try {
       const head = await queryNode(health, node, () => nodes.head(node, path, signal))
       // Another photo of this name, which somebody may still need.
       if (head.outcome === 'found' && head.blob.version !== version) return true
-      // Of equal versions a tombstone wins. So it also wins if the upload is still on its way to the node.
+      // Of equal versions a tombstone wins. So it also wins if the upload is still in flight to the node.
       await queryNode(health, node, () => nodes.delete(node, path, version, signal))
       return true
     } catch (err) {

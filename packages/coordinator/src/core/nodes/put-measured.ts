@@ -25,7 +25,7 @@ export interface MeasuredPut extends PutNodeOptions {
   /** The blob's target on the node. */
   readonly path: string
   readonly body: ResendableBody
-  /** Of a body that is still coming: only what the node needs after its end is its own time. */
+  /** For a body that is still arriving: only the time after its end counts as the node's. */
   readonly arrival?: { readonly wholeAtMs: number | undefined } | undefined
 }
 

@@ -3,12 +3,16 @@ import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { NodeHealth } from './node-health.js'
 
-/** Returns the result of `ask`, and records whether the node answered or is away. */
-export async function queryNode<T>(health: NodeHealth, node: ServerNode, ask: () => Promise<T>): Promise<T> {
+/** Returns the result of `request`, and records whether the node responded or is unreachable. */
+export async function queryNode<T>(
+  health: NodeHealth,
+  node: ServerNode,
+  request: () => Promise<T>,
+): Promise<T> {
   try {
-    const answer = await ask()
+    const result = await request()
     health.noteSuccess(node.id)
-    return answer
+    return result
   } catch (error) {
     const code = codeOf(error)
     if (code === 'NODE_AWAY') health.noteFailure(node.id)

@@ -24,15 +24,15 @@ const statsSchema = z.object({
   packageVersion: z.string().max(64).optional().catch(undefined),
 })
 
-/** `askedAtMs` is when the store was asked, by this clock. Undefined if the answer is not that of a store. */
-export function figuresOf(stats: unknown, askedAtMs: number): NodeFigures | undefined {
+/** `queriedAtMs` is when the store was queried, by this clock. Undefined if the response is not that of a store. */
+export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | undefined {
   const parsed = statsSchema.safeParse(stats)
   if (!parsed.success) return undefined
   const { uuid: storeUuid, usedBytes, availableBytes, keyMap, clockMs, ready, packageVersion } = parsed.data
   const blobs =
     keyMap === undefined || keyMap.names < 0 ? undefined : keyMap.names - Math.max(0, keyMap.tombstones ?? 0)
   const clockAheadMs =
-    clockMs === undefined ? undefined : aheadOf(clockMs, { fromMs: askedAtMs, toMs: Date.now() })
+    clockMs === undefined ? undefined : aheadOf(clockMs, { fromMs: queriedAtMs, toMs: Date.now() })
   return {
     usedBytes,
     availableBytes: availableBytes ?? undefined,

@@ -12,9 +12,11 @@ import {
 import type { NodeFigures } from './measurements.js'
 import type { DaemonLog } from '@backpack/system'
 
-/** While a size changes all the time, it is published when it differs by this part. Each edit stays in ZooKeeper's log for good. */
+/**
+ * While a size changes all the time, it is published when it differs by this fraction. Each edit stays in ZooKeeper's log permanently.
+ */
 const noticeableRatio = 0.01
-/** A capacity that follows the disks is published when the room that it leaves differs by this part. */
+/** A capacity that follows the disks is published when the room that it leaves differs by this fraction. */
 const noticeableRoomRatio = 0.05
 
 export interface SizesContext {
@@ -24,15 +26,15 @@ export interface SizesContext {
 }
 
 export class ShardSizes {
-  readonly #parts: SizesContext
+  readonly #context: SizesContext
   readonly #leadership: KeptNode
   /** The sizes of the last round. */
   #last: ReadonlyMap<string, number> = new Map()
 
   /** Takes part in the election of the leader, with `holder` as its name. */
-  constructor(parts: SizesContext, holder: string) {
-    this.#parts = parts
-    this.#leadership = keepNode(parts.tree, treePaths.sizeLeader, Buffer.from(holder))
+  constructor(context: SizesContext, holder: string) {
+    this.#context = context
+    this.#leadership = keepNode(context.tree, treePaths.sizeLeader, Buffer.from(holder))
   }
 
   /** Whether this coordinator is the leader. */
@@ -42,26 +44,26 @@ export class ShardSizes {
 
   /**
    * If this coordinator is the leader, publishes the sizes that have changed noticeably, or no longer change. A shard keeps its size
-   * if none of its nodes answered.
+   * if none of its nodes responded.
    */
-  async publish(answered: ReadonlyMap<string, NodeFigures>, signal: AbortSignal): Promise<void> {
+  async publish(responded: ReadonlyMap<string, NodeFigures>, signal: AbortSignal): Promise<void> {
     if (!this.#leadership.held()) return
-    const { watch, log } = this.#parts
+    const { watch, log } = this.#context
     const last = this.#last
     const present = new Map<string, number>()
     this.#last = present
     for (const shard of watch.snapshot.shards.values()) {
-      const known = shard.nodes.flatMap(({ id }) => answered.get(id)?.usedBytes ?? [])
+      const known = shard.nodes.flatMap(({ id }) => responded.get(id)?.usedBytes ?? [])
       if (known.length === 0 || signal.aborted) continue
       const currentBytes = Math.max(...known)
       present.set(shard.id, currentBytes)
       const isNoticeable = Math.abs(currentBytes - shard.currentBytes) >= noticeableRatio * shard.currentBytes
-      const capacityBytes = changedCapacityOf(shard, answered)
+      const capacityBytes = changedCapacityOf(shard, responded)
       if (!isNoticeable && last.get(shard.id) !== currentBytes && capacityBytes === undefined) continue
       try {
         await this.#publishOne(shard, { currentBytes, capacityBytes })
       } catch (error) {
-        // Another edit came first, or the tree is away. The next round tries again.
+        // Another edit came first, or the tree is unreachable. The next round tries again.
         log.warn({ err: error, shard: shard.id }, 'the size of a shard was not published')
       }
     }
@@ -77,7 +79,7 @@ export class ShardSizes {
     { currentBytes, capacityBytes }: { currentBytes: number; capacityBytes: number | undefined },
   ): Promise<void> {
     if (shard.currentBytes === currentBytes && capacityBytes === undefined) return
-    const { tree } = this.#parts
+    const { tree } = this.#context
     const path = treePaths.shardSize(shard.id)
     const node = await tree.get(path)
     // Whoever adds a shard writes its capacity. Without that there is nothing to update.
@@ -90,9 +92,9 @@ export class ShardSizes {
 }
 
 /** Undefined if the capacity is fixed, or close enough to what the smallest disk can hold. */
-function changedCapacityOf(shard: Shard, answered: ReadonlyMap<string, NodeFigures>): number | undefined {
+function changedCapacityOf(shard: Shard, responded: ReadonlyMap<string, NodeFigures>): number | undefined {
   if (shard.followsDisks !== true) return undefined
-  const figures = shard.nodes.flatMap(({ id }) => answered.get(id) ?? [])
+  const figures = shard.nodes.flatMap(({ id }) => responded.get(id) ?? [])
   const rooms = figures.flatMap(({ availableBytes }) => availableBytes ?? [])
   if (rooms.length === 0) return undefined
   const roomBytes = Math.min(...rooms)

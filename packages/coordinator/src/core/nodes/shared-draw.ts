@@ -1,5 +1,5 @@
 // Small uploads that begin at nearly the same time go to the same shard. Its stores take them in one request with one sync, which costs
-// much less than one by one. Each such group draws its shard anew, so over time the shards get the same parts.
+// much less than one by one. Each such group draws its shard anew, so over time the shards get the same shares.
 
 export interface DrawLimits {
   readonly sameShardMs: number
@@ -16,7 +16,7 @@ export class SharedDraw {
     this.#limits = limits
   }
 
-  /** The shard of the present group, for one more upload. Undefined if a new one must be drawn. */
+  /** The shard of the current group, for one more upload. Undefined if a new one must be drawn. */
   take(): string | undefined {
     if (this.#left === 0 || performance.now() >= this.#untilMs) return undefined
     this.#left--

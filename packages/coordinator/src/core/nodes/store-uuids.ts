@@ -15,31 +15,31 @@ export interface StoreUuidsContext {
 }
 
 export class StoreUuids {
-  readonly #parts: StoreUuidsContext
-  /** What was logged about a server, so that it is said only once. */
-  readonly #said = new Map<string, string>()
+  readonly #context: StoreUuidsContext
+  /** What was logged about a server, so that it is logged only once. */
+  readonly #logged = new Map<string, string>()
 
-  constructor(parts: StoreUuidsContext) {
-    this.#parts = parts
+  constructor(context: StoreUuidsContext) {
+    this.#context = context
   }
 
-  /** Never rejects. `answered` has the figures of the nodes by node id. */
-  async publish(answered: ReadonlyMap<string, NodeFigures>, signal: AbortSignal): Promise<void> {
-    const { servers } = this.#parts.watch.snapshot
+  /** Never rejects. `responded` has the figures of the nodes by node id. */
+  async publish(responded: ReadonlyMap<string, NodeFigures>, signal: AbortSignal): Promise<void> {
+    const { servers } = this.#context.watch.snapshot
     for (const node of servers.values()) {
-      const seen = answered.get(node.id)?.storeUuid
+      const seen = responded.get(node.id)?.storeUuid
       if (seen === undefined || seen === node.storeUuid || signal.aborted) continue
       try {
         await this.#publishOne(node, seen, signal)
       } catch (err) {
         // The next round tries again.
-        this.#say(node, `error ${seen}`, 'the UUID of a store was not published', { err })
+        this.#warnOnce(node, `error ${seen}`, 'the UUID of a store was not published', { err })
       }
     }
   }
 
   async #publishOne(node: ServerNode, seen: string, signal: AbortSignal): Promise<void> {
-    const { tree, watch, nodes, signs } = this.#parts
+    const { tree, watch, nodes, signs } = this.#context
     const storeUuid = signs ? await nodes.identify(node, signal) : seen
     // It has another secret, or none, which is allowed.
     if (storeUuid === undefined) return
@@ -48,16 +48,16 @@ export class StoreUuids {
     )
     if (twin !== undefined) {
       const message = 'two servers are one store: remove one, or the line "uuid" from store.json of a copy'
-      this.#say(node, `twin ${twin.id}`, message, { other: twin.id })
+      this.#warnOnce(node, `twin ${twin.id}`, message, { other: twin.id })
       return
     }
     await setStoreUuid(tree, node.id, storeUuid)
-    this.#said.delete(node.id)
+    this.#logged.delete(node.id)
   }
 
-  #say({ id }: ServerNode, what: string, message: string, details: object): void {
-    if (this.#said.get(id) === what) return
-    this.#said.set(id, what)
-    this.#parts.log.warn({ server: id, ...details }, message)
+  #warnOnce({ id }: ServerNode, what: string, message: string, fields: object): void {
+    if (this.#logged.get(id) === what) return
+    this.#logged.set(id, what)
+    this.#context.log.warn({ server: id, ...fields }, message)
   }
 }

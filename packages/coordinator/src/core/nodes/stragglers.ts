@@ -1,4 +1,4 @@
-// Nodes that answer, but took a copy too late. If every upload tried them, every upload would be slow.
+// Nodes that respond, but were too slow to store a copy. If every upload tried them, every upload would be slow.
 
 export class Stragglers {
   readonly #triedEveryMs: number
@@ -17,7 +17,7 @@ export class Stragglers {
     this.#nextMs.delete(nodeId)
   }
 
-  /** Whether this upload should try the node. Of a late node that is true once in a while, for one upload. */
+  /** Whether this upload should try the node. For a straggler that is true once in a while, for one upload. */
   mayTry(nodeId: string): boolean {
     const nextMs = this.#nextMs.get(nodeId)
     if (nextMs === undefined) return true

@@ -9,17 +9,17 @@ import { measurementsOf } from './measurements-of.js'
 import { placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
 
-/** What the shards of a bucket have of a name. */
+/** What the shards of a bucket already store under a name. */
 export interface Predecessor {
   /** It gets the upload if it can. */
   shardId: string | undefined
-  /** The upload gets a later one. */
+  /** The upload gets a later version. */
   version: string | undefined
 }
 
 export interface PlacementRequest {
   readonly predecessor?: Predecessor | undefined
-  /** The shard that was asked for. Undefined leaves the choice to the coordinator. */
+  /** The requested shard. Undefined leaves the choice to the coordinator. */
   readonly shardId?: string | undefined
   /** How many nodes the shard must have. Default: one. */
   readonly copies?: number | undefined
@@ -33,65 +33,65 @@ export interface PlacementRequest {
 }
 
 /**
- * Undefined if no shard is left to try. Throws SHARD_UNKNOWN, SHARD_READ_ONLY or SHARD_FULL for a shard that was asked for;
+ * Undefined if no shard is left to try. Throws SHARD_UNKNOWN, SHARD_READ_ONLY or SHARD_FULL for a requested shard;
  * COPIES_MISSING if no shard has as many nodes as copies are wanted; QUEUE_AWAY if there is no queue and no shard with all its
  * nodes up; and NOTHING_FITS, OUT_OF_SPACE or ACCESS_DENIED if nothing fits (details.reasons has a sentence per shard).
  */
-export function chooseShard(parts: CoordinatorContext, request: PlacementRequest): Shard | undefined {
+export function chooseShard(context: CoordinatorContext, request: PlacementRequest): Shard | undefined {
   const { shardId, tried, sizeBytes, onChoice } = request
   if (shardId !== undefined && tried.size > 0) return undefined
-  const former = shardId === undefined ? formerShard(parts, request) : undefined
+  const former = shardId === undefined ? formerShard(context, request) : undefined
   if (former !== undefined) return former
   const isShared =
     shardId === undefined &&
     tried.size === 0 &&
     onChoice === undefined &&
-    sizeBytes <= parts.limits.sameShardBytesMax
-  const shared = isShared ? sharedShard(parts, request) : undefined
+    sizeBytes <= context.limits.sameShardBytesMax
+  const shared = isShared ? sharedShard(context, request) : undefined
   if (shared !== undefined) return shared
-  const choice = weighShards(parts, request)
-  const pick = drawShard(choice.candidates, parts.random)
+  const choice = weighShards(context, request)
+  const pick = drawShard(choice.candidates, context.random)
   onChoice?.(explainChoice(choice, { sizeBytes, pick: pick?.id }))
   // If not all copies can be made now, and nobody would make them later, nothing is stored.
-  const wouldLackCopies = choice.among === 'any' && parts.queue.away
+  const wouldLackCopies = choice.among === 'any' && context.queue.away
   if (pick !== undefined && !wouldLackCopies) {
-    if (isShared && choice.among === 'whole') parts.sharedDraw.note(pick.id)
+    if (isShared && choice.among === 'whole') context.sharedDraw.note(pick.id)
     return pick
   }
   if (tried.size > 0) return undefined
   throw placementError(choice, request)
 }
 
-/** The shard that has the name. Undefined if there is none, or if it is full or away. */
-function formerShard(parts: CoordinatorContext, request: PlacementRequest): Shard | undefined {
-  const shard = parts.watch.snapshot.shards.get(request.predecessor?.shardId ?? '')
-  if (shard === undefined || request.mayUse?.(shard) === false || !shard.nodes.some(parts.isUp))
+/** The shard that has the name. Undefined if there is none, or if it is full or unreachable. */
+function formerShard(context: CoordinatorContext, request: PlacementRequest): Shard | undefined {
+  const shard = context.watch.snapshot.shards.get(request.predecessor?.shardId ?? '')
+  if (shard === undefined || request.mayUse?.(shard) === false || !shard.nodes.some(context.isUp))
     return undefined
-  return weighShards(parts, { ...request, shardId: shard.id }).candidates[0]?.shard
+  return weighShards(context, { ...request, shardId: shard.id }).candidates[0]?.shard
 }
 
-/** The shard that the uploads of this moment go to. Undefined if there is none, or if it is not as good for this one. */
-function sharedShard(parts: CoordinatorContext, request: PlacementRequest): Shard | undefined {
-  const shard = parts.watch.snapshot.shards.get(parts.sharedDraw.take() ?? '')
+/** The shard that the current batch of uploads goes to. Undefined if there is none, or if it is less suitable for this upload. */
+function sharedShard(context: CoordinatorContext, request: PlacementRequest): Shard | undefined {
+  const shard = context.watch.snapshot.shards.get(context.sharedDraw.take() ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false) return undefined
-  const [rated] = weighShards(parts, { ...request, shardId: shard.id }).candidates
-  return rated?.softlyFull === false && rated.shard.nodes.every(parts.isUp) ? rated.shard : undefined
+  const [rated] = weighShards(context, { ...request, shardId: shard.id }).candidates
+  return rated?.softlyFull === false && rated.shard.nodes.every(context.isUp) ? rated.shard : undefined
 }
 
-/** Measures, excludes and scores the shards, and says which of them to draw from. */
-export function weighShards(parts: CoordinatorContext, request: PlacementRequest): Choice {
-  const measurements = measurementsOf(parts)
-  const scores = shardsInQuestion(parts, request).map((shard): ShardScore => {
+/** Measures, excludes and scores the shards, and decides which of them to draw from. */
+export function weighShards(context: CoordinatorContext, request: PlacementRequest): Choice {
+  const measurements = measurementsOf(context)
+  const scores = shardsInQuestion(context, request).map((shard): ShardScore => {
     const excluded =
       exclusionByUser(shard, request) ??
       exclusionOf(shard, measurements, request.sizeBytes) ??
       exclusionByCopies(shard, request)
     return excluded === undefined ? scoreShard(shard, measurements, request.sizeBytes) : { shard, excluded }
   })
-  return { ...candidatesOf(parts, scores.filter(isRated), request), scores, measurements }
+  return { ...candidatesOf(context, scores.filter(isRated), request), scores, measurements }
 }
 
-/** Called before a body is received. Throws ACCESS_DENIED if there are shards in question, but the user may write to none. */
+/** Called before a body is received. Throws ACCESS_DENIED if there are candidate shards, but the user may write to none. */
 export function checkMayWrite(
   { watch }: CoordinatorContext,
   { shardId, mayUse }: Pick<PlacementRequest, 'shardId' | 'mayUse'>,
@@ -102,7 +102,7 @@ export function checkMayWrite(
   if (inQuestion.length > 0 && !inQuestion.some(mayUse)) throw accessDenied()
 }
 
-/** All shards, or the one that was asked for. */
+/** All shards, or the requested one. */
 function shardsInQuestion(
   { watch }: CoordinatorContext,
   { shardId, mayUse }: PlacementRequest,
@@ -132,7 +132,7 @@ function exclusionByCopies({ nodes }: Shard, { copies = 1 }: PlacementRequest): 
 
 /**
  * Shards with all nodes up come first, then those with enough nodes up. If there are none, the others are tried, because this
- * process may know an old state of the nodes.
+ * process may have stale information about the nodes.
  */
 function candidatesOf(
   { queue, isUp }: CoordinatorContext,

@@ -34,7 +34,7 @@ export function isAboutSpace({ code }: Exclusion): boolean {
   return spaceCodes.has(code)
 }
 
-/** How many bytes the shard holds on each node: by the model or by its fullest node, plus the uploads under way. */
+/** How many bytes the shard holds on each node: by the model or by its fullest node, plus the uploads in flight. */
 export function takenBytesOf({ id, currentBytes, nodes }: Shard, measurements: Measurements): number {
   let largest = currentBytes
   for (const node of nodes) largest = Math.max(largest, measurements.node(node.id).figures?.usedBytes ?? 0)
@@ -80,7 +80,7 @@ function exclusionByNodes(
   { node: measured, inFlightBytes, inFlightUploads }: Measurements,
   sizeBytes: number,
 ): Exclusion | undefined {
-  const onTheirWay = inFlightUploads.get(id) ?? 0
+  const inFlightCount = inFlightUploads.get(id) ?? 0
   const neededBytes = sizeBytes + (inFlightBytes.get(id) ?? 0)
   for (const node of nodes) {
     const figures = measured(node.id).figures
@@ -90,10 +90,10 @@ function exclusionByNodes(
       const reason = `the disk of node ${node.id} takes ${availableBytes} bytes more, then comes its reserve`
       return { code: 'disk-reserve', reason }
     }
-    if (blobsMax !== undefined && blobs !== undefined && blobs + onTheirWay >= blobsMax) {
+    if (blobsMax !== undefined && blobs !== undefined && blobs + inFlightCount >= blobsMax) {
       return {
         code: 'max-key-num',
-        reason: `node ${node.id} has ${blobs + onTheirWay} blobs; its max-key-num is ${blobsMax}`,
+        reason: `node ${node.id} has ${blobs + inFlightCount} blobs; its max-key-num is ${blobsMax}`,
       }
     }
   }

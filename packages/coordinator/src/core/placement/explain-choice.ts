@@ -57,7 +57,7 @@ export function explainChoice(
 ): ChoiceExplanation {
   const drawn = inQuestion(candidates)
   const total = drawn.reduce((sum, { weight }) => sum + weight, 0)
-  const partOf = (score: RatedShard) => (drawn.includes(score) ? score.weight / total : 0)
+  const shareOf = (score: RatedShard) => (drawn.includes(score) ? score.weight / total : 0)
   return {
     sizeBytes,
     pick: pick ?? null,
@@ -67,7 +67,7 @@ export function explainChoice(
     // Shards that the user may not write to are left out.
     shards: scores
       .filter(isConcern)
-      .map((score) => explainShard(score, measurements, isRated(score) ? partOf(score) : 0)),
+      .map((score) => explainShard(score, measurements, isRated(score) ? shareOf(score) : 0)),
   }
 }
 

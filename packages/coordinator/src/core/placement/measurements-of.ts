@@ -1,4 +1,4 @@
-// Collects the current measurements from the parts that keep them.
+// Collects the current measurements from the components that track them.
 import type { CoordinatorContext } from '../context.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 
@@ -7,8 +7,8 @@ export type MeasuringContext = Pick<
   'writes' | 'nodeStats' | 'health' | 'inFlight' | 'freeSpaceLimits' | 'random'
 >
 
-export function measurementsOf(parts: MeasuringContext): Measurements {
-  const { writes, nodeStats, health, inFlight, freeSpaceLimits, random } = parts
+export function measurementsOf(context: MeasuringContext): Measurements {
+  const { writes, nodeStats, health, inFlight, freeSpaceLimits, random } = context
   const nowMs = performance.now()
   // One upload looks at a node several times, and must see the same values each time.
   const seen = new Map<string, NodeMeasurement>()

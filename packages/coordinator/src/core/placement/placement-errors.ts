@@ -1,4 +1,4 @@
-// Says why no shard takes an upload: the kind of problem, and the reason of each shard.
+// Explains why no shard takes an upload: the kind of problem, and the reason of each shard.
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { isAboutSpace } from './exclude-shard.js'
 import type { Choice } from './explain-choice.js'
@@ -58,7 +58,7 @@ function showReasons(exclusions: readonly ExcludedShard[]): string {
   return more > 0 ? `${sentences.join('; ')}; and ${more} more` : sentences.join('; ')
 }
 
-/** The 2013 API answers 500 whatever the reason is, and adds the reasons. Any other error is returned unchanged. */
+/** The 2013 API responds with 500 whatever the reason is, and adds the reasons. Any other error is returned unchanged. */
 export function asIn2013(error: unknown): unknown {
   const code = codeOf(error)
   if (code !== 'NOTHING_FITS' && code !== 'OUT_OF_SPACE') return error

@@ -1,22 +1,22 @@
-// Draws the shard for an upload. The more an upload would hurt a shard, the less likely it is drawn. The formula is
+// Draws the shard for an upload. The higher its cost (`pain`) for the upload, the less likely a shard is drawn. The formula is
 // Backrunner's, with limits. docs/placement.md explains each term, and decision 16 gives the reasons.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import { countedBytesMin } from '../nodes/write-measurements.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 import { type Exclusion, exclusionOf, takenBytesOf } from './exclude-shard.js'
 
-/** The pain of each node of an empty shard. Pain has the unit of time: this is as much as 5 ms of writing. */
+/** The cost of each node of an empty shard. Cost has the unit of time: this is as much as 5 ms of writing. */
 const emptyPainUs = 5_000
-/** Keeps the pain of a full shard finite. */
+/** Keeps the cost of a full shard finite. */
 const freeMin = 1e-6
-/** For a node that does not answer or sends no statistics: worse than any disk, but the shard is still better than none. */
-const awayPainUs = 1e9
+/** For a node that does not respond or sends no statistics: worse than any disk, but the shard is still better than none. */
+const unreachablePainUs = 1e9
 const unknownPainUs = 1e8
 /** For each blob that one node has and another lacks. */
 const lackingPainUs = 1_000
 /**
- * A difference of this many blobs, or of this part of the larger node, does not count. Copies are made after the answer,
- * and every coordinator asks every node at a different moment.
+ * A difference of this many blobs, or of this fraction of the larger node, does not count. Copies are made after the response,
+ * and every coordinator polls every node at a different moment.
  */
 const lackingBlobsMin = 100
 const lackingRatioMin = 0.01
@@ -28,9 +28,9 @@ const lackingRatioMin = 0.01
 const lackingPainUsMax = emptyPainUs
 
 export interface ShardFactors {
-  /** The free part of the capacity, 0 to 1. Uploads under way count as stored. */
+  /** The free fraction of the capacity, 0 to 1. Uploads in flight count as stored. */
   readonly free: number
-  /** The pain is the sum of this and the following values. */
+  /** The cost is the sum of this and the following values. */
   readonly spacePain: number
   readonly writePain: number
   readonly awayPain: number
@@ -40,7 +40,7 @@ export interface ShardFactors {
 
 export interface RatedShard {
   readonly shard: Shard
-  /** The sum of the pains in `factors`, roughly in microseconds. Above 0. */
+  /** The sum of the costs in `factors`, roughly in microseconds. Above 0. */
   readonly pain: number
   /** 1 / pain. The chance of being drawn is proportional to this. */
   readonly weight: number
@@ -81,7 +81,7 @@ export function pickShard(
   return drawShard(scoreShards(snapshot, measurements, sizeBytes), measurements.random)
 }
 
-/** Draws one of the shards in question, with a chance in proportion to its weight. */
+/** Draws one of the candidate shards, with a chance in proportion to its weight. */
 export function drawShard(scores: readonly ShardScore[], random: () => number): Shard | undefined {
   const candidates = inQuestion(scores)
   const total = candidates.reduce((sum, { weight }) => sum + weight, 0)
@@ -90,7 +90,7 @@ export function drawShard(scores: readonly ShardScore[], random: () => number): 
     left -= weight
     if (left < 0) return shard
   }
-  // Because of rounding, a small rest may be left after the last one.
+  // Because of rounding, a small remainder may be left after the last one.
   return candidates.at(-1)?.shard
 }
 
@@ -112,7 +112,7 @@ export function scoreShard(shard: Shard, measurements: Measurements, sizeBytes: 
     free,
     spacePain: (nodes.length * emptyPainUs) / Math.max(free, freeMin),
     writePain: sumOf(measured, (node) => writePainOf(node, measurements, countedBytes)),
-    awayPain: sumOf(measured, ({ up }) => (up ? 0 : awayPainUs)),
+    awayPain: sumOf(measured, ({ up }) => (up ? 0 : unreachablePainUs)),
     unknownPain: sumOf(measured, ({ figures }) => (figures === undefined ? unknownPainUs : 0)),
     imbalancePain: imbalancePainOf(measured),
   }
@@ -124,7 +124,7 @@ export function scoreShard(shard: Shard, measurements: Measurements, sizeBytes: 
 
 /**
  * The expected time of the upload, multiplied by how many times longer than usual it is: ten times as slow is a hundred
- * times as bad. The time alone would leave a slow node a noticeable part of the uploads. Times below `emptyPainUs` count as
+ * times as bad. The time alone would leave a slow node a noticeable share of the uploads. Times below `emptyPainUs` count as
  * usual, because such small differences are noise.
  */
 function writePainOf(node: NodeMeasurement, measurements: Measurements, countedBytes: number): number {
@@ -133,7 +133,7 @@ function writePainOf(node: NodeMeasurement, measurements: Measurements, countedB
   return expectedUs * Math.max(1, expectedUs / usualUs)
 }
 
-/** An old measurement counts only in part. For the rest the node is assumed to be a usual one. */
+/** An old measurement counts only in part. For the rest the node is assumed to be typical. */
 function usPerByteOf({ write }: NodeMeasurement, { usualUsPerByte }: Measurements): number {
   if (write === undefined) return usualUsPerByte
   return usualUsPerByte + (write.usPerByte - usualUsPerByte) * write.confidence

@@ -1,4 +1,4 @@
-// The queue as the coordinator uses it. Remembers for a while that the queue is away, and caches its figures.
+// The queue as the coordinator uses it. Remembers for a while that the queue is unreachable, and caches its figures.
 import type { QueueFigures, ReplicationQueue, Task } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -10,11 +10,11 @@ export class QueueLink {
   readonly #limits: CoordinatorLimits
   readonly #log: DaemonLog
   readonly #batches: TaskBatches
-  #awayUntilMs = 0
+  #unreachableUntilMs = 0
   #figures: QueueFigures | undefined
   #figuresAtMs = Number.NEGATIVE_INFINITY
-  #asking: Promise<QueueFigures | undefined> | undefined
-  #saidSilent = false
+  #pendingQuery: Promise<QueueFigures | undefined> | undefined
+  #loggedUnreachable = false
 
   constructor(queue: ReplicationQueue, { limits, log }: { limits: CoordinatorLimits; log: DaemonLog }) {
     this.queue = queue
@@ -23,9 +23,9 @@ export class QueueLink {
     this.#log = log
   }
 
-  /** Whether the queue took nothing a moment ago. An upload should then go where all nodes are up. */
+  /** Whether the queue accepted nothing a moment ago. An upload should then go where all nodes are up. */
   get away(): boolean {
-    return performance.now() < this.#awayUntilMs
+    return performance.now() < this.#unreachableUntilMs
   }
 
   /** The last known figures, however old. */
@@ -33,30 +33,30 @@ export class QueueLink {
     return this.#figures
   }
 
-  /** Returns false if no server of the queue took the tasks. Throws any other error of push(). */
+  /** Returns false if no server of the queue accepted the tasks. Throws any other error of push(). */
   async push(tasks: readonly Task[]): Promise<boolean> {
     try {
       await this.#batches.push(tasks)
-      this.#awayUntilMs = 0
+      this.#unreachableUntilMs = 0
       return true
     } catch (error) {
       if (codeOf(error) !== 'QUEUE_AWAY') throw error
       if (!this.away) this.#log.warn({ err: error }, 'no queue server takes tasks; copies are made directly')
-      this.#awayUntilMs = performance.now() + this.#limits.queueAwayMs
+      this.#unreachableUntilMs = performance.now() + this.#limits.queueAwayMs
       return false
     }
   }
 
-  /** At most queueFiguresMs old. Undefined if no server answers. Never throws. */
+  /** At most queueFiguresMs old. Undefined if no server responds. Never throws. */
   async figures(): Promise<QueueFigures | undefined> {
     if (performance.now() - this.#figuresAtMs < this.#limits.queueFiguresMs) return this.#figures
-    this.#asking ??= this.#ask().finally(() => {
-      this.#asking = undefined
+    this.#pendingQuery ??= this.#query().finally(() => {
+      this.#pendingQuery = undefined
     })
-    return this.#asking
+    return this.#pendingQuery
   }
 
-  /** The figures of this moment, for the coordinator itself. Undefined if no server answers. Never throws. */
+  /** Uncached figures, for the coordinator itself. Undefined if no server responds. Never throws. */
   async askFigures(): Promise<QueueFigures | undefined> {
     try {
       return await this.queue.figures()
@@ -65,17 +65,17 @@ export class QueueLink {
     }
   }
 
-  async #ask(): Promise<QueueFigures | undefined> {
+  async #query(): Promise<QueueFigures | undefined> {
     try {
       const figures = await this.queue.figures()
       this.#figures = figures
       this.#figuresAtMs = performance.now()
-      this.#saidSilent = false
+      this.#loggedUnreachable = false
       return figures
     } catch (error) {
-      // The page of the cluster asks every 2 s.
-      if (!this.#saidSilent) this.#log.warn({ err: error }, 'the queue does not say its figures')
-      this.#saidSilent = true
+      // The status page polls every 2 s.
+      if (!this.#loggedUnreachable) this.#log.warn({ err: error }, 'the queue does not say its figures')
+      this.#loggedUnreachable = true
       return undefined
     }
   }

@@ -1,5 +1,5 @@
 // Notes what a read found out: a node lacks a photo that another one has, or its copy is damaged. The queue then gets a task for a new
-// copy. A replicator compares the nodes before it copies, so a task too many does no harm.
+// copy. A replicator compares the nodes before it copies, so a redundant task does no harm.
 import type { ServerNode, Task } from '@backpack/cluster-model'
 import { codeOf, pathOfName } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -11,7 +11,7 @@ const copiesMax = 1_000
 export interface ReadRepairContext {
   readonly queue: Pick<QueueLink, 'push'>
   readonly log: DaemonLog
-  /** An upload may still be on its way to the node. */
+  /** An upload may still be in flight to the node. */
   readonly waitMs: number
 }
 
@@ -23,15 +23,15 @@ export interface FoundElsewhere {
 }
 
 export class ReadRepair {
-  readonly #parts: ReadRepairContext
+  readonly #context: ReadRepairContext
   /** By node and path. */
   #waiting = new Map<string, Task>()
   /** Those of the last round. Each read of a popular photo would queue them again. */
   #queued: ReadonlyMap<string, Task> = new Map()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(parts: ReadRepairContext) {
-    this.#parts = parts
+  constructor(context: ReadRepairContext) {
+    this.#context = context
   }
 
   note({ shardId, name, lacking, from }: FoundElsewhere): void {
@@ -52,12 +52,12 @@ export class ReadRepair {
   }
 
   async #push(): Promise<void> {
-    const { queue, log } = this.#parts
+    const { queue, log } = this.#context
     const tasks = this.#waiting
     this.#waiting = new Map()
     this.#queued = tasks
     try {
-      // While the queue is away, the next read or the next repair finds them.
+      // While the queue is unreachable, the next read or the next repair finds them.
       if (tasks.size > 0 && (await queue.push([...tasks.values()])))
         log.info({ copies: tasks.size }, 'reads found copies missing or damaged, and new ones are queued')
     } catch (err) {
@@ -70,6 +70,6 @@ export class ReadRepair {
 
   #pushLater(): void {
     if (this.#waiting.size + this.#queued.size === 0) return
-    this.#timer ??= setTimeout(() => void this.#push(), this.#parts.waitMs).unref()
+    this.#timer ??= setTimeout(() => void this.#push(), this.#context.waitMs).unref()
   }
 }

@@ -1,4 +1,4 @@
-// Pushes the tasks of several uploads to the queue together. While one push is under way, the next tasks are collected.
+// Pushes the tasks of several uploads to the queue in batches. While one push is in flight, the next tasks are collected.
 import type { ReplicationQueue, Task } from '@backpack/cluster-model'
 
 interface Waiting {

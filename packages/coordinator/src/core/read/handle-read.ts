@@ -1,4 +1,4 @@
-// Serves reads of a calling program, from the first node of the shard that has the blob. http/serve-blob.ts serves HTTP.
+// Serves reads of a calling program, from the first node of the shard that has the blob. api/plain/serve-blob.ts serves HTTP.
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
@@ -14,43 +14,43 @@ export interface OpenBlob {
   readonly body: Readable
 }
 
-/** Undefined if the blob was deleted or all nodes say that they do not have it. Throws like handleHead(). */
-export function handleGet(parts: CoordinatorContext, address: BlobAddress): Promise<OpenBlob | undefined> {
-  return firstFound(parts, address, async (node, path) => {
-    const result = await parts.nodes.get(node, path)
+/** Undefined if the blob was deleted or all nodes report that they do not have it. Throws like handleHead(). */
+export function handleGet(context: CoordinatorContext, address: BlobAddress): Promise<OpenBlob | undefined> {
+  return firstFound(context, address, async (node, path) => {
+    const result = await context.nodes.get(node, path)
     return result.outcome === 'found' ? { found: result } : { outcome: result.outcome }
   })
 }
 
 /**
  * Like handleGet(). Throws NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, or NODES_AWAY if not all nodes could
- * be asked.
+ * be queried.
  */
-export function handleHead(parts: CoordinatorContext, address: BlobAddress): Promise<NodeBlob | undefined> {
-  return firstFound(parts, address, async (node, path) => {
-    const result = await parts.nodes.head(node, path)
+export function handleHead(context: CoordinatorContext, address: BlobAddress): Promise<NodeBlob | undefined> {
+  return firstFound(context, address, async (node, path) => {
+    const result = await context.nodes.head(node, path)
     return result.outcome === 'found' ? { found: result.blob } : { outcome: result.outcome }
   })
 }
 
-type Asked<T> = { readonly found: T } | { readonly outcome: 'missing' | 'deleted' }
+type NodeResult<T> = { readonly found: T } | { readonly outcome: 'missing' | 'deleted' }
 
 async function firstFound<T>(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { shardId, name }: BlobAddress,
-  ask: (node: ServerNode, path: string) => Promise<Asked<T>>,
+  request: (node: ServerNode, path: string) => Promise<NodeResult<T>>,
 ): Promise<T | undefined> {
   checkName(name)
-  const shard = shardToRead(parts, shardId)
+  const shard = shardToRead(context, shardId)
   if (shard === undefined) return undefined
   const path = pathOfName(name)
   const lacking: ServerNode[] = []
   let cause: unknown
-  for (const node of orderNodes(shard.nodes, name, parts.isUp)) {
+  for (const node of orderNodes(shard.nodes, name, context.isUp)) {
     try {
-      const asked = await queryNode(parts.health, node, () => ask(node, path))
+      const asked = await queryNode(context.health, node, () => request(node, path))
       if ('found' in asked) {
-        if (lacking.length > 0) parts.readRepair.note({ shardId, name, lacking, from: node })
+        if (lacking.length > 0) context.readRepair.note({ shardId, name, lacking, from: node })
         return asked.found
       }
       // A tombstone is final: a node that still has the blob missed the delete.

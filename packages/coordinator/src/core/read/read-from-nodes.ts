@@ -7,11 +7,11 @@ import type { CoordinatorContext } from '../context.js'
 import type { ReadEnd } from '@backpack/store-client'
 
 /**
- * Tries one node after the other until one has an answer. Throws NODES_AWAY if some failed and the others do not have the
+ * Tries one node after the other until one can serve the read. Throws NODES_AWAY if some failed and the others do not have the
  * blob. `details.damaged` is true if all that failed have a damaged copy.
  */
 export async function readFromNodes(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { shard, name }: { readonly shard: Shard; readonly name: string },
   attempt: (node: ServerNode) => Promise<ReadEnd>,
 ): Promise<Exclude<ReadEnd, { outcome: 'failed' }>> {
@@ -19,21 +19,22 @@ export async function readFromNodes(
   let damaged = 0
   let cause: unknown
   const lacking: ServerNode[] = []
-  for (const node of orderNodes(shard.nodes, name, parts.isUp)) {
-    const end = await attempt(node)
-    noteHealth(parts.health, node, end)
-    if (end.outcome === 'missing' || (end.outcome === 'failed' && end.damaged === true)) lacking.push(node)
-    if (end.outcome === 'missing') continue
-    if (end.outcome !== 'failed') {
-      if (end.outcome === 'sent' && lacking.length > 0)
-        parts.readRepair.note({ shardId: shard.id, name, lacking, from: node })
-      return end
+  for (const node of orderNodes(shard.nodes, name, context.isUp)) {
+    const result = await attempt(node)
+    noteHealth(context.health, node, result)
+    if (result.outcome === 'missing' || (result.outcome === 'failed' && result.damaged === true))
+      lacking.push(node)
+    if (result.outcome === 'missing') continue
+    if (result.outcome !== 'failed') {
+      if (result.outcome === 'sent' && lacking.length > 0)
+        context.readRepair.note({ shardId: shard.id, name, lacking, from: node })
+      return result
     }
     failed++
-    if (end.damaged === true) damaged++
-    cause = end.cause
-    parts.log.warn(
-      { err: end.cause, status: end.status, node: node.id, shard: shard.id },
+    if (result.damaged === true) damaged++
+    cause = result.cause
+    context.log.warn(
+      { err: result.cause, status: result.status, node: node.id, shard: shard.id },
       'a node did not serve a read',
     )
   }
@@ -47,9 +48,9 @@ export async function readFromNodes(
 }
 
 /** A 500 concerns only one blob, so the node still counts as up. */
-function noteHealth(health: NodeHealth, node: ServerNode, end: ReadEnd): void {
-  if (end.outcome === 'gone') return
-  const silent = end.outcome === 'failed' && (end.status === undefined || end.status === 503)
-  if (silent || (end.outcome === 'sent' && !end.whole)) health.noteFailure(node.id)
+function noteHealth(health: NodeHealth, node: ServerNode, result: ReadEnd): void {
+  if (result.outcome === 'gone') return
+  const silent = result.outcome === 'failed' && (result.status === undefined || result.status === 503)
+  if (silent || (result.outcome === 'sent' && !result.whole)) health.noteFailure(node.id)
   else health.noteSuccess(node.id)
 }

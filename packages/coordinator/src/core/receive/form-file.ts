@@ -1,4 +1,4 @@
-// Takes the file out of an HTML form (RFC 7578), as it comes.
+// Extracts the file from an HTML form (RFC 7578) as it streams in.
 import { ClusterError } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -9,7 +9,7 @@ const plainEncoding = /^(?:7bit|8bit|binary)$/i
 const fieldsMax = 100
 const fieldBytesMax = 64 * 1024
 
-/** A PUT of a form is refused before. */
+/** A PUT of a form is rejected earlier. */
 export function isForm(contentType: string | undefined): contentType is string {
   return formPattern.test(contentType ?? '')
 }
@@ -55,15 +55,15 @@ export async function* fileOfForm(
   await Promise.race([opened, sent])
   try {
     if (file !== undefined && fault === undefined) {
-      for await (const part of file as AsyncIterable<Buffer>) {
+      for await (const chunk of file as AsyncIterable<Buffer>) {
         isEmpty = false
-        yield part
+        yield chunk
       }
     }
   } catch (error) {
     broken ??= error
   } finally {
-    // Whoever wants no more bytes leaves here.
+    // A consumer that stops reading early exits here.
     if (!form.writableFinished && (broken !== undefined || file?.readableEnded !== true)) file?.resume()
   }
   await sent

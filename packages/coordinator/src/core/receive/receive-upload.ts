@@ -20,10 +20,10 @@ export interface ReceivedBody {
   release(): void
 }
 
-/** A large body that is still coming. */
+/** A large body that is still arriving. */
 export interface ArrivingBody {
   readonly sizeBytes: number
-  /** Gives the bytes as they come, but the last ones only after letGo(). Fails with LENGTH_MISMATCH if these never come. */
+  /** Yields the bytes as they arrive, but the last ones only after letGo(). Fails with LENGTH_MISMATCH if these never come. */
   readonly body: ResendableBody
   /** Call it when the body was received. */
   letGo(): void
@@ -31,9 +31,9 @@ export interface ArrivingBody {
 }
 
 export interface UploadSender extends BodySender {
-  /** Called when the first bytes of a large body have come, unless too many others are coming. */
+  /** Called when the first bytes of a large body have arrived, unless too many others are arriving. */
   readonly onArriving?: ((arriving: ArrivingBody) => void) | undefined
-  /** Default: no. The plain API answers 411, as in 2013. */
+  /** Default: no. The plain API responds with 411, as in 2013. */
   readonly mayBeEmpty?: boolean | undefined
 }
 
@@ -62,17 +62,17 @@ export class UploadReceiver {
     this.#spoolSpace = spoolSpace
   }
 
-  /** Memory charged for bodies under way. */
+  /** Memory charged for bodies in flight. */
   get memoryBytes(): number {
     return this.#memory.total
   }
 
-  /** Holds all bodies to the same limits. */
+  /** Applies the same limits to all bodies. */
   get bodies(): BodyReader {
     return this.#bodies
   }
 
-  /** How many bodies under way have a spool file. */
+  /** How many bodies in flight have a spool file. */
   get spoolFiles(): number {
     return this.#spoolFiles
   }
@@ -88,7 +88,7 @@ export class UploadReceiver {
     sender: UploadSender,
   ): Promise<ReceivedBody> {
     const { client, silenceMs, mayBeEmpty = false } = sender
-    if (sizeBytes === 0 && !mayBeEmpty) throw nothingCame()
+    if (sizeBytes === 0 && !mayBeEmpty) throw emptyBodyError()
     this.checkSize(sizeBytes)
     const { method, headers } = request
     if (method === 'POST' && isForm(headers['content-type'])) {
@@ -100,7 +100,7 @@ export class UploadReceiver {
   }
 
   /**
-   * Reserves memory for a body that somebody else reads. Returns a function that frees it, or undefined if the body must go through
+   * Reserves memory for a body that other code reads. Returns a function that frees it, or undefined if the body must go through
    * receiveRequest(). Large bodies leave half of the memory to small ones.
    */
   tryHold(client: string, sizeBytes: number): (() => void) | undefined {
@@ -192,12 +192,12 @@ export class UploadReceiver {
       this.#arriving < this.#limits.sentEarlyMax
     if (isSentEarly) this.#arriving++
     try {
-      for await (const part of source) {
-        receivedBytes += part.byteLength
+      for await (const chunk of source) {
+        receivedBytes += chunk.byteLength
         if (receivedBytes > blobBytesMax) throw this.#tooLarge()
-        sum = crc32(part, sum)
+        sum = crc32(chunk, sum)
         if (spool === undefined && receivedBytes <= chargedBytes) {
-          held.push(part)
+          held.push(chunk)
           continue
         }
         if (spool === undefined) {
@@ -206,10 +206,10 @@ export class UploadReceiver {
           this.#spoolFiles++
           if (isSentEarly) onArriving(arrivingIn(spool, sizeBytes ?? 0))
         }
-        for (const bytes of [...held, part]) await spool.append(bytes)
+        for (const bytes of [...held, chunk]) await spool.append(bytes)
         held = []
       }
-      if (receivedBytes === 0 && mayBeEmpty !== true) throw nothingCame()
+      if (receivedBytes === 0 && mayBeEmpty !== true) throw emptyBodyError()
       if (sizeBytes !== undefined && sizeBytes !== receivedBytes) throw mismatch(sizeBytes, receivedBytes)
     } catch (error) {
       this.#releaserOf(client, chargedBytes, spool)()
@@ -255,7 +255,7 @@ export const bodyErrors: BodyErrors = {
   damaged: (message) => new ClusterError('CHECKSUM_MISMATCH', message),
 }
 
-function nothingCame(): ClusterError {
+function emptyBodyError(): ClusterError {
   return new ClusterError('LENGTH_REQUIRED', 'An upload here must have at least one byte')
 }
 

@@ -12,7 +12,7 @@ import { spoolError } from './spool-space.js'
 const spoolName = /^backpack-upload-[0-9a-f]{24}\.spool$/
 const readChunkBytes = 256 * 1024
 /**
- * Less than this is not written alone, and a file is made only for more. Many clients that send byte after byte would keep all threads
+ * Smaller writes are buffered, and a file is created only for more than this. Many clients that send byte by byte would keep all threads
  * busy.
  */
 const pieceBytes = 16 * 1024
@@ -23,13 +23,13 @@ export class SpoolFile {
   #file: FileHandle | undefined
   #writtenBytes = 0
   #claimedBytes = 0
-  /** What came last and is not in the file. It may stay here until close(). */
+  /** The buffered tail that is not in the file yet. It may stay here until close(). */
   #rest = Buffer.alloc(0)
   #restBytes = 0
   #isClosed = false
   /** Whether follow() gives the whole body, or fails. Undefined while it may still change. */
   #isWhole: boolean | undefined
-  /** Those who wait for more bytes. */
+  /** Readers that wait for more bytes. */
   #followers: (() => void)[] = []
 
   constructor(directory: string, space: SpaceGuard) {
@@ -82,14 +82,14 @@ export class SpoolFile {
   }
 
   /**
-   * Like read(), but begins before all bytes have come. It keeps the last ones back until letGo(), so nobody can take the body for
-   * whole before. After cutOff() or close() it fails with LENGTH_MISMATCH.
+   * Like read(), but begins before all bytes have arrived. It withholds the last ones until letGo(), so no reader can consider the body
+   * complete earlier. After cutOff() or close() it fails with LENGTH_MISMATCH.
    */
   follow(): Readable {
-    return Readable.from(this.#comingChunks(), { objectMode: false, highWaterMark: 1 })
+    return Readable.from(this.#arrivingChunks(), { objectMode: false, highWaterMark: 1 })
   }
 
-  /** Call it when all bytes have come, and are right. */
+  /** Call it when all bytes have arrived and are correct. */
   letGo(): void {
     this.#isWhole ??= true
     this.#wake()
@@ -106,10 +106,10 @@ export class SpoolFile {
     for (const wake of followers) wake()
   }
 
-  async *#comingChunks(): AsyncGenerator<Buffer, void, undefined> {
+  async *#arrivingChunks(): AsyncGenerator<Buffer, void, undefined> {
     let position = 0
     while (this.#isWhole === undefined) {
-      // Not all that is there: the last byte stays back.
+      // Not everything available: the last byte is withheld.
       if (position + readChunkBytes < this.#writtenBytes) {
         const chunk = await this.#readAt(Buffer.allocUnsafe(readChunkBytes), position)
         yield chunk
@@ -149,7 +149,7 @@ export class SpoolFile {
     }
   }
 
-  /** Frees the disk space when the reads under way have ended. Never throws. */
+  /** Frees the disk space when the reads in flight have ended. Never throws. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.cutOff()

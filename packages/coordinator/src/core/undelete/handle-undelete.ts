@@ -1,4 +1,4 @@
-// Brings back a deleted or overwritten photo on all nodes of its shard. Each node that still has it copies it by itself, all with the same
+// Restores a deleted or overwritten photo on all nodes of its shard. Each node that still has it copies it by itself, all with the same
 // new version. The others get it through the queue, like the copies of an upload.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
@@ -11,7 +11,7 @@ import { gone, lookAtNodes, nothingThere, type PhotoPlace, type ShardLook } from
 import type { ShardVersion } from './merge-versions.js'
 
 export interface UndeleteRequest extends BlobAddress {
-  /** The photo to bring back, as handleDeletedVersions() lists them. Default: the newest that is older than the present one. */
+  /** The photo to restore, as handleDeletedVersions() lists them. Default: the newest that is older than the current one. */
   readonly version?: string | undefined
 }
 
@@ -25,36 +25,36 @@ export interface UndeleteReceipt {
   readonly nodes: readonly ServerNode[]
 }
 
-/** Somebody may write the photo meanwhile. Then everything is done again, at most so often. */
+/** The photo may be written concurrently. Then everything is repeated, in at most this many rounds. */
 const roundsMax = 3
 
 /**
  * Resolves when one node has the photo again, and every other node has it too or has a task in the queue. Throws NAME_INVALID,
  * NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, QUEUE_AWAY, NODES_AWAY, NO_NODE_TOOK_IT if the stores need an upgrade, and NODE_REFUSED with
- * details.code VERSION_GONE if there is nothing to bring back.
+ * details.code VERSION_GONE if there is nothing to restore.
  */
 export async function handleUndelete(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { shardId, name, version }: UndeleteRequest,
 ): Promise<UndeleteReceipt> {
-  return restoreVersion(parts, placeOf(parts, { shardId, name }), { version })
+  return restoreVersion(context, placeOf(context, { shardId, name }), { version })
 }
 
-interface BringBackOptions {
+interface RestoreOptions {
   readonly version?: string | undefined
   /** Called in each round, before anything is changed. */
   readonly prepare?: (chosen: ShardVersion, look: ShardLook) => Promise<void>
 }
 
-/** Like handleUndelete(). The photo comes back in the shard that has its bytes. */
+/** Like handleUndelete(). The photo is restored in the shard that has its bytes. */
 export async function restoreVersion(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   place: PhotoPlace,
-  { version, prepare }: BringBackOptions = {},
+  { version, prepare }: RestoreOptions = {},
 ): Promise<UndeleteReceipt> {
   const { shards, path, where } = place
   for (let round = 0; round < roundsMax; round++) {
-    const look = await lookAtNodes(parts, place)
+    const look = await lookAtNodes(context, place)
     const { present = '', versions } = look
     const chosen = versions.find((each) =>
       version === undefined ? each.version < present : each.version === version,
@@ -63,64 +63,64 @@ export async function restoreVersion(
     const shard = shards.find(({ nodes }) => nodes.some(hasIt))
     if (chosen === undefined || shard === undefined) throw nothingThere(place, look)
     const holders = shard.nodes.filter(hasIt)
-    if (holders.length < shard.nodes.length) await requireQueue(parts)
+    if (holders.length < shard.nodes.length) await requireQueue(context)
     await prepare?.(chosen, look)
     const newVersion = mintVersion(present)
     const results = await Promise.all(
-      holders.map((node) => undeleteAt(parts, node, path, { version: chosen.version, newVersion })),
+      holders.map((node) => undeleteAt(context, node, path, { version: chosen.version, newVersion })),
     )
     // The photo was written since. This undelete still came after that.
     if (results.some((result) => result?.outcome === 'older')) continue
     const nodes = holders.filter((_, at) => results[at]?.outcome === 'stored')
     const stored = results.find((result) => result?.outcome === 'stored')
     if (stored?.outcome !== 'stored') continue
-    await queueCopies(parts, { shard, path, version: newVersion, nodes })
+    await queueCopies(context, { shard, path, version: newVersion, nodes })
     const { etag } = stored
     return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
   }
   throw new ClusterError('NODES_AWAY', `The nodes of ${where} do not bring the photo back: try again`)
 }
 
-/** What could be brought back. Throws like handleUndelete(). */
+/** Lists what could be restored. Throws like handleUndelete(). */
 export async function handleDeletedVersions(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   address: BlobAddress,
 ): Promise<ShardLook> {
-  return versionsAt(parts, placeOf(parts, address))
+  return versionsAt(context, placeOf(context, address))
 }
 
 /** Like handleDeletedVersions(). */
-export async function versionsAt(parts: CoordinatorContext, place: PhotoPlace): Promise<ShardLook> {
-  const look = await lookAtNodes(parts, place)
+export async function versionsAt(context: CoordinatorContext, place: PhotoPlace): Promise<ShardLook> {
+  const look = await lookAtNodes(context, place)
   if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
     throw nothingThere(place, look)
   return look
 }
 
-function placeOf(parts: CoordinatorContext, { shardId, name }: BlobAddress): PhotoPlace {
+function placeOf(context: CoordinatorContext, { shardId, name }: BlobAddress): PhotoPlace {
   checkName(name)
-  const shard = shardToRead(parts, shardId)
+  const shard = shardToRead(context, shardId)
   if (shard === undefined) throw gone(`There is no shard ${JSON.stringify(shardId)}`)
   return { shards: [shard], path: pathOfName(name), where: `shard ${shardId}` }
 }
 
-/** Undefined when the node is away or fails. */
+/** Undefined when the node is unreachable or fails. */
 async function undeleteAt(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   node: ServerNode,
   path: string,
   options: { readonly version: string; readonly newVersion: string },
 ): Promise<UndeleteNodeResult | undefined> {
   try {
-    return await queryNode(parts.health, node, () => parts.nodes.undelete(node, path, options))
+    return await queryNode(context.health, node, () => context.nodes.undelete(node, path, options))
   } catch (error) {
     if (codeOf(error) === undefined) throw error
-    parts.log.warn({ err: error, node: node.id }, 'a node did not bring a photo back')
+    context.log.warn({ err: error, node: node.id }, 'a node did not bring a photo back')
     return undefined
   }
 }
 
-/** Throws QUEUE_AWAY before anything is changed: a second undelete could bring back something else. */
+/** Throws QUEUE_AWAY before anything is changed: a second undelete could restore something else. */
 async function requireQueue({ queue }: CoordinatorContext): Promise<void> {
   const figures = await queue.figures()
   if (figures !== undefined && (figures.serversTaking ?? figures.serversUp) > 0) return
@@ -128,7 +128,7 @@ async function requireQueue({ queue }: CoordinatorContext): Promise<void> {
 }
 
 async function queueCopies(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   {
     shard,
     path,
@@ -140,7 +140,7 @@ async function queueCopies(
   const tasks = shard.nodes
     .filter((node) => !nodes.includes(node))
     .map(({ id }): Task => ({ op: 'copy', shard: shard.id, path, version, from, to: id }))
-  if (tasks.length === 0 || (await parts.queue.push(tasks))) return
+  if (tasks.length === 0 || (await context.queue.push(tasks))) return
   const message = `The photo is back on ${nodes.length} of ${shard.nodes.length} nodes. No queue server takes tasks for the others: a comparison of the nodes brings it there`
   throw new ClusterError('QUEUE_AWAY', message, { version, copies: nodes.length })
 }

@@ -1,4 +1,4 @@
-// Asks all nodes of some shards what they can bring back of a photo.
+// Queries all nodes of some shards for the versions of a photo that they can restore.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade } from '@backpack/store-client'
@@ -8,9 +8,9 @@ import type { CoordinatorContext } from '../context.js'
 import { mergeVersions, type NodeSaid, type ShardVersions } from './merge-versions.js'
 
 export interface ShardLook extends ShardVersions {
-  /** Those that did not answer. */
+  /** Those that did not respond. */
   readonly away: readonly ServerNode[]
-  /** Those of an earlier release, which cannot bring photos back. */
+  /** Those of an earlier release, which cannot restore photos. */
   readonly earlier: readonly ServerNode[]
 }
 
@@ -25,30 +25,30 @@ export interface PhotoPlace {
 
 /** Never throws because of a node. */
 export async function lookAtNodes(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { shards, path }: PhotoPlace,
 ): Promise<ShardLook> {
-  const answers: NodeSaid[] = []
+  const responses: NodeSaid[] = []
   const earlier: ServerNode[] = []
-  const ask = async (node: ServerNode) => {
+  const request = async (node: ServerNode) => {
     try {
-      const said = await queryNode(parts.health, node, () => parts.nodes.deletedVersions(node, path))
-      answers.push({ node, said })
+      const said = await queryNode(context.health, node, () => context.nodes.deletedVersions(node, path))
+      responses.push({ node, said })
     } catch (error) {
       if (codeOf(error) === undefined) throw error
       if (needsUpgrade(error)) earlier.push(node)
-      parts.log.warn({ err: error, node: node.id }, 'a node does not say what it can bring back')
+      context.log.warn({ err: error, node: node.id }, 'a node does not say what it can bring back')
     }
   }
-  await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(parts, nodes)).map(ask))
-  const answered = new Set([...answers.map(({ node }) => node), ...earlier])
-  const away = shards.flatMap(({ nodes }) => nodes).filter((node) => !answered.has(node))
-  return { ...mergeVersions(answers), away, earlier }
+  await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
+  const responded = new Set([...responses.map(({ node }) => node), ...earlier])
+  const away = shards.flatMap(({ nodes }) => nodes).filter((node) => !responded.has(node))
+  return { ...mergeVersions(responses), away, earlier }
 }
 
 const hourMs = 3_600_000
 
-/** Why there is nothing to bring back: the error for the client. */
+/** Why there is nothing to restore: the error for the client. */
 export function nothingThere(
   { where }: PhotoPlace,
   { away, earlier, keepDeletedMs }: ShardLook,
@@ -63,14 +63,14 @@ export function nothingThere(
     return new ClusterError('NO_NODE_TOOK_IT', message)
   }
   const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))
-  const kept =
+  const retention =
     longestMs === 0
       ? 'Without --keep-deleted, stores keep deleted and overwritten photos only until their space is needed'
       : `The stores keep deleted and overwritten photos for ${Number((longestMs / hourMs).toFixed(1))} h (--keep-deleted)`
-  return gone(`No node of ${where} has such a photo to bring back. ${kept}`)
+  return gone(`No node of ${where} has such a photo to bring back. ${retention}`)
 }
 
-/** The stores have said so. Clients get their code and status. */
+/** The stores reported this. Clients get their code and status. */
 export function gone(message: string): ClusterError {
   return new ClusterError('NODE_REFUSED', message, { status: 404, code: 'VERSION_GONE' })
 }

@@ -1,5 +1,5 @@
-// Puts together what the nodes of a shard say of a photo. They may differ: one was away while it was overwritten, another has given back
-// the space of what was deleted. Pure.
+// Merges the versions of a photo that the nodes of a shard report. They may differ: one was unreachable during an overwrite, another
+// has reclaimed the space of what was deleted. Pure.
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeVersion, NodeVersions } from '@backpack/store-client'
 
@@ -22,14 +22,14 @@ export interface NodeSaid {
   readonly said: NodeVersions
 }
 
-export function mergeVersions(answers: readonly NodeSaid[]): ShardVersions {
-  const present = answers
+export function mergeVersions(responses: readonly NodeSaid[]): ShardVersions {
+  const present = responses
     .flatMap(({ said }) => said.present ?? [])
     .sort()
     .at(-1)
-  const isDeleted = answers.every(({ said }) => said.versions.every(({ version }) => version !== present))
+  const isDeleted = responses.every(({ said }) => said.versions.every(({ version }) => version !== present))
   const merged = new Map<string, ShardVersion>()
-  for (const { node, said } of answers) {
+  for (const { node, said } of responses) {
     for (const version of said.versions) {
       const key = keyOf(version)
       const known = merged.get(key)
@@ -45,7 +45,7 @@ export function mergeVersions(answers: readonly NodeSaid[]): ShardVersions {
   return {
     present,
     versions: versions.sort((one, other) => (keyOf(one) < keyOf(other) ? 1 : -1)),
-    keepDeletedMs: answers.map(({ said }) => said.keepDeletedMs),
+    keepDeletedMs: responses.map(({ said }) => said.keepDeletedMs),
   }
 }
 

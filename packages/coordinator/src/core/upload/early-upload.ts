@@ -16,38 +16,38 @@ export interface EarlyOptions {
 }
 
 export class EarlyUpload {
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   readonly #options: EarlyOptions
   readonly #shard: Shard
   readonly #arrival: Arrival = { wholeAtMs: undefined }
   readonly #stored: Promise<StoredBlob>
   #isInFlight = true
 
-  private constructor(parts: CoordinatorContext, shard: Shard, options: EarlyOptions) {
+  private constructor(context: CoordinatorContext, shard: Shard, options: EarlyOptions) {
     const { arriving, blob, placement } = options
     const { sizeBytes, body } = arriving
-    this.#parts = parts
+    this.#context = context
     this.#options = options
     this.#shard = shard
-    parts.inFlight.add(shard.id, sizeBytes)
+    context.inFlight.add(shard.id, sizeBytes)
     const whole = { ...blob, sizeBytes, body, checksum: '', arrival: this.#arrival }
     const { copies, predecessor } = placement
-    this.#stored = uploadBlob(parts, { shard, blob: whole, copies, newerThan: predecessor?.version })
-    // Nobody asks for it if the client goes away.
+    this.#stored = uploadBlob(context, { shard, blob: whole, copies, newerThan: predecessor?.version })
+    // Nothing awaits it if the client disconnects.
     this.#stored.catch(() => undefined)
   }
 
-  /** Whether a node has failed before the whole came. It may take the blob now: a slow client can cost a node its patience. */
+  /** Whether a node failed before the whole body arrived. It may accept the blob now: a slow client can make a node time out. */
   get wasInterrupted(): boolean {
     return this.#arrival.wasInterrupted === true
   }
 
-  /** Undefined if no shard fits now. Then there is time for that until the whole has come. */
-  static begin(parts: CoordinatorContext, options: EarlyOptions): EarlyUpload | undefined {
+  /** Undefined if no shard fits now. One can still be chosen once the whole body has arrived. */
+  static begin(context: CoordinatorContext, options: EarlyOptions): EarlyUpload | undefined {
     const { arriving, placement } = options
     try {
-      const shard = chooseShard(parts, { ...placement, sizeBytes: arriving.sizeBytes, tried: new Set() })
-      return shard && new EarlyUpload(parts, shard, options)
+      const shard = chooseShard(context, { ...placement, sizeBytes: arriving.sizeBytes, tried: new Set() })
+      return shard && new EarlyUpload(context, shard, options)
     } catch (error) {
       if (codeOf(error) === undefined) throw error
       return undefined
@@ -56,14 +56,18 @@ export class EarlyUpload {
 
   /**
    * The shard as it is now. Undefined if it may not be used any more, or a server that gets the blob leaves it: soon nobody may find the
-   * blob there. Call it when the whole has come.
+   * blob there. Call it when the whole body has arrived.
    */
   shardNow(): Shard | undefined {
     const { arriving, placement } = this.#options
-    this.#land()
+    this.#endInFlight()
     try {
       const request = { ...placement, onChoice: undefined, shardId: this.#shard.id }
-      const shard = chooseShard(this.#parts, { ...request, sizeBytes: arriving.sizeBytes, tried: new Set() })
+      const shard = chooseShard(this.#context, {
+        ...request,
+        sizeBytes: arriving.sizeBytes,
+        tried: new Set(),
+      })
       if (this.#shard.nodes.every((node) => isInShard(shard, node))) return shard
       arriving.cutOff()
       return undefined
@@ -84,12 +88,12 @@ export class EarlyUpload {
 
   /** Unless it was finished, no node gets the blob. Idempotent. */
   end(): void {
-    this.#land()
+    this.#endInFlight()
     this.#options.arriving.cutOff()
   }
 
-  #land(): void {
-    if (this.#isInFlight) this.#parts.inFlight.remove(this.#shard.id, this.#options.arriving.sizeBytes)
+  #endInFlight(): void {
+    if (this.#isInFlight) this.#context.inFlight.remove(this.#shard.id, this.#options.arriving.sizeBytes)
     this.#isInFlight = false
   }
 }

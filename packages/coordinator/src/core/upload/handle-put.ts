@@ -21,24 +21,24 @@ import { uploadBlob } from './upload-blob.js'
 
 export interface PutRequest {
   readonly name: string
-  /** Only for a bucket, which has checked the name and put its namespace before it. It may change until the body has come. */
+  /** Only for a bucket, which has checked the name and prefixed its namespace. It may change until the body has arrived. */
   readonly predecessor?: Predecessor | undefined
-  /** For what a bucket keeps beside its photos, such as their parts. */
+  /** For what a bucket stores beside its photos, such as their parts. */
   readonly isInternal?: boolean | undefined
   /** Who uploads, for the limits that clients share. Default: this process. */
   readonly client?: string | undefined
   /** Called once, after the upload was admitted. */
   readonly receive: (onArriving: UploadSender['onArriving']) => Promise<ReceivedBody>
-  /** The size that the client announced, before the body comes. */
+  /** The size that the client announced, before the body arrives. */
   readonly announcedBytes?: number | undefined
   readonly contentType: string | undefined
-  /** Headers that the blob keeps, and its end. */
+  /** The stored headers and the expiry of the blob. */
   readonly details?: BlobMetadata | undefined
   /** The only shard that may take the blob, to overwrite one there. If undefined, the coordinator chooses. */
   readonly shardId: string | undefined
-  /** How many nodes get it before the answer. The others get it through the queue. Undefined: all that are up. */
+  /** How many nodes get it before the response. The others get it through the queue. Undefined: all that are up. */
   readonly copies: number | undefined
-  /** Whether the user may write to a shard. Called before and after the body has come. Default: always. */
+  /** Whether the user may write to a shard. Called before and after the body has arrived. Default: always. */
   readonly mayUse?: (shard: Shard) => boolean
   /** Gets the explanation of each choice of a shard, even if it ends in an error. */
   readonly onChoice?: ((explanation: ChoiceExplanation) => void) | undefined
@@ -65,28 +65,28 @@ export interface PutReceipt {
  * SHARD_READ_ONLY, SHARD_FULL, NOTHING_FITS, OUT_OF_SPACE, ACCESS_DENIED, NO_NODE_TOOK_IT, COPIES_MISSING (details.copies),
  * QUEUE_AWAY (details.copies), and NODE_REFUSED if a store blames the request (details.status, details.code).
  */
-export async function handlePut(parts: CoordinatorContext, request: PutRequest): Promise<PutReceipt> {
+export async function handlePut(context: CoordinatorContext, request: PutRequest): Promise<PutReceipt> {
   const startedAtMs = performance.now()
-  const { uploads } = parts
+  const { uploads } = context
   const { client = '' } = request
   uploads.begin(client)
   let received: ReceivedBody | undefined
   const early: { upload?: EarlyUpload | undefined } = {}
   const onArriving = (arriving: ArrivingBody) => {
-    early.upload = EarlyUpload.begin(parts, { arriving, blob: blobOf(request), placement: request })
+    early.upload = EarlyUpload.begin(context, { arriving, blob: blobOf(request), placement: request })
   }
   try {
     if (request.predecessor === undefined) checkName(request.name)
-    checkMayWrite(parts, request)
-    await checkRoom(parts, request)
-    const watcher = request.isInternal === true ? undefined : parts.images.watcher
+    checkMayWrite(context, request)
+    await checkRoom(context, request)
+    const watcher = request.isInternal === true ? undefined : context.images.watcher
     // The facts of a picture go into its headers, and need the whole body.
     received = await request.receive(watcher === undefined ? onArriving : undefined)
     const { body, sizeBytes, contentType = request.contentType } = received
     const described =
       watcher && (await watcher.describe({ body, sizeBytes, contentType, details: request.details }))
     const whole = described === undefined ? request : { ...request, details: described.details }
-    const receipt = await storeSomewhere(parts, whole, { received, early: early.upload })
+    const receipt = await storeSomewhere(context, whole, { received, early: early.upload })
     watcher?.stored({ name: request.name, shardId: receipt.shardId }, described?.image)
     uploads.end(client, 'uploaded', {
       sizeBytes: received.sizeBytes,
@@ -94,7 +94,7 @@ export async function handlePut(parts: CoordinatorContext, request: PutRequest):
     })
     return described === undefined ? receipt : { ...receipt, image: described.image }
   } catch (error) {
-    uploads.end(client, endOf(error), { sizeBytes: 0, tookMs: performance.now() - startedAtMs })
+    uploads.end(client, outcomeOf(error), { sizeBytes: 0, tookMs: performance.now() - startedAtMs })
     throw error
   } finally {
     early.upload?.end()
@@ -102,7 +102,7 @@ export async function handlePut(parts: CoordinatorContext, request: PutRequest):
   }
 }
 
-function endOf(error: unknown): UploadEnd {
+function outcomeOf(error: unknown): UploadEnd {
   if (error instanceof UploadMoved) return 'moved'
   return meaningOf(error).status < 500 ? 'refused' : 'failed'
 }
@@ -112,13 +112,13 @@ function endOf(error: unknown): UploadEnd {
  * storeSomewhere().
  */
 async function checkRoom(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { announcedBytes = 0, ...request }: PutRequest,
 ): Promise<void> {
-  if (announcedBytes <= parts.limits.memoryBodyBytesMax) return
-  parts.receiver.checkSize(announcedBytes)
-  await parts.receiver.checkSpace(announcedBytes)
-  chooseShard(parts, { ...request, sizeBytes: announcedBytes, tried: new Set() })
+  if (announcedBytes <= context.limits.memoryBodyBytesMax) return
+  context.receiver.checkSize(announcedBytes)
+  await context.receiver.checkSpace(announcedBytes)
+  chooseShard(context, { ...request, sizeBytes: announcedBytes, tried: new Set() })
 }
 
 function blobOf({ name, contentType, details }: PutRequest) {
@@ -127,7 +127,7 @@ function blobOf({ name, contentType, details }: PutRequest) {
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
 async function storeSomewhere(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   request: PutRequest,
   { received, early }: { received: ReceivedBody; early: EarlyUpload | undefined },
 ): Promise<PutReceipt> {
@@ -138,43 +138,44 @@ async function storeSomewhere(
   let begun = early
   const tried = new Set<string>()
   let failure: Error | undefined
-  const givenUp: { readonly shard: Shard; readonly version: string }[] = []
-  while (tried.size < parts.limits.shardsTriedMax) {
+  const orphans: { readonly shard: Shard; readonly version: string }[] = []
+  while (tried.size < context.limits.shardsTriedMax) {
     const begunShard = begun?.shardNow()
     const shard =
-      begunShard ?? chooseShard(parts, { shardId, copies, sizeBytes, tried, mayUse, onChoice, predecessor })
+      begunShard ?? chooseShard(context, { shardId, copies, sizeBytes, tried, mayUse, onChoice, predecessor })
     if (shard === undefined) break
-    // A shard whose nodes did not all wait for the whole gets another chance.
+    // A shard whose nodes did not all wait for the whole body gets another chance.
     if (begunShard === undefined || begun?.wasInterrupted !== true) tried.add(shard.id)
-    parts.inFlight.add(shard.id, sizeBytes)
+    context.inFlight.add(shard.id, sizeBytes)
     try {
       const sent = begunShard === undefined ? undefined : begun?.finish(checksum)
       begun = undefined
-      // In a bucket the highest version of all shards counts, and what was given up gets a tombstone.
-      const newerThan = givenUp.at(-1)?.version ?? predecessor?.version
-      const stored = await (sent ?? uploadBlob(parts, { shard, blob, copies, newerThan }))
+      // In a bucket the highest version of all shards counts, and an orphan gets a tombstone.
+      const newerThan = orphans.at(-1)?.version ?? predecessor?.version
+      const stored = await (sent ?? uploadBlob(context, { shard, blob, copies, newerThan }))
       // Nobody would look for a copy on a server that was drained or replaced while the blob was sent.
-      const present = parts.watch.snapshot.shards.get(shard.id)
+      const present = context.watch.snapshot.shards.get(shard.id)
       const staying = stored.nodes.filter((node) => isInShard(present, node))
       if (present === undefined || staying.length === 0) {
         tried.delete(shard.id)
-        for (const version of stored.versions) givenUp.push({ shard, version })
+        for (const version of stored.versions) orphans.push({ shard, version })
         continue
       }
-      const nodes = await secureCopies(parts, { shard: present, blob, stored, made: staying, copies })
-      // In this shard the photo replaces what is left. A delete would make a node that waits for its copy say that there is none.
-      const elsewhere = givenUp.filter((left) => left.shard.id !== shard.id)
-      for (const left of elsewhere) parts.givenUp.add(left.shard, { path: blob.path, version: left.version })
+      const nodes = await secureCopies(context, { shard: present, blob, stored, made: staying, copies })
+      // In this shard the photo replaces what is left. A delete would make a node that waits for its copy report that there is none.
+      const elsewhere = orphans.filter((left) => left.shard.id !== shard.id)
+      for (const left of elsewhere)
+        context.givenUp.add(left.shard, { path: blob.path, version: left.version })
       const { version, etag } = stored
       return { shardId: shard.id, version, etag, copies: nodes.length, nodes, sizeBytes }
     } catch (error) {
       if (!isFailureOfShard(error)) throw error
       const versions = detailOf(error, 'versions') as readonly string[] | undefined
-      for (const version of versions ?? []) givenUp.push({ shard, version })
-      // If the queue was away, the answer is 503, whatever happens with the next shard.
+      for (const version of versions ?? []) orphans.push({ shard, version })
+      // If the queue was unreachable, the response is 503, whatever happens with the next shard.
       if (codeOf(failure) !== 'QUEUE_AWAY') failure = error as Error
     } finally {
-      parts.inFlight.remove(shard.id, sizeBytes)
+      context.inFlight.remove(shard.id, sizeBytes)
     }
   }
   throw failure ?? new ClusterError('NO_NODE_TOOK_IT', 'No node took the upload')

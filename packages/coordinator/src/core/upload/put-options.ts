@@ -4,7 +4,7 @@ export interface PutBlobOptions {
   /** Stored unchanged. If undefined, the store derives it from the name. */
   readonly contentType?: string
   /**
-   * Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`. Whoever reads the photo gets
+   * Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`. Readers of the photo get
    * them with it.
    */
   readonly headers?: BlobHeaders
@@ -14,6 +14,6 @@ export interface PutBlobOptions {
   readonly sizeBytes?: number
   /** To overwrite a blob: the shard that has it. */
   readonly shardId?: string
-  /** How many nodes get it before the answer. The others get it through the queue. Default: the option `copies` of the coordinator. */
+  /** How many nodes get it before the response. The others get it through the queue. Default: the option `copies` of the coordinator. */
   readonly copies?: number
 }

@@ -12,17 +12,17 @@ export interface SecureOptions {
   readonly stored: StoredBlob
   /** Those of its nodes that are still in the shard. */
   readonly made: readonly ServerNode[]
-  /** How many copies were asked for, including the first. */
+  /** How many copies were requested, including the first. */
   readonly copies: number | undefined
 }
 
 /**
- * Returns the nodes that have a copy now. Throws COPIES_MISSING if these are fewer than were asked for; the rest is still
+ * Returns the nodes that have a copy now. Throws COPIES_MISSING if these are fewer than were requested; the rest is still
  * queued. Throws QUEUE_AWAY if no queue server took the tasks and a node could not be reached. details.copies says how many
  * copies there are, and details.versions which ones.
  */
 export async function secureCopies(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { shard, blob, stored, made, copies }: SecureOptions,
 ): Promise<readonly ServerNode[]> {
   const { version, versions } = stored
@@ -32,10 +32,10 @@ export async function secureCopies(
     const tasks = lacking.map(({ id }): Task => {
       return { op: 'copy', shard: shard.id, path: blob.path, version, from, to: id }
     })
-    if (await parts.queue.push(tasks)) {
-      parts.uploads.queuedCopies += tasks.length
+    if (await context.queue.push(tasks)) {
+      context.uploads.queuedCopies += tasks.length
     } else {
-      const outcomes = await sendToNodes(parts, lacking, { blob, version })
+      const outcomes = await sendToNodes(context, lacking, { blob, version })
       made = [...made, ...outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))]
       if (made.length < shard.nodes.length) {
         const message = `No queue server takes tasks and not every node can be reached: ${made.length} copies were made`
@@ -43,7 +43,7 @@ export async function secureCopies(
       }
     }
   }
-  parts.uploads.directCopies += made.length - 1
+  context.uploads.directCopies += made.length - 1
   if (copies !== undefined && made.length < copies) {
     const message = `${copies} copies were asked for, ${made.length} could be made`
     throw new ClusterError('COPIES_MISSING', message, { copies: made.length, shard: shard.id, version })

@@ -1,11 +1,11 @@
-// Sends one version of a blob to several nodes at once, and says what each of them made of it.
+// Sends one version of a blob to several nodes concurrently, and reports the outcome for each.
 import type { ServerNode } from '@backpack/cluster-model'
 import { type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { putMeasured } from '../nodes/put-measured.js'
 import type { CoordinatorContext } from '../context.js'
 
-/** Is filled in when the whole blob has come. Until then no node can have all of it. */
+/** Filled in when the whole blob has arrived. Until then no node can have all of it. */
 export interface Arrival {
   checksum?: string
   /** On the clock of performance.now(). */
@@ -24,7 +24,7 @@ export interface UploadedBlob {
   readonly details: BlobMetadata | undefined
   /** CRC-32 of the body, eight hex digits. */
   readonly checksum: string
-  /** Of a blob that is sent while it comes. */
+  /** For a blob that is sent while it arrives. */
   readonly arrival?: Arrival | undefined
 }
 
@@ -35,22 +35,22 @@ export function etagOf({ checksum, arrival }: UploadedBlob, version: string): st
 
 export type NodeOutcome = { readonly node: ServerNode } & (
   | { readonly outcome: 'stored'; readonly created: boolean }
-  /** The node has something newer: `version`, if it says which. */
+  /** The node has something newer: `version`, if it reports which. */
   | { readonly outcome: 'older'; readonly version: string | undefined }
-  /** `mayHaveIt`: the node may have the blob all the same, or get it later. */
+  /** `mayHaveIt`: the node may have the blob nevertheless, or get it later. */
   | { readonly outcome: 'failed'; readonly error: unknown; readonly mayHaveIt: boolean }
 )
 
 export interface SendOptions {
   readonly blob: UploadedBlob
   readonly version: string
-  /** After the first node has the blob, the others have as long again, and this. Default: as long as they do not fall silent. */
+  /** Once the first node has the blob, the others time out at twice its time plus this. Default: only when they stop responding. */
   readonly furtherMs?: number | undefined
 }
 
-/** Resolves when all nodes have answered, failed or used up their time. Throws only errors without a code. */
+/** Resolves when all nodes have responded, failed or timed out. Throws only errors without a code. */
 export async function sendToNodes(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   nodes: readonly ServerNode[],
   { blob, version, furtherMs }: SendOptions,
 ): Promise<NodeOutcome[]> {
@@ -59,9 +59,9 @@ export async function sendToNodes(
   let timer: NodeJS.Timeout | undefined
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
-      const outcome = await sendTo(parts, node, { blob, version, signal: late?.signal })
+      const outcome = await sendTo(context, node, { blob, version, signal: late?.signal })
       if (late !== undefined && outcome.outcome !== 'failed') {
-        parts.lateNodes.noteInTime(node.id)
+        context.lateNodes.noteInTime(node.id)
         timer ??= setTimeout(
           () => late.abort(tooLate()),
           performance.now() - Math.max(startedAtMs, blob.arrival?.wholeAtMs ?? 0) + (furtherMs ?? 0),
@@ -75,24 +75,24 @@ export async function sendToNodes(
     if (outcome.outcome !== 'failed') continue
     if (codeOf(outcome.error) === undefined) throw outcome.error
     if (late?.signal.aborted === true && outcome.error === late.signal.reason)
-      parts.lateNodes.noteLate(outcome.node.id)
+      context.lateNodes.noteLate(outcome.node.id)
   }
   return outcomes
 }
 
-/** With this code the node counts as down until it answers the next probe. */
+/** With this code the node counts as down until it responds to the next probe. */
 function tooLate(): ClusterError {
   return new ClusterError('NODE_AWAY', 'The node took much longer than another one')
 }
 
 async function sendTo(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   node: ServerNode,
   { blob, version, signal }: Pick<SendOptions, 'blob' | 'version'> & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {
   const { path, body, sizeBytes, contentType, checksum, details, arrival } = blob
   try {
-    const result = await putMeasured(parts, node, {
+    const result = await putMeasured(context, node, {
       path,
       body,
       sizeBytes,
@@ -109,9 +109,9 @@ async function sendTo(
     throw new ClusterError('NODE_REFUSED', `The copy has the ETag ${result.etag}`, { nodeId: node.id })
   } catch (error) {
     if (arrival !== undefined && arrival.wholeAtMs === undefined) arrival.wasInterrupted = true
-    // It is no news of the node if the client went away.
+    // A client disconnect says nothing about the node.
     if (codeOf(error) !== 'LENGTH_MISMATCH')
-      parts.log.warn({ err: error, node: node.id }, 'a node did not take an upload')
+      context.log.warn({ err: error, node: node.id }, 'a node did not take an upload')
     const mayHaveIt = !needsUpgrade(error) || detailOf(error, 'stored') === true
     return { node, outcome: 'failed', error, mayHaveIt }
   }

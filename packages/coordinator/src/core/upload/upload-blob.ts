@@ -32,13 +32,13 @@ const triesMax = 4
 
 /**
  * Resolves when one node has the blob, and the others have it too, or have failed, or are late. Throws NO_NODE_TOOK_IT
- * (details.versions: what a node that did not answer may still take), or NODE_REFUSED if a node blames the request.
+ * (details.versions: what a node that did not respond may still take), or NODE_REFUSED if a node blames the request.
  */
-export async function uploadBlob(parts: CoordinatorContext, options: UploadOptions): Promise<StoredBlob> {
+export async function uploadBlob(context: CoordinatorContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
   let version = mintVersion(options.newerThan)
   for (let tries = 1; ; tries++) {
-    const outcomes = await sendVersion(parts, options, version)
+    const outcomes = await sendVersion(context, options, version)
     if (outcomes.some((each) => each.outcome === 'stored' || (each.outcome === 'failed' && each.mayHaveIt)))
       versions.push(version)
     const newer = outcomes.flatMap((each) => (each.outcome === 'older' ? [each.version ?? version] : []))
@@ -48,7 +48,7 @@ export async function uploadBlob(parts: CoordinatorContext, options: UploadOptio
     }
     const stored = outcomes.filter((each) => each.outcome === 'stored')
     if (stored.length === 0) throw failureOf(outcomes, { shard: options.shard, versions })
-    if (stored.some(({ created }) => created)) noteStored(parts, options)
+    if (stored.some(({ created }) => created)) noteStored(context, options)
     // A node that has something newer even now was given it since the last try.
     const nodes = outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))
     return { version, etag: etagOf(options.blob, version), nodes, versions }
@@ -57,11 +57,11 @@ export async function uploadBlob(parts: CoordinatorContext, options: UploadOptio
 
 /** Ends when a node has something newer, because then all nodes get another version, or when the request is to blame. */
 async function sendVersion(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { shard, blob, copies }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
-  const { isUp, lateNodes, limits } = parts
+  const { isUp, lateNodes, limits } = context
   const ordered = orderNodes(shard.nodes, blob.name, isUp)
   const ready = ordered.filter((node) => isUp(node) && lateNodes.mayTry(node.id))
   const waiting = [...ready, ...ordered.filter((node) => !ready.includes(node))]
@@ -70,7 +70,7 @@ async function sendVersion(
   const wanted = copies ?? 1
   let atOnce = copies ?? Math.max(1, ready.length)
   while (atOnce > 0 && waiting.length > 0) {
-    outcomes.push(...(await sendToNodes(parts, waiting.splice(0, atOnce), { blob, version, furtherMs })))
+    outcomes.push(...(await sendToNodes(context, waiting.splice(0, atOnce), { blob, version, furtherMs })))
     const stored = outcomes.filter(({ outcome }) => outcome === 'stored').length
     if (
       outcomes.some(({ outcome }) => outcome === 'older') ||
