@@ -1,4 +1,4 @@
-// A coordinator from open to close. The flows are in handle-put.ts, handle-read.ts and handle-delete.ts.
+// A coordinator from open to close. The operations are in handle-put.ts, handle-read.ts and handle-delete.ts.
 import {
   closeAll,
   type Closer,
@@ -39,14 +39,14 @@ import { ShardSizes } from './core/nodes/shard-sizes.js'
 export class Coordinator implements AsyncDisposable {
   readonly tree: ClusterTree
   readonly queue: ReplicationQueue
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   readonly #gateway: GatewaySettings
   readonly #closers: Closer[]
   /** Whether requests to stores are signed with the cluster secret. */
   readonly #signs: boolean
   readonly #listening = new Set<Pick<Listening, 'drain'>>()
-  /** Calls of the methods below that are under way. */
-  readonly #underWay = new Set<Promise<unknown>>()
+  /** Calls of the methods below that are in flight. */
+  readonly #inFlight = new Set<Promise<unknown>>()
   readonly #readiness: Readiness
   readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
@@ -54,16 +54,16 @@ export class Coordinator implements AsyncDisposable {
 
   private constructor(
     tree: ClusterTree,
-    parts: CoordinatorContext,
+    context: CoordinatorContext,
     { gateway, closers, signs }: { gateway: GatewaySettings; closers: Closer[]; signs: boolean },
   ) {
     this.tree = tree
-    this.queue = parts.queue.queue
-    this.#parts = parts
+    this.queue = context.queue.queue
+    this.#context = context
     this.#gateway = gateway
     this.#closers = closers
     this.#signs = signs
-    this.#readiness = new Readiness(parts)
+    this.#readiness = new Readiness(context)
   }
 
   /**
@@ -80,9 +80,9 @@ export class Coordinator implements AsyncDisposable {
       const { log } = resolved
       const sizes = new ShardSizes({ tree, watch, log }, `${hostname()}:${process.pid}`)
       closers.push(() => sizes.close())
-      const parts = makeContext(resolved, { tree, watch, queue, sizes }, closers)
+      const context = makeContext(resolved, { tree, watch, queue, sizes }, closers)
       const signs = resolved.clusterSecret !== undefined
-      const coordinator = new Coordinator(tree, parts, { gateway, closers, signs })
+      const coordinator = new Coordinator(tree, context, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
       return coordinator
     } catch (error) {
@@ -93,25 +93,25 @@ export class Coordinator implements AsyncDisposable {
 
   /** False while there is no cluster at this root. The coordinator waits for one. */
   get hasCluster(): boolean {
-    return this.#parts.watch.hasCluster
+    return this.#context.watch.hasCluster
   }
 
   /** The current model. Frozen. */
   get snapshot(): ClusterSnapshot {
-    return this.#parts.watch.snapshot
+    return this.#context.watch.snapshot
   }
 
   /**
-   * Calls the listener when something begins to be wrong with the cluster, or is right again. It must not throw. Returns a function that
-   * ends the calls.
+   * Calls the listener when an alarm is raised or cleared. It must not throw. Returns a function that
+   * unsubscribes it.
    */
   onAlarms(listener: (news: AlarmNews) => void): () => void {
-    return this.#parts.alarms.onNews(listener)
+    return this.#context.alarms.onNews(listener)
   }
 
   /** The photos of a bucket, by their names alone. */
   bucket(name: string): Bucket {
-    return openBucket(this.#parts, name, async (call) => {
+    return openBucket(this.#context, name, async (call) => {
       this.#assertOpen()
       return this.#track(call())
     })
@@ -124,56 +124,56 @@ export class Coordinator implements AsyncDisposable {
     options: PutBlobOptions = {},
   ): Promise<PutReceipt> {
     this.#assertOpen()
-    const { contentType, sizeBytes, shardId, copies = this.#parts.copies } = options
+    const { contentType, sizeBytes, shardId, copies = this.#context.copies } = options
     if (copies !== undefined && (!Number.isInteger(copies) || copies < 1)) {
       throw new ClusterError('COPIES_INVALID', 'copies must be a whole number from 1 on')
     }
     const details = metadataOfOptions(options)
-    const receive = () => this.#parts.receiver.receiveFrom(body, sizeBytes)
-    return this.#track(handlePut(this.#parts, { name, receive, contentType, details, shardId, copies }))
+    const receive = () => this.#context.receiver.receiveFrom(body, sizeBytes)
+    return this.#track(handlePut(this.#context, { name, receive, contentType, details, shardId, copies }))
   }
 
   /** Returns the blob and a stream of its bytes, or undefined, like handleGet(). */
   async get(shardId: string, name: string): Promise<OpenBlob | undefined> {
     this.#assertOpen()
-    return this.#track(handleGet(this.#parts, { shardId, name }))
+    return this.#track(handleGet(this.#context, { shardId, name }))
   }
 
   async head(shardId: string, name: string): Promise<NodeBlob | undefined> {
     this.#assertOpen()
-    return this.#track(handleHead(this.#parts, { shardId, name }))
+    return this.#track(handleHead(this.#context, { shardId, name }))
   }
 
   /** Deletes a blob on all nodes of its shard, like handleDelete(). */
   async delete(shardId: string, name: string): Promise<DeleteReceipt> {
     this.#assertOpen()
-    return this.#track(handleDelete(this.#parts, { shardId, name }))
+    return this.#track(handleDelete(this.#context, { shardId, name }))
   }
 
-  /** Brings back a deleted or overwritten blob on all nodes of its shard, like handleUndelete(). */
+  /** Restores a deleted or overwritten blob on all nodes of its shard, like handleUndelete(). */
   async undelete(
     shardId: string,
     name: string,
     { version }: { readonly version?: string | undefined } = {},
   ): Promise<UndeleteReceipt> {
     this.#assertOpen()
-    return this.#track(handleUndelete(this.#parts, { shardId, name, version }))
+    return this.#track(handleUndelete(this.#context, { shardId, name, version }))
   }
 
-  /** Says what undelete() could bring back, and which nodes have it. Throws its errors. */
+  /** Lists what undelete() could restore, and which nodes have it. Throws its errors. */
   async deletedVersions(shardId: string, name: string): Promise<ShardVersions> {
     this.#assertOpen()
-    return this.#track(handleDeletedVersions(this.#parts, { shardId, name }))
+    return this.#track(handleDeletedVersions(this.#context, { shardId, name }))
   }
 
   /**
-   * Serves the HTTP API. Until it is drained, the tree lists this daemon; if the tree is away, the entry is made later.
+   * Serves the HTTP API. Until it is drained, the tree lists this daemon; if the tree is unreachable, the entry is made later.
    * Rejects with the error of listen(2), such as EADDRINUSE.
    */
   async listen(options: ListenOptions): Promise<Listening> {
     const listening = await this.#listenPlain(options, { servesPhotos: true })
     if (!this.#signs && isReachable(options.host))
-      this.#parts.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
+      this.#context.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
     return listening
   }
 
@@ -184,14 +184,14 @@ export class Coordinator implements AsyncDisposable {
 
   /** Serves the buckets to clients of S3. Rejects with the error of listen(2), such as EADDRINUSE. */
   listenS3(options: ListenOptions): Promise<Listening> {
-    return this.#start(async () => (await import('./api/s3/start-s3.js')).startS3(this.#parts, options))
+    return this.#start(async () => (await import('./api/s3/start-s3.js')).startS3(this.#context, options))
   }
 
-  /** Serves photos in any size, as the option `images` says. Rejects like listenS3(). */
+  /** Serves image variants, as configured by the option `images`. Rejects like listenS3(). */
   listenImages(options: ListenOptions): Promise<Listening> {
     return this.#start(async () => {
       const { startImages } = await import('./api/images/start-images.js')
-      return startImages(this.#parts, await this.#openImages({}), options)
+      return startImages(this.#context, await this.#openImages({}), options)
     })
   }
 
@@ -203,7 +203,7 @@ export class Coordinator implements AsyncDisposable {
     return this.#start(async () => {
       const { startCombined } = await import('./api/combined/start-combined.js')
       const shared = { readiness: this.#readiness, openImages: () => this.#openImages({}) }
-      return startCombined(this.#parts, shared, options)
+      return startCombined(this.#context, shared, options)
     })
   }
 
@@ -220,12 +220,12 @@ export class Coordinator implements AsyncDisposable {
     return this.#start(async () => {
       // Imported only here: most coordinators have no gateway, and its modules take a while to load.
       const { openGateway } = await import('./api/gateway/open-gateway.js')
-      return openGateway(this.#parts, this.#gateway, configFile)
+      return openGateway(this.#context, this.#gateway, configFile)
     })
   }
 
   /**
-   * Drains the listeners, waits for calls under way (at most drainMs) and closes what the coordinator opened. A tree or
+   * Drains the listeners, waits for calls in flight (at most drainMs) and closes what the coordinator opened. A tree or
    * queue that it was given stays open. Idempotent.
    */
   close(): Promise<void> {
@@ -239,13 +239,13 @@ export class Coordinator implements AsyncDisposable {
 
   #listenPlain(options: ListenOptions, kind: { readonly servesPhotos: boolean }): Promise<Listening> {
     return this.#start(async () =>
-      (await import('./api/plain/start-plain.js')).startPlain(this.#parts, options, kind),
+      (await import('./api/plain/start-plain.js')).startPlain(this.#context, options, kind),
     )
   }
 
   #openImages(options: ImageOptions): Promise<ImageContext> {
     this.#images ??= import('./api/images/open-images.js').then(({ openImages }) =>
-      openImages(this.#parts, options, this.#closers),
+      openImages(this.#context, options, this.#closers),
     )
     return this.#images
   }
@@ -267,21 +267,21 @@ export class Coordinator implements AsyncDisposable {
   async #close(): Promise<void> {
     this.#closed.abort(new ClusterError('COORDINATOR_CLOSED', 'The coordinator is closed'))
     const late = new AbortController()
-    const calls = Promise.allSettled(this.#underWay)
+    const calls = Promise.allSettled(this.#inFlight)
     await Promise.all([
       ...[...this.#listening].map((listening) => listening.drain()),
-      Promise.race([calls, setTimeout(this.#parts.limits.drainMs, undefined, { signal: late.signal })]),
+      Promise.race([calls, setTimeout(this.#context.limits.drainMs, undefined, { signal: late.signal })]),
     ])
     late.abort()
     await closeAll(this.#closers)
   }
 
   async #track<T>(call: Promise<T>): Promise<T> {
-    this.#underWay.add(call)
+    this.#inFlight.add(call)
     try {
       return await call
     } finally {
-      this.#underWay.delete(call)
+      this.#inFlight.delete(call)
     }
   }
 
