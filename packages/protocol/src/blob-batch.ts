@@ -1,4 +1,4 @@
-// Many photos in one body, as daemons send them to each other. Requests and answers have the same form; docs/formats/batch.md
+// Many photos in one body, as daemons send them to each other. Requests and responses have the same form; docs/formats/batch.md
 // describes every byte. All heads come first, so that their checksum, with the checksums of the data in them, covers everything.
 import { isUtf8 } from 'node:buffer'
 import { crc32 } from './crc32.js'
@@ -10,7 +10,7 @@ export const batchHeadTarget = '/-/blobs/head'
 
 export const batchBytesMax = 8 * 1024 * 1024
 export const batchRecordsMax = 1_000
-/** Larger photos need a checksum for each chunk, so they come one by one. */
+/** Larger photos need a checksum for each chunk, so they are sent one by one. */
 export const batchBlobBytesMax = 1024 * 1024
 /** The status of a photo in a request that stores it only if there is none of its name. */
 export const onlyNewStatus = 412
@@ -21,11 +21,11 @@ export const startBytes = 16
 export const headBytes = 32
 const nothing = Buffer.alloc(0)
 
-/** What is sent, asked or said about a photo. What is left out is 0 or empty. */
+/** What is sent, requested or reported about a photo. Omitted fields are 0 or empty. */
 export interface BatchRecord {
-  /** What the answer to a request for this photo alone would have. In a request: 0, or `onlyNewStatus`. */
+  /** The status that a request for this photo alone would get. In a request: 0, or `onlyNewStatus`. */
   readonly status?: number
-  /** The place of the photo in the request, from 0 on. Only in an answer. */
+  /** The index of the photo in the request, from 0. Only in a response. */
   readonly place?: number
   /** 0n: none. */
   readonly version?: bigint
@@ -63,7 +63,7 @@ function headBytesOf({ name = '', contentType = '', details }: BatchRecord): num
   return headBytes + name.length * 3 + contentType.length + (details?.length ?? 0)
 }
 
-/** `buffers` gives the memory, and the caller gives it back. Without it, the memory is new. */
+/** `buffers` provides the memory, and the caller returns it. Without it, the memory is newly allocated. */
 export function encodeBatch(records: readonly BatchRecord[], buffers?: ReusedBuffers): EncodedBatch {
   let dataBytes = 0
   for (const { data = nothing } of records) dataBytes += data.length
@@ -77,7 +77,7 @@ export function encodeBatch(records: readonly BatchRecord[], buffers?: ReusedBuf
   return { bytes: memory.subarray(0, at), checksum, memory }
 }
 
-/** Everything before the data. Behind it there is room for `dataBytes`. */
+/** Everything before the data. After it there is room for `dataBytes`. */
 export function encodeHeads(
   records: readonly BatchRecord[],
   { buffers, dataBytes = 0 }: { buffers?: ReusedBuffers | undefined; dataBytes?: number } = {},
@@ -128,7 +128,7 @@ function checksumOfHeads(bytes: Buffer, end: number): number {
   return crc32(bytes.subarray(startBytes, end), crc32(bytes.subarray(0, 12)))
 }
 
-/** Calls `visit` for each head with where it stands, and where its data begins and ends. It returns what is wrong with a head. */
+/** Calls `visit` for each head with its offset, and where its data begins and ends. It returns what is wrong with a head. */
 export type HeadVisitor = (at: number, dataAt: number, dataEnd: number) => string | undefined
 
 /** Verifies the heads of a whole batch, and visits them. Returns their checksum, or what is wrong if this is no batch. */

@@ -1,31 +1,34 @@
-// The details of a blob: the headers that it keeps and its end. Clients and daemons send them with an upload.
+// The metadata of a blob: its stored headers and its expiry. Clients and daemons send it with an upload.
 import type { IncomingHttpHeaders } from 'node:http'
 import { ClusterError } from './errors.js'
 import { parseHttpDate } from './http-date.js'
 import { type BlobHeaders, headersToStore, isStoredHeader } from './stored-headers.js'
 import { trimHeaderValue } from './trim-header-value.js'
 
-/** Only in a PUT: `30s`, `10m`, `24h` or `7d`. The first daemon that takes the upload makes a time of it. */
+/** Only in a PUT: `30s`, `10m`, `24h` or `7d`. The first daemon that receives the upload converts it to an absolute time. */
 export const expireAfterHeader = 'X-Backpack-Expire-After'
-/** A date of HTTP, in a PUT and in every answer about a blob that ends. */
+/** An HTTP date, in a PUT and in every response about a blob that expires. */
 export const expiresAtHeader = 'X-Backpack-Expires-At'
-/** In a store's answers: the checksum of the details. Missing if there are none, and in the answers of earlier releases. */
+/** In a store's responses: the checksum of the metadata. Missing if there is none, and in the responses of earlier releases. */
 export const metadataHeader = 'X-Backpack-Details'
 
 export interface BlobMetadata {
   readonly headers: BlobHeaders | undefined
-  /** In whole seconds. Undefined if the blob does not end. */
+  /** In whole seconds. Undefined if the blob does not expire. */
   readonly expiresAtMs: number | undefined
 }
 
-/** No blob can end later. */
+/** No blob can expire later. */
 export const endSecondsMax = 2 ** 32 - 1
 
-const ends: ReadonlySet<string> = new Set([expireAfterHeader.toLowerCase(), expiresAtHeader.toLowerCase()])
+const expiryHeaders: ReadonlySet<string> = new Set([
+  expireAfterHeader.toLowerCase(),
+  expiresAtHeader.toLowerCase(),
+])
 const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
 
 /**
- * Reads the headers of a PUT. Undefined if they say nothing that a blob keeps, as in most uploads. A copy may come after the end of
+ * Reads the headers of a PUT. Undefined if they have no metadata to store, as in most uploads. A copy may arrive after the expiry of
  * its blob: it still replaces what was there before. Throws HEADERS_INVALID.
  */
 export function metadataOfUpload(
@@ -37,19 +40,19 @@ export function metadataOfUpload(
   const after = headers['x-backpack-expire-after']
   const at = headers['x-backpack-expires-at']
   if (found === undefined && after === undefined && at === undefined) return undefined
-  // fetch() adds both to a request with a condition. They are about the request, and Pragma is never about anything else.
+  // fetch() adds both to a conditional request. They are about the request, and Pragma is never about anything else.
   if (!isCopy && found?.['cache-control'] === 'no-cache' && headers.pragma === 'no-cache') {
     delete found['cache-control']
   }
-  const kept = found === undefined ? undefined : headersToStore(found)
-  const expiresAtMs = endOf({ after, at }, nowMs)
+  const stored = found === undefined ? undefined : headersToStore(found)
+  const expiresAtMs = expiryOf({ after, at }, nowMs)
   if (expiresAtMs !== undefined && expiresAtMs <= nowMs && !isCopy) {
     throw invalid(`The time in ${after === undefined ? expiresAtHeader : expireAfterHeader} has passed`)
   }
-  return kept === undefined && expiresAtMs === undefined ? undefined : { headers: kept, expiresAtMs }
+  return stored === undefined && expiresAtMs === undefined ? undefined : { headers: stored, expiresAtMs }
 }
 
-/** The same for a library whose options say it. Throws HEADERS_INVALID. */
+/** The same for the options of a library call. Throws HEADERS_INVALID. */
 export function metadataOfOptions({
   headers,
   expiresAtMs,
@@ -57,28 +60,28 @@ export function metadataOfOptions({
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
 }): BlobMetadata | undefined {
-  const kept = headers === undefined ? undefined : headersToStore(headers)
-  if (expiresAtMs === undefined) return kept === undefined ? undefined : { headers: kept, expiresAtMs }
+  const stored = headers === undefined ? undefined : headersToStore(headers)
+  if (expiresAtMs === undefined) return stored === undefined ? undefined : { headers: stored, expiresAtMs }
   const at = new Date(Math.ceil(expiresAtMs / 1000) * 1000).toUTCString()
-  return { headers: kept, expiresAtMs: metadataOfUpload({ 'x-backpack-expires-at': at })?.expiresAtMs }
+  return { headers: stored, expiresAtMs: metadataOfUpload({ 'x-backpack-expires-at': at })?.expiresAtMs }
 }
 
-function endOf(
+function expiryOf(
   { after, at }: { after: string | string[] | undefined; at: string | string[] | undefined },
   nowMs: number,
 ): number | undefined {
   if (after !== undefined && at !== undefined)
     throw invalid(`An upload has ${expireAfterHeader} or ${expiresAtHeader}, not both`)
   if (after === undefined && at === undefined) return undefined
-  const endMs = after === undefined ? parseHttpDate(String(at), nowMs) : nowMs + durationMs(String(after))
-  if (endMs === undefined || Number.isNaN(endMs)) {
+  const expiryMs = after === undefined ? parseHttpDate(String(at), nowMs) : nowMs + durationMs(String(after))
+  if (expiryMs === undefined || Number.isNaN(expiryMs)) {
     throw invalid(
       after === undefined
         ? `${expiresAtHeader} is a date as in HTTP: Sun, 06 Nov 2044 08:49:37 GMT`
         : `${expireAfterHeader} is a number and a unit: 30s, 10m, 24h or 7d`,
     )
   }
-  const seconds = Math.ceil(endMs / 1000)
+  const seconds = Math.ceil(expiryMs / 1000)
   if (seconds > endSecondsMax) throw invalid('A blob can end at a time until the year 2106')
   return seconds * 1000
 }
@@ -88,21 +91,21 @@ function durationMs(text: string): number {
   return Number(count) * (unitSeconds[unit] ?? Number.NaN) * 1000
 }
 
-/** The headers with which a daemon passes the details on, to a store or another daemon. */
-export function headersOfMetadata(details: BlobMetadata | undefined): Readonly<Record<string, string>> {
-  if (details?.expiresAtMs === undefined) return details?.headers ?? {}
-  return { ...details.headers, [expiresAtHeader]: new Date(details.expiresAtMs).toUTCString() }
+/** The headers with which a daemon forwards the metadata to a store or another daemon. */
+export function headersOfMetadata(metadata: BlobMetadata | undefined): Readonly<Record<string, string>> {
+  if (metadata?.expiresAtMs === undefined) return metadata?.headers ?? {}
+  return { ...metadata.headers, [expiresAtHeader]: new Date(metadata.expiresAtMs).toUTCString() }
 }
 
 /**
- * What the signature of a PUT covers of these headers: each one that says something about the details, as it is sent. Undefined if
+ * What the signature of a PUT covers of these headers: each one that carries metadata, as it is sent. Undefined if
  * there is none.
  */
 export function metadataToSign(headers: Readonly<Record<string, unknown>>): string | undefined {
   let lines: string[] | undefined
   for (const given in headers) {
     const name = given.toLowerCase()
-    if (!isStoredHeader(name) && !ends.has(name)) continue
+    if (!isStoredHeader(name) && !expiryHeaders.has(name)) continue
     lines ??= []
     lines.push(`${name}:${trimHeaderValue(String(headers[given]))}`)
   }

@@ -4,7 +4,7 @@
 /** Names of these characters stay as they are, and most names are such. encodeURIComponent() takes much longer to find that out. */
 const unchanged = /^[\w./-]*$/
 
-/** `/` and the percent-encoded name. This is the target to ask a store node for. */
+/** `/` and the percent-encoded name. This is the target to request from a store node. */
 export function pathOfName(name: string): string {
   if (unchanged.test(name)) return `/${name}`
   return `/${encodeURIComponent(name).replaceAll('%2F', '/')}`

@@ -1,6 +1,6 @@
-// Seals the body of a signed request, so that nobody can put another one in its place. It is an AES-256-GMAC, which is
-// much faster than a SHA-256, with a random nonce: `<24 hex digits of nonce><32 hex digits>`. The request's signature covers the seal.
-// Of a body that is sent while it arrives, the signature has only the nonce, and the other digits follow the body.
+// The MAC of the body of a signed request, so that nobody can substitute another body. It is an AES-256-GMAC, which is
+// much faster than a SHA-256, with a random nonce: `<24 hex digits of nonce><32 hex digits>`. The request's signature covers the MAC.
+// For a body that is sent while it arrives, the signature has only the nonce, and the other digits follow the body.
 import {
   type CipherGCM,
   createCipheriv,
@@ -13,7 +13,7 @@ import { derivedKey } from './derived-key.js'
 import type { Secret } from './secret.js'
 
 const nonceBytes = 12
-/** The last digits of a seal, which may follow the body. */
+/** The last digits of a MAC, which may follow the body. */
 export const macTagBytes = 32
 const keyHexDigits = 64
 const keys = new WeakMap<Secret, KeyObject>()
@@ -21,7 +21,7 @@ const keys = new WeakMap<Secret, KeyObject>()
 const randomStock = Buffer.alloc(nonceBytes * 256)
 let usedBytes = randomStock.length
 
-/** Add the parts of the body in order, then call finish() once. */
+/** Add the chunks of the body in order, then call finish() once. */
 export class BodyMac {
   readonly #nonce: Buffer
   readonly #cipher: CipherGCM
@@ -31,7 +31,7 @@ export class BodyMac {
     this.#cipher = createCipheriv('aes-256-gcm', keyOf(secret), nonce)
   }
 
-  /** The first digits of the seal. */
+  /** The first digits of the MAC. */
   get nonce(): string {
     return this.#nonce.toString('hex')
   }
@@ -48,40 +48,40 @@ export class BodyMac {
 }
 
 export function macOfBody(secret: Secret, bytes: Buffer): string {
-  const seal = new BodyMac(secret)
-  seal.add(bytes)
-  return seal.finish()
+  const mac = new BodyMac(secret)
+  mac.add(bytes)
+  return mac.finish()
 }
 
-/** The seal that a signed request promises, and the secret that it was made with. */
+/** The MAC that a signed request promises, and the secret that it was made with. */
 export interface ExpectedMac {
   readonly secret: Secret
   readonly text: string
 }
 
 /** Whether the signature has only the nonce. */
-export function followsBody(seal: string | undefined): boolean {
-  return seal?.length === 2 * nonceBytes
+export function followsBody(mac: string | undefined): boolean {
+  return mac?.length === 2 * nonceBytes
 }
 
-/** Compares a body that arrives in parts with its seal. */
+/** Compares a body that arrives in chunks with its MAC. */
 export class MacCheck {
   readonly #expected: Buffer
-  readonly #seal: BodyMac
+  readonly #mac: BodyMac
 
   constructor({ secret, text }: ExpectedMac) {
     this.#expected = Buffer.from(text, 'latin1')
-    this.#seal = new BodyMac(secret, Buffer.from(text.slice(0, 2 * nonceBytes), 'hex'))
+    this.#mac = new BodyMac(secret, Buffer.from(text.slice(0, 2 * nonceBytes), 'hex'))
   }
 
   add(bytes: Buffer): void {
-    this.#seal.add(bytes)
+    this.#mac.add(bytes)
   }
 
-  /** Call it once, after the last part, with what followed the body. */
+  /** Call it once, after the last chunk, with what followed the body. */
   fits(tag: readonly Buffer[] = []): boolean {
     const [actual, expected] = [
-      Buffer.from(this.#seal.finish(), 'latin1'),
+      Buffer.from(this.#mac.finish(), 'latin1'),
       Buffer.concat([this.#expected, ...tag]),
     ]
     return actual.length === expected.length && timingSafeEqual(actual, expected)

@@ -1,5 +1,5 @@
 // The names under which stores keep what belongs to a bucket: `-/b/photos/cat.jpg`. Clients of coordinators, gateways and the edge cannot
-// ask for a name that begins with `-/`, so the only way to such a photo leads past the access list of its bucket.
+// request a name that begins with `-/`, so the only way to such a photo is through the access list of its bucket.
 
 /** The letter in the name. */
 const letters = { photo: 'b', upload: 'u', part: 'p' } as const
@@ -18,7 +18,7 @@ export function isBucketName(name: string): boolean {
   return bucketPattern.test(name)
 }
 
-/** What stands before the names of a bucket's photos, of its uploads in parts, or of these parts. */
+/** The name prefix of a bucket's photos, of its multipart uploads, or of their parts. */
 export function namespaceOf(bucket: string, kind: keyof typeof letters): string {
   return `-/${letters[kind]}/${bucket}/`
 }

@@ -1,16 +1,16 @@
-// What the answers say to browsers and caches on the way (RFC 9111). Without Cache-Control a cache may keep a photo for a tenth of its
+// Caching headers for browsers and intermediate caches (RFC 9111). Without Cache-Control a cache may keep a photo for a tenth of its
 // age, so that a deleted one would be seen for weeks.
 import { parseHttpDate } from './http-date.js'
 
 /**
- * For an answer that is for its client alone: one that only a signature opened, or a refusal. Otherwise a cache on the way gives it to
+ * For a response that is for its client alone: one that required a signature, or an error response. Otherwise a shared cache serves it to
  * others, and longer than the signature is valid.
  */
 export const uncached = 'private, no-store'
 
 export const photoMaxAgeSeconds = 300
 
-/** For a photo, or the news that it was deleted. After this time browsers and caches ask whether it has changed. */
+/** For a photo, or the response that it was deleted. After this time browsers and caches revalidate it. */
 export const photoCacheControl = `max-age=${photoMaxAgeSeconds}`
 
 /** For a photo that does not exist. It may be uploaded right now. */
@@ -26,43 +26,43 @@ export interface PhotoLifetime {
   readonly maxAgeSeconds?: number | undefined
 }
 
-/** In a store's answers: the photo's own Cache-Control, whatever Cache-Control says. It is not for clients. */
+/** In a store's responses: the photo's own Cache-Control, whatever Cache-Control says. It is not for clients. */
 export const ownCacheControlHeader = 'X-Backpack-Cache-Control'
 
-/** For nginx, in every answer about a photo that ends. nginx obeys it before everything else, in seconds. */
+/** For nginx, in every response about a photo that expires. nginx obeys it before everything else, in seconds. */
 export const accelExpiresHeader = 'X-Accel-Expires'
 
-/** What a photo says about caches. */
+/** The metadata of a photo that affects caching. */
 export interface PhotoCaching {
   /** Its own Cache-Control. */
   readonly own?: string | undefined
   /** Its own Expires. */
   readonly ownExpires?: string | undefined
-  /** When it ends. */
+  /** When it expires. */
   readonly expiresAtMs?: number | undefined
 }
 
-const nothingSaid: PhotoCaching = {}
+const noCachingMetadata: PhotoCaching = {}
 
-/** Reads the headers of a store's answer, with names in lower case. */
+/** Reads the headers of a store's response, with names in lower case. */
 export function photoCachingOf(headers: Readonly<Record<string, unknown>>): PhotoCaching {
   const own = headers['x-backpack-cache-control']
   const ownExpires = headers['expires']
-  const end = headers['x-backpack-expires-at']
-  if (own === undefined && ownExpires === undefined && end === undefined) return nothingSaid
+  const expiry = headers['x-backpack-expires-at']
+  if (own === undefined && ownExpires === undefined && expiry === undefined) return noCachingMetadata
   return {
     own: typeof own === 'string' ? own : undefined,
     ownExpires: typeof ownExpires === 'string' ? ownExpires : undefined,
-    expiresAtMs: typeof end === 'string' ? parseHttpDate(end) : undefined,
+    expiresAtMs: typeof expiry === 'string' ? parseHttpDate(expiry) : undefined,
   }
 }
 
-/** For the answer of a store that a client gets. Undefined: the photo's own Expires says how long it may be kept. */
+/** For the response of a store that a client gets. Undefined: the photo's own Expires says how long it may be cached. */
 export function cacheControlOf(
   status: number,
   etag: string | undefined,
   { version, maxAgeSeconds }: PhotoLifetime,
-  photo: PhotoCaching = nothingSaid,
+  photo: PhotoCaching = noCachingMetadata,
 ): string | undefined {
   if (status >= 400 && status !== 410) return uncached
   if (version !== undefined && etag?.startsWith(`"${version}-`) === true)
@@ -71,7 +71,7 @@ export function cacheControlOf(
 }
 
 /**
- * The Cache-Control that follows from what the photo says, or `otherwise` if it says nothing. Undefined: its own Expires says it. Caches
+ * The Cache-Control that follows from the photo's metadata, or `otherwise` if it has none. Undefined: its own Expires applies. Caches
  * prefer any max-age to that.
  */
 export function ownControlOf(
@@ -81,14 +81,14 @@ export function ownControlOf(
 ): string | undefined {
   if (own !== undefined || ownExpires === undefined) return cachedUntil(own ?? otherwise, expiresAtMs, nowMs)
   if (expiresAtMs === undefined) return undefined
-  // What is no date means that the photo is stale already (RFC 9111, 5.3).
+  // An invalid date means that the photo is stale already (RFC 9111, 5.3).
   return cachedUntil('', Math.min(expiresAtMs, parseHttpDate(ownExpires, nowMs) ?? 0), nowMs)
 }
 
 /** Matches one directive with its seconds. */
 const directive = /((?:^|,)[ \t]*(max-age|s-maxage|stale-while-revalidate|stale-if-error)=)"?(\d+)"?/gi
 
-/** Changes a Cache-Control so that no cache keeps the photo beyond its end. Without an end it stays as it is. */
+/** Changes a Cache-Control so that no cache keeps the photo beyond its expiry. Without an expiry it stays as it is. */
 export function cachedUntil(
   cacheControl: string,
   expiresAtMs: number | undefined,
@@ -109,8 +109,8 @@ export function cachedUntil(
 }
 
 /**
- * The X-Accel-Expires for an answer with this Cache-Control, which cachedUntil() has limited. nginx would keep even what is private for
- * the seconds in it.
+ * The X-Accel-Expires for a response with this Cache-Control, which cachedUntil() has limited. nginx would cache even private
+ * responses for the seconds in it.
  */
 export function accelExpiresOf(cacheControl: string): string {
   if (/(?:^|,)[ \t]*(?:private|no-store|no-cache)/i.test(cacheControl)) return '0'

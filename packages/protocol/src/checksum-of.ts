@@ -11,6 +11,6 @@ export function checksumOfFile(path: string): Promise<string> {
 /** CRC-32 of all the bytes, eight hex digits. */
 export async function checksumOfBytes(bytes: AsyncIterable<Buffer> | Buffer): Promise<string> {
   let checksum = 0
-  for await (const part of Buffer.isBuffer(bytes) ? [bytes] : bytes) checksum = crc32(part, checksum)
+  for await (const chunk of Buffer.isBuffer(bytes) ? [bytes] : bytes) checksum = crc32(chunk, checksum)
   return formatChecksum(checksum)
 }

@@ -5,9 +5,9 @@ import { crc32 as ofNode } from 'node:zlib'
 
 type Checksum = (bytes: Uint8Array, before: number) => number
 
-/** For less, the call of the package costs more than it saves. */
+/** For fewer bytes, calling the package costs more than it saves. */
 const quickBytesMin = 2_048
-/** To load the package takes as long as it saves on many megabytes. So short commands do without. */
+/** Loading the package takes as long as it saves on many megabytes. So short commands do without. */
 let bytesUntilLoad = 8 * 1024 * 1024
 let quick: Checksum | undefined
 

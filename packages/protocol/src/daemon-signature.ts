@@ -1,7 +1,7 @@
 // Coordinators and replicators sign their requests to a store with the cluster secret, and the store checks the signature. It is
-// sent in one header: `X-Backpack-Signature: 2:<unix ms>:<checksum>:<seal>:<128 hex digits>`. It covers everything that decides
+// sent in one header: `X-Backpack-Signature: 2:<unix ms>:<checksum>:<MAC>:<128 hex digits>`. It covers everything that decides
 // what the request does, and which store it is for. So a request cannot be replayed for another store, blob, version or body.
-// A store that has no UUID gets the first form, `<unix ms>:<checksum>:<128 hex digits>`, without store and seal. The
+// A store that has no UUID gets the first form, `<unix ms>:<checksum>:<128 hex digits>`, without store and MAC. The
 // functions are pure except for the clock.
 import { type ExpectedMac, followsBody } from './body-mac.js'
 import { derivedKey } from './derived-key.js'
@@ -21,7 +21,7 @@ export interface DaemonRequest {
   readonly target: string
   /** The size of the body; 0 if there is no body. */
   readonly sizeBytes: number
-  /** The CRC-32 of the body as eight hex digits; undefined if there is no body, or its seal follows it. */
+  /** The CRC-32 of the body as eight hex digits; undefined if there is no body, or its MAC follows it. */
   readonly checksum: string | undefined
   /** See BodyMac. Undefined if there is no body, or no `storeUuid`. */
   readonly seal?: string | undefined
@@ -29,7 +29,7 @@ export interface DaemonRequest {
   readonly version: string | undefined
   /** Content-Type; undefined when it is not sent. */
   readonly contentType: string | undefined
-  /** See metadataToSign(). Undefined if the request says nothing of that kind, as those of earlier releases. */
+  /** See metadataToSign(). Undefined if the request has no metadata, like those of earlier releases. */
   readonly details?: string | undefined
   /** Undefined: the store has none. */
   readonly storeUuid?: string | undefined
@@ -44,7 +44,7 @@ export function signDaemonRequest(secret: Secret, request: DaemonRequest, nowMs 
     : `2:${nowMs}:${checksum}:${seal}:${signature}`
 }
 
-/** `checksum` and `seal` are the signer's. Whoever receives the body must compare them with it. */
+/** `checksum` and `seal` (the MAC) are the signer's. Whoever receives the body must compare them with it. */
 export type SignatureCheck =
   | {
       readonly valid: true
@@ -64,13 +64,13 @@ export function checkDaemonSignature(
   { header, nowMs = Date.now() }: { readonly header: string | undefined; readonly nowMs?: number },
 ): SignatureCheck {
   if (header === undefined) return { valid: false, reason: 'missing' }
-  const [, second, time = '', sum = '', sealed, signature = ''] = headerPattern.exec(header) ?? []
-  if (signature === '' || (second === undefined) !== (sealed === undefined)) {
+  const [, second, time = '', sum = '', macField, signature = ''] = headerPattern.exec(header) ?? []
+  if (signature === '' || (second === undefined) !== (macField === undefined)) {
     return { valid: false, reason: 'malformed' }
   }
   const checksum = sum === '-' ? undefined : sum
-  const seal = sealed === '-' ? undefined : sealed
-  // A body without a seal could be any body of this checksum.
+  const seal = macField === '-' ? undefined : macField
+  // A body without a MAC could be any body of this checksum.
   if (second !== undefined && (checksum === undefined) !== (seal === undefined || followsBody(seal))) {
     return { valid: false, reason: 'malformed' }
   }
@@ -89,11 +89,11 @@ function keyFor(secret: Secret, storeUuid: string | undefined): Secret {
 
 function textOf(request: DaemonRequest, atMs: number): string {
   const { method, target, sizeBytes, checksum = '-', seal = '-', version, contentType, storeUuid } = request
-  const parts = [method, target, sizeBytes, checksum, headerPart(version), headerPart(contentType)]
-  if (request.details !== undefined) parts.push(request.details)
+  const fields = [method, target, sizeBytes, checksum, headerPart(version), headerPart(contentType)]
+  if (request.details !== undefined) fields.push(request.details)
   return storeUuid === undefined
-    ? ['backpack-daemon-1', atMs, ...parts].join('\n')
-    : ['backpack-daemon-2', atMs, seal, ...parts].join('\n')
+    ? ['backpack-daemon-1', atMs, ...fields].join('\n')
+    : ['backpack-daemon-2', atMs, seal, ...fields].join('\n')
 }
 
 /** A missing header becomes `-`. No value can look like that, because every value gets a `=` in front. */

@@ -1,4 +1,4 @@
-// Every purpose, and every store, has a key of its own, made from a secret. What was signed with one of them is worth nothing
+// Every purpose, and every store, has a key of its own, derived from a secret. What was signed with one of them is invalid
 // anywhere else.
 import { signText } from './hmac.js'
 import { Secret } from './secret.js'

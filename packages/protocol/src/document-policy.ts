@@ -1,5 +1,5 @@
-// Keeps an uploaded page from running scripts in the name of the server that sends it. A browser runs scripts in HTML, SVG and all
-// other XML, and new types appear. So every type has the policy that is not known to be safe.
+// Keeps an uploaded page from running scripts in the origin of the server that sends it. A browser runs scripts in HTML, SVG and all
+// other XML, and new types appear. So the policy applies to every type not known to be safe.
 
 export const documentPolicyHeader = 'content-security-policy'
 

@@ -10,7 +10,7 @@ export interface ErrorMeaning {
 }
 
 /**
- * The HTTP status for an error. Without a code it is our own fault: 500. If a store blames the request, or has nothing to bring back, its
+ * The HTTP status for an error. Without a code it is our own fault: 500. If a store blames the request, or has nothing to restore, its
  * status is passed on.
  */
 export function meaningOf(error: unknown): ErrorMeaning {
@@ -62,10 +62,10 @@ const replacements: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
 
 /** The message that any client may read. Whoever sends it logs the error itself. */
 function publicMessageOf(thrown: unknown, code: ClusterErrorCode, status: number): string {
-  // The message of a refusal has the address of its store. What the store says about the request has not.
+  // The message of an error response has the address of its store. The store's own text about the request does not.
   if (code === 'NODE_REFUSED' && detailOf(thrown, 'nodeId') !== undefined) {
-    const said = detailOf(thrown, 'said')
-    if (status < 500 && typeof said === 'string' && said !== '') return said
+    const storeMessage = detailOf(thrown, 'said')
+    if (status < 500 && typeof storeMessage === 'string' && storeMessage !== '') return storeMessage
   } else if (status < 500 || publicCodes.has(code)) return messageOf(thrown)
   return replacements[code] ?? `The request failed with ${code}; see the log`
 }
@@ -81,14 +81,14 @@ export interface ErrorResponse {
 export function errorResponseOf(thrown: unknown): ErrorResponse {
   const code = codeOf(thrown)
   const { status, retryAfterSeconds } = meaningOf(thrown)
-  // Others may get the blob. That there is none is the same for all who may ask.
+  // Other clients may be allowed to get the blob. A 404 is the same for all who may request it.
   const headers: Record<string, string> = status === 404 ? {} : { 'Cache-Control': uncached }
   if (code === undefined)
     return { status, code: 'INTERNAL', error: 'The request failed; see the log', headers }
   if (retryAfterSeconds !== undefined) headers['Retry-After'] = String(retryAfterSeconds)
   const copies = detailOf(thrown, 'copies')
   if (typeof copies === 'number') headers[copiesHeader] = String(copies)
-  const saidByNode = code === 'NODE_REFUSED' ? detailOf(thrown, 'code') : undefined
+  const codeFromNode = code === 'NODE_REFUSED' ? detailOf(thrown, 'code') : undefined
   const error = publicMessageOf(thrown, code, status)
-  return { status, code: typeof saidByNode === 'string' ? saidByNode : code, error, headers }
+  return { status, code: typeof codeFromNode === 'string' ? codeFromNode : code, error, headers }
 }

@@ -1,11 +1,11 @@
-// With `X-Backpack-Explain: 1`, the answer to an upload says how its shard was chosen. Errors say it, too.
+// With `X-Backpack-Explain: 1`, the response to an upload says how its shard was chosen. Error responses do, too.
 import type { IncomingHttpHeaders } from 'node:http'
 import { detailOf } from './errors.js'
 
 export interface RecordedChoice<Explanation> {
-  /** To be passed to the upload. Undefined if the client did not ask. */
+  /** To be passed to the upload. Undefined if the client did not request it. */
   readonly onChoice: ((explanation: Explanation) => void) | undefined
-  /** What to add to the JSON answer: `explain`, or nothing. If there were several choices, the last one counts. */
+  /** What to add to the JSON response: `explain`, or nothing. If there were several choices, the last one counts. */
   fields(): { readonly explain?: Explanation }
 }
 

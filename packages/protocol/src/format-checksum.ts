@@ -1,4 +1,4 @@
-/** Eight hex digits, as every text and header has a CRC-32. */
+/** Eight hex digits, the form of a CRC-32 in every text and header. */
 export function formatChecksum(checksum: number): string {
   return checksum.toString(16).padStart(8, '0')
 }

@@ -1,4 +1,4 @@
-// Finds the content type that a name says.
+// Derives the content type from a name.
 import { lookup } from 'mime-types'
 import { posix } from 'node:path'
 

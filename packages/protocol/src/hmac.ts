@@ -3,7 +3,7 @@ import { createHmac, createSecretKey, type KeyObject, timingSafeEqual } from 'no
 import type { Secret } from './secret.js'
 
 const signaturePattern = /^[0-9a-f]{128}$/i
-/** Keeps the key object of each secret, because making one costs as much as signing with it. */
+/** Caches the key object of each secret, because making one costs as much as signing with it. */
 const keys = new WeakMap<Secret, KeyObject>()
 
 /** 128 lower-case hex digits. */

@@ -1,5 +1,5 @@
-// Reads the dates of HTTP headers (RFC 9110, 5.6.7). Date.parse() also takes what is none, such as `2030`, and takes the oldest form
-// for local time. Pure.
+// Reads the dates of HTTP headers (RFC 9110, 5.6.7). Date.parse() also accepts invalid ones, such as `2030`, and reads the oldest form
+// as local time. Pure.
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 const month = `(?<month>${months.join('|')})`
@@ -14,13 +14,13 @@ const forms = [
 ]
 const futureYearsMax = 50
 
-/** In ms since 1970. Undefined if the text is no date of HTTP. A server must ignore a condition with such a text. */
+/** In ms since 1970. Undefined if the text is not an HTTP date. A server must ignore a condition with such a text. */
 export function parseHttpDate(text: string | undefined, nowMs = Date.now()): number | undefined {
   for (const form of text === undefined ? [] : forms) {
-    const parts = form.exec(text?.trim() ?? '')?.groups
-    if (parts === undefined) continue
-    const { day, hour, minute, second, month: name = '' } = parts
-    const year = fullYear(parts['year'] ?? '', nowMs)
+    const fields = form.exec(text?.trim() ?? '')?.groups
+    if (fields === undefined) continue
+    const { day, hour, minute, second, month: name = '' } = fields
+    const year = fullYear(fields['year'] ?? '', nowMs)
     const timeMs = Date.UTC(
       year,
       months.indexOf(name),
@@ -29,7 +29,7 @@ export function parseHttpDate(text: string | undefined, nowMs = Date.now()): num
       Number(minute),
       Number(second),
     )
-    // Date.UTC() makes 31 April the first of May.
+    // Date.UTC() turns 31 April into 1 May.
     return new Date(timeMs).getUTCDate() === Number(day) ? timeMs : undefined
   }
   return undefined

@@ -1,4 +1,4 @@
-// What a store says of its past. A replicator compares it with what it knows, and so notices a disk that was emptied or put back.
+// The epoch history that a store reports. A replicator compares it with what it knows, and so notices a disk that was wiped or restored.
 
 /** `GET /-/lineage`, and `POST /-/lineage?node=<id>&verdict=<known|sound|doubt|alone|misplaced>&run=<run>` */
 export const lineageTarget = '/-/lineage'
@@ -24,7 +24,7 @@ export interface LineageReport {
 }
 
 /**
- * `known`: this run has nothing that must not be served. `sound`: it was compared. `alone`: in doubt, but no other node can answer, so
+ * `known`: this run has nothing that must not be served. `sound`: it was compared. `alone`: unverified, but no other node can respond, so
  * this one does. `misplaced`: the disk belongs to another shard.
  */
 export const lineageVerdicts = ['known', 'sound', 'doubt', 'alone', 'misplaced'] as const

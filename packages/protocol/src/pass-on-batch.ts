@@ -1,45 +1,45 @@
-// Makes a request to store photos from the answer to a request to read them. Both have the same form, so the data stays where it is, and
-// only the names are added to the heads.
+// Makes a request to store photos from the response to a request to read them. Both have the same form, so the data stays where it
+// is, and only the names are added to the heads.
 import type { ReusedBuffers } from './reused-buffers.js'
 import { type EncodedBatch, finishHeads, headBytes, startBytes, visitHeads } from './blob-batch.js'
 
 export interface PassedOn {
   /** The heads of the photos. */
   readonly heads: EncodedBatch
-  /** The data of the photos: a part of the answer. */
+  /** The data of the photos: a part of the response. */
   readonly data: Buffer
-  /** The place that each photo had in the request to read it. */
+  /** The index that each photo had in the request to read it. */
   readonly places: readonly number[]
-  /** The places of everything that the answer is about. */
+  /** The indexes of everything that the response is about. */
   readonly answered: readonly number[]
 }
 
-/** `names`: what was asked for. Returns what is wrong if this is no answer to that. The data is not verified. */
+/** `names`: what was requested. Returns what is wrong if this is not a response to that request. The data is not verified. */
 export function passOnBatch(
-  answer: Buffer,
+  response: Buffer,
   names: readonly string[],
   buffers: ReusedBuffers,
 ): PassedOn | string {
   const places: number[] = []
   const answered: number[] = []
   const seen = new Uint8Array(names.length)
-  const memory = buffers.take(roomFor(answer, names))
+  const memory = buffers.take(roomFor(response, names))
   let at = startBytes
   let firstAt = -1
   let endAt = -1
-  const wrong = visitHeads(answer, (headAt, dataAt, dataEnd) => {
-    const place = answer.readUInt16LE(headAt + 28)
+  const wrong = visitHeads(response, (headAt, dataAt, dataEnd) => {
+    const place = response.readUInt16LE(headAt + 28)
     const name = names[place]
     if (name === undefined || seen[place] === 1) return 'is about nothing that was asked for'
     seen[place] = 1
     answered.push(place)
-    if (answer.readUInt16LE(headAt + 26) !== 200) return undefined
+    if (response.readUInt16LE(headAt + 26) !== 200) return undefined
     places.push(place)
-    at = writeNamed(memory, at, { answer, headAt, name })
+    at = writeNamed(memory, at, { answer: response, headAt, name })
     if (dataEnd === dataAt) return undefined
     if (firstAt < 0) firstAt = endAt = dataAt
-    // The reason why there is no photo may stand between two photos.
-    if (endAt !== dataAt) answer.copyWithin(endAt, dataAt, dataEnd)
+    // The error text for a missing photo may lie between two photos.
+    if (endAt !== dataAt) response.copyWithin(endAt, dataAt, dataEnd)
     endAt += dataEnd - dataAt
     return undefined
   })
@@ -47,24 +47,24 @@ export function passOnBatch(
     buffers.giveBack(memory)
     return wrong
   }
-  const data = firstAt < 0 ? answer.subarray(0, 0) : answer.subarray(firstAt, endAt)
+  const data = firstAt < 0 ? response.subarray(0, 0) : response.subarray(firstAt, endAt)
   return { heads: finishHeads(memory, places.length, at), data, places, answered }
 }
 
-/** Reads the answer to a request to store photos: the status of each one by its place. Returns what is wrong if it is none. */
-export function statusesIn(answer: Buffer): readonly number[] | string {
+/** Reads the response to a request to store photos: the status of each one by its index. Returns what is wrong if it is invalid. */
+export function statusesIn(response: Buffer): readonly number[] | string {
   const statuses: number[] = []
-  const wrong = visitHeads(answer, (at) => {
-    statuses[answer.readUInt16LE(at + 28)] = answer.readUInt16LE(at + 26)
+  const wrong = visitHeads(response, (at) => {
+    statuses[response.readUInt16LE(at + 28)] = response.readUInt16LE(at + 26)
     return undefined
   })
   return typeof wrong === 'string' ? wrong : statuses
 }
 
 /** Every name comes at most once. */
-function roomFor(answer: Buffer, names: readonly string[]): number {
-  // A damaged answer may say any length.
-  const headsBytes = answer.length < startBytes ? 0 : Math.min(answer.readUInt32LE(8), answer.length)
+function roomFor(response: Buffer, names: readonly string[]): number {
+  // A damaged response may claim any length.
+  const headsBytes = response.length < startBytes ? 0 : Math.min(response.readUInt32LE(8), response.length)
   let bytes = startBytes + headsBytes
   // No character has more than three bytes for each unit of a string.
   for (const name of names) bytes += name.length * 3
@@ -74,21 +74,21 @@ function roomFor(answer: Buffer, names: readonly string[]): number {
 function writeNamed(
   memory: Buffer,
   at: number,
-  { answer, headAt, name }: { answer: Buffer; headAt: number; name: string },
+  { answer: response, headAt, name }: { answer: Buffer; headAt: number; name: string },
 ): number {
   const nameLength = memory.write(name, at + headBytes, 'utf8')
-  // Version, data length, checksum and end stay as they are.
+  // Version, data length, checksum and expiry stay as they are.
   for (let field = 0; field < 20; field += 4)
-    memory.writeUInt32LE(answer.readUInt32LE(headAt + field), at + field)
+    memory.writeUInt32LE(response.readUInt32LE(headAt + field), at + field)
   memory.writeUInt16LE(nameLength, at + 20)
-  const detailsLength = answer.readUInt16LE(headAt + 22)
-  const typeLength = answer.readUInt8(headAt + 24)
+  const detailsLength = response.readUInt16LE(headAt + 22)
+  const typeLength = response.readUInt8(headAt + 24)
   memory.writeUInt16LE(detailsLength, at + 22)
   memory.writeUInt8(typeLength, at + 24)
   memory.fill(0, at + 25, at + headBytes)
-  const textsAt = headAt + headBytes + answer.readUInt16LE(headAt + 20) + answer.readUInt8(headAt + 25)
+  const textsAt = headAt + headBytes + response.readUInt16LE(headAt + 20) + response.readUInt8(headAt + 25)
   const to = at + headBytes + nameLength
   const length = typeLength + detailsLength
-  for (let each = 0; each < length; each++) memory[to + each] = answer[textsAt + each] as number
+  for (let each = 0; each < length; each++) memory[to + each] = response[textsAt + each] as number
   return to + length
 }

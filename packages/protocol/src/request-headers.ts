@@ -8,7 +8,7 @@ export const versionHeader = 'X-Backpack-Version'
 
 const copiesMax = 100
 
-/** Undefined for a chunked body. A missing length counts as 0: the API of 2013 answers both with 411. */
+/** Undefined for a chunked body. A missing length counts as 0: the API of 2013 responds to both with 411. */
 export function announcedBytes(headers: IncomingHttpHeaders): number | undefined {
   if (headers['transfer-encoding'] !== undefined) return undefined
   return Number(headers['content-length'] ?? 0)
@@ -22,7 +22,7 @@ export function refuseConditions(headers: IncomingHttpHeaders): void {
   throw new ClusterError('CONDITION_REFUSED', 'A coordinator takes no conditions on an upload or a delete')
 }
 
-/** Undefined if the client does not say. Throws COPIES_INVALID. */
+/** Undefined if the client does not specify it. Throws COPIES_INVALID. */
 export function copiesWanted(headers: IncomingHttpHeaders): number | undefined {
   const text = headers['x-backpack-copies']
   if (text === undefined) return undefined
@@ -52,5 +52,5 @@ export function forwardedHeaders(headers: IncomingHttpHeaders): Record<string, s
   return chosen
 }
 
-/** Asks a store for what it has, also if others may know better. Replicators send it. */
+/** Requests what a store has, even if the store is unverified. Replicators send it. */
 export const unverifiedHeader = 'x-backpack-in-doubt'

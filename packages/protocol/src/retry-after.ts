@@ -1,8 +1,8 @@
 import { parseHttpDate } from './http-date.js'
 
 /**
- * How long the server of an answer asks to wait. Retry-After has seconds or a date (RFC 9110, 10.2.3), and the date is by the clock of
- * the server. Undefined: it does not say.
+ * How long a response tells the client to wait. Retry-After has seconds or a date (RFC 9110, 10.2.3), and the date is by the clock of
+ * the server. Undefined: not specified.
  */
 export function retryAfterMs(headers: Readonly<Record<string, unknown>>): number | undefined {
   const [retryAfter, date] = [headers['retry-after'], headers['date']].map((value) =>

@@ -1,10 +1,10 @@
-// Keeps the memory of uploads, batches and answers for the next ones. If each took new memory, the garbage collector would cost more than
+// Pools the memory of uploads, batches and responses for reuse. If each took new memory, the garbage collector would cost more than
 // everything else that happens to the bytes.
 
 export interface ReusedBuffersOptions {
-  /** So much memory waits for the next one, */
+  /** At most this much memory is pooled, */
   readonly freeBytesMax?: number
-  /** in at most so many buffers of each size. */
+  /** in at most this many buffers of each size. */
   readonly freeMax?: number
 }
 
@@ -21,7 +21,7 @@ export class ReusedBuffers {
     this.#freeMax = freeMax
   }
 
-  /** Returns a buffer of this size, with old bytes. No other buffer has a part of its memory. */
+  /** Returns a buffer of this size, with old bytes. No other buffer shares its memory. */
   take(bytes: number): Buffer {
     const size = sizeLogOf(bytes)
     const memory = this.#free[size]?.pop()
@@ -29,7 +29,7 @@ export class ReusedBuffers {
     return Buffer.from(memory ?? Buffer.allocUnsafeSlow(2 ** size).buffer, 0, bytes)
   }
 
-  /** Takes back all memory of which this is a part. Nobody may use it after this. */
+  /** Returns the whole underlying memory of this buffer to the pool. It must not be used afterwards. */
   giveBack({ buffer: memory }: Buffer): void {
     const free = this.#free[sizeLogOf(memory.byteLength)]
     if (free === undefined || free.length >= this.#freeMax) return

@@ -11,7 +11,7 @@ export class Secret {
   readonly #text: string
   readonly #other: Secret | undefined
 
-  /** While a secret is changed, two are good. `other` is accepted as well, but nothing is signed with it. */
+  /** While a secret is rotated, two are valid. `other` is accepted as well, but nothing is signed with it. */
   constructor(text: string, other?: Secret) {
     this.#text = text
     this.#other = other
@@ -22,7 +22,7 @@ export class Secret {
     return this.#other === undefined ? [this] : [this, this.#other]
   }
 
-  /** Whether quotes stand around it. They are part of it, which may not be what was meant. */
+  /** Whether it is enclosed in quotes. They are part of it, which may not be what was meant. */
   get isQuoted(): boolean {
     return quoted.test(this.#text)
   }

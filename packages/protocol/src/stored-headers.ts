@@ -1,30 +1,30 @@
-// The headers of an upload that a photo keeps. Every answer about the photo gives them back.
+// The headers of an upload that a photo stores. Every response about the photo returns them.
 import { ClusterError } from './errors.js'
 import { trimHeaderValue } from './trim-header-value.js'
 
 /** By lower-case name, such as `cache-control`. */
 export type BlobHeaders = Readonly<Record<string, string>>
 
-const kept = ['cache-control', 'content-disposition', 'content-encoding', 'content-language', 'expires']
-const names: ReadonlySet<string> = new Set(kept)
+const stored = ['cache-control', 'content-disposition', 'content-encoding', 'content-language', 'expires']
+const names: ReadonlySet<string> = new Set(stored)
 const ownPrefix = 'x-amz-meta-'
 const ownBytesMax = 8 * 1024
 const valueBytesMax = 2 * 1024
-/** The answers of a store have at most 16 KiB of headers, and a server takes at most 100. Some places are for others. */
+/** The responses of a store have at most 16 KiB of headers, and a server accepts at most 100. Some are left for other headers. */
 const allBytesMax = 12 * 1024
 const countMax = 64
 
 const namePattern = /^[\w!#$%&'*+.^`|~-]+$/
 const valuePattern = /^[\t\u0020-\u007e\u0080-\u00ff]*$/
 
-/** Whether a photo keeps this header of an upload. `name` is in lower case. */
+/** Whether this header of an upload is stored with the photo. `name` is in lower case. */
 export function isStoredHeader(name: string): boolean {
   return names.has(name) || name.startsWith(ownPrefix)
 }
 
 /**
- * Returns the headers as every store keeps them, so that all copies are the same: names in lower case, and without those that say
- * nothing. Undefined if none are left. Throws HEADERS_INVALID.
+ * Returns the headers as every store keeps them, so that all copies are the same: names in lower case, and without those that have
+ * no effect. Undefined if none are left. Throws HEADERS_INVALID.
  */
 export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
   const result: Record<string, string> = {}
@@ -33,7 +33,7 @@ export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
     const name = given.toLowerCase()
     if (!isStoredHeader(name) || !namePattern.test(name)) {
       throw invalid(
-        `A blob cannot keep the header ${JSON.stringify(given)}. It keeps ${kept.join(', ')} and ${ownPrefix}…`,
+        `A blob cannot keep the header ${JSON.stringify(given)}. It keeps ${stored.join(', ')} and ${ownPrefix}…`,
       )
     }
     const text: unknown = headers[given]
@@ -55,8 +55,8 @@ export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
 }
 
 /** The form in which a store keeps them: `name: value`, CR and LF for each, sorted. Takes what headersToStore() returns. */
-export function headerLines(kept: BlobHeaders): Buffer {
-  const lines = Object.entries(kept).map(([name, value]) => `${name}: ${value}\r\n`)
+export function headerLines(stored: BlobHeaders): Buffer {
+  const lines = Object.entries(stored).map(([name, value]) => `${name}: ${value}\r\n`)
   return Buffer.from(lines.sort().join(''), 'latin1')
 }
 
@@ -78,7 +78,7 @@ function checkedValue(name: string, value: string): string {
   return name === 'content-encoding' && value !== '' ? appliedCodings(value) : value
 }
 
-/** `identity` means that nothing was done to the data, and does not belong into an answer (RFC 9110, 8.4). */
+/** `identity` means that nothing was done to the data, and does not belong in a response (RFC 9110, 8.4). */
 function appliedCodings(value: string): string {
   const codings = value.split(',').map(trimHeaderValue)
   const applied = codings.filter((coding) => coding !== '' && coding.toLowerCase() !== 'identity')

@@ -1,4 +1,4 @@
-// How daemons ask a store for a size: a picture that was made from one of its photos. docs/formats/sizes.md has the requests.
+// How daemons request a variant from a store: an image that was made from one of its photos. docs/formats/sizes.md has the requests.
 
 /** The key follows, then the name of the original as in every other target of a blob. */
 export const variantsTarget = '/-/sizes/'
