@@ -1,4 +1,4 @@
-// Says in words what anybody who can reach the port of the 2013 API may do. Only shards with an ACL check who asks.
+// Says in words what anybody who can reach the port of the 2013 API may do. Only shards with an ACL check who the client is.
 import type { Shard } from '@backpack/cluster-model'
 
 /** Continues a sentence that begins with `whoever reaches it`. */

@@ -1,4 +1,4 @@
-// Runs the daemon, from reading the model to answering the last request.
+// Runs the daemon, from reading the model to responding to the last request.
 import {
   CliError,
   clusterError,
@@ -27,7 +27,7 @@ export interface DaemonSettings extends ServeArguments {
 }
 
 /**
- * Serves until `signal` is aborted, then answers the requests under way and returns 0. Throws CliError if it cannot listen
+ * Serves until `signal` is aborted, then finishes the requests in flight and returns 0. Throws CliError if it cannot listen
  * or cannot read the cluster's model.
  */
 export async function serveCoordinator(settings: DaemonSettings, signal: AbortSignal): Promise<number> {

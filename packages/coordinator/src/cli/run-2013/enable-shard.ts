@@ -11,7 +11,7 @@ export async function runDisableShard(args: readonly string[], signal: AbortSign
   printLine(`Shard ${await edit(args, false, signal)} is read-only now`)
 }
 
-/** Gives the id of the shard. */
+/** Returns the id of the shard. */
 async function edit(args: readonly string[], writable: boolean, signal: AbortSignal): Promise<string> {
   const [, , id = ''] = args
   const report = await withCluster(args, (tree) => setShardWritable(tree, { id, writable }, { signal }))
