@@ -6,11 +6,11 @@ import type { CoordinatorContext } from '../../core/context.js'
 import { openStatusRoutes, type StatusRoutes } from '../status/status-routes.js'
 
 export function openCombinedStatus(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   imageService: () => Promise<ImageService>,
   draining: () => boolean,
 ): Promise<StatusRoutes> {
   const registry = new MetricsRegistry(imageMetricsPrefix, { withProcess: false })
   const moreMetrics = async () => `\n${await renderImageMetrics(registry, await imageService())}`
-  return openStatusRoutes(parts, { draining, moreMetrics })
+  return openStatusRoutes(context, { draining, moreMetrics })
 }

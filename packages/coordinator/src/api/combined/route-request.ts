@@ -24,7 +24,7 @@ export function apiOf(snapshot: ClusterSnapshot, { method, target, host }: Reque
   try {
     const parsed = parseTarget(target, bucketOfHost(snapshot, host))
     const isResized = parsed.parameters.some(([name]) => variantParameters.has(name) || name === 'size')
-    // Only S3 can say that there is no such version.
+    // Only the S3 API can report that there is no such version.
     const isCurrent = ['', 'null'].includes(parsed.query.get('versionId') ?? '')
     return isResized &&
       isCurrent &&

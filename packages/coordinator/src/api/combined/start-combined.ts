@@ -30,18 +30,18 @@ export interface CombinedContext {
 
 /** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
 export async function startCombined(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { readiness, openImages }: CombinedContext,
   { host, port, tls, fastLane = true }: CombinedOptions,
 ): Promise<CombinedListening> {
-  const { watch, log, s3Endpoints } = parts
+  const { watch, log, s3Endpoints } = context
   let images: Promise<ImageService> | undefined
   let status: Promise<StatusRoutes> | undefined
   let endpoint = ''
 
   const imageService = () =>
     (images ??= import('../images/serve/image-service.js').then(
-      async ({ ImageService }) => new ImageService(parts, await openImages()),
+      async ({ ImageService }) => new ImageService(context, await openImages()),
     ))
 
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
@@ -62,7 +62,7 @@ export async function startCombined(
       return sendJson(response, ready ? 200 : 503, { ready }, ready ? {} : { 'Retry-After': '1' })
     }
     status ??= import('./combined-status.js').then(({ openCombinedStatus }) =>
-      openCombinedStatus(parts, imageService, isDraining),
+      openCombinedStatus(context, imageService, isDraining),
     )
     const routes = await status
     routes.serve(response.req, response)
@@ -74,10 +74,10 @@ export async function startCombined(
     if (isRebindable(watch.snapshot, line)) {
       if (api === 'status')
         return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
-      const refusal = new S3Error('AccessDenied', foreignHostAdvice)
-      return serveHttp(parts, response, (sent) => handleS3Request(parts, sent, refusal))
+      const denial = new S3Error('AccessDenied', foreignHostAdvice)
+      return serveHttp(context, response, (sent) => handleS3Request(context, sent, denial))
     }
-    if (api === 's3') return serveHttp(parts, response, (sent) => handleS3Request(parts, sent))
+    if (api === 's3') return serveHttp(context, response, (sent) => handleS3Request(context, sent))
     if (api === 'status') return serveStatus(response, () => listener.isDraining)
     return (await imageService()).serve(response, api)
   }
@@ -87,12 +87,13 @@ export async function startCombined(
     return apiOf(watch.snapshot, line) === 's3' && !isRebindable(watch.snapshot, line)
   }
 
-  const listening = await openPort(parts, handler, {
+  const listening = await openPort(context, handler, {
     host,
     port,
     tls: tls && { files: () => tls, watchesFiles: true },
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(watch.snapshot, lineOf(request)) === 's3' },
-    fastPath: fastLane && !tls ? (own) => new S3FastPath(parts, { ...own, isForS3 }).connections : undefined,
+    fastPath:
+      fastLane && !tls ? (own) => new S3FastPath(context, { ...own, isForS3 }).connections : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
     onClosed: async () => (await status)?.close(),
   })

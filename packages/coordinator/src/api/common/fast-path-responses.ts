@@ -1,4 +1,4 @@
-// Writes the same answers as node:http, for the fast lane.
+// Writes the same responses as node:http, for the fast path.
 import { STATUS_CODES } from 'node:http'
 import type { JsonResponse } from './responses.js'
 
@@ -17,7 +17,7 @@ export class FastPathResponses {
     return `${lines}Date: ${this.date()}\r\n${closes ? 'Connection: close\r\n\r\n' : this.#keepsAlive}`
   }
 
-  /** With `closes`, the connection ends after the answer. */
+  /** With `closes`, the connection is closed after the response. */
   json({ status, value, headers }: JsonResponse, { isHead = false, closes = false } = {}): Buffer {
     const body = JSON.stringify(value)
     const all = {
@@ -28,7 +28,7 @@ export class FastPathResponses {
     return Buffer.from(`${this.head(status, all, closes)}${isHead ? '' : body}`)
   }
 
-  /** What Date says now. */
+  /** The current value of the Date header. */
   date(): string {
     const second = Math.floor(Date.now() / 1000)
     if (second !== this.#second) {

@@ -6,7 +6,7 @@ export interface ListenOptions {
   readonly host: string
   /** 0 picks a free port. */
   readonly port: number
-  /** False sends every request through node:http, so that the two lanes can be compared. */
+  /** False sends every request through node:http, so that the two paths can be compared. */
   readonly fastLane?: boolean
   /** For the plain API: accepts only local names as Host until the cluster requires keys. Default: false. */
   readonly localHostsOnly?: boolean
@@ -16,7 +16,7 @@ export interface Listening {
   /** `http://host:port/` */
   readonly url: string
   readonly port: number
-  /** Stops accepting, waits for requests under way (at most drainMs), closes the rest. Idempotent. */
+  /** Stops accepting, waits for requests in flight (at most drainMs), closes the rest. Idempotent. */
   drain(): Promise<void>
 }
 

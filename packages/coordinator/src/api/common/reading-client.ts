@@ -1,22 +1,22 @@
-// A client of a fast lane that gets a photo part by part.
+// A client of a fast path that receives a photo chunk by chunk.
 import type { FastPathConnection } from '@backpack/http-server'
 import type { PlainClient } from '@backpack/store-client'
 import type { FastPathContext } from './fast-path-context.js'
 
-type ClientParts = Pick<FastPathContext, 'limits' | 'answers' | 'connections'>
+type ClientContext = Pick<FastPathContext, 'limits' | 'answers' | 'connections'>
 
 export class ReadingClient implements PlainClient {
   status = 200
-  readonly #parts: ClientParts
+  readonly #context: ClientContext
   readonly #connection: FastPathConnection
-  /** Since when a part waits for the client. */
+  /** When the pending chunk began to wait for the client. */
   #waitsSinceMs: number | undefined
-  /** How long parts have waited in this window, and how many bytes they had. */
+  /** How long chunks have waited in this window, and their total size in bytes. */
   #waitedMs = 0
-  #takenBytes = 0
+  #flushedBytes = 0
 
-  constructor(parts: ClientParts, connection: FastPathConnection) {
-    this.#parts = parts
+  constructor(context: ClientContext, connection: FastPathConnection) {
+    this.#context = context
     this.#connection = connection
   }
 
@@ -26,30 +26,30 @@ export class ReadingClient implements PlainClient {
 
   headOf(status: number, headers: Readonly<Record<string, string>>): string {
     this.status = status
-    return this.#parts.answers.head(status, headers)
+    return this.#context.answers.head(status, headers)
   }
 
-  write(bytes: Buffer, onTaken: () => void): boolean {
+  write(bytes: Buffer, onFlushed: () => void): boolean {
     const { socket } = this.#connection
-    this.#parts.connections.write(this.#connection, bytes, () => {
-      if (this.#waitsSinceMs !== undefined) this.#noteTaken(bytes.length, this.#waitsSinceMs)
-      onTaken()
+    this.#context.connections.write(this.#connection, bytes, () => {
+      if (this.#waitsSinceMs !== undefined) this.#recordFlushed(bytes.length, this.#waitsSinceMs)
+      onFlushed()
     })
-    const isTaken = socket.writableLength === 0
-    if (!isTaken) this.#waitsSinceMs = performance.now()
-    return isTaken
+    const isFlushed = socket.writableLength === 0
+    if (!isFlushed) this.#waitsSinceMs = performance.now()
+    return isFlushed
   }
 
-  /** Ends the connection of a client that takes part after part, but too slowly. */
-  #noteTaken(bytes: number, sinceMs: number): void {
-    const { answerWindowMs, answerBytesPerSecondMin } = this.#parts.limits
+  /** Closes the connection of a client that keeps reading chunks, but too slowly. */
+  #recordFlushed(bytes: number, sinceMs: number): void {
+    const { answerWindowMs, answerBytesPerSecondMin } = this.#context.limits
     this.#waitsSinceMs = undefined
     this.#waitedMs += performance.now() - sinceMs
-    this.#takenBytes += bytes
+    this.#flushedBytes += bytes
     if (this.#waitedMs < answerWindowMs) return
-    if (this.#takenBytes < (answerBytesPerSecondMin * this.#waitedMs) / 1000) this.breakOff()
+    if (this.#flushedBytes < (answerBytesPerSecondMin * this.#waitedMs) / 1000) this.breakOff()
     this.#waitedMs = 0
-    this.#takenBytes = 0
+    this.#flushedBytes = 0
   }
 
   breakOff(): void {

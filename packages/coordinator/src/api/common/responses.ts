@@ -1,11 +1,11 @@
-// Errors are answered with a status and {"error","code"} as JSON.
+// An error response has a status and {"error","code"} as JSON.
 import { endUnread, faultStatuses } from '@backpack/http-server'
 import type { ServerResponse } from 'node:http'
 import { withoutSignature } from '@backpack/gateway'
 import { missingCacheControl, errorResponseOf } from '@backpack/protocol'
 import { type DaemonLog, logFailure } from '@backpack/system'
 
-/** The codes and statuses of the coordinator's own refusals. The errors of the cluster are not in this list. */
+/** The codes and statuses of the coordinator's own error responses. The errors of the cluster are not in this list. */
 export const responseCatalogue = {
   ...faultStatuses,
   KEY_REQUIRED: 401,
@@ -34,12 +34,12 @@ export function sendJson(
 
 export function sendCode(response: ServerResponse, code: ResponseCode, error: string): void {
   endUnread(response.req, response)
-  const isKept = code === 'NOT_FOUND' && !response.hasHeader('cache-control')
+  const isCacheable = code === 'NOT_FOUND' && !response.hasHeader('cache-control')
   sendJson(
     response,
     responseCatalogue[code],
     { error, code },
-    isKept ? { 'Cache-Control': missingCacheControl } : {},
+    isCacheable ? { 'Cache-Control': missingCacheControl } : {},
   )
 }
 
@@ -50,8 +50,8 @@ export const blobMissing: JsonResponse = {
 }
 
 /**
- * Answers with the thrown error and adds `fields`. Logs it unless the client is to blame. If an answer has already begun,
- * closes the connection instead.
+ * Responds with the thrown error and adds `fields`. Logs it unless the client is to blame. If a response has already begun, closes the
+ * connection instead.
  */
 export function sendThrown(
   response: ServerResponse,
@@ -80,7 +80,7 @@ export interface FailedRequest {
   readonly method: string
   readonly target: string
   readonly log: DaemonLog
-  /** For the answer. */
+  /** For the response. */
   readonly fields?: object
 }
 

@@ -1,5 +1,5 @@
-// Connects a gateway with its coordinator: whatever the gateway asks for is done by the same flows as for the plain API.
-// Only coordinators with a gateway import this file, because the gateway's modules take a while to load.
+// Connects a gateway with its coordinator: the gateway's requests run through the same code as those of the plain API. Only
+// coordinators with a gateway import this file, because the gateway's modules take a while to load.
 import {
   type GatewayBody,
   type GatewayCoordinator,
@@ -20,11 +20,11 @@ import { handlePut, type PutReceipt } from '../../core/upload/handle-put.js'
 
 /** Like startGateway(), and follows the configuration file until the gateway is drained. Throws INVALID_OPTIONS. */
 export async function openGateway(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   settings: GatewaySettings,
   configFile: string,
 ): Promise<GatewayListening> {
-  const liveConfig = await LiveConfig.open(configFile, { log: parts.log })
+  const liveConfig = await LiveConfig.open(configFile, { log: context.log })
   const forget = async () => {
     if (settings.liveConfig === liveConfig) settings.liveConfig = undefined
     await liveConfig.close()
@@ -33,7 +33,7 @@ export async function openGateway(
     if (settings.liveConfig !== undefined)
       throw new ClusterError('INVALID_OPTIONS', 'This coordinator has a gateway already')
     settings.liveConfig = liveConfig
-    const listening = await startGateway(coordinatorOf(parts), liveConfig)
+    const listening = await startGateway(coordinatorOf(context), liveConfig)
     return { ...listening, drain: () => listening.drain().then(forget) }
   } catch (error) {
     await forget()
@@ -41,25 +41,25 @@ export async function openGateway(
   }
 }
 
-function coordinatorOf(parts: CoordinatorContext): GatewayCoordinator {
-  const { watch, nodes, reads, health, nodeStats, limits, log, isUp, random } = parts
+function coordinatorOf(context: CoordinatorContext): GatewayCoordinator {
+  const { watch, nodes, reads, health, nodeStats, limits, log, isUp, random } = context
   return {
-    put: (upload) => put(parts, upload),
+    put: (upload) => put(context, upload),
     delete: async (blob) => {
-      const receipt = await handleDelete(parts, blob)
+      const receipt = await handleDelete(context, blob)
       return receipt.outcome === 'deleted' ? receipt.version : undefined
     },
-    readFromNodes: (blob, attempt) => readFromNodes(parts, blob, attempt),
+    readFromNodes: (blob, attempt) => readFromNodes(context, blob, attempt),
     reads,
     headAt: (node, path) => queryNode(health, node, () => nodes.head(node, path)),
-    noteMissing: (found) => parts.readRepair.note(found),
+    noteMissing: (found) => context.readRepair.note(found),
     statsAt: (node) => {
       const signal = AbortSignal.timeout(limits.statsAnswerMs)
       return queryNode(health, node, () => nodes.getJson(node, '/-/stats', signal))
     },
     statsAskedAtMs: () => nodeStats.askedAtMs,
     isUp,
-    receive: (body) => receive(parts, body),
+    receive: (body) => receive(context, body),
     snapshot: () => watch.snapshot,
     limits,
     log,
@@ -70,17 +70,17 @@ function coordinatorOf(parts: CoordinatorContext): GatewayCoordinator {
 
 /** The body is read when handlePut() has admitted the upload. */
 function put(
-  parts: CoordinatorContext,
-  { request, sizeBytes, sender, beforeBody, copies = parts.copies, ...upload }: GatewayUpload,
+  context: CoordinatorContext,
+  { request, sizeBytes, sender, beforeBody, copies = context.copies, ...upload }: GatewayUpload,
 ): Promise<PutReceipt> {
-  return handlePut(parts, {
+  return handlePut(context, {
     ...upload,
     client: sender.client,
     copies,
     announcedBytes: sizeBytes,
     receive: (onArriving) => {
       beforeBody()
-      return parts.receiver.receiveRequest(request, sizeBytes, { ...sender, mayBeEmpty: true, onArriving })
+      return context.receiver.receiveRequest(request, sizeBytes, { ...sender, mayBeEmpty: true, onArriving })
     },
   })
 }

@@ -1,4 +1,4 @@
-// Measures a picture before it is stored, and has its presets made afterwards. Neither ever makes an upload fail.
+// Measures an image before it is stored, and generates its presets afterwards. Neither step ever fails an upload.
 import { type BlobMetadata, headersToStore } from '@backpack/protocol'
 import { readBytes } from '@backpack/store-client'
 import { headersOfFacts, type ImageFacts } from '../../core/image-options.js'
@@ -6,11 +6,11 @@ import type { CoordinatorContext, UploadedImage, UploadWatcher } from '../../cor
 import type { ImageContext } from './image-context.js'
 import { findOriginal } from './original.js'
 
-/** Many clients say nothing, or something wrong, about a picture. But none calls it this. */
+/** Many clients send no content type for an image, or a wrong one. But none sends one of these. */
 const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
 
 export function watchUploads(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { config, pool, maker }: ImageContext,
 ): UploadWatcher {
   const { limits, presets, describe } = config
@@ -27,19 +27,19 @@ export function watchUploads(
         })) as ImageFacts
         return { image, details: withFacts(details, image) }
       } catch (err) {
-        parts.log.info({ err }, 'an upload was not measured')
+        context.log.info({ err }, 'an upload was not measured')
         return undefined
       }
     },
     stored(address, image) {
       if (presets.length === 0 || (describe && image === undefined)) return
-      findOriginal(parts, address).then(
+      findOriginal(context, address).then(
         (original) => {
-          // Nearly all browsers take WebP. AVIF follows when the first one asks.
-          for (const size of mayBePicture(original.photo) ? presets : [])
-            maker.makeLater(original, size.negotiates ? { ...size, format: 'webp' } : size)
+          // Nearly all browsers accept WebP. AVIF is generated on the first request for it.
+          for (const variant of mayBePicture(original.photo) ? presets : [])
+            maker.makeLater(original, variant.negotiates ? { ...variant, format: 'webp' } : variant)
         },
-        (err: unknown) => parts.log.info({ err, name: address.name }, 'no sizes were made ahead'),
+        (err: unknown) => context.log.info({ err, name: address.name }, 'no sizes were made ahead'),
       )
     },
   }

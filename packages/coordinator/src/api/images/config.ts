@@ -10,7 +10,7 @@ import { parseVariantText, type Size } from './variant.js'
 
 export interface ImageConfig {
   readonly sizes: ReadonlyMap<string, Size>
-  /** Undefined: any size is made. */
+  /** Undefined: any variant is allowed. */
   readonly widths: readonly number[] | undefined
   readonly token: Secret | undefined
   readonly unresizable: 'refuse' | 'original'
@@ -33,12 +33,13 @@ const schema = z.strictObject({
 
 /** Throws INVALID_OPTIONS. */
 export async function readImageConfig({ configFile, ...given }: ImageOptions): Promise<ImageConfig> {
-  const filed = configFile === undefined ? {} : checked(await readSettings(configFile))
-  if (filed.tokenFile !== undefined) filed.tokenFile = resolve(dirname(configFile ?? ''), filed.tokenFile)
-  const said = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
-  const options = { ...filed, ...checked(said) }
+  const fromFile = configFile === undefined ? {} : checked(await readSettings(configFile))
+  if (fromFile.tokenFile !== undefined)
+    fromFile.tokenFile = resolve(dirname(configFile ?? ''), fromFile.tokenFile)
+  const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
+  const options = { ...fromFile, ...checked(defined) }
   const problems: string[] = []
-  const sizeOf = (place: string, text: string): Size[] => {
+  const variantOf = (place: string, text: string): Size[] => {
     try {
       return [parseVariantText(text)]
     } catch (error) {
@@ -48,23 +49,25 @@ export async function readImageConfig({ configFile, ...given }: ImageOptions): P
   }
   const named = Object.entries(options.sizes ?? {})
   const sizes = new Map(
-    named.flatMap(([name, text]) => sizeOf(`sizes.${name}`, text).map((size) => [name, size] as const)),
+    named.flatMap(([name, text]) =>
+      variantOf(`sizes.${name}`, text).map((variant) => [name, variant] as const),
+    ),
   )
-  const presets = (options.presets ?? []).flatMap((text) => sizes.get(text) ?? sizeOf('presets', text))
+  const presets = (options.presets ?? []).flatMap((text) => sizes.get(text) ?? variantOf('presets', text))
   const token = await readSecret({ file: options.tokenFile, environment: undefined, noun: 'token' }).catch(
     (error: unknown) => void problems.push(`tokenFile: ${messageOf(error)}`),
   )
-  if (problems.length > 0) throw refusal(problems)
+  if (problems.length > 0) throw invalidOptions(problems)
   const limits = { ...imageLimits, workers: availableParallelism(), ...options.limits }
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
   return { sizes, widths, token, unresizable, presets, describe, limits }
 }
 
-/** The defaults allow every size, so a file that was emptied by accident must not select them. */
+/** The defaults allow every variant, so a file that was emptied by accident must not select them. */
 async function readSettings(file: string): Promise<unknown> {
   const settings = parseConfigText(await readConfigText(file))
   if (settings !== null && settings !== undefined) return settings
-  throw refusal([
+  throw invalidOptions([
     `${file} is empty or has only comments: list the allowed widths, or write {} to allow any size`,
   ])
 }
@@ -72,10 +75,10 @@ async function readSettings(file: string): Promise<unknown> {
 function checked(value: unknown): z.output<typeof schema> {
   const { success, data, error } = schema.safeParse(value)
   if (success) return data
-  throw refusal(problemsOf(error, 'images'))
+  throw invalidOptions(problemsOf(error, 'images'))
 }
 
-function refusal(problems: readonly string[]): ClusterError {
+function invalidOptions(problems: readonly string[]): ClusterError {
   return new ClusterError('INVALID_OPTIONS', `Options for images not accepted: ${problems.join('; ')}`, {
     problems,
   })

@@ -1,4 +1,5 @@
-// Puts together what works on pictures. Only coordinators that do so import this folder, and only their child processes load sharp.
+// Assembles the image processing components. Only coordinators that process images import this folder, and only their child processes
+// load sharp.
 import type { Closer } from '@backpack/cluster-model'
 import type { ImageOptions } from '../../core/image-options.js'
 import type { CoordinatorContext } from '../../core/context.js'
@@ -10,14 +11,14 @@ import { WorkerPool } from './work/worker-pool.js'
 
 /** Throws INVALID_OPTIONS. */
 export async function openImages(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   options: ImageOptions,
   closers: Closer[],
 ): Promise<ImageContext> {
   const config = await readImageConfig(options)
   const pool = new WorkerPool(config.limits)
   closers.push(() => pool.close())
-  const images = { config, pool, maker: new VariantMaker(parts, pool, config.limits) }
-  if (config.describe || config.presets.length > 0) parts.images.watcher = watchUploads(parts, images)
+  const images = { config, pool, maker: new VariantMaker(context, pool, config.limits) }
+  if (config.describe || config.presets.length > 0) context.images.watcher = watchUploads(context, images)
   return images
 }

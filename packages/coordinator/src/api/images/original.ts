@@ -1,4 +1,5 @@
-// Finds the photo of which a size is wanted. All nodes of its shard are asked, so that none that has missed a delete can show it again.
+// Finds the original of a requested variant. All nodes of its shard are queried, so that a node that missed a delete cannot make it
+// reappear.
 import type { Shard } from '@backpack/cluster-model'
 import { bucketOfName, ClusterError } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
@@ -11,7 +12,7 @@ import { findLive } from '../../core/bucket/read-photo.js'
 import type { CoordinatorContext } from '../../core/context.js'
 
 export interface OriginalAddress {
-  /** As stores have it. */
+  /** The name used on the stores. */
   readonly name: string
   /** Not needed for a photo of a bucket. */
   readonly shardId?: string | undefined
@@ -19,7 +20,7 @@ export interface OriginalAddress {
 
 export interface Original {
   readonly shard: Shard
-  /** With the name that stores have. */
+  /** Carries the name used on the stores. */
   readonly photo: Photo
   /** Undefined if the photo was replaced or deleted meanwhile. */
   open(range?: OpenPhoto['range']): Promise<Readable | undefined>
@@ -27,20 +28,20 @@ export interface Original {
 
 /** Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
 export async function findOriginal(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { name, shardId = '' }: OriginalAddress,
 ): Promise<Original> {
   const bucketName = bucketOfName(name)
-  const scope = bucketName === undefined ? undefined : { parts, bucketName }
-  const named = scope === undefined ? parts.watch.snapshot.shards.get(shardId) : undefined
-  const finding = named && (await findIn(parts, [named], name))
+  const scope = bucketName === undefined ? undefined : { parts: context, bucketName }
+  const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
+  const finding = named && (await findIn(context, [named], name))
   const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name)
   if (live === undefined)
     throw new ClusterError('BLOB_MISSING', 'There is no photo of this name', {
       deleted: finding?.newest !== undefined,
     })
   const { shard, blob, version } = live
-  // Outside of buckets, the header that leads to parts is anybody's text.
+  // Outside of buckets, the header that points to multipart parts is untrusted text.
   const pointer = scope && pointerIn(blob)
   const { etag, sizeBytes } = blob
   const photo = { ...photoOf(name, shard.id, blob), ...(pointer === undefined && { etag, sizeBytes }) }
@@ -50,6 +51,6 @@ export async function findOriginal(
     open: async (range) =>
       scope !== undefined && pointer !== undefined
         ? readParts(scope, pointer, range ?? { start: 0, end: photo.sizeBytes - 1 })
-        : (await readNeedle(parts, { shard, name, range, etag, versionMin: version }))?.body,
+        : (await readNeedle(context, { shard, name, range, etag, versionMin: version }))?.body,
   }
 }

@@ -1,4 +1,4 @@
-// Serves pictures on a port of its own, because on the plain one a query belongs to the name.
+// Serves images on a separate port, because on the plain port the query is part of the name.
 import { type ListenHandler, MetricsRegistry } from '@backpack/http-server'
 import { uncached } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
@@ -12,12 +12,12 @@ import { requireAdminKey } from '../auth/admin-key.js'
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
 export function startImages(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   images: ImageContext,
   { host, port }: ListenOptions,
 ): Promise<Listening> {
-  const { watch } = parts
-  const service = new ImageService(parts, images)
+  const { watch } = context
+  const service = new ImageService(context, images)
   const headers = { 'cache-control': uncached }
   let metrics: MetricsRegistry | undefined
 
@@ -37,5 +37,5 @@ export function startImages(
     else return service.serve(response)
     service.answers.add(method, response.statusCode)
   }
-  return openPort(parts, handler, { host, port })
+  return openPort(context, handler, { host, port })
 }

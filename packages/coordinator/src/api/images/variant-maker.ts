@@ -1,4 +1,5 @@
-// Gives a size of a photo: from a node of its shard, or else it is made, once for all who ask meanwhile, and given to these nodes.
+// Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
+// stored on those nodes.
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { StoredVariants, readBytes } from '@backpack/store-client'
 import type { ImageLimits } from '../../core/image-options.js'
@@ -11,22 +12,22 @@ import { fromStoredVariant, toStoredVariant } from './stored-variant.js'
 import type { Picture } from './work/jobs.js'
 import type { Turn, WorkerPool } from './work/worker-pool.js'
 
-/** For so long a size that failed is not tried again. Whoever asks again and again must not keep the child processes busy. */
-const pausesMs: Readonly<Record<string, number>> = {
+/** How long a failed variant is not retried. Repeated requests must not keep the child processes busy. */
+const retryDelaysMs: Readonly<Record<string, number>> = {
   IMAGE_UNSUPPORTED: 600_000,
   IMAGE_TOO_LARGE: 600_000,
   IMAGE_FAILED: 5_000,
 }
-const backgroundPauseMs = 600_000
+const backgroundRetryDelayMs = 600_000
 const failuresMax = 10_000
 
 export interface SizedPicture extends Picture {
-  /** Whether it had to be made. */
+  /** Whether it had to be generated. */
   readonly isNew: boolean
 }
 
 interface Failure {
-  /** Undefined: it was made, and no node has kept it. */
+  /** Undefined: it was generated, but no node stored it. */
   readonly error: Error | undefined
   /** On the clock of performance.now(). */
   readonly atMs: number
@@ -34,26 +35,31 @@ interface Failure {
 
 export class VariantMaker {
   readonly counts = { made: 0, found: 0, failed: 0 }
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   readonly #pool: WorkerPool
   readonly #limits: ImageLimits
-  readonly #kept: StoredVariants
-  readonly #underWay = new Map<string, { turn: Turn; picture: Promise<SizedPicture | undefined> }>()
+  readonly #stored: StoredVariants
+  readonly #inFlight = new Map<string, { turn: Turn; picture: Promise<SizedPicture | undefined> }>()
   readonly #failures = new Map<string, Failure>()
 
-  constructor(parts: CoordinatorContext, pool: WorkerPool, limits: ImageLimits) {
-    this.#parts = parts
+  constructor(context: CoordinatorContext, pool: WorkerPool, limits: ImageLimits) {
+    this.#context = context
     this.#pool = pool
     this.#limits = limits
-    this.#kept = new StoredVariants(parts.reads)
+    this.#stored = new StoredVariants(context.reads)
   }
 
-  /** Undefined if no node that answers has it in a form that may be served. */
-  async find({ shard, photo: { name, version } }: Original, size: Size): Promise<SizedPicture | undefined> {
-    const { health, isUp } = this.#parts
-    const address = { name, version, key: keyOf(size) }
+  /** Undefined if no reachable node has it in a form that may be served. */
+  async find(
+    { shard, photo: { name, version } }: Original,
+    variant: Size,
+  ): Promise<SizedPicture | undefined> {
+    const { health, isUp } = this.#context
+    const address = { name, version, key: keyOf(variant) }
     for (const node of orderNodes(shard.nodes, name, isUp).filter(isUp)) {
-      const stored = await queryNode(health, node, () => this.#kept.get(node, address)).catch(unlessOfNode)
+      const stored = await queryNode(health, node, () => this.#stored.get(node, address)).catch(
+        ignoreNodeError,
+      )
       const picture = stored && fromStoredVariant(stored)
       if (picture === undefined) continue
       this.counts.found++
@@ -65,58 +71,59 @@ export class VariantMaker {
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
   async get(
     original: Original,
-    size: Size,
+    variant: Size,
     { isUrgent }: Turn = { isUrgent: true },
   ): Promise<SizedPicture | undefined> {
-    const id = idOf(original, size)
+    const id = idOf(original, variant)
     const { error, atMs = 0 } = this.#failures.get(id) ?? {}
-    if (error !== undefined && performance.now() - atMs < (pausesMs[codeOf(error) ?? ''] ?? 0)) throw error
-    let begun = this.#underWay.get(id)
-    if (begun === undefined) {
+    if (error !== undefined && performance.now() - atMs < (retryDelaysMs[codeOf(error) ?? ''] ?? 0))
+      throw error
+    let pending = this.#inFlight.get(id)
+    if (pending === undefined) {
       const turn = { isUrgent, photoId: `${original.shard.id} ${original.photo.name}` }
-      begun = {
+      pending = {
         turn,
-        picture: this.#findOrMake(original, size, turn).finally(() => this.#underWay.delete(id)),
+        picture: this.#findOrMake(original, variant, turn).finally(() => this.#inFlight.delete(id)),
       }
-      this.#underWay.set(id, begun)
-    } else if (isUrgent && !begun.turn.isUrgent) {
-      begun.turn.isUrgent = true
+      this.#inFlight.set(id, pending)
+    } else if (isUrgent && !pending.turn.isUrgent) {
+      pending.turn.isUrgent = true
       this.#pool.hurry()
     }
-    return begun.picture
+    return pending.picture
   }
 
-  /** Has it made when there is time. Returns false if that was in vain lately. */
-  makeLater(original: Original, size: Size): boolean {
-    const id = idOf(original, size)
+  /** Generates the variant in the background. Returns false if a recent attempt was unsuccessful. */
+  makeLater(original: Original, variant: Size): boolean {
+    const id = idOf(original, variant)
     const failure = this.#failures.get(id)
-    if (failure !== undefined && performance.now() - failure.atMs < backgroundPauseMs) return false
-    if (this.#underWay.has(id)) return true
-    this.get(original, size, { isUrgent: false }).catch((err: unknown) => {
-      this.#parts.log.info({ err, name: original.photo.name }, 'a size was not made ahead')
+    if (failure !== undefined && performance.now() - failure.atMs < backgroundRetryDelayMs) return false
+    if (this.#inFlight.has(id)) return true
+    this.get(original, variant, { isUrgent: false }).catch((err: unknown) => {
+      this.#context.log.info({ err, name: original.photo.name }, 'a size was not made ahead')
     })
     return true
   }
 
-  async #findOrMake(original: Original, size: Size, turn: Turn): Promise<SizedPicture | undefined> {
-    const found = await this.find(original, size)
+  async #findOrMake(original: Original, variant: Size, turn: Turn): Promise<SizedPicture | undefined> {
+    const found = await this.find(original, variant)
     if (found !== undefined) return found
     try {
-      const picture = await this.#make(original, size, turn)
+      const picture = await this.#make(original, variant, turn)
       if (picture === undefined) return undefined
-      const isKept = await this.#keep(original, size, toStoredVariant(picture))
+      const isStored = await this.#store(original, variant, toStoredVariant(picture))
       this.counts.made++
-      if (!isKept) this.#noteFailure(idOf(original, size), undefined)
+      if (!isStored) this.#recordFailure(idOf(original, variant), undefined)
       return { ...picture, isNew: true }
     } catch (error) {
       this.counts.failed++
-      if (Object.hasOwn(pausesMs, codeOf(error) ?? ''))
-        this.#noteFailure(idOf(original, size), error as Error)
+      if (Object.hasOwn(retryDelaysMs, codeOf(error) ?? ''))
+        this.#recordFailure(idOf(original, variant), error as Error)
       throw error
     }
   }
 
-  #make(original: Original, size: Size, turn: Turn): Promise<Picture | undefined> {
+  #make(original: Original, variant: Size, turn: Turn): Promise<Picture | undefined> {
     const limits = this.#limits
     const { sizeBytes, contentType } = original.photo
     if (sizeBytes > limits.originalBytesMax) {
@@ -130,34 +137,39 @@ export class VariantMaker {
     return this.#pool.run(turn, async (worker) => {
       const body = await original.open()
       return (
-        body && ((await worker.run({ original: await readBytes(body, sizeBytes), size, limits })) as Picture)
+        body &&
+        ((await worker.run({ original: await readBytes(body, sizeBytes), size: variant, limits })) as Picture)
       )
     })
   }
 
-  async #keep({ shard, photo: { name, version } }: Original, size: Size, picture: Picture): Promise<boolean> {
-    const { health, isUp } = this.#parts
-    const address = { name, version, key: keyOf(size) }
-    const kept = shard.nodes
+  async #store(
+    { shard, photo: { name, version } }: Original,
+    variant: Size,
+    picture: Picture,
+  ): Promise<boolean> {
+    const { health, isUp } = this.#context
+    const address = { name, version, key: keyOf(variant) }
+    const writes = shard.nodes
       .filter(isUp)
       .map((node) =>
-        queryNode(health, node, () => this.#kept.put(node, address, picture)).catch(unlessOfNode),
+        queryNode(health, node, () => this.#stored.put(node, address, picture)).catch(ignoreNodeError),
       )
-    return (await Promise.all(kept)).includes(true)
+    return (await Promise.all(writes)).includes(true)
   }
 
-  #noteFailure(id: string, error: Error | undefined): void {
+  #recordFailure(id: string, error: Error | undefined): void {
     if (this.#failures.size >= failuresMax) this.#failures.clear()
     this.#failures.set(id, { error, atMs: performance.now() })
   }
 }
 
-function idOf({ shard, photo }: Original, size: Size): string {
-  return `${shard.id} ${photo.etag} ${keyOf(size)} ${photo.name}`
+function idOf({ shard, photo }: Original, variant: Size): string {
+  return `${shard.id} ${photo.etag} ${keyOf(variant)} ${photo.name}`
 }
 
-/** A size can be made again, so no node has to have it or take it. */
-function unlessOfNode(error: unknown): undefined {
+/** A variant can be regenerated, so no node is required to have it or to store it. */
+function ignoreNodeError(error: unknown): undefined {
   if (codeOf(error) === undefined) throw error
   return undefined
 }

@@ -1,4 +1,4 @@
-// The size that a query asks for, in the words of imgix, and the key under which stores keep it. Pure.
+// Parses the variant that a query requests, using the parameters of imgix, and builds the key under which it is stored. Pure.
 import { ClusterError } from '@backpack/protocol'
 
 const fits = ['max', 'min', 'clip', 'crop', 'fill', 'scale'] as const
@@ -12,18 +12,18 @@ export interface Size {
   readonly width: number | undefined
   readonly height: number | undefined
   readonly fit: Fit
-  /** Undefined: what suits the format. */
+  /** Undefined: the default for the format. */
   readonly quality: number | undefined
   /** Undefined: JPEG, PNG or GIF, whichever suits the original. */
   readonly format: Format | undefined
-  /** Whether a browser that takes WebP or AVIF gets that instead. */
+  /** Whether a browser that accepts WebP or AVIF gets that instead. */
   readonly negotiates: boolean
 }
 
 type Query = Pick<ReadonlyMap<string, string>, 'get'>
 
 const synonyms = { w: 'width', h: 'height', q: 'quality', fm: 'format' } as const
-/** Those of which a size is made. All others are ignored. */
+/** The parameters that define a variant. All others are ignored. */
 export const variantParameters: ReadonlySet<string> = new Set([
   ...Object.entries(synonyms).flat(),
   'fit',
@@ -33,10 +33,10 @@ export const variantParameters: ReadonlySet<string> = new Set([
 
 const sideMax = 8_192
 const dprMax = 5
-/** A new number has all sizes made anew. */
+/** Changing this number regenerates all variants. */
 const recipe = 1
 
-/** Undefined if the query asks for the original. Throws SIZE_INVALID. */
+/** Undefined if the query requests the original. Throws SIZE_INVALID. */
 export function parseVariant(query: Query): Size | undefined {
   const textOf = (name: keyof typeof synonyms) => query.get(name) || query.get(synonyms[name]) || undefined
   const dpr = numberOf('dpr', query.get('dpr') || undefined, [0.1, dprMax]) ?? 1
@@ -56,7 +56,7 @@ export function parseVariant(query: Query): Size | undefined {
   return {
     width,
     height,
-    // With one side there is nothing to cut or fill, so these sizes are the same ones.
+    // With only one dimension there is nothing to crop or pad, so these variants are identical.
     fit: width !== undefined && height !== undefined ? fit : enlarges(fit) ? 'clip' : 'max',
     quality: quality && Math.round(quality),
     format,
@@ -64,13 +64,13 @@ export function parseVariant(query: Query): Size | undefined {
   }
 }
 
-/** For a size in a configuration, where a mistyped parameter must not go unnoticed: `w=200&h=200&fit=crop`. Throws SIZE_INVALID. */
+/** For a variant in a configuration, where a mistyped parameter must not go unnoticed: `w=200&h=200&fit=crop`. Throws SIZE_INVALID. */
 export function parseVariantText(text: string): Size {
   const query = new Map(new URLSearchParams(text))
-  const size = [...query.keys()].every((name) => variantParameters.has(name))
+  const variant = [...query.keys()].every((name) => variantParameters.has(name))
     ? parseVariant(query)
     : undefined
-  if (size !== undefined) return size
+  if (variant !== undefined) return variant
   throw new ClusterError('SIZE_INVALID', `${JSON.stringify(text)} is no size, as w=200&h=200&fit=crop is`)
 }
 
@@ -78,14 +78,14 @@ export function enlarges(fit: Fit): boolean {
   return fit !== 'max' && fit !== 'min'
 }
 
-/** Equal for sizes that give the same bytes. */
+/** Equal for variants that produce the same bytes. */
 export function keyOf({ width = 0, height = 0, fit, quality = 0, format, negotiates }: Size): string {
-  // What is not asked for by name stays animated, and AVIF cannot.
+  // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
   const ending = format === 'avif' && negotiates ? 'best' : (format ?? 'plain')
   return `${recipe}-${width}x${height}-${fit}-${quality}.${ending}`
 }
 
-/** Whether an Accept header names this format. Browsers that cannot show it say `image/*`, too. */
+/** Whether an Accept header names this format. Browsers that cannot display it send `image/*`, too. */
 export function accepts(accept: string | undefined, format: Format): boolean {
   return (accept ?? '').split(',').some((entry) => {
     const [type, ...parameters] = entry.split(';').map((part) => part.trim().toLowerCase())

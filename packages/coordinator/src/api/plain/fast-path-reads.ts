@@ -1,4 +1,4 @@
-// Answers plain reads of the fast lane from a node of the shard, like serve-blob.ts.
+// Serves plain reads on the fast path from a node of the shard, like serve-blob.ts.
 import type { Shard } from '@backpack/cluster-model'
 import { clientOfAddress, type FastPathConnection, type FastPathRequest } from '@backpack/http-server'
 import { pathOfName } from '@backpack/protocol'
@@ -16,21 +16,21 @@ interface Read {
   readonly request: Buffer
 }
 
-/** Only a whole HTTP client can ask a node. */
+/** The request to the node needs a full HTTP client. */
 class NotPlain extends Error {}
 
 export class FastPathReads {
-  readonly #parts: FastPathContext
+  readonly #context: FastPathContext
   readonly #heads: KnownHeads
 
-  constructor(parts: FastPathContext) {
-    this.#parts = parts
-    this.#heads = new KnownHeads(() => parts.answers.date())
+  constructor(context: FastPathContext) {
+    this.#context = context
+    this.#heads = new KnownHeads(() => context.answers.date())
   }
 
-  /** `bytes` are the request that was parsed last. Returns false if node:http must answer. */
+  /** `bytes` are the request that was parsed last. Returns false if node:http must handle it. */
   take(connection: FastPathConnection, request: FastPathRequest<unknown>, bytes: Buffer): boolean {
-    const { watch, rules, connections } = this.#parts
+    const { watch, rules, connections } = this.#context
     const address = request.nameText() ?? ''
     const colon = address.indexOf(':')
     const shard = colon < 1 ? undefined : watch.snapshot.shards.get(address.slice(0, colon))
@@ -43,46 +43,46 @@ export class FastPathReads {
     connections.begin(connection)
     rules.takeTurn(
       () => clientOfAddress(connection.socket.remoteAddress),
-      () => void this.#answer(connection, read),
+      () => void this.#respond(connection, read),
     )
     return true
   }
 
-  async #answer(connection: FastPathConnection, read: Read): Promise<void> {
-    const { reads: stores, served, log, connections } = this.#parts
+  async #respond(connection: FastPathConnection, read: Read): Promise<void> {
+    const { reads: stores, served, log, connections } = this.#context
     const { method, shard, name } = read
     const path = pathOfName(name)
     const lifetime = { maxAgeSeconds: shard.maxAgeSeconds }
-    const client = new ReadingClient(this.#parts, connection)
+    const client = new ReadingClient(this.#context, connection)
     const heads = this.#heads
     try {
-      const { outcome } = await readFromNodes(this.#parts, { shard, name }, async (node) => {
-        const end = await readPlainly({ stores, node, method, path, lifetime, heads }, client)
-        if (end === undefined) throw new NotPlain()
-        return end
+      const { outcome } = await readFromNodes(this.#context, { shard, name }, async (node) => {
+        const result = await readPlainly({ stores, node, method, path, lifetime, heads }, client)
+        if (result === undefined) throw new NotPlain()
+        return result
       })
-      if (outcome === 'missing') this.#say(connection, client, blobMissing, method)
+      if (outcome === 'missing') this.#sendJson(connection, client, blobMissing, method)
     } catch (thrown) {
       if (thrown instanceof NotPlain) {
         connections.finish(connection, read.request)
         return
       }
       const [, target = ''] = read.request.toString('latin1').split(' ', 2)
-      this.#say(connection, client, responseTo(thrown, { method, target, log }), method)
+      this.#sendJson(connection, client, responseTo(thrown, { method, target, log }), method)
     }
     served.countPhotoAnswer(method, client.status)
     connections.finish(connection, undefined)
   }
 
-  #say(
+  #sendJson(
     connection: FastPathConnection,
     client: ReadingClient,
-    answer: JsonResponse,
+    response: JsonResponse,
     method: Read['method'],
   ): void {
-    client.status = answer.status
+    client.status = response.status
     if (client.isGone()) return
-    const { connections, answers } = this.#parts
-    connections.write(connection, answers.json(answer, { isHead: method === 'HEAD' }))
+    const { connections, answers } = this.#context
+    connections.write(connection, answers.json(response, { isHead: method === 'HEAD' }))
   }
 }

@@ -1,5 +1,5 @@
-// Takes plain uploads of the fast lane. Their bodies are read to the memory from which they are sent. A large one that comes slowly
-// moves to node:http, which sends it on while it arrives.
+// Handles plain uploads on the fast path. A body is read into the buffer from which it is sent. A large body that arrives slowly is
+// handed over to node:http, which forwards it while it arrives.
 import {
   clientOfAddress,
   endAndLinger,
@@ -23,11 +23,11 @@ interface Upload extends UploadHeaders {
   readonly client: string
   readonly target: string
   readonly contentType: string | undefined
-  /** The request, or room for it if its body is still coming. */
+  /** The request, or a buffer for it if its body is still arriving. */
   readonly request: Buffer
   readonly bodyStart: number
   readonly isLarge: boolean
-  /** Undefined if everything was there at once. */
+  /** Undefined if the whole request arrived at once. */
   readonly arriving: FastPathBody | undefined
   /** Frees the memory. */
   readonly release: () => void
@@ -36,19 +36,19 @@ interface Upload extends UploadHeaders {
 const isOpen = ({ access }: Shard) => access === 'open'
 
 export class FastPathUploads {
-  readonly #parts: FastPathContext
-  /** For large bodies. A small one may still wait in a batch for a late node after its answer. */
+  readonly #context: FastPathContext
+  /** For large bodies. A small one may still wait in a batch for a straggler after its response. */
   readonly #buffers = new ReusedBuffers({ freeMax: 16 })
   #seen: ClusterSnapshot | undefined
   #allOpen = false
 
-  constructor(parts: FastPathContext) {
-    this.#parts = parts
+  constructor(context: FastPathContext) {
+    this.#context = context
   }
 
-  /** `bytes` begin with the request that was parsed last. Returns false if node:http must answer. */
+  /** `bytes` begin with the request that was parsed last. Returns false if node:http must handle it. */
   take(connection: FastPathConnection, request: FastPathRequest<UploadHeaders>, bytes: Buffer): boolean {
-    const { receiver, rules, connections, limits } = this.#parts
+    const { receiver, rules, connections, limits } = this.#context
     const { bodyBytes, bodyStart, missingBytes, own } = request
     const name = plainName(request.nameText())
     const { socket, reading } = connection
@@ -86,9 +86,9 @@ export class FastPathUploads {
     return true
   }
 
-  /** Whether everybody may write to the shards in question. node:http judges the others. */
+  /** Whether everybody may write to the shards in question. Other cases are left to node:http. */
   #isOpenTo(shardId: string | undefined): boolean {
-    const { snapshot } = this.#parts.watch
+    const { snapshot } = this.#context.watch
     if (snapshot !== this.#seen) {
       this.#seen = snapshot
       this.#allOpen = [...snapshot.shards.values()].every(isOpen)
@@ -105,9 +105,9 @@ export class FastPathUploads {
     const body = new FastPathBody({
       ...{ request, receivedBytes },
       readInto: reading.readInto ?? (() => undefined),
-      bodies: this.#parts.receiver.bodies,
+      bodies: this.#context.receiver.bodies,
       onPart: () => undefined,
-      untilMs: isLarge ? Date.now() + this.#parts.limits.quickBodyMs : Number.POSITIVE_INFINITY,
+      untilMs: isLarge ? Date.now() + this.#context.limits.quickBodyMs : Number.POSITIVE_INFINITY,
     })
     connection.busy = true
     connection.body = body
@@ -116,12 +116,12 @@ export class FastPathUploads {
   }
 
   async #store(connection: FastPathConnection, upload: Upload): Promise<void> {
-    const { name, client, copies = this.#parts.copies, shardId, contentType, target, arriving } = upload
-    const { log, served, connections, answers } = this.#parts
+    const { name, client, copies = this.#context.copies, shardId, contentType, target, arriving } = upload
+    const { log, served, connections, answers } = this.#context
     const { socket } = connection
-    let answer: JsonResponse
+    let response: JsonResponse
     try {
-      const receipt = await handlePut(this.#parts, {
+      const receipt = await handlePut(this.#context, {
         name,
         client,
         shardId,
@@ -131,30 +131,30 @@ export class FastPathUploads {
         announcedBytes: upload.request.length - upload.bodyStart,
         mayUse: isOpen,
       })
-      answer = responseOf(receipt)
-      // Each node has taken all of it, or its connection is closed.
+      response = responseOf(receipt)
+      // Each node has received all of it, or its connection is closed.
       if (upload.isLarge) this.#buffers.giveBack(upload.request)
     } catch (thrown) {
       // The connection may have closed, or gone to node:http.
       if (connection.body !== arriving || socket.destroyed) return
       if (arriving?.isOver === false) {
-        // node:http refuses it again, and says what happens to the rest of the body.
+        // node:http rejects it again, and decides what happens to the rest of the body.
         connection.body = undefined
         arriving.stop()
         connections.finish(connection, arriving.received)
         return
       }
       const error = asIn2013(thrown)
-      answer = responseTo(error, { method: 'PUT', target, log, fields: reasonFields(error) })
+      response = responseTo(error, { method: 'PUT', target, log, fields: reasonFields(error) })
     } finally {
       upload.release()
     }
     if (socket.destroyed) return
     const closes = arriving?.isWhole === false
-    served.answers.add('PUT', answer.status)
-    connections.write(connection, answers.json(answer, { closes }))
+    served.answers.add('PUT', response.status)
+    connections.write(connection, answers.json(response, { closes }))
     if (closes) {
-      // What still comes of the body is ignored.
+      // The rest of the body is ignored.
       endAndLinger(socket)
       return
     }

@@ -1,5 +1,5 @@
-// The fast way for plain uploads and reads. They are answered on the socket, without node:http. If a connection brings anything else, it
-// goes to node:http with its bytes and stays there. The lane of a store does the same.
+// The fast path for plain uploads and reads. They are served directly on the socket, without node:http. On any other request, the
+// connection and its bytes are handed over to node:http for good. The fast path of a store does the same.
 import {
   type FastPathConnection,
   FastPathConnections,
@@ -22,15 +22,15 @@ export class FastPath {
   readonly #uploads: FastPathUploads
   readonly #reads: FastPathReads
 
-  constructor(parts: CoordinatorContext & { readonly server: Server; readonly rules: RequestRules }) {
+  constructor(context: CoordinatorContext & { readonly server: Server; readonly rules: RequestRules }) {
     const connections = new FastPathConnections({
-      ...parts,
+      ...context,
       onBytes: (connection, bytes) => this.#onBytes(connection, bytes),
       errorOf: (why) =>
         why === 'moved' ? new UploadMoved() : new ClusterError('LENGTH_MISMATCH', 'The client has gone'),
     })
     this.#connections = connections
-    const shared = { ...parts, connections, answers: new FastPathResponses(parts.limits.keepAliveMs) }
+    const shared = { ...context, connections, answers: new FastPathResponses(context.limits.keepAliveMs) }
     this.#uploads = new FastPathUploads(shared)
     this.#reads = new FastPathReads(shared)
   }
@@ -39,7 +39,7 @@ export class FastPath {
     return this.#connections.size
   }
 
-  /** Whether no request of this connection is under way here. */
+  /** Whether no request of this connection is in flight here. */
   isIdle(socket: Socket): boolean {
     return this.#connections.isIdle(socket)
   }
@@ -54,7 +54,7 @@ export class FastPath {
     if (!this.#take(connection, bytes)) this.#connections.handOver(connection, Buffer.from(bytes))
   }
 
-  /** Returns false if node:http must answer. */
+  /** Returns false if node:http must handle the request. */
   #take(connection: FastPathConnection, bytes: Buffer): boolean {
     const request = this.#request
     if (this.#connections.isDraining || connection.socket.writableLength > 0 || !request.parse(bytes))
@@ -64,7 +64,7 @@ export class FastPath {
       : this.#reads.take(connection, request, bytes)
   }
 
-  /** Closes idle connections now, and the others after their answer. */
+  /** Closes idle connections now, and the others after their response. */
   drain(): void {
     this.#connections.drain()
   }

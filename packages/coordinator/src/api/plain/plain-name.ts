@@ -1,6 +1,6 @@
 import { checkName } from '@backpack/protocol'
 
-/** The name if a photo can have it. Otherwise node:http says what is wrong with it. */
+/** Returns the name if it is valid for a photo. Otherwise the error is reported through node:http. */
 export function plainName(name: string | undefined): string | undefined {
   if (name === undefined) return undefined
   try {

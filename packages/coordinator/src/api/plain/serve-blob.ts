@@ -1,5 +1,4 @@
-// GET and HEAD /<shard>:<name> stream a blob from a node of the shard. If that fails or has no such blob, the next one is
-// asked.
+// GET and HEAD /<shard>:<name> stream a blob from a node of the shard. If that fails or has no such blob, the next node is tried.
 import { addressOfTarget, forwardedHeaders, pathOfName } from '@backpack/protocol'
 import { proxyRead } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -10,25 +9,25 @@ import { sendCode } from '../common/responses.js'
 import { readFromNodes } from '../../core/read/read-from-nodes.js'
 
 export async function serveBlob(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   const { shardId, name } = addressOfTarget(request.url ?? '')
-  const shard = shardToRead(parts, shardId)
+  const shard = shardToRead(context, shardId)
   if (shard === undefined) {
     sendCode(response, 'NOT_FOUND', `There is no shard ${JSON.stringify(shardId)}`)
     return
   }
   checkPlainRead(shard.access, request, response)
-  const { reads: stores, limits } = parts
+  const { reads: stores, limits } = context
   const bufferBytesMax = limits.answerBufferBytesMax
   const method = request.method === 'HEAD' ? 'HEAD' : 'GET'
   const headers = forwardedHeaders(request.headers)
   const read = async (name: string, version?: string) => {
     const path = pathOfName(name)
     const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }
-    const { outcome } = await readFromNodes(parts, { shard, name }, (node) =>
+    const { outcome } = await readFromNodes(context, { shard, name }, (node) =>
       proxyRead({ stores, node, method, path, headers, bufferBytesMax, lifetime }, response),
     )
     return outcome
@@ -40,8 +39,8 @@ export async function serveBlob(
 }
 
 /**
- * Others add queries to addresses, such as `?fbclid=…`, and pages add the version of a photo, `?v=…`. If there is no blob whose name
- * has this query, the one without it is meant. Undefined if there is no query, or nothing before it.
+ * Third parties add queries to addresses, such as `?fbclid=…`, and pages add the version of a photo, `?v=…`. If there is no blob whose
+ * name has this query, the one without it is meant. Undefined if there is no query, or nothing before it.
  */
 function withoutQuery(target: string): { name: string; version: string | undefined } | undefined {
   const mark = target.indexOf('?')

@@ -9,18 +9,18 @@ import { serveBlob } from './serve-blob.js'
 import { servePut } from './serve-put.js'
 
 export async function servePhoto(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   switch (request.method) {
     case 'PUT':
-      return servePut(parts, request, response)
+      return servePut(context, request, response)
     case 'GET':
     case 'HEAD':
-      return serveBlob(parts, request, response)
+      return serveBlob(context, request, response)
     case 'DELETE':
-      return serveDelete(parts, request, response)
+      return serveDelete(context, request, response)
     default:
       response.setHeader('Allow', 'GET, HEAD, PUT, DELETE')
       sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
@@ -28,15 +28,15 @@ export async function servePhoto(
 }
 
 async function serveDelete(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   refuseConditions(request.headers)
   const address = addressOfTarget(request.url ?? '')
-  const access = parts.watch.snapshot.shards.get(address.shardId)?.access ?? 'open'
+  const access = context.watch.snapshot.shards.get(address.shardId)?.access ?? 'open'
   checkPlainAccess(access, request, 'write')
-  const receipt = await handleDelete(parts, address)
+  const receipt = await handleDelete(context, address)
   if (receipt.outcome === 'missing') {
     sendCode(response, 'NOT_FOUND', 'There is no blob of this name')
     return

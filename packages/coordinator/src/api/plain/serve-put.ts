@@ -1,4 +1,4 @@
-// PUT /name: passes the request to handlePut() and answers with its receipt.
+// PUT /name: passes the request to handlePut() and responds with its receipt.
 import {
   announcedBytes,
   copiesHeader,
@@ -21,7 +21,7 @@ import type { CoordinatorContext } from '../../core/context.js'
 import { type JsonResponse, sendJson, sendThrown } from '../common/responses.js'
 
 export async function servePut(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -29,22 +29,22 @@ export async function servePut(
   const name = nameOfTarget(request.url ?? '')
   refuseConditions(headers)
   const shardId = headers['x-backpack-shard'] as string | undefined
-  const wanted = shardId === undefined ? undefined : parts.watch.snapshot.shards.get(shardId)
+  const wanted = shardId === undefined ? undefined : context.watch.snapshot.shards.get(shardId)
   if (wanted !== undefined) checkPlainAccess(wanted.access, request, 'write')
   const sizeBytes = announcedBytes(headers)
-  const copies = copiesWanted(headers) ?? parts.copies
+  const copies = copiesWanted(headers) ?? context.copies
   const details = metadataOfUpload(headers)
   const choice = recordChoice<ChoiceExplanation>(headers)
   const client = clientOfAddress(request.socket.remoteAddress)
   let receipt: PutReceipt
   try {
-    receipt = await handlePut(parts, {
+    receipt = await handlePut(context, {
       name,
       client,
       receive: (onArriving) => {
         // The client may send its body only after everything else was accepted (RFC 9110, 10.1.1).
         if (expectsContinue(request)) response.writeContinue()
-        return parts.receiver.receiveRequest(request, sizeBytes, { client, onArriving })
+        return context.receiver.receiveRequest(request, sizeBytes, { client, onArriving })
       },
       announcedBytes: sizeBytes,
       contentType: headers['content-type'],
@@ -56,14 +56,14 @@ export async function servePut(
     })
   } catch (thrown) {
     const error = asIn2013(thrown)
-    sendThrown(response, error, parts.log, { ...reasonFields(error), ...choice.fields() })
+    sendThrown(response, error, context.log, { ...reasonFields(error), ...choice.fields() })
     return
   }
   const { value, headers: receiptHeaders } = responseOf(receipt)
   sendJson(response, 200, { ...value, ...choice.fields() }, receiptHeaders)
 }
 
-/** The answer to an upload that was taken. */
+/** The response to an upload that was accepted. */
 export function responseOf({ shardId, version, etag, copies, image }: PutReceipt) {
   const headers = {
     [shardHeader]: shardId,

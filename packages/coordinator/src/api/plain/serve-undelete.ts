@@ -1,5 +1,5 @@
-// POST /-/undelete/<shard>:<name> or /-/undelete/<bucket>/<name> brings back a deleted or overwritten photo on all nodes of its shard. GET
-// says what there is. Whoever may write to the shard or bucket may do both.
+// POST /-/undelete/<shard>:<name> or /-/undelete/<bucket>/<name> restores a deleted or overwritten photo on all nodes of its shard.
+// GET lists the available versions. Whoever may write to the shard or bucket may do both.
 import type { ShardAccess } from '@backpack/cluster-model'
 import { expectsContinue, sendLateJson, withinHeartbeat } from '@backpack/http-server'
 import {
@@ -30,13 +30,13 @@ export const undeleteTarget = '/-/undelete/'
 
 const optionsBytesMax = 4096
 const optionsSchema = z.strictObject({
-  /** The version to bring back. Default: the newest that is older than the present one. */
+  /** The version to restore. Default: the newest that is older than the present one. */
   version: z.string('must be 16 hex digits').regex(versionPattern, 'must be 16 hex digits').optional(),
 })
 
-/** Whoever `isAdmin` needs no right of the shard or bucket. */
+/** If `isAdmin` returns true, no permission on the shard or bucket is needed. */
 export async function serveUndelete(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   request: IncomingMessage,
   response: ServerResponse,
   isAdmin: () => boolean,
@@ -48,12 +48,12 @@ export async function serveUndelete(
     return
   }
   const allowedPhoto = () => {
-    const photo = photoAt(parts, url.slice(undeleteTarget.length - 1))
+    const photo = photoAt(context, url.slice(undeleteTarget.length - 1))
     if (!isAdmin()) checkPlainAccess(photo.access, request, 'write')
     return photo
   }
   const photo = allowedPhoto()
-  if (method === 'GET') return sendWhenDone(parts, response, listOf(photo))
+  if (method === 'GET') return sendWhenDone(context, response, listOf(photo))
   refuseConditions(request.headers)
   if (expectsContinue(request)) response.writeContinue()
   const options = readOptions(await textOf(request))
@@ -62,22 +62,22 @@ export async function serveUndelete(
     return
   }
   // The shard or its access list may have been added while the body arrived.
-  return sendWhenDone(parts, response, undelete(allowedPhoto(), options.version))
+  return sendWhenDone(context, response, undelete(allowedPhoto(), options.version))
 }
 
-interface AskedPhoto {
-  /** As the answers name it. */
+interface RequestedPhoto {
+  /** The address as it appears in responses. */
   readonly address: object
   readonly access: ShardAccess
   versions(): Promise<ShardLook>
   undelete(version: string | undefined): Promise<UndeleteReceipt>
 }
 
-function photoAt(parts: CoordinatorContext, target: string): AskedPhoto {
+function photoAt(context: CoordinatorContext, target: string): RequestedPhoto {
   const inBucket = parseBucketAddress(decodeTarget(target))
   if (inBucket !== undefined) {
     const { bucketName, name } = inBucket
-    const scope = { parts, bucketName }
+    const scope = { parts: context, bucketName }
     return {
       address: { bucket: bucketName, name },
       access: bucketOf(scope).access,
@@ -88,13 +88,13 @@ function photoAt(parts: CoordinatorContext, target: string): AskedPhoto {
   const { shardId, name } = addressOfTarget(target)
   return {
     address: { shard: shardId, name },
-    access: parts.watch.snapshot.shards.get(shardId)?.access ?? 'open',
-    versions: () => handleDeletedVersions(parts, { shardId, name }),
-    undelete: (version) => handleUndelete(parts, { shardId, name, version }),
+    access: context.watch.snapshot.shards.get(shardId)?.access ?? 'open',
+    versions: () => handleDeletedVersions(context, { shardId, name }),
+    undelete: (version) => handleUndelete(context, { shardId, name, version }),
   }
 }
 
-async function listOf(photo: AskedPhoto): Promise<object> {
+async function listOf(photo: RequestedPhoto): Promise<object> {
   const { present, versions, keepDeletedMs, away } = await photo.versions()
   return {
     ...photo.address,
@@ -105,23 +105,23 @@ async function listOf(photo: AskedPhoto): Promise<object> {
   }
 }
 
-async function undelete(photo: AskedPhoto, version: string | undefined): Promise<object> {
-  const { shardId: shard, nodes, ...back } = await photo.undelete(version)
-  return { ...photo.address, shard, ...back, nodes: nodes.map(({ id }) => id) }
+async function undelete(photo: RequestedPhoto, version: string | undefined): Promise<object> {
+  const { shardId: shard, nodes, ...restored } = await photo.undelete(version)
+  return { ...photo.address, shard, ...restored, nodes: nodes.map(({ id }) => id) }
 }
 
 /** Undefined if it is too long. */
 async function textOf(request: IncomingMessage): Promise<string | undefined> {
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   let bytes = 0
-  // Otherwise the client of a body that is too long would get no answer.
+  // Otherwise the client of a body that is too long would get no response.
   const received = request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>
-  for await (const part of received) {
-    bytes += part.length
+  for await (const chunk of received) {
+    bytes += chunk.length
     if (bytes > optionsBytesMax) return undefined
-    parts.push(part)
+    chunks.push(chunk)
   }
-  return Buffer.concat(parts).toString('utf8')
+  return Buffer.concat(chunks).toString('utf8')
 }
 
 function readOptions(text: string | undefined): z.output<typeof optionsSchema> | { problem: string } {
@@ -136,7 +136,7 @@ function readOptions(text: string | undefined): z.output<typeof optionsSchema> |
   return parsed.success ? parsed.data : { problem: problemsOf(parsed.error, 'options').join('; ') }
 }
 
-/** An error that comes early is thrown. */
+/** Throws errors that occur before the response has begun. */
 async function sendWhenDone(
   { log }: CoordinatorContext,
   response: ServerResponse,

@@ -16,17 +16,17 @@ import type { StatusRoutes } from '../status/status-routes.js'
 
 /** Resolves when the port is open, and registers the daemon until it is drained. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startPlain(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { host, port, fastLane = true, localHostsOnly = false }: ListenOptions,
   { servesPhotos }: { readonly servesPhotos: boolean },
 ): Promise<Listening> {
-  const { watch, served, log } = parts
+  const { watch, served, log } = context
   const checksHost = () => (localHostsOnly || !servesPhotos) && !watch.snapshot.requiresKeys
   let isDraining = false
   let status: Promise<StatusRoutes> | undefined
   const openStatus = () =>
     (status ??= import('../status/status-routes.js').then(({ openStatusRoutes }) =>
-      openStatusRoutes(parts, { draining: () => isDraining }),
+      openStatusRoutes(context, { draining: () => isDraining }),
     ))
   // Uptime and process metrics count from here. The admin listener may never be used, so it waits for a request.
   if (servesPhotos) await openStatus()
@@ -45,7 +45,7 @@ export async function startPlain(
       const isSigned = /^(?!basic |AWS4-)/i.test(headers.authorization ?? 'basic ')
       if (snapshot.requiresKeys && !isSigned && !requireAdminKey(snapshot, response)) return
       const isAdmin = () => watch.snapshot.requiresKeys && hasAdminKey(watch.snapshot, request)
-      return serveCounted(response, serveUndelete(parts, request, response, isAdmin))
+      return serveCounted(response, serveUndelete(context, request, response, isAdmin))
     }
     if (snapshot.requiresKeys && !isHealthCheck(url) && !requireAdminKey(snapshot, response)) return
     const routes = await openStatus()
@@ -57,26 +57,26 @@ export async function startPlain(
     if (checksHost() && !isHealthCheck(url) && isForeignHost(headers.host))
       return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
     if (isReservedTarget(url)) return serveReserved(request, response)
-    if (servesPhotos) return serveCounted(response, servePhoto(parts, request, response))
+    if (servesPhotos) return serveCounted(response, servePhoto(context, request, response))
     return sendCode(response, 'NOT_FOUND', 'This port serves no photos, only the routes for backpack-cluster')
   }
 
-  const listening = await openPort(parts, handler, {
+  const listening = await openPort(context, handler, {
     host,
     port,
     rules: {
-      s3Endpoint: () => [...parts.s3Endpoints][0],
+      s3Endpoint: () => [...context.s3Endpoints][0],
       acceptsS3Signature: (target) => watch.snapshot.requiresKeys && isReservedTarget(target),
     },
     // The fast path does not look at the Host.
     fastPath:
-      servesPhotos && fastLane && !checksHost() ? (own) => new FastPath({ ...parts, ...own }) : undefined,
+      servesPhotos && fastLane && !checksHost() ? (own) => new FastPath({ ...context, ...own }) : undefined,
     onDrain: () => (isDraining = true),
     onClosed: async () => (await status)?.close(),
   })
   try {
     const { url } = listening
-    const registration = await registerDaemon(parts.tree, {
+    const registration = await registerDaemon(context.tree, {
       kind: 'coordinator',
       url,
       packageVersion: packageVersion(),
@@ -91,7 +91,7 @@ export async function startPlain(
   }
 }
 
-/** The coordinator answers these targets itself. */
+/** The coordinator handles these targets itself. */
 function isReservedTarget(target: string): boolean {
   return target === '/stats' || target.startsWith('/-/') || target.startsWith('/stats?')
 }

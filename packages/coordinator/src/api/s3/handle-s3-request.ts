@@ -1,4 +1,4 @@
-// The way of every request: target → signature → operation → right → answer. Errors become documents here.
+// Handles every S3 request: target → signature → operation → permission → response. Errors are converted to XML documents here.
 import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
@@ -21,36 +21,39 @@ import { errorDocument, xmlType } from './wire/write-xml.js'
 const idPrefix = randomBytes(4).toString('hex')
 let requests = 0
 
-/** Never rejects. The caller reads a stream in the answer to its end, or destroys it. A `refusal` is sent without looking further. */
+/**
+ * Never rejects. The caller reads a stream in the response to its end, or destroys it. A `rejection` is sent without further
+ * processing.
+ */
 export async function handleS3Request(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   request: S3Request,
-  refusal?: S3Error,
+  rejection?: S3Error,
 ): Promise<S3Response> {
   const requestId = idPrefix + (++requests).toString(16)
-  const { snapshot } = parts.watch
+  const { snapshot } = context.watch
   let target: Target | undefined
-  let answer: S3Response
+  let response: S3Response
   try {
     target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
-    if (refusal !== undefined) throw refusal
-    answer = await operate(parts, request, target)
+    if (rejection !== undefined) throw rejection
+    response = await operate(context, request, target)
   } catch (thrown) {
     // The query is left out: it may have a signature.
     if (meaningOf(thrown).status >= 500)
       logFailure(
-        parts.log,
+        context.log,
         thrown,
         { method: request.method, target: target?.rawPath, requestId },
         'request failed',
       )
     const isAnonymous =
       !request.headers.has('authorization') && target?.query.has('X-Amz-Signature') === false
-    answer = errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
+    response = errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
   }
-  const { status, headers, body, sizeBytes } = answer
+  const { status, headers, body, sizeBytes } = response
   const isObject = headers['ETag'] !== undefined
-  // An object says for itself how long it may be kept.
+  // An object determines its own cache lifetime.
   if (!isObject) headers['Cache-Control'] ??= uncached
   headers['X-Content-Type-Options'] = 'nosniff'
   headers['x-amz-request-id'] = requestId
@@ -58,8 +61,8 @@ export async function handleS3Request(
   // It comes last: node:http changes the bytes of a Content-Disposition that follows it.
   if (status !== 204 && status !== 304)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
-  parts.served.countPhotoAnswer(request.method, status, isObject)
-  return request.method === 'HEAD' ? { status, headers } : answer
+  context.served.countPhotoAnswer(request.method, status, isObject)
+  return request.method === 'HEAD' ? { status, headers } : response
 }
 
 export function logBrokenResponse(
@@ -70,9 +73,9 @@ export function logBrokenResponse(
   logFailure(log, error, { method, target: target.split('?')[0] }, 'answer broke off')
 }
 
-async function operate(parts: CoordinatorContext, sent: S3Request, target: Target): Promise<S3Response> {
+async function operate(context: CoordinatorContext, sent: S3Request, target: Target): Promise<S3Response> {
   const { method, headers } = sent
-  const cors = parts.watch.snapshot.buckets.get(target.bucket)?.cors
+  const cors = context.watch.snapshot.buckets.get(target.bucket)?.cors
   if (method === 'OPTIONS') {
     if (cors === undefined) throw noSuchBucket(target.bucket)
     if (hasBody(sent)) await refuseBody(sent)
@@ -81,15 +84,15 @@ async function operate(parts: CoordinatorContext, sent: S3Request, target: Targe
   const claim = readClaim(headers, target, Date.now())
   const signature = claim && new Signature(claim, sent, target)
   const [operation, right] = routeOf(method, target)
-  // Others add what they like to the address of a public photo.
+  // Third parties append arbitrary parameters to the URL of a public photo.
   if (target.isQueryMalformed && (claim !== undefined || operation !== getObject)) throw invalidUri()
   const request = claim?.isLink === true ? withHeadersOfLink(sent, target) : sent
   requirePathStyle(request, target)
   if (hasBody(request)) await checkBody(operation, request)
-  const call: Call = { parts, request, target, signature, right }
+  const call: Call = { parts: context, request, target, signature, right }
   if (right !== undefined) allowedBucket(call)
   if (method !== 'GET' && method !== 'HEAD') {
-    // Rules are about objects. A page that they let upload may not change the rules.
+    // CORS rules apply to objects. A page that they allow to upload may not change the rules.
     refuseForeignPage(right === 'write' ? (cors ?? []) : [], request)
     checkWriteHeaders(request)
   }

@@ -1,4 +1,4 @@
-// What is done with the headers of a request before its operation sees them. Pure.
+// Processes the headers of a request before its operation sees them. Pure.
 import { faultOfWriteHeader } from '@backpack/http-server'
 import { crc32Header } from './body/checksums.js'
 import { asHeaderValue, type S3Request } from './wire/messages.js'
@@ -36,22 +36,22 @@ const unimplemented: ReadonlySet<string> = new Set([
 ])
 
 /** S3 has rules of its own for these. */
-const judgedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
+const checkedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
 
-/** Throws S3Error if a change asks for something that nobody here understands. */
+/** Throws S3Error if a write requests an unsupported feature. */
 export function checkWriteHeaders({ method, headers }: S3Request): void {
   for (const [name, value] of headers) {
     if (unimplemented.has(name))
       throw new S3Error('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
-    // The type in a POST becomes that of an object, too, and stores take no form as one.
-    const fault = judgedLater.has(name)
+    // The content type of a POST also becomes that of an object, and stores reject the form content type.
+    const fault = checkedLater.has(name)
       ? undefined
       : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
     if (fault !== undefined) throw new S3Error('InvalidRequest', fault.error)
   }
 }
 
-/** Throws NotImplemented if a header or a parameter asks for an object lock. */
+/** Throws NotImplemented if a header or a parameter requests an object lock. */
 export function refuseObjectLock({ headers }: S3Request, { parameters }: Target): void {
   for (const [name, value] of headers) refuseLock(name, value)
   for (const [name, value] of parameters) refuseLock(name, value)

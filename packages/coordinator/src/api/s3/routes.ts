@@ -1,4 +1,4 @@
-// Which operation a request means, and which right it needs. S3 tells operations apart by a word in the query: the subresource.
+// Maps a request to its operation and the required permission. S3 tells operations apart by a word in the query: the subresource.
 import type { Right } from './access/rights.js'
 import { checkBucketConfiguration, pathStyleRequired, refuseBody } from './body/unexpected-body.js'
 import { deleteBucketCors, getBucketCors, putBucketCors } from './operations/bucket-cors.js'
@@ -96,7 +96,7 @@ export function routeOf(method: string, { bucket, key, query }: Target): Route {
   const subresources = key === '' ? bucketSubresources : objectSubresources
   let name = method
   for (const [word, value] of query) {
-    // S3 gets new subresources. A change of one that is unknown here must not replace or delete the object itself.
+    // S3 gets new subresources. A write to an unknown one must not replace or delete the object itself.
     if (subresources.has(word) || (!isRead && value === '' && !/^(?:x-|partNumber$|versionId$)/i.test(word)))
       name += ` ${word}`
   }

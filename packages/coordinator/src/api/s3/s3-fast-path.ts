@@ -1,5 +1,5 @@
-// Carries usual requests and their answers on the socket, without node:http. A request is looked at only when all of it is in memory,
-// so until then node:http can take it over. A connection that has gone there stays there.
+// Serves common requests directly on the socket, without node:http. A request is processed only when all of it is in memory, so until
+// then it can be handed over to node:http. A connection that was handed over never returns.
 import {
   clientOfAddress,
   FastPathBody,
@@ -31,20 +31,20 @@ export interface S3FastPathContext {
 
 export class S3FastPath {
   readonly connections: FastPathConnections
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   readonly #rules: RequestRules
   readonly #isForS3: S3FastPathContext['isForS3']
-  readonly #answers: FastPathResponses
+  readonly #responses: FastPathResponses
   readonly #memory = new ReusedBuffers({ freeBytesMax: 1024 * 1024 })
 
-  constructor(parts: CoordinatorContext, { server, rules, isForS3 }: S3FastPathContext) {
-    this.#parts = parts
+  constructor(context: CoordinatorContext, { server, rules, isForS3 }: S3FastPathContext) {
+    this.#context = context
     this.#rules = rules
     this.#isForS3 = isForS3
-    this.#answers = new FastPathResponses(parts.limits.keepAliveMs)
+    this.#responses = new FastPathResponses(context.limits.keepAliveMs)
     this.connections = new FastPathConnections({
       server,
-      limits: parts.limits,
+      limits: context.limits,
       onBytes: (connection, bytes) => {
         if (!this.#take(connection, bytes)) this.connections.handOver(connection, Buffer.from(bytes))
       },
@@ -52,9 +52,9 @@ export class S3FastPath {
     })
   }
 
-  /** Returns false if node:http must answer. The next read overwrites `bytes`. */
+  /** Returns false if node:http must handle the request. The next read overwrites `bytes`. */
   #take(connection: FastPathConnection, bytes: Buffer): boolean {
-    const { receiver, limits } = this.#parts
+    const { receiver, limits } = this.#context
     const { socket } = connection
     const { readInto } = connection.reading
     if (this.connections.isDraining || socket.writableLength > 0 || readInto === undefined) return false
@@ -105,7 +105,7 @@ export class S3FastPath {
   #begin(connection: FastPathConnection, head: FastPathHead, held: HeldBytes): void {
     const { socket } = connection
     const client = clientOfAddress(socket.remoteAddress)
-    // It was for the answer before this one.
+    // The timeout was set for the previous response.
     if (socket.timeout) socket.setTimeout(0)
     this.connections.begin(connection)
     this.#rules.takeTurn(
@@ -121,16 +121,16 @@ export class S3FastPath {
     client: string,
   ): Promise<void> {
     const request = { method, target, headers, client, body: bodyOf(held) }
-    const answer = await handleS3Request(this.#parts, request)
+    const response = await handleS3Request(this.#context, request)
     held.release()
     const { socket } = connection
-    const { body } = answer
+    const { body } = response
     try {
       if (body instanceof Readable && !(body instanceof WholeBody))
-        await this.#stream(connection, answer, body)
-      else if (!socket.destroyed) this.#send(connection, answer, body)
+        await this.#stream(connection, response, body)
+      else if (!socket.destroyed) this.#send(connection, response, body)
     } catch (error) {
-      if (!socket.destroyed) logBrokenResponse(this.#parts, request, error)
+      if (!socket.destroyed) logBrokenResponse(this.#context, request, error)
       socket.destroy()
     }
     this.connections.finish(connection, undefined)
@@ -142,7 +142,7 @@ export class S3FastPath {
     { status, headers }: S3Response,
     body: Buffer | WholeBody | undefined,
   ): void {
-    const head = this.#answers.head(status, headers, this.connections.isDraining)
+    const head = this.#responses.head(status, headers, this.connections.isDraining)
     const bytes = this.#memory.take(head.length + (body?.length ?? 0))
     bytes.write(head, 'latin1')
     if (body instanceof WholeBody) body.moveTo(bytes, head.length)
@@ -151,16 +151,16 @@ export class S3FastPath {
     if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
   }
 
-  async #stream(connection: FastPathConnection, answer: S3Response, body: Readable): Promise<void> {
+  async #stream(connection: FastPathConnection, response: S3Response, body: Readable): Promise<void> {
     const { connections } = this
     const client = new ReadingClient(
-      { limits: this.#parts.limits, answers: this.#answers, connections },
+      { limits: this.#context.limits, answers: this.#responses, connections },
       connection,
     )
-    this.#send(connection, answer, undefined)
-    for await (const part of body) {
+    this.#send(connection, response, undefined)
+    for await (const chunk of body) {
       if (client.isGone()) return
-      await new Promise<void>((resolve) => client.write(part as Buffer, resolve))
+      await new Promise<void>((resolve) => client.write(chunk as Buffer, resolve))
     }
   }
 }

@@ -1,4 +1,4 @@
-// Carries a request and its answer through node:http.
+// Carries a request and its response through node:http.
 import { clientOfAddress, endUnread, expectsContinue } from '@backpack/http-server'
 import { announcedBytes } from '@backpack/protocol'
 import { WholeBody } from '@backpack/store-client'
@@ -10,25 +10,25 @@ import type { RequestBody, RequestHeaders, S3Response, S3Request } from './wire/
 
 /** Rejects only if `responseOf` does. */
 export async function serveHttp(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   response: ServerResponse,
   responseOf: (request: S3Request) => Promise<S3Response>,
 ): Promise<void> {
   const request = response.req
   const { method = '', url: target = '' } = request
   const client = clientOfAddress(request.socket.remoteAddress)
-  const answer = await responseOf({
+  const result = await responseOf({
     method,
     target,
     client,
     headers: headersOf(request),
-    body: bodyOf(parts, response, client),
+    body: bodyOf(context, response, client),
   })
-  const { status, headers } = answer
-  const body = answer.body instanceof WholeBody ? answer.body.copyOut() : answer.body
+  const { status, headers } = result
+  const body = result.body instanceof WholeBody ? result.body.copyOut() : result.body
   const stream = body instanceof Readable ? body : undefined
   const fail = (error: unknown) => {
-    if (!response.destroyed) logBrokenResponse(parts, { method, target }, error)
+    if (!response.destroyed) logBrokenResponse(context, { method, target }, error)
     response.destroy()
   }
   if (stream !== undefined) {
@@ -47,7 +47,7 @@ export async function serveHttp(
   }
 }
 
-/** node:http drops some repeated headers and joins others with a space, but a signature covers them as they came. */
+/** node:http drops some repeated headers and joins others with a space, but a signature covers them as they were sent. */
 export function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
   const headers = new Map<string, string>()
   for (let at = 0; at < rawHeaders.length; at += 2) {
@@ -66,14 +66,14 @@ function bodyOf(
 ): RequestBody {
   const request = response.req
   const begin = () => {
-    // In S3 it is about the body without its frames, so the reader of bodies must not check it.
+    // In S3 this header covers the body without its framing, so the body reader must not check it.
     request.headers['content-md5'] = undefined
     if (expectsContinue(request)) response.writeContinue()
   }
   return {
     hold() {
       const sizeBytes = announcedBytes(request.headers)
-      // A larger one is hashed as it comes, so that it keeps nobody waiting.
+      // A larger body is hashed as it arrives, so that it does not block other requests.
       if (sizeBytes === undefined || sizeBytes > limits.memoryBodyBytesMax) return undefined
       const release = receiver.tryHold(client, sizeBytes)
       if (release === undefined) return undefined

@@ -24,21 +24,21 @@ export const xmlForm: ListenerRules = {
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startS3(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
   const handler: ListenHandler = (_request, response) =>
-    serveHttp(parts, response, (sent) => handleS3Request(parts, sent))
+    serveHttp(context, response, (sent) => handleS3Request(context, sent))
   let endpoint = ''
-  const listening = await openPort(parts, handler, {
+  const listening = await openPort(context, handler, {
     host,
     port,
     rules: xmlForm,
-    fastPath: fastLane ? (own) => new S3FastPath(parts, own).connections : undefined,
-    onDrain: () => parts.s3Endpoints.delete(endpoint),
+    fastPath: fastLane ? (own) => new S3FastPath(context, own).connections : undefined,
+    onDrain: () => context.s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)
-  parts.s3Endpoints.add(endpoint)
+  context.s3Endpoints.add(endpoint)
   return listening
 }
 

@@ -1,4 +1,4 @@
-// The page for people, `GET /-/ui`. It is one static file, which asks for /-/cluster.
+// The status page, `GET /-/ui`. It is one static file, which fetches /-/cluster.
 import { uncached } from '@backpack/protocol'
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
@@ -22,7 +22,7 @@ export async function readClusterPage(): Promise<ClusterPage | undefined> {
   return { html, headers: { 'Content-Type': 'text/html; charset=utf-8', ...headersFor(html) } }
 }
 
-/** Only the style and the script of the page itself may run, and it may ask only this coordinator. */
+/** Only the style and the script of the page itself may run, and it may send requests only to this coordinator. */
 function headersFor(html: string): Record<string, string> {
   const policy = [
     "default-src 'none'",

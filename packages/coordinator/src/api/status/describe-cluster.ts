@@ -32,7 +32,7 @@ export async function describeCluster({
       const downSinceMs = health.downSinceMs(server.id)
       return {
         ...server,
-        // While somebody looks, failures are noticed as soon as for other clients.
+        // While the status is being polled, failures are detected as quickly as for other clients.
         up: health.isUp(server.id),
         ...(downSinceMs === undefined ? {} : { downSinceMs }),
       }

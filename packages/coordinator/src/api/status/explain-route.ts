@@ -1,4 +1,4 @@
-// `GET /-/explain` says where an upload would go and why, without an upload. It ignores who may write where.
+// `GET /-/explain` reports where an upload would go and why, without an upload. It ignores who may write where.
 import { problemsOf } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Server } from 'node:http'
@@ -11,9 +11,9 @@ import type { CoordinatorContext } from '../../core/context.js'
 const photoBytes = 64 * 1024
 const copiesMax = 100
 
-export function registerExplainRoute(app: FastifyInstance<Server>, parts: CoordinatorContext): void {
+export function registerExplainRoute(app: FastifyInstance<Server>, context: CoordinatorContext): void {
   const querySchema = z.strictObject({
-    size: z.coerce.number().int().min(1).max(parts.limits.blobBytesMax).default(photoBytes),
+    size: z.coerce.number().int().min(1).max(context.limits.blobBytesMax).default(photoBytes),
     copies: z.coerce.number().int().min(1).max(copiesMax).optional(),
   })
   app.get('/-/explain', async (request, reply) => {
@@ -22,7 +22,7 @@ export function registerExplainRoute(app: FastifyInstance<Server>, parts: Coordi
       return reply
         .code(400)
         .send({ error: problemsOf(parsed.error, 'query').join('; '), code: 'BAD_REQUEST' })
-    const { size: sizeBytes, copies = parts.copies } = parsed.data
-    return explainChoice(weighShards(parts, { copies, sizeBytes, tried: new Set() }), { sizeBytes })
+    const { size: sizeBytes, copies = context.copies } = parsed.data
+    return explainChoice(weighShards(context, { copies, sizeBytes, tried: new Set() }), { sizeBytes })
   })
 }

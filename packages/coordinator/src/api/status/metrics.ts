@@ -11,10 +11,10 @@ const photoBytes = 64 * 1024
 
 export class CoordinatorMetrics {
   readonly #registry = new MetricsRegistry('backpack_coordinator_')
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
 
-  constructor(parts: CoordinatorContext) {
-    this.#parts = parts
+  constructor(context: CoordinatorContext) {
+    this.#context = context
   }
 
   get contentType(): string {
@@ -22,17 +22,17 @@ export class CoordinatorMetrics {
   }
 
   async render(): Promise<string> {
-    this.#registry.setRequests(this.#parts.served.answers)
+    this.#registry.setRequests(this.#context.served.answers)
     this.#setOwn()
     this.#setCluster()
     this.#setChoice()
     await this.#setQueue()
-    setAlarms(this.#registry, await this.#parts.alarms.look())
+    setAlarms(this.#registry, await this.#context.alarms.look())
     return this.#registry.render()
   }
 
   #setOwn(): void {
-    const { uploads, receiver, served } = this.#parts
+    const { uploads, receiver, served } = this.#context
     this.#registry.set('connections', 'Open connections', served.connections)
     this.#registry.total(
       'connections_refused',
@@ -72,7 +72,7 @@ export class CoordinatorMetrics {
   }
 
   #setCluster(): void {
-    const { watch, isUp, inFlight } = this.#parts
+    const { watch, isUp, inFlight } = this.#context
     const { snapshot } = watch
     const { totalBytes, usedBytes, shards, writableShards } = sizesOf(snapshot)
     const nodes = [...snapshot.servers.values()]
@@ -89,9 +89,9 @@ export class CoordinatorMetrics {
   }
 
   #setChoice(): void {
-    const { watch, writes } = this.#parts
+    const { watch, writes } = this.#context
     const { snapshot } = watch
-    const measurements = measurementsOf(this.#parts)
+    const measurements = measurementsOf(this.#context)
     const pains = this.#registry.labelled(
       'node_write_us_per_byte',
       'Microseconds per byte of recent uploads',
@@ -126,7 +126,7 @@ export class CoordinatorMetrics {
   }
 
   async #setQueue(): Promise<void> {
-    const figures = await this.#parts.queue.figures()
+    const figures = await this.#context.queue.figures()
     this.#registry.set('queue_servers_up', 'Servers of the queue that answer', figures?.serversUp ?? 0)
     if (figures === undefined) return
     const tasks = this.#registry.labelled('queue_tasks', 'Tasks in the queue, by state', 'state')

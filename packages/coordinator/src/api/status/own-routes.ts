@@ -26,8 +26,8 @@ const retryBytesMax = 16 * 1024 * 1024
 const retrySchema = z.strictObject({ ids: z.array(z.string().min(1)).max(10_000).optional() })
 
 /** Its router never sees the name of a photo. */
-export function buildApp(parts: AppContext): FastifyInstance<Server> {
-  const { log } = parts
+export function buildApp(context: AppContext): FastifyInstance<Server> {
+  const { log } = context
   const app = makeApp({ exposeHeadRoutes: true })
   app.setErrorHandler((error: Error & { statusCode?: number }, request, reply) => {
     const own = errorResponseOf(error)
@@ -49,37 +49,37 @@ export function buildApp(parts: AppContext): FastifyInstance<Server> {
   app.setNotFoundHandler((_request, reply) => {
     return reply.code(404).send({ error: 'There is nothing at this reserved target', code: 'NOT_FOUND' })
   })
-  registerRoutes(app, parts)
+  registerRoutes(app, context)
   return app
 }
 
-function registerRoutes(app: FastifyInstance<Server>, parts: AppContext): void {
-  const { metrics, queue } = parts
+function registerRoutes(app: FastifyInstance<Server>, context: AppContext): void {
+  const { metrics, queue } = context
   const startedAtMs = performance.now()
 
   // If there is an admin ACL, only administrators may change anything.
   app.addHook('onRequest', (request, _reply, done) => {
     const reads = request.method === 'GET' || request.method === 'HEAD'
-    if (!reads && !parts.hasRequiredKey(request.raw))
-      checkPlainAccess(parts.watch.snapshot.adminAccess, request.raw, 'admin')
+    if (!reads && !context.hasRequiredKey(request.raw))
+      checkPlainAccess(context.watch.snapshot.adminAccess, request.raw, 'admin')
     done()
   })
 
-  app.get('/stats', () => statsOf2013(parts, startedAtMs))
+  app.get('/stats', () => statsOf2013(context, startedAtMs))
 
   app.get('/-/live', () => ({ live: true }))
 
   app.get('/-/ready', async ({ raw }, reply) => {
-    const reasons = await whyNotReady(parts)
+    const reasons = await whyNotReady(context)
     if (reasons.length > 0) reply.code(503).header('Retry-After', '1')
     const ready = reasons.length === 0
-    if (parts.watch.snapshot.requiresKeys && !parts.hasRequiredKey(raw)) return reply.send({ ready })
-    return reply.send({ ready, reasons, alarms: parts.alarms.codes })
+    if (context.watch.snapshot.requiresKeys && !context.hasRequiredKey(raw)) return reply.send({ ready })
+    return reply.send({ ready, reasons, alarms: context.alarms.codes })
   })
 
-  registerExplainRoute(app, parts)
+  registerExplainRoute(app, context)
 
-  app.get('/-/cluster', () => describeCluster(parts))
+  app.get('/-/cluster', () => describeCluster(context))
 
   app.get('/-/ui', async (_request, reply) => {
     const page = await readClusterPage()
@@ -95,9 +95,9 @@ function registerRoutes(app: FastifyInstance<Server>, parts: AppContext): void {
 
   app.get('/-/queue/parked', async ({ raw }, reply) => {
     reply.header('Cache-Control', uncached)
-    const parked = parts.hasRequiredKey(raw)
-      ? await queue.queue.parked(parts.limits.parkedListedMax)
-      : await parkedTasksFor(raw, parts)
+    const parked = context.hasRequiredKey(raw)
+      ? await queue.queue.parked(context.limits.parkedListedMax)
+      : await parkedTasksFor(raw, context)
     return reply.send({ parked })
   })
 
@@ -109,7 +109,7 @@ function registerRoutes(app: FastifyInstance<Server>, parts: AppContext): void {
   })
 }
 
-/** Without a queue the coordinator is not ready, but uploads still work where all nodes answer. */
+/** Without a queue the coordinator is not ready, but uploads still work where all nodes respond. */
 async function whyNotReady({ watch, queue, draining }: AppContext): Promise<string[]> {
   const reasons: string[] = []
   if (draining()) reasons.push('the coordinator is stopping')

@@ -1,4 +1,4 @@
-// `GET /-/queue/parked` names blobs. So somebody sees only the tasks of shards and buckets that he may read; administrators see all.
+// `GET /-/queue/parked` names blobs. So users see only the tasks of shards and buckets that they may read; administrators see all.
 import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/cluster-model'
 import { plainRights } from '@backpack/gateway'
 import { bucketOfPath } from '@backpack/protocol'

@@ -1,5 +1,5 @@
-// Finds out whether requests and listings can be served, by listing a prefix on every shard as a client's listing would. It works
-// only when somebody wants to know.
+// Finds out whether requests and listings can be served, by listing a prefix on every shard as a client's listing would. It runs only
+// on demand.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
@@ -15,20 +15,20 @@ const retryMs = { first: 10, max: 250 }
 const namesTarget = '/-/names?prefix=-%2Fready&limit=1'
 
 export class Readiness {
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   #last:
     | { readonly problem: string | undefined; readonly untilMs: number; readonly snapshot: ClusterSnapshot }
     | undefined
   #checking: Promise<boolean> | undefined
 
-  constructor(parts: CoordinatorContext) {
-    this.#parts = parts
+  constructor(context: CoordinatorContext) {
+    this.#context = context
   }
 
   /** Never rejects. */
   async isReady(): Promise<boolean> {
     const last = this.#last
-    if (last?.snapshot !== this.#parts.watch.snapshot || performance.now() >= last.untilMs)
+    if (last?.snapshot !== this.#context.watch.snapshot || performance.now() >= last.untilMs)
       return this.#check()
     return last.problem === undefined
   }
@@ -51,7 +51,7 @@ export class Readiness {
   }
 
   #check(): Promise<boolean> {
-    const { watch, log } = this.#parts
+    const { watch, log } = this.#context
     const { snapshot } = watch
     this.#checking ??= this.#findProblem(snapshot)
       .catch(messageOf)
@@ -73,7 +73,7 @@ export class Readiness {
 
   async #findProblem({ shards, buckets }: ClusterSnapshot): Promise<string | undefined> {
     if (shards.size === 0) return 'The model has no shards'
-    const { nodes, nodeStats, health, limits, isUp } = this.#parts
+    const { nodes, nodeStats, health, limits, isUp } = this.#context
     const signal = AbortSignal.timeout(limits.probeAnswerMs)
     const listed = [...buckets.values()].flatMap((bucket) => bucket.shards.flatMap((shard) => shard.nodes))
     const list = async (node: ServerNode) => {
@@ -88,14 +88,14 @@ export class Readiness {
         if (!isFull || (code !== 'NAME_INDEX_OFF' && code !== 'NAME_INDEX_BEHIND')) throw error
       }
     }
-    const { away, cause } = await queryShards(this.#parts, [...shards.values()], list)
-    if (away.length === 0) return undefined
+    const { away: unreachable, cause } = await queryShards(this.#context, [...shards.values()], list)
+    if (unreachable.length === 0) return undefined
     // Listings skip a node until it has responded again, and the next regular probe may be a second away.
-    const down = away.flatMap((shard) => shard.nodes).filter((node) => !isUp(node))
+    const down = unreachable.flatMap((shard) => shard.nodes).filter((node) => !isUp(node))
     await Promise.allSettled(
       down.map((node) => queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))),
     )
     const why = cause === undefined ? '' : `: ${messageOf(cause)}`
-    return `Shard ${away.map(({ id }) => id).join(',')} cannot be listed${why}`
+    return `Shard ${unreachable.map(({ id }) => id).join(',')} cannot be listed${why}`
   }
 }

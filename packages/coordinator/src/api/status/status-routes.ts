@@ -18,13 +18,13 @@ export interface StatusOptions {
 }
 
 export async function openStatusRoutes(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { draining, moreMetrics }: StatusOptions,
 ): Promise<StatusRoutes> {
-  const { watch, served } = parts
-  const own = new CoordinatorMetrics(parts)
+  const { watch, served } = context
+  const own = new CoordinatorMetrics(context)
   const app = buildApp({
-    ...parts,
+    ...context,
     draining,
     metrics: {
       contentType: own.contentType,

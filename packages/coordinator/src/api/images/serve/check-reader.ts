@@ -1,5 +1,5 @@
-// Finds out which photo an address means, and whether its sender may read it. Who may have an original may have its sizes, so a signed
-// link holds with a size added. A size may also have been signed with it.
+// Resolves an address to a photo, and checks that the sender may read it. Access to an original includes its variants, so a signed
+// link stays valid when variant parameters are added. They may also be covered by the signature.
 import type { ShardAccess } from '@backpack/cluster-model'
 import { checkAccess, isPersonal, mayAccess, readCredentials } from '@backpack/gateway'
 import { checkName, ClusterError } from '@backpack/protocol'
@@ -22,23 +22,24 @@ export interface ImageRequest extends S3Request {
 }
 
 export interface Reading extends OriginalAddress {
-  /** Whether others may get another answer. */
+  /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
 }
 
-/** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, the errors of names, and those of a malformed signature of S3. */
-export function checkReader(parts: CoordinatorContext, request: ImageRequest, target: Target): Reading {
-  const { access, name, shardId } = addressOf(parts, request, target)
+/** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
+export function checkReader(context: CoordinatorContext, request: ImageRequest, target: Target): Reading {
+  const { access, name, shardId } = addressOf(context, request, target)
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
   const signable = [asSent, bare]
-  const isOfS3 =
+  const isS3Signed =
     target.query.has('X-Amz-Signature') || request.headers.get('authorization')?.startsWith('AWS4') === true
-  const claim = isOfS3 && shardId === undefined ? readClaim(request.headers, target, Date.now()) : undefined
+  const claim =
+    isS3Signed && shardId === undefined ? readClaim(request.headers, target, Date.now()) : undefined
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
   const isSameObject =
     request.s3Target !== undefined ||
-    bucketOfHost(parts.watch.snapshot, request.headers.get('host')) === undefined
+    bucketOfHost(context.watch.snapshot, request.headers.get('host')) === undefined
   if (claim && isSameObject && isGetObject(target)) {
     // A variant shows the whole photo, so none can be added to a signature for a range.
     const candidates = claim.signedHeaders.includes('range') ? [asSent] : signable
@@ -47,39 +48,39 @@ export function checkReader(parts: CoordinatorContext, request: ImageRequest, ta
     )
     if (signatures.some((signature) => may(access, signature, 'read'))) return { name, isPersonal: true }
   }
-  const askerOf = (query: Target['parameters']) => {
+  const requesterOf = (query: Target['parameters']) => {
     const credentials = readCredentials(request.raw, {
       path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
       query: query.length === 0 ? undefined : query,
     })
     return { credentials, right: 'read' } as const
   }
-  const asker = askerOf(bare)
-  if (!signable.some((query) => mayAccess(access, askerOf(query)))) checkAccess(access, asker)
+  const requester = requesterOf(bare)
+  if (!signable.some((query) => mayAccess(access, requesterOf(query)))) checkAccess(access, requester)
   // At a gateway, `offset` limits a link to a part of the photo.
-  if (target.query.has('offset') && !mayAccess(access, askerOf([])))
+  if (target.query.has('offset') && !mayAccess(access, requesterOf([])))
     throw new ClusterError('ACCESS_DENIED', 'A link with an offset is valid only at a gateway')
-  return { name, shardId, isPersonal: isPersonal(asker.credentials) }
+  return { name, shardId, isPersonal: isPersonal(requester.credentials) }
 }
 
 /** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
 function addressOf(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   { s3Target }: ImageRequest,
   { path, bucket, key }: Target,
 ): OriginalAddress & { access: ShardAccess } {
-  const isBucket = s3Target !== undefined || parts.watch.snapshot.buckets.has(bucket)
+  const isBucket = s3Target !== undefined || context.watch.snapshot.buckets.has(bucket)
   const [, shardId, name = ''] = isBucket
     ? []
     : (/^\/([^/:]+):(.*)$/s.exec(path) ?? /^\/get\/([^/]+)\/(.*)$/s.exec(path) ?? [])
   if (shardId === undefined) {
     if (key === '')
       throw new ClusterError('BLOB_MISSING', 'The address of a photo is /<bucket>/<name> or /<shard>:<name>')
-    const scope = { parts, bucketName: bucket }
+    const scope = { parts: context, bucketName: bucket }
     return { access: bucketOf(scope).access, name: storedNameOf(scope, key) }
   }
   checkName(name)
-  const shard = shardToRead(parts, shardId)
+  const shard = shardToRead(context, shardId)
   if (shard === undefined)
     throw new ClusterError('BLOB_MISSING', `There is no shard ${JSON.stringify(shardId)}`)
   return { access: shard.access, name, shardId }

@@ -1,4 +1,4 @@
-// The way of a request for a picture: who may read it → which size → find the original → find or make the size → answer.
+// Handles an image request: check access → parse the variant → find the original → find or generate the variant → respond.
 import {
   ClusterError,
   codeOf,
@@ -20,7 +20,7 @@ import { checkReader, type ImageRequest } from './check-reader.js'
 import { type Answering, originalResponse, variantResponse } from './image-responses.js'
 import { requestedVariant } from './requested-variant.js'
 
-/** The original may be replaced while its size is made. */
+/** The original may be replaced while its variant is being generated. */
 const triesMax = 3
 
 const codesOfStatus: Readonly<Record<number, string>> = {
@@ -29,84 +29,90 @@ const codesOfStatus: Readonly<Record<number, string>> = {
   412: 'PRECONDITION_FAILED',
 }
 
-/** Never rejects. The caller reads a stream in the answer to its end, or destroys it. */
+/** Never rejects. The caller reads a stream in the response to its end, or destroys it. */
 export async function handleImageRequest(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   images: ImageContext,
   request: ImageRequest,
 ): Promise<S3Response> {
   const { method } = request
   let target: Target | undefined
-  const rulesOf = () => parts.watch.snapshot.buckets.get(target?.bucket ?? '')?.cors ?? []
-  let answer: S3Response
+  const rulesOf = () => context.watch.snapshot.buckets.get(target?.bucket ?? '')?.cors ?? []
+  let response: S3Response
   try {
     target = request.s3Target ?? parseTarget(request.target)
-    if (method === 'OPTIONS') answer = preflightResponse(rulesOf(), request.headers)
-    else if (method === 'GET' || method === 'HEAD') answer = await read(parts, images, { request, target })
+    if (method === 'OPTIONS') response = preflightResponse(rulesOf(), request.headers)
+    else if (method === 'GET' || method === 'HEAD')
+      response = await read(context, images, { request, target })
     else throw new S3Error('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
   } catch (error) {
-    answer = refusal(error, request)
+    response = refusal(error, request)
     // The query is left out: it may have a signature.
-    if (answer.status >= 500)
-      logFailure(parts.log, error, { method, target: target?.rawPath }, 'request failed')
+    if (response.status >= 500)
+      logFailure(context.log, error, { method, target: target?.rawPath }, 'request failed')
   }
-  const { status, headers, body, sizeBytes } = answer
+  const { status, headers, body, sizeBytes } = response
   headers['x-content-type-options'] = 'nosniff'
   addCorsHeaders(headers, rulesOf(), request)
   if (status !== 304)
     headers['content-length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
-  return method === 'HEAD' ? { status, headers } : answer
+  return method === 'HEAD' ? { status, headers } : response
 }
 
 async function read(
-  parts: CoordinatorContext,
+  context: CoordinatorContext,
   images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<S3Response> {
-  const reading = checkReader(parts, request, target)
-  const size = requestedVariant(images.config, request.target, target.query)
+  const reading = checkReader(context, request, target)
+  const variant = requestedVariant(images.config, request.target, target.query)
   for (let tries = 0; tries < triesMax; tries++) {
-    const original = await findOriginal(parts, reading)
-    const answering = { request, original, isPersonal: reading.isPersonal, version: target.query.get('v') }
-    const isStillThere = async () => (await findOriginal(parts, reading)).photo.etag === original.photo.etag
-    const answer = await (size === undefined
-      ? originalResponse(answering)
-      : sized(images, answering, { size, isStillThere }))
-    if (answer !== undefined) return answer
+    const original = await findOriginal(context, reading)
+    const responseContext = {
+      request,
+      original,
+      isPersonal: reading.isPersonal,
+      version: target.query.get('v'),
+    }
+    const isStillThere = async () => (await findOriginal(context, reading)).photo.etag === original.photo.etag
+    const response = await (variant === undefined
+      ? originalResponse(responseContext)
+      : serveVariant(images, responseContext, { size: variant, isStillThere }))
+    if (response !== undefined) return response
   }
   throw new ClusterError('COORDINATOR_BUSY', 'The photo changes faster than it can be read: try again')
 }
 
 /** Undefined if the original was replaced meanwhile. */
-async function sized(
+async function serveVariant(
   { config, maker }: ImageContext,
-  answering: Answering,
-  { size, isStillThere }: { size: Size; isStillThere: () => Promise<boolean> },
+  responseContext: Answering,
+  { size: variant, isStillThere }: { size: Size; isStillThere: () => Promise<boolean> },
 ): Promise<S3Response | undefined> {
-  const { original, request } = answering
-  const { negotiates } = size
+  const { original, request } = responseContext
+  const { negotiates } = variant
   const accept = request.headers.get('accept')
-  const takesWebp = negotiates && accepts(accept, 'webp')
-  // AVIF takes several times as long, so nobody waits for it. The best of an animation is WebP.
-  const best = takesWebp && accepts(accept, 'avif') ? ({ ...size, format: 'avif' } as const) : undefined
-  const kept = best && (await maker.find(original, best))
-  if (kept !== undefined) return variantResponse(answering, kept, { negotiates, isInterim: false })
+  const acceptsWebp = negotiates && accepts(accept, 'webp')
+  // AVIF takes several times as long to encode, so no request waits for it. For an animation, the best format is WebP.
+  const best = acceptsWebp && accepts(accept, 'avif') ? ({ ...variant, format: 'avif' } as const) : undefined
+  const stored = best && (await maker.find(original, best))
+  if (stored !== undefined) return variantResponse(responseContext, stored, { negotiates, isInterim: false })
   try {
-    const picture = await maker.get(original, takesWebp ? { ...size, format: 'webp' } : size)
+    const picture = await maker.get(original, acceptsWebp ? { ...variant, format: 'webp' } : variant)
     if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
-    return variantResponse(answering, picture, {
+    return variantResponse(responseContext, picture, {
       negotiates,
       isInterim: best !== undefined && maker.makeLater(original, best),
     })
   } catch (error) {
     if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || config.unresizable === 'refuse') throw error
-    return originalResponse(answering)
+    return originalResponse(responseContext)
   }
 }
 
 export function refusal(thrown: unknown, request: S3Request): S3Response {
-  const said = errorResponseOf(thrown)
-  let { status, code, error } = said
+  const described = errorResponseOf(thrown)
+  let { status, code, error } = described
   if (thrown instanceof S3Error) {
     status = s3Statuses[thrown.s3Code]
     code = codesOfStatus[status] ?? 'REQUEST_INVALID'
@@ -114,10 +120,10 @@ export function refusal(thrown: unknown, request: S3Request): S3Response {
   }
   if (detailOf(thrown, 'deleted') === true) status = 410
   const isSigned = request.headers.has('authorization') || /signature=/i.test(request.target)
-  const isKept = !isSigned && (status === 404 || status === 410)
+  const isCacheable = !isSigned && (status === 404 || status === 410)
   const headers: ResponseHeaders = {
-    ...said.headers,
-    'Cache-Control': isKept ? missingCacheControl : uncached,
+    ...described.headers,
+    'Cache-Control': isCacheable ? missingCacheControl : uncached,
     'content-type': 'application/json; charset=utf-8',
   }
   if (status === 405) headers['allow'] = 'GET, HEAD, OPTIONS'

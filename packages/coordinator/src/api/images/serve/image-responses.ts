@@ -1,4 +1,4 @@
-// The answers that have a size or an original: their headers, conditions and ranges.
+// Responses with a variant or an original: their headers, conditions and ranges.
 import { crc32, documentPolicyFor, documentPolicyHeader, cachedUntil, uncached } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { Photo } from '../../../core/bucket/bucket.js'
@@ -10,7 +10,7 @@ import type { Original } from '../original.js'
 import type { SizedPicture } from '../variant-maker.js'
 import { mayHaveExif } from '../stored-variant.js'
 
-/** So long caches keep a picture whose AVIF is being made. */
+/** How long an image may be cached while its AVIF variant is being generated. */
 const interimSeconds = 60
 
 export interface Answering {
@@ -22,14 +22,14 @@ export interface Answering {
 }
 
 export function variantResponse(
-  answering: Answering,
+  responseContext: Answering,
   picture: SizedPicture,
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
 ): S3Response {
   const { contentType, data, isNew } = picture
-  const { photo } = answering.original
+  const { photo } = responseContext.original
   const etag = `"${photo.version}-${formatChecksum(crc32(data))}"`
-  const headers = commonHeaders(answering, etag)
+  const headers = commonHeaders(responseContext, etag)
   if (negotiates) headers['Vary'] = 'Accept'
   if (isInterim) {
     const nowMs = Date.now()
@@ -39,7 +39,7 @@ export function variantResponse(
       nowMs,
     )
   }
-  let conditions = answering.request.headers
+  let conditions = responseContext.request.headers
   // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail.
   if (conditions.has('if-modified-since') && mayHaveExif(picture))
     conditions = new Map([...conditions].filter(([name]) => name !== 'if-modified-since'))
@@ -50,10 +50,10 @@ export function variantResponse(
 }
 
 /** Undefined if it was replaced or deleted meanwhile. */
-export async function originalResponse(answering: Answering): Promise<S3Response | undefined> {
-  const { request, original } = answering
+export async function originalResponse(responseContext: Answering): Promise<S3Response | undefined> {
+  const { request, original } = responseContext
   const { photo } = original
-  const common = commonHeaders(answering, photo.etag)
+  const common = commonHeaders(responseContext, photo.etag)
   if (isUnchanged(photo, request.headers)) return { status: 304, headers: common }
   const headers: ResponseHeaders = {
     ...photo.headers,
@@ -64,8 +64,10 @@ export async function originalResponse(answering: Answering): Promise<S3Response
   const policy = documentPolicyFor(photo.contentType)
   if (policy !== undefined) headers[documentPolicyHeader] = policy
   if (request.method === 'HEAD') return { status: 200, headers, sizeBytes: photo.sizeBytes }
-  const asked = isRangeWanted(photo, request.headers) ? parseRange(request.headers.get('range')) : undefined
-  const range = asked && rangeIn(photo, asked)
+  const requested = isRangeWanted(photo, request.headers)
+    ? parseRange(request.headers.get('range'))
+    : undefined
+  const range = requested && rangeIn(photo, requested)
   const body = await original.open(range)
   if (body === undefined || range === undefined)
     return body && { status: 200, headers, body, sizeBytes: photo.sizeBytes }
@@ -73,7 +75,7 @@ export async function originalResponse(answering: Answering): Promise<S3Response
   return { status: 206, headers, body, sizeBytes: range.end - range.start + 1 }
 }
 
-/** A size may be kept as long as its original. */
+/** A variant may be cached as long as its original. */
 function commonHeaders(
   { original: { photo, shard }, isPersonal, version }: Answering,
   etag: Photo['etag'],

@@ -10,39 +10,39 @@ import type { ImageContext } from '../image-context.js'
 import { handleImageRequest, refusal } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 
-/** For sizes that wait for slow clients. */
-const answersBytesMax = 256 * 1024 ** 2
+/** The memory limit for variants that wait for slow clients. */
+const responseBytesMax = 256 * 1024 ** 2
 
 export class ImageService {
   readonly answers = new ResponseCounts()
   readonly images: ImageContext
-  readonly #parts: CoordinatorContext
+  readonly #context: CoordinatorContext
   readonly #memory: FairShares
 
-  constructor(parts: CoordinatorContext, images: ImageContext) {
+  constructor(context: CoordinatorContext, images: ImageContext) {
     this.images = images
-    this.#parts = parts
-    this.#memory = new FairShares({ max: answersBytesMax, spareRatio: parts.limits.spareRatio })
+    this.#context = context
+    this.#memory = new FairShares({ max: responseBytesMax, spareRatio: context.limits.spareRatio })
   }
 
   /** `s3Target` is given if the address must mean what it means in S3. */
   async serve(response: ServerResponse, s3Target?: Target): Promise<void> {
     const raw = response.req
-    await serveHttp(this.#parts, response, (sent) => this.#respond({ ...sent, raw, s3Target }, response))
+    await serveHttp(this.#context, response, (sent) => this.#respond({ ...sent, raw, s3Target }, response))
     this.answers.add(raw.method ?? '', response.statusCode)
   }
 
   async #respond(request: ImageRequest, response: ServerResponse): Promise<S3Response> {
     const { client } = request
-    const said = await handleImageRequest(this.#parts, this.images, request)
-    const bytes = Buffer.isBuffer(said.body) ? said.body.length : 0
-    if (bytes <= this.#parts.limits.answerBufferBytesMax || response.destroyed) return said
+    const result = await handleImageRequest(this.#context, this.images, request)
+    const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0
+    if (bytes <= this.#context.limits.answerBufferBytesMax || response.destroyed) return result
     if (!this.#memory.take(client, bytes))
       return refusal(
         new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait for their clients: try again'),
         request,
       )
     response.once('close', () => this.#memory.give(client, bytes))
-    return said
+    return result
   }
 }

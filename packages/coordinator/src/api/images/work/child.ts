@@ -1,28 +1,28 @@
-// A child process that works on one picture at a time. Whatever a picture does to a decoder, it does to no daemon.
+// A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
 import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
 import type { Job, JobEnd } from './jobs.js'
 
-const lookEveryMs = 10
+const checkEveryMs = 10
 
-const say = (end: JobEnd) => process.send?.(end)
+const send = (outcome: JobEnd) => process.send?.(outcome)
 
-process.on('message', (job: Job) => void work(job).then(say))
+process.on('message', (job: Job) => void work(job).then(send))
 // exit() would wait for the decoder.
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
-// Ctrl-C and systemd signal all processes, but the daemon still answers its requests.
+// Ctrl-C and systemd signal all processes, but the daemon still serves its requests.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
 
 async function work(job: Job): Promise<JobEnd> {
   const { memoryBytesMax } = job.limits
-  // sharp works in other threads, so this one is free to watch.
+  // sharp works in other threads, so this one is free to monitor memory.
   const watch = setInterval(() => {
     if (process.memoryUsage.rss() <= memoryBytesMax) return
-    say({
+    send({
       code: 'IMAGE_TOO_LARGE',
       message: `The picture needs more than ${memoryBytesMax} bytes of memory`,
       isSpent: true,
     })
-  }, lookEveryMs)
+  }, checkEveryMs)
   try {
     const { render } = await import('./render.js').catch((error: unknown) => {
       throw new ClusterError('NOT_CONFIGURED', `Sizes need sharp: npm install sharp (${firstLineOf(error)})`)

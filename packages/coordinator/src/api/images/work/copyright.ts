@@ -1,4 +1,4 @@
-// Finds the copyright notice of a picture in EXIF, XMP or IPTC. It is all that a size keeps of them. Pure.
+// Finds the copyright notice of a picture in EXIF, XMP or IPTC. It is the only part of them that a variant retains. Pure.
 import { isUtf8 } from 'node:buffer'
 
 interface Blocks {
@@ -28,7 +28,7 @@ export function copyrightIn({ exif, xmp, iptc }: Blocks): string | undefined {
           .trim()
       if (notice) return notice.slice(0, charactersMax).toWellFormed()
     } catch {
-      // A block that is cut short is no reason to refuse a picture.
+      // A truncated block is no reason to reject an image.
     }
   }
   return undefined

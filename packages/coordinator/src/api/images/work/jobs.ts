@@ -1,4 +1,4 @@
-// What the daemon and its child processes say to each other.
+// The messages between the daemon and its child processes.
 import type { ClusterErrorCode } from '@backpack/protocol'
 import type { ImageFacts, ImageLimits } from '../../../core/image-options.js'
 import type { Size } from '../variant.js'
@@ -10,7 +10,7 @@ export interface Picture {
 
 export interface Job {
   readonly original: Buffer
-  /** Undefined asks for the facts. */
+  /** Undefined requests the ImageFacts instead of a variant. */
   readonly size: Size | undefined
   readonly limits: ImageLimits
 }

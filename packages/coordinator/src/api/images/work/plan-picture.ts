@@ -1,4 +1,4 @@
-// Decides from the header of an original what is made of it, before anything is decoded. Pure.
+// Plans the output from the header of an original, before anything is decoded. Pure.
 import { ClusterError } from '@backpack/protocol'
 import type { ImageLimits } from '../../../core/image-options.js'
 import { enlarges, type Format, type Size } from '../variant.js'
@@ -22,39 +22,39 @@ export interface PicturePlan {
   readonly animated: boolean
 }
 
-/** WebP has no more, and AVIF hardly. */
+/** The maximum for WebP. That of AVIF is barely higher. */
 const modernSideMax = 16_383
 const sideMax = 65_500
 
 /** Throws IMAGE_TOO_LARGE. */
-export function planPicture(header: Header, size: Size, limits: ImageLimits): PicturePlan {
+export function planPicture(header: Header, variant: Size, limits: ImageLimits): PicturePlan {
   const { frames } = header
-  const { width, height, fit } = boxOf(header, size)
-  const [pixels, madePixels] = [header.width * header.height, width * height]
+  const { width, height, fit } = boxOf(header, variant)
+  const [pixels, outputPixels] = [header.width * header.height, width * height]
   if (pixels > limits.originalPixelsMax) throw tooLarge('The original has', header, limits.originalPixelsMax)
   const side = Math.max(width, height)
-  const isModern = size.format === 'webp' || size.format === 'avif'
-  if (madePixels > limits.madePixelsMax)
+  const isModern = variant.format === 'webp' || variant.format === 'avif'
+  if (outputPixels > limits.madePixelsMax)
     throw tooLarge('This size would have', { width, height }, limits.madePixelsMax)
-  if (side > (isModern && !size.negotiates ? modernSideMax : sideMax))
+  if (side > (isModern && !variant.negotiates ? modernSideMax : sideMax))
     throw new ClusterError('IMAGE_TOO_LARGE', `This format cannot have ${width} x ${height} pixels`)
-  const mayMove =
+  const mayAnimate =
     frames > 1 &&
     frames <= limits.framesMax &&
     frames * pixels <= limits.originalPixelsMax &&
-    frames * madePixels <= limits.madePixelsMax
-  let format = isModern && side > modernSideMax ? undefined : size.format
-  if (format === 'avif' && size.negotiates && mayMove) format = 'webp'
-  format ??= mayMove
+    frames * outputPixels <= limits.madePixelsMax
+  let format = isModern && side > modernSideMax ? undefined : variant.format
+  if (format === 'avif' && variant.negotiates && mayAnimate) format = 'webp'
+  format ??= mayAnimate
     ? 'gif'
     : header.hasAlpha || header.format === 'png' || header.format === 'gif'
       ? 'png'
       : 'jpeg'
-  return { width, height, fit, format, animated: mayMove && (format === 'gif' || format === 'webp') }
+  return { width, height, fit, format, animated: mayAnimate && (format === 'gif' || format === 'webp') }
 }
 
 function boxOf(header: Header, { width, height, fit }: Size): Pick<PicturePlan, 'width' | 'height' | 'fit'> {
-  // A drawing is sharp in any size.
+  // A vector image is sharp at any size.
   const scaleMax = enlarges(fit) || header.format === 'svg' ? Number.POSITIVE_INFINITY : 1
   if (width === undefined && height === undefined) return { ...scaled(header, 1), fit: 'fill' }
   if (width === undefined || height === undefined || fit === 'max' || fit === 'clip') {

@@ -1,4 +1,4 @@
-// Makes a size of an original, or finds its facts. Only the child processes import this file, and with it sharp.
+// Renders a variant of an original, or extracts its ImageFacts. Only the child processes import this file, and with it sharp.
 import { ClusterError } from '@backpack/protocol'
 import sharp, { type Metadata, type Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
@@ -8,31 +8,31 @@ import { copyrightIn } from './copyright.js'
 import type { Job, Picture } from './jobs.js'
 import { type Header, type PicturePlan, planPicture } from './plan-picture.js'
 
-// A libvips of the system may have many more loaders, some of which start other programs.
+// A system-wide libvips may have many more loaders, some of which start other programs.
 const loaders = ['Jpeg', 'Png', 'Nsgif', 'Webp', 'Heif', 'Svg', 'Tiff']
 sharp.block({ operation: ['VipsForeignLoad'] })
 sharp.unblock({ operation: loaders.map((name) => `VipsForeignLoad${name}Buffer`) })
 sharp.cache(false)
 sharp.concurrency(1)
 
-/** A thumbhash is made of no more. */
-const hashedSize = parseVariantText('w=100&h=100&fm=png')
-const clear = { r: 255, g: 255, b: 255, alpha: 0 }
+/** The largest input for a thumbhash. */
+const thumbhashVariant = parseVariantText('w=100&h=100&fm=png')
+const transparent = { r: 255, g: 255, b: 255, alpha: 0 }
 
 /** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED and the errors of sharp. */
 export async function render({ original, size, limits }: Job): Promise<Picture | ImageFacts> {
   const metadata = await sharp(original, { limitInputPixels: false, failOn: 'none' }).metadata()
   const header = headerOf(metadata)
-  const plan = planPicture(header, size ?? hashedSize, limits)
+  const plan = planPicture(header, size ?? thumbhashVariant, limits)
   const { width, height, fit, animated } = plan
-  // Browsers show many a photo about which a decoder warns.
+  // Browsers display many photos that cause decoder warnings.
   const image = sharp(original, {
     animated,
     autoOrient: true,
     failOn: 'truncated',
     limitInputPixels: limits.originalPixelsMax,
-  }).resize({ width, height, fit, background: plan.format === 'jpeg' ? 'white' : clear })
-  // Without this, sharp leaves pictures of 16 bits that have a profile in Display P3.
+  }).resize({ width, height, fit, background: plan.format === 'jpeg' ? 'white' : transparent })
+  // Without this, sharp leaves 16-bit images that have a profile in Display P3.
   if (metadata.hasProfile && metadata.space === 'rgb16') image.withIccProfile('srgb', { attach: false })
   if (size === undefined) {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
@@ -49,7 +49,7 @@ export async function render({ original, size, limits }: Job): Promise<Picture |
 function headerOf({ format, compression, autoOrient, pages = 1, hasAlpha }: Metadata): Header {
   if (compression === 'hevc' && sharp.format.heif.input.fileSuffix?.includes('.heic') !== true)
     throw new ClusterError('IMAGE_UNSUPPORTED', 'This is HEIC, which the installed sharp cannot read')
-  // The pages of other formats are no frames.
+  // The pages of other formats are not frames.
   return { format, ...autoOrient, frames: format === 'gif' || format === 'webp' ? pages : 1, hasAlpha }
 }
 
@@ -91,7 +91,7 @@ function encode(image: Sharp, { format }: PicturePlan, quality: number | undefin
     case 'webp':
       return image.webp({ quality: quality ?? 78, effort: 2 })
     case 'avif':
-      // The same look needs a lower number here.
+      // AVIF needs a lower value for the same visual quality.
       return image.avif({ quality: Math.ceil((quality ?? 78) * 0.7), effort: 2 })
     case 'gif':
       return image.gif({ effort: 3 })

@@ -1,12 +1,15 @@
-// Lets work wait for a child process, in queues with a bound. An original is read only when its turn has come, so what waits costs no memory.
+// Queues jobs for the child processes, in bounded queues. An original is read only when its job starts, so queued jobs use no memory.
 import { ClusterError } from '@backpack/protocol'
 import type { ImageLimits } from '../../../core/image-options.js'
 import { Worker } from './worker.js'
 
 export interface Turn {
-  /** Whether somebody waits for the result. After a change, call hurry(). */
+  /** Whether a client waits for the result. After a change, call hurry(). */
   isUrgent: boolean
-  /** The same for all sizes of a photo. Nobody knows beforehand how slow it is, so they leave a process and places to others. */
+  /**
+   * The same for all variants of a photo. Their cost is not known in advance, so they leave one process and some queue slots to other
+   * photos.
+   */
   readonly photoId?: string
 }
 
@@ -53,7 +56,7 @@ export class WorkerPool {
     })
   }
 
-  /** Begins what can begin. Work in the background gets at most half of the processes, and only if nobody waits. */
+  /** Starts the jobs that can start. Background jobs get at most half of the processes, and only if no urgent job is queued. */
   hurry(): void {
     while (this.#free.length > 0) {
       const mayIdle = this.#inBackground < Math.max(1, Math.floor(this.#all.length / 2))
@@ -76,7 +79,7 @@ export class WorkerPool {
     for (const worker of this.#all) worker.stop()
   }
 
-  /** What is made of a photo in the background does not hold back a size that somebody waits for. */
+  /** Background jobs for a photo do not delay a variant that a client is waiting for. */
   #mayBegin(turn: Turn): boolean {
     const others = [...this.#working].filter((other) => other.isUrgent || !turn.isUrgent)
     return countOfPhoto(turn, others) < Math.max(1, this.#all.length - 1)

@@ -12,7 +12,7 @@ export class Worker {
   #child: ChildProcess | undefined
   #jobs = 0
   #timer: NodeJS.Timeout | undefined
-  #onEnd: ((end: JobEnd) => void) | undefined
+  #onEnd: ((outcome: JobEnd) => void) | undefined
 
   /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED. */
   async run(job: Job): Promise<Picture | ImageFacts> {
@@ -20,23 +20,23 @@ export class Worker {
     const child = (this.#child ??= this.#start())
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.stop(`it took longer than ${workMs} ms`), workMs)
-    const end = await new Promise<JobEnd>((resolve) => {
+    const outcome = await new Promise<JobEnd>((resolve) => {
       this.#onEnd = resolve
       if (child.connected) child.send(job)
     })
     clearTimeout(this.#timer)
-    if ('isSpent' in end && this.#jobs > 0 && this.#child === child) {
-      // The memory may be that of earlier pictures.
+    if ('isSpent' in outcome && this.#jobs > 0 && this.#child === child) {
+      // The memory may be left over from earlier images.
       this.stop()
       return this.run(job)
     }
-    if ('isSpent' in end || ++this.#jobs >= jobsMax) this.stop()
+    if ('isSpent' in outcome || ++this.#jobs >= jobsMax) this.stop()
     else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
-    if ('result' in end) return end.result
-    throw new ClusterError(end.code, end.message)
+    if ('result' in outcome) return outcome.result
+    throw new ClusterError(outcome.code, outcome.message)
   }
 
-  /** The job under way fails. Idempotent. */
+  /** Fails the running job. Idempotent. */
   stop(reason = 'the daemon stops'): void {
     clearTimeout(this.#timer)
     this.#child?.kill('SIGKILL')
@@ -53,7 +53,7 @@ export class Worker {
       )
     const child = forkWorker(file)
     const isCurrent = () => this.#child === child
-    child.on('message', (end: JobEnd) => isCurrent() && this.#onEnd?.(end))
+    child.on('message', (outcome: JobEnd) => isCurrent() && this.#onEnd?.(outcome))
     child.on('error', ({ message }) => isCurrent() && this.stop(message))
     child.on('exit', (code, signal) => isCurrent() && this.stop(`its process ended with ${signal ?? code}`))
     this.#jobs = 0

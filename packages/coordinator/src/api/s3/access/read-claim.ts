@@ -13,7 +13,7 @@ export function readClaim(headers: RequestHeaders, { query }: Target, nowMs: num
   const authorization = headers.get('authorization') ?? ''
   const isLink = query.has('X-Amz-Algorithm') || query.has('X-Amz-Signature') || query.has('X-Amz-Credential')
   if (authorization.startsWith('AWS ') || query.has('AWSAccessKeyId')) {
-    // s3cmd looks for the first two sentences, and then changes over by itself.
+    // s3cmd looks for the first two sentences, and then switches the signature version automatically.
     throw new S3Error(
       'InvalidRequest',
       `The authorization mechanism you have provided is not supported. Please use ${algorithm}.` +
@@ -60,7 +60,7 @@ function claimOfHeader(authorization: string, headers: RequestHeaders, nowMs: nu
 function payloadHashOf(headers: RequestHeaders): string {
   const given = headers.get('x-amz-content-sha256')
   if (given !== undefined) return given
-  // Older versions of curl leave it out. Without a body it can only be one.
+  // Older versions of curl omit it. Without a body, only one value is possible.
   if (!headers.has('transfer-encoding') && (headers.get('content-length') ?? '0') === '0') return emptyHash
   throw new S3Error('InvalidRequest', 'Missing required header for this request: x-amz-content-sha256')
 }
@@ -92,7 +92,7 @@ function claimOfLink(query: Target['query'], headers: RequestHeaders, nowMs: num
   return { user, isLink: true, time, scope, signedHeaders, payloadHash, signature }
 }
 
-/** Any region is taken. It is part of the signing key, so nobody can change it afterwards. */
+/** Any region is accepted. It is part of the signing key, so nobody can change it afterwards. */
 function splitCredential(credential: string, time: string, code: S3Code): { user: string; scope: string } {
   const [, user, scope] = /^(.+?)\/(\d{8}\/[^/]{0,64}\/s3\/aws4_request)$/.exec(credential) ?? []
   if (user === undefined || scope === undefined)
@@ -115,29 +115,29 @@ function refuseUnsigned(headers: RequestHeaders, { signedHeaders }: Claim): void
 
 const timePattern = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/
 
-/** A header may also have a date of HTTP. */
+/** A header may also contain an HTTP date. */
 function compactTime(text: string): string {
   if (timePattern.test(text)) return text
   const timeMs = parseHttpDate(text.replace(/[+-]0000$/, 'GMT'))
   return timeMs === undefined ? '' : new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '')
 }
 
-const parseTime = keepingLast((time) => {
+const parseTime = memoizeLast((time) => {
   if (!timePattern.test(time)) return undefined
   const timeMs = Date.parse(time.replace(timePattern, '$1-$2-$3T$4:$5:$6Z'))
   return timeMs >= 0 ? timeMs : undefined
 })
 
-const splitNames = keepingLast((text): readonly string[] => {
+const splitNames = memoizeLast((text): readonly string[] => {
   const names = text.split(';')
-  // Every name puts a header into the signed text. Repeated names would make megabytes of it.
+  // Every name puts a header into the signed text. Repeated names would inflate it to megabytes.
   if (new Set(names).size < names.length)
     throw new S3Error('InvalidArgument', 'SignedHeaders names a header twice')
   return names
 })
 
-/** Under load most requests say the same as the one before. */
-function keepingLast<Result>(read: (text: string) => Result): (text: string) => Result {
+/** Under load, most requests send the same value as the previous one. */
+function memoizeLast<Result>(read: (text: string) => Result): (text: string) => Result {
   let last: { readonly text: string; readonly result: Result } | undefined
   return (text) => {
     if (last?.text !== text) last = { text, result: read(text) }

@@ -58,7 +58,7 @@ export function isAdmin({ adminAccess }: ClusterSnapshot, sender: Sender): boole
   return adminAccess !== 'open' && may(adminAccess, sender, 'admin')
 }
 
-/** Who makes a bucket with this request. Undefined if the sender may make none. */
+/** The creator of a bucket for this request. Undefined if the sender may not create buckets. */
 export function creatorOf(snapshot: ClusterSnapshot, sender: Sender): AclEntry | 'anybody' | undefined {
   const { adminAccess } = snapshot
   if (adminAccess !== 'open')

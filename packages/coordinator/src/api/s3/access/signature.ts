@@ -8,7 +8,7 @@ import { encodeComponent, encodePath, type Target } from '../wire/target.js'
 export const algorithm = 'AWS4-HMAC-SHA256'
 export const emptyHash = hash('sha256', '')
 
-/** What a request says about its signature. */
+/** The signature fields of a request, before verification. */
 export interface Claim {
   readonly user: string
   readonly isLink: boolean
@@ -121,7 +121,7 @@ function isSignatureOf(key: KeyObject, text: string, signature: string): boolean
   return timingSafeEqual(Buffer.from(expected, 'latin1'), Buffer.from(signature, 'latin1'))
 }
 
-/** Links of eight days are valid at once. Anybody can name more regions. */
+/** Links signed on eight different days can be valid at once. Any client can name additional regions. */
 const keysPerTokenMax = 32
 const signingKeys = new WeakMap<Secret, Map<string, KeyObject>>()
 

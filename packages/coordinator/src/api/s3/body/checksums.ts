@@ -16,7 +16,7 @@ export interface ChecksumKind {
 
 export const crc32Header = 'x-amz-checksum-crc32'
 
-/** By header. Other algorithms are taken without a check. */
+/** By header. Other algorithms are accepted without a check. */
 export const checksumKinds: ReadonlyMap<string, ChecksumKind> = new Map<string, ChecksumKind>([
   [crc32Header, { sizeBytes: 4 }],
   [
@@ -64,7 +64,7 @@ function shared(create: () => Promise<IHasher>): () => Promise<Digester> {
   }
 }
 
-/** Undefined unless the text is the base64 of so many bytes. */
+/** Undefined unless the text is the base64 of exactly `sizeBytes` bytes. */
 export function decodeDigest(text: string, sizeBytes: number): Buffer | undefined {
   const bytes = Buffer.from(text, 'base64')
   return bytes.length === sizeBytes && bytes.toString('base64') === text ? bytes : undefined

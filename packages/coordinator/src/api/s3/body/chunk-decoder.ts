@@ -1,23 +1,26 @@
-// Takes the frames of `aws-chunked` from a body, in whatever pieces it comes:
+// Removes the `aws-chunked` framing from a body, however its bytes are split on arrival:
 //
 //   size in hex [;chunk-signature=…] CRLF  data CRLF     any number of times
 //   0 [;chunk-signature=…] CRLF  [name:value CRLF …]  CRLF
 //
-// Data is passed on before its signature is checked, so no chunk waits in memory. Nothing may be kept unless end() returns.
+// Data is passed on before its signature is checked, so no chunk waits in memory. Nothing may be stored unless end() returns.
 import { createHash, type Hash } from 'node:crypto'
 import type { SignatureChain } from '../access/signature.js'
 import { S3Error } from '../wire/s3-error.js'
 
 const lineBytesMax = 256
 const trailerLinesMax = 16
-/** Each chunk costs a signature. S3 wants 8 KiB in each; here the first ones are free, and the rest must have this on average. */
+/**
+ * Each chunk costs a signature. S3 requires 8 KiB per chunk; here the first chunks are exempt, and the rest must average
+ * `chunkBytesMin`.
+ */
 const freeChunks = 4_096
 const chunkBytesMin = 16
 const headPattern = /^([0-9a-fA-F]{1,12})(?:;chunk-signature=([0-9a-f]{64}))?\r\n$/
 const trailerSignature = 'x-amz-trailer-signature'
 
 export interface Framing {
-  /** Of the data alone. Undefined if the client does not say. */
+  /** Of the data alone. Undefined if the client does not declare it. */
   readonly sizeBytes: number | undefined
   /** Undefined if the chunks are not signed, or the token is not known. */
   readonly chain: SignatureChain | undefined
@@ -72,7 +75,7 @@ export class ChunkDecoder {
     return trailers
   }
 
-  /** Returns the place behind what it has read. */
+  /** Returns the offset after the bytes that it has read. */
   #readLine(bytes: Buffer, start: number): number {
     const lineFeed = bytes.indexOf(0x0a, start)
     const end = lineFeed < 0 ? bytes.length : lineFeed + 1

@@ -1,4 +1,4 @@
-// The body of a request, without its frames, and checked against everything that the headers and trailers say about it.
+// The body of a request, without its framing, verified against everything that the headers and trailers declare.
 import { createHash } from 'node:crypto'
 import { crc32 } from '@backpack/protocol'
 import {
@@ -15,11 +15,11 @@ import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
 import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
 
 export interface PayloadOptions {
-  /** What the signature or x-amz-content-sha256 says. */
+  /** The value from the signature or from x-amz-content-sha256. */
   readonly payloadHash: string
   /** Called if the chunks are signed. */
   readonly chain: () => SignatureChain | undefined
-  /** Whether the checksum headers are about something else than this body. */
+  /** Whether the checksum headers refer to something other than this body. */
   readonly ignoresChecksums: boolean
   /** For a document. The receiver knows the limit for a photo. */
   readonly bytesMax: number
@@ -38,9 +38,9 @@ const signedChunks = /^STREAMING-AWS4-HMAC-SHA256-PAYLOAD(?:-TRAILER)?$/
 const noTrailers: ReadonlyMap<string, string> = new Map()
 
 export class Payload {
-  /** Without frames. Undefined if the client does not say. */
+  /** Without framing. Undefined if the client does not declare it. */
   readonly sizeBytes: number | undefined
-  /** The checksums that were verified, for the answer. */
+  /** The checksums that were verified, for the response. */
   readonly verified: ResponseHeaders = {}
   readonly #request: S3Request
   readonly #decoder: ChunkDecoder | undefined
@@ -75,7 +75,11 @@ export class Payload {
     const holding = body.hold()
     const received =
       holding === undefined
-        ? await receiver.receiveParts(this.#parts(), this.sizeBytes, { client, onArriving, mayBeEmpty: true })
+        ? await receiver.receiveParts(this.#chunks(), this.sizeBytes, {
+            client,
+            onArriving,
+            mayBeEmpty: true,
+          })
         : this.#whole(await holding)
     try {
       for (const check of this.#checks) this.#verify(check, received)
@@ -97,9 +101,9 @@ export class Payload {
     }
   }
 
-  async *#parts(): AsyncGenerator<Buffer> {
-    for await (const part of this.#request.body.parts()) {
-      const data = this.#dataIn(part)
+  async *#chunks(): AsyncGenerator<Buffer> {
+    for await (const chunk of this.#request.body.parts()) {
+      const data = this.#dataIn(chunk)
       if (data.length > 0) yield data
     }
     this.#end()
@@ -165,7 +169,7 @@ export class Payload {
   }
 }
 
-/** An anonymous client has no x-amz-content-sha256 to say it with. */
+/** An anonymous client sends no x-amz-content-sha256 that could declare the framing. */
 function hasUnsignedFrames(payloadHash: string, headers: RequestHeaders): boolean {
   if (payloadHash !== 'UNSIGNED-PAYLOAD') return payloadHash === 'STREAMING-UNSIGNED-PAYLOAD-TRAILER'
   const isDescribed = headers.has('x-amz-decoded-content-length') || headers.has('x-amz-trailer')

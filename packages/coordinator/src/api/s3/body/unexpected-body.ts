@@ -49,14 +49,14 @@ async function smallBodyOf({ headers, body }: S3Request, bytesMax: number): Prom
   const sentBytesMax = bytesMax + (isFramed ? framingBytesMax : 0)
   if (Number(headers.get('content-length') ?? 0) > sentBytesMax || (sizeBytes ?? 0) > bytesMax)
     return undefined
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   let sentBytes = 0
-  for await (const part of body.parts()) {
-    sentBytes += part.length
+  for await (const chunk of body.parts()) {
+    sentBytes += chunk.length
     if (sentBytes > sentBytesMax) return undefined
-    parts.push(part)
+    chunks.push(chunk)
   }
-  const sent = Buffer.concat(parts)
+  const sent = Buffer.concat(chunks)
   if (!isFramed) return sent
   const decoder = new ChunkDecoder({ sizeBytes, chain: undefined })
   const data = decoder.decode(sent)

@@ -1,4 +1,4 @@
-// Compares the checksum of an object with those of its parts, without reading a byte. For the algorithms that stores do not keep.
+// Compares the checksum of an object with those of its parts, without reading a byte. For the algorithms that stores do not record.
 import { S3Error } from '../wire/s3-error.js'
 import { type ChecksumKind, decodeDigest } from './checksums.js'
 
@@ -10,7 +10,7 @@ export interface SaidChecksums {
   readonly sizesBytes: readonly number[]
 }
 
-/** Returns how the checksum fits, or undefined if that of a part is missing. Throws InvalidRequest and BadDigest. */
+/** Returns the type of checksum that matches, or undefined if that of a part is missing. Throws InvalidRequest and BadDigest. */
 export async function checkWholeChecksum(
   { sizeBytes, polynomial, begin }: ChecksumKind,
   { header, whole, parts, sizesBytes }: SaidChecksums,
@@ -21,19 +21,19 @@ export async function checkWholeChecksum(
     return digest
   }
   const [text, count] = whole.split('-')
-  const said = decode(text)
+  const declared = decode(text)
   if (begin === undefined || !parts.every(Boolean)) return undefined
   const digests = parts.map(decode)
   const digester = await begin()
   digester.update(Buffer.concat(digests))
-  if (digester.digest().equals(said) && Number(count ?? parts.length) === parts.length) return 'COMPOSITE'
+  if (digester.digest().equals(declared) && Number(count ?? parts.length) === parts.length) return 'COMPOSITE'
   if (count === undefined && polynomial !== undefined) {
     const append = appender(polynomial, sizeBytes)
     const sum = digests.reduce(
       (before, digest, at) => append(before, sizesBytes[at] ?? 0) ^ numberOf(digest),
       0n,
     )
-    if (sum === numberOf(said)) return 'FULL_OBJECT'
+    if (sum === numberOf(declared)) return 'FULL_OBJECT'
   }
   throw new S3Error('BadDigest', `The parts do not fit ${header}`)
 }
@@ -42,7 +42,7 @@ function numberOf(digest: Buffer): bigint {
   return BigInt(`0x${digest.toString('hex')}`)
 }
 
-/** What further bytes do to a CRC: each multiplies it by x^8. As in combineChecksums(), but for any width. */
+/** The effect of appended bytes on a CRC: each multiplies it by x^8. As in combineChecksums(), but for any width. */
 function appender(polynomial: bigint, widthBytes: number): (crc: bigint, lengthBytes: number) => bigint {
   const one = 1n << BigInt(8 * widthBytes - 1)
   const multiply = (left: bigint, right: bigint) => {

@@ -33,7 +33,7 @@ async function setRules(call: Call, cors: CorsRule[]): Promise<void> {
   try {
     await setBucketCors(call.parts.tree, { name: call.target.bucket, cors, leavesReserve: true })
   } catch (error) {
-    // The model knows what a rule may say.
+    // The cluster model validates the rules.
     throw codeOf(error) === 'EDIT_REFUSED' ? new S3Error('InvalidRequest', messageOf(error)) : error
   }
   await untilSeen(call, (bucket) => bucket === undefined || writeRules(bucket.cors) === writeRules(cors))

@@ -19,21 +19,21 @@ import { bucketOf, type Call } from './call.js'
 import { owner } from './fixed-responses.js'
 import { untilSeen } from './until-seen.js'
 
-/** So many parts of objects that are gone are deleted with their bucket. */
+/** The maximum number of leftover parts of deleted objects that are deleted with their bucket. */
 const leftPartsMax = 10_000
 const deletesAtOnce = 32
 
-/** Has the buckets that the sender may list. */
+/** Returns the buckets that the sender may list. */
 export function listBuckets({ parts, signature, target: { query } }: Call): S3Response {
   const { snapshot } = parts.watch
   const seesAll = isAdmin(snapshot, signature)
   const visible = [...snapshot.buckets.values()].filter(
     ({ access }) => seesAll || may(access, signature, 'list'),
   )
-  // Tools try their keys with this request. An empty list would say that a wrong key is right.
-  const isStranger = () =>
+  // Tools test their keys with this request. An empty list would suggest that a wrong key is valid.
+  const isUnknownUser = () =>
     (verifiedAnywhere(snapshot, signature) ?? creatorOf(snapshot, signature)) === undefined
-  if (signature !== undefined && visible.length === 0 && isStranger()) throw denialOf(snapshot, signature)
+  if (signature !== undefined && visible.length === 0 && isUnknownUser()) throw denialOf(snapshot, signature)
   const prefix = query.get('prefix')
   const rest = visible
     .filter(({ name }) => name.startsWith(prefix ?? '') && name > (query.get('continuation-token') ?? ''))
@@ -60,9 +60,9 @@ export async function createBucket(call: Call): Promise<S3Response> {
     throw new S3Error('InvalidBucketName', `The name of a bucket has ${bucketNameRule}`)
   const existing = snapshot.buckets.get(name)
   const creator = creatorOf(snapshot, signature)
-  // rclone makes the bucket before it uploads, so its users must hear that it exists even if they may make none.
+  // rclone creates the bucket before it uploads, so its users must be told that it exists even if they may not create buckets.
   if (existing !== undefined && (creator !== undefined || may(existing.access, signature, 'write')))
-    throw taken(call, existing)
+    throw alreadyExists(call, existing)
   if (creator === undefined) throw denialOf(snapshot, signature)
   const reserved = whyReserved(name)
   if (reserved !== undefined) throw new S3Error('InvalidBucketName', reserved)
@@ -75,11 +75,11 @@ export async function createBucket(call: Call): Promise<S3Response> {
     if (earlier === undefined) throw error
   }
   await untilSeen(call, (bucket) => bucket !== undefined)
-  if (earlier !== undefined) throw taken(call, earlier)
+  if (earlier !== undefined) throw alreadyExists(call, earlier)
   return { status: 200, headers: { Location: `/${name}` } }
 }
 
-function taken({ signature }: Call, { name, access }: NamedBucket): S3Error {
+function alreadyExists({ signature }: Call, { name, access }: NamedBucket): S3Error {
   const code = may(access, signature, 'write') ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists'
   return new S3Error(code, 'There is a bucket of this name already', { BucketName: name })
 }
@@ -87,7 +87,7 @@ function taken({ signature }: Call, { name, access }: NamedBucket): S3Error {
 export async function deleteBucket(call: Call): Promise<S3Response> {
   const name = call.target.bucket
   const scope = { parts: call.parts, bucketName: name }
-  // What only a silent node has would belong to the next owner of the name.
+  // Objects that exist only on an unreachable node would pass to the next owner of the name.
   const list = (kind: 'photo' | 'part', count: number) =>
     listNames(scope, { prefix: namespaceOf(name, kind), needs: 'every node' }, count)
   const requireEmpty = async () => {
@@ -102,7 +102,7 @@ export async function deleteBucket(call: Call): Promise<S3Response> {
   // An upload may have ended meanwhile.
   await requireEmpty()
   await removeBucket(call.parts.tree, { name })
-  // Nothing looks after the parts of a bucket that is gone. Before, an upload might still have needed them.
+  // Nothing cleans up the parts of a removed bucket. Before the removal, an upload might still have needed them.
   while (left.length > 0) {
     const some = left.splice(0, deletesAtOnce)
     await Promise.all(

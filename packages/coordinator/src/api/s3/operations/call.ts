@@ -1,4 +1,4 @@
-// What every operation gets, and how it gets at the bucket and the body.
+// The argument of every operation, and helpers to access the bucket and the body.
 import type { NamedBucket } from '@backpack/cluster-model'
 import { buffer } from 'node:stream/consumers'
 import { openBucket } from '../../../core/bucket/open-bucket.js'
@@ -19,11 +19,11 @@ export interface Call {
   readonly target: Target
   /** Undefined if the request is anonymous. */
   readonly signature: Signature | undefined
-  /** What the operation needs at the bucket. Undefined if it decides by itself. */
+  /** The permission that the operation needs on the bucket. Undefined if it checks access itself. */
   readonly right: Right | undefined
 }
 
-/** Checks the right of the sender by the model of this moment. Throws like checkRight(). */
+/** Checks the sender's permission against the current model. Throws like checkRight(). */
 export function allowedBucket({ parts, signature, target, right = 'manage' }: Call): NamedBucket {
   return checkRight(parts.watch.snapshot, signature, target.bucket, right)
 }
@@ -42,7 +42,7 @@ export function uploadOf(call: Call): { readonly payload: Payload; readonly rece
   const receive: PutRequest['receive'] = async (onArriving) => {
     const received = await payload.receive(call.parts.receiver, onArriving)
     try {
-      // The user may have lost the right while the body came.
+      // The user may have lost the permission while the body was arriving.
       allowedBucket(call)
       return received
     } catch (error) {

@@ -1,4 +1,4 @@
-// CompleteMultipartUpload: checks the list of parts and what the client says about the whole, and makes the object.
+// CompleteMultipartUpload: checks the list of parts and what the client declares about the whole object, and creates the object.
 import { parseEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { checksumKinds, crc32Header, crc32InBase64, decodeDigest } from '../body/checksums.js'
@@ -44,7 +44,7 @@ export async function completeMultipartUpload(call: Call): Promise<S3Response> {
     expiresAtMs: statedExpiryOf(headers),
   }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)
-  // Libraries keep this as the address of the photo. Only its sender gets it, so the headers can be believed.
+  // Libraries store this as the address of the photo. Only its sender gets it, so the headers can be trusted.
   const scheme = headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
   const result = {
     Location: `${scheme}://${headers.get('host') ?? ''}${encodePath(path)}`,
@@ -73,8 +73,8 @@ function readPart(part: XmlElement): NamedPart {
     throw malformedXml('each Part needs a PartNumber and an ETag')
   const etag = quoted(given)
   const checksum = parseEtag(etag)?.checksum ?? ''
-  const said = textOf(part, 'ChecksumCRC32')?.trim()
-  if (said && said !== crc32InBase64(checksum))
+  const declared = textOf(part, 'ChecksumCRC32')?.trim()
+  if (declared && declared !== crc32InBase64(checksum))
     throw new S3Error('InvalidPart', `Part ${number} has another checksum`)
   return { number: Number(number), etag, checksum, element: part }
 }
@@ -83,12 +83,14 @@ function readPart(part: XmlElement): NamedPart {
 function wholeChecksumOf(headers: RequestHeaders, parts: readonly NamedPart[]): string | undefined {
   const [text, count] = headers.get(crc32Header)?.split('-') ?? []
   if (text === undefined) return undefined
-  const said = decodeDigest(text, 4)
-  if (said === undefined) throw new S3Error('InvalidRequest', `Value for ${crc32Header} header is invalid.`)
+  const declared = decodeDigest(text, 4)
+  if (declared === undefined)
+    throw new S3Error('InvalidRequest', `Value for ${crc32Header} header is invalid.`)
   const composite = crc32(Buffer.from(parts.map(({ checksum }) => checksum).join(''), 'hex'))
-  if (said.readUInt32BE() === composite && Number(count ?? parts.length) === parts.length) return undefined
+  if (declared.readUInt32BE() === composite && Number(count ?? parts.length) === parts.length)
+    return undefined
   if (count !== undefined) throw new S3Error('BadDigest', `The parts do not fit ${crc32Header}`)
-  return said.toString('hex')
+  return declared.toString('hex')
 }
 
 /** Returns the fields that confirm them. */
@@ -110,7 +112,10 @@ async function checkOtherChecksums(
 }
 
 function checkSize(headers: RequestHeaders, sizesBytes: readonly number[]): void {
-  const saidBytes = wholeNumberIn(headers, 'x-amz-mp-object-size')
-  if (saidBytes !== undefined && sizesBytes.reduce((sum, sizeBytes) => sum + sizeBytes, 0) !== saidBytes)
+  const declaredBytes = wholeNumberIn(headers, 'x-amz-mp-object-size')
+  if (
+    declaredBytes !== undefined &&
+    sizesBytes.reduce((sum, sizeBytes) => sum + sizeBytes, 0) !== declaredBytes
+  )
     throw new S3Error('InvalidRequest', 'The parts have another size than x-amz-mp-object-size says')
 }

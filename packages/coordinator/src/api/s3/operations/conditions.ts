@@ -28,7 +28,7 @@ export function hasReadConditions(headers: RequestHeaders): boolean {
   return readConditions.some((name) => headers.has(name))
 }
 
-/** Whether the client has this photo already. A copy has `prefix` before the names of its conditions. Throws PreconditionFailed. */
+/** Whether the client has this photo already. For a copy, the condition headers begin with `prefix`. Throws PreconditionFailed. */
 export function isUnchanged(photo: Validators, headers: RequestHeaders, prefix = ''): boolean {
   const modifiedMs = inWholeSeconds(photo)
   const dateOf = (name: string) => parseHttpDate(headers.get(prefix + name))
@@ -46,7 +46,7 @@ export function conditionFailed(): S3Error {
   return new S3Error('PreconditionFailed', 'At least one of the pre-conditions you specified did not hold')
 }
 
-/** Whether If-Range lets the range count. A date never does, because two versions can be from the same second. */
+/** Whether If-Range allows the range to apply. A date never does, because two versions can be from the same second. */
 export function isRangeWanted({ etag }: Pick<Validators, 'etag'>, headers: RequestHeaders): boolean {
   const condition = headers.get('if-range')
   return condition === undefined || quoted(condition) === etag
@@ -60,10 +60,10 @@ function inWholeSeconds({ modifiedAtMs }: Validators): number {
 export function parseRange(header: string | undefined): PhotoRange | undefined {
   if (header === undefined) return undefined
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/i.exec(header) ?? []
-  const placeOf = (digits: string) => Math.min(Number(digits), Number.MAX_SAFE_INTEGER)
-  if (first === '') return last === '' ? undefined : { last: placeOf(last) }
-  if (last === '') return { start: placeOf(first) }
-  return placeOf(last) < placeOf(first) ? undefined : { start: placeOf(first), end: placeOf(last) }
+  const offsetOf = (digits: string) => Math.min(Number(digits), Number.MAX_SAFE_INTEGER)
+  if (first === '') return last === '' ? undefined : { last: offsetOf(last) }
+  if (last === '') return { start: offsetOf(first) }
+  return offsetOf(last) < offsetOf(first) ? undefined : { start: offsetOf(first), end: offsetOf(last) }
 }
 
 /** A bucket keeps no versions, so each object has the one that S3 calls `null`. Throws InvalidArgument for any other. */

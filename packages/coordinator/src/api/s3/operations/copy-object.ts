@@ -35,11 +35,11 @@ export async function copyObject(call: Call): Promise<S3Response> {
     const { sizeBytes, contentType } = photo
     if (sizeBytes > copyBytesMax)
       throw new S3Error('InvalidRequest', 'Copy an object of more than 5 GiB in parts')
-    const kept = replaced ?? { contentType, headers: photo.headers }
+    const metadata = replaced ?? { contentType, headers: photo.headers }
     // The expiry belongs to the key. Clients rename with a copy, and edit metadata with a copy onto itself.
     const expiresAtMs = stated === undefined && isOntoItself ? photo.expiresAtMs : (stated ?? undefined)
     return bucketOf(call).put(key, body, {
-      ...kept,
+      ...metadata,
       expiresAtMs,
       ...writeConditionsOf(headers),
       sizeBytes,
@@ -63,7 +63,7 @@ export async function uploadPartCopy(call: Call): Promise<S3Response> {
   return xmlResponse('CopyPartResult', result)
 }
 
-/** Returns the elements of the answer. */
+/** Returns the elements of the response. */
 async function copyFrom(
   { parts, request, signature }: Call,
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },

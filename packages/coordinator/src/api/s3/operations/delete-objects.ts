@@ -1,4 +1,4 @@
-// DeleteObject and DeleteObjects. To delete what does not exist is a success.
+// DeleteObject and DeleteObjects. Deleting a missing object succeeds.
 import { meaningOf } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import type { WriteConditions } from '../../../core/bucket/bucket.js'

@@ -1,4 +1,4 @@
-// What tools ask about a bucket or an object before they work, and what is the same for all of them here.
+// Bucket and object properties that tools query before they start, and that are the same for all buckets and objects here.
 import { may } from '../access/rights.js'
 import type { S3Response } from '../wire/messages.js'
 import { noSuchKey } from '../wire/s3-error.js'

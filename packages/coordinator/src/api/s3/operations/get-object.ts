@@ -9,29 +9,29 @@ import { bucketOf, type Call } from './call.js'
 import { hasReadConditions, isRangeWanted, isUnchanged, parseRange } from './conditions.js'
 import { objectHeaders, overridesOf, withoutContentHeaders } from './object-headers.js'
 
-/** How often conditions are checked anew because the object was replaced meanwhile. */
+/** How many times the conditions are checked again because the object was replaced meanwhile. */
 const attemptsMax = 4
 
 export async function getObject(call: Call): Promise<S3Response> {
   const { method, headers } = call.request
   const { key } = call.target
   const overrides = overridesOf(call)
-  const asked = parseRange(headers.get('range'))
+  const requested = parseRange(headers.get('range'))
   const bucket = bucketOf(call)
   const partNumber = wholeNumberIn(call.target.query, 'partNumber')
-  if (partNumber !== undefined && asked !== undefined)
+  if (partNumber !== undefined && requested !== undefined)
     throw new S3Error('InvalidRequest', 'Ask for a range or for a partNumber, not for both')
   if ((partNumber ?? 1) !== 1)
     throw new S3Error('InvalidPartNumber', 'Every object is read as one part: ask for a range')
   if (method === 'GET' && !hasReadConditions(headers))
-    return responseOf(call, found(await bucket.get(key, { range: asked }), key), overrides)
+    return responseOf(call, found(await bucket.get(key, { range: requested }), key), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const photo = found(await bucket.head(key), key)
     if (isUnchanged(photo, headers))
       return { status: 304, headers: withoutContentHeaders(objectHeaders(call, photo, overrides)) }
-    const range = isRangeWanted(photo, headers) ? asked : undefined
+    const range = isRangeWanted(photo, headers) ? requested : undefined
     if (method === 'HEAD')
-      return responseOf(call, { photo, range: range && placeIn(photo, range) }, overrides)
+      return responseOf(call, { photo, range: range && resolveRange(photo, range) }, overrides)
     const open = found(await bucket.get(key, { range }), key)
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
@@ -44,7 +44,7 @@ function found<Found>(value: Found | undefined, key: string): Found {
   return value
 }
 
-function placeIn({ sizeBytes }: Photo, range: PhotoRange): OpenPhoto['range'] {
+function resolveRange({ sizeBytes }: Photo, range: PhotoRange): OpenPhoto['range'] {
   const start = 'last' in range ? Math.max(0, sizeBytes - range.last) : range.start
   if (start >= sizeBytes)
     throw new ClusterError('RANGE_INVALID', 'The range is not in the object', { sizeBytes })

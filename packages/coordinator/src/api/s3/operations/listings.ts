@@ -1,4 +1,4 @@
-// ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in what they call the place to go on.
+// ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
 import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/bucket/bucket.js'
 import type { S3Response } from '../wire/messages.js'
 import { S3Error } from '../wire/s3-error.js'
@@ -53,7 +53,7 @@ class Listing {
     })
   }
 
-  /** What every listing has around its entries. */
+  /** Wraps the entries in the elements common to all listings. */
   around(
     entries: readonly string[],
     page: { readonly prefixes: readonly string[]; readonly next: unknown },
@@ -117,7 +117,7 @@ function nameOfToken(token: string): string {
   return name
 }
 
-/** Tools that empty a bucket ask for this, also if it never had versions. */
+/** Tools that empty a bucket request this, even if it never had versions. */
 export async function listObjectVersions(call: Call): Promise<S3Response> {
   const { query, bucket } = call.target
   const listing = new Listing(call, 'max-keys')

@@ -1,4 +1,4 @@
-// An upload in parts, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
+// A multipart upload, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
 import type { UploadAddress } from '../../../core/bucket/bucket.js'
 import { readUploadOptions, uploadUnknown } from '../../../core/bucket/upload-records.js'
 import type { S3Response } from '../wire/messages.js'
@@ -40,14 +40,14 @@ export async function checkPartExpiry(call: Call): Promise<void> {
 export async function createMultipartUpload(call: Call): Promise<S3Response> {
   const { bucket, key } = call.target
   const { uploadId } = await bucketOf(call).uploads.begin(key, photoOptionsOf(call.request.headers))
-  const answer = xmlResponse(
+  const response = xmlResponse(
     'InitiateMultipartUploadResult',
     fields({ Bucket: bucket, Key: key, UploadId: uploadId }),
   )
-  // Some clients take from the answer which checksum their parts must have.
+  // Some clients learn from the response which checksum their parts must have.
   const algorithm = call.request.headers.get('x-amz-checksum-algorithm') ?? ''
-  if (/^\w+$/.test(algorithm)) answer.headers['x-amz-checksum-algorithm'] = algorithm
-  return answer
+  if (/^\w+$/.test(algorithm)) response.headers['x-amz-checksum-algorithm'] = algorithm
+  return response
 }
 
 export async function uploadPart(call: Call): Promise<S3Response> {

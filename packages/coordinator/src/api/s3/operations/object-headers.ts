@@ -26,7 +26,7 @@ const standard = [
 const spellings = new Map(standard.map((name) => [name.toLowerCase(), name]))
 const overriding = new Map(standard.map((name) => [`response-${name.toLowerCase()}`, name]))
 
-/** What the `response-…` parameters ask for. Throws S3Error. */
+/** The headers that the `response-…` parameters request. Throws S3Error. */
 export function overridesOf(call: Call): ResponseHeaders | undefined {
   let overrides: ResponseHeaders | undefined
   for (const [parameter, value] of call.target.query) {
@@ -74,7 +74,7 @@ function addCaching(headers: ResponseHeaders, { signature, parts, target }: Call
     const lifetime = { version: target.query.get('v'), maxAgeSeconds }
     control = cacheControlOf(200, photo.etag, lifetime, { own, ownExpires: headers['Expires'], expiresAtMs })
   } else if (!signature.claim.isLink) {
-    // Programs take Cache-Control for a property of the object, and give it to their copies. So another header keeps caches out.
+    // Clients treat Cache-Control as a property of the object, and apply it to their copies. So a different header prevents caching.
     control = own && cachedUntil(own, expiresAtMs)
     headers['Vary'] = 'Authorization'
   }
@@ -84,7 +84,7 @@ function addCaching(headers: ResponseHeaders, { signature, parts, target }: Call
   headers[accelExpiresHeader] = accelExpiresOf(control ?? '')
 }
 
-/** Those that a 304 has, too (RFC 9110, 15.4.5). */
+/** The headers that a 304 also has (RFC 9110, 15.4.5). */
 export function withoutContentHeaders(headers: ResponseHeaders): ResponseHeaders {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith('Content-')))
 }

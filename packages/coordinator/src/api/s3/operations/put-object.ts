@@ -1,4 +1,4 @@
-// PutObject, and what an object keeps of the headers of its upload.
+// PutObject, and the upload headers that are stored with an object.
 import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
 import type { PhotoOptions } from '../../../core/bucket/bucket.js'
 import { headersOfFacts } from '../../../core/image-options.js'
@@ -31,15 +31,16 @@ export async function putObject(call: Call): Promise<S3Response> {
 
 /** Throws HEADERS_INVALID. */
 export function photoOptionsOf(headers: RequestHeaders): PhotoOptions {
-  const said: Record<string, string> = {}
+  const accepted: Record<string, string> = {}
   for (const [name, value] of headers) {
-    if (name === 'content-encoding') said[name] = withoutFraming(value)
-    else if (isStoredHeader(name) || name === 'pragma' || name.startsWith('x-backpack-')) said[name] = value
+    if (name === 'content-encoding') accepted[name] = withoutFraming(value)
+    else if (isStoredHeader(name) || name === 'pragma' || name.startsWith('x-backpack-'))
+      accepted[name] = value
   }
-  if (said[expireAfter] === 'never' && !headers.has(expiresAt)) delete said[expireAfter]
-  const details = metadataOfUpload(said)
+  if (accepted[expireAfter] === 'never' && !headers.has(expiresAt)) delete accepted[expireAfter]
+  const metadata = metadataOfUpload(accepted)
   const contentType = headers.get('content-type') || undefined
-  return { contentType, headers: details?.headers, expiresAtMs: details?.expiresAtMs }
+  return { contentType, headers: metadata?.headers, expiresAtMs: metadata?.expiresAtMs }
 }
 
 /** The expiry that a request states: null for `never`, undefined if it has no such header. Throws HEADERS_INVALID. */

@@ -1,10 +1,10 @@
-// An edit reaches the own snapshot through the tree, a moment after it was made. The next request of the client must see it.
+// An edit reaches the local snapshot through the tree, a moment after it was made. The next request of the client must see it.
 import type { NamedBucket } from '@backpack/cluster-model'
 import type { Call } from './call.js'
 
 const waitMsMax = 5_000
 
-/** Also resolves when the time is over: somebody else may have changed the bucket again. */
+/** Also resolves on timeout: somebody else may have changed the bucket again. */
 export async function untilSeen(
   { parts: { watch }, target }: Call,
   isEdited: (bucket: NamedBucket | undefined) => boolean,
@@ -12,14 +12,14 @@ export async function untilSeen(
   const isSeen = () => isEdited(watch.snapshot.buckets.get(target.bucket))
   if (isSeen()) return
   await new Promise<void>((resolve) => {
-    const end = () => {
+    const finish = () => {
       clearTimeout(timer)
       stop()
       resolve()
     }
-    const timer = setTimeout(end, waitMsMax)
+    const timer = setTimeout(finish, waitMsMax)
     const stop = watch.onChange(() => {
-      if (isSeen()) end()
+      if (isSeen()) finish()
     })
   })
 }

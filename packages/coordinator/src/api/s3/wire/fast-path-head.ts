@@ -1,4 +1,4 @@
-// Reads the head of a request for the fast lane. In any doubt it is left to node:http. Pure.
+// Reads the head of a request for the fast path. If in doubt, it is left to node:http. Pure.
 import type { S3Request } from './messages.js'
 
 export interface FastPathHead extends Pick<S3Request, 'method' | 'target' | 'headers'> {
@@ -14,7 +14,7 @@ export interface HeadLimits {
 const headEnd = Buffer.from('\r\n\r\n')
 const headPattern =
   /^(GET|HEAD|PUT|POST|DELETE) (\/[!"$-~]*) HTTP\/1\.1\r\n(?:[\w-]+: (?:[!-~][ -~]*(?<! ))?\r\n)+$/
-/** They say something about the connection, or about how the body is read. */
+/** These headers affect the connection, or how the body is read. */
 const forNodeHttp = [
   'content-digest',
   'digest',
@@ -25,7 +25,7 @@ const forNodeHttp = [
   'upgrade',
 ]
 
-/** Undefined unless the bytes are a whole, usual head, with nothing behind it but its body or the beginning of that. */
+/** Undefined unless the bytes are a complete, ordinary head, followed by nothing but its body or the beginning of it. */
 export function readFastPathHead(bytes: Buffer, limits: HeadLimits): FastPathHead | undefined {
   const end = bytes.indexOf(headEnd)
   const bodyStart = end + headEnd.length

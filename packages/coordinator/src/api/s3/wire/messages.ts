@@ -1,4 +1,4 @@
-// A request and its answer, whichever lane carries them.
+// A request and its response, whichever path carries them.
 import type { Readable } from 'node:stream'
 
 /** By lower-case name. Each character of a value is a byte. A header that came several times has commas between its values. */
@@ -8,14 +8,14 @@ export interface S3Request {
   readonly method: string
   readonly target: string
   readonly headers: RequestHeaders
-  /** Tells the clients apart that share a limit. */
+  /** Identifies the client among those that share a limit. */
   readonly client: string
   readonly body: RequestBody
 }
 
-/** A client that waits for 100 Continue gets it when its body is first asked for. */
+/** A client that waits for 100 Continue gets it when its body is first requested. */
 export interface RequestBody {
-  /** All bytes as they were sent. Undefined if they are too many for the memory, or nobody knows how many: then use parts(). */
+  /** All bytes as they were sent. Undefined if the body is too large for memory, or its size is unknown: then use parts(). */
   hold(): Promise<HeldBytes> | undefined
   parts(): AsyncIterable<Buffer>
 }
@@ -30,14 +30,14 @@ export type ResponseHeaders = Record<string, string>
 
 export interface S3Response {
   readonly status: number
-  /** The fast lane writes them unchecked. handleS3Request() adds Content-Length. */
+  /** The fast path writes them unchecked. handleS3Request() adds Content-Length. */
   readonly headers: ResponseHeaders
   readonly body?: Buffer | Readable | undefined
-  /** Of a stream, or of what a HEAD leaves out. */
+  /** The size of a stream, or of the body that a HEAD omits. */
   readonly sizeBytes?: number | undefined
 }
 
-/** Text from a query as a header has it: a character for each byte of its UTF-8. */
+/** Converts query text to a header value: one character for each byte of its UTF-8. */
 export function asHeaderValue(text: string): string {
   return Buffer.from(text).toString('latin1')
 }

@@ -13,7 +13,7 @@ export interface XmlElement {
 const depthMax = 4
 /** Enough for 10,000 parts with all their checksums. Attributes count, too. */
 const nodesMax = 100_000
-/** Other requests get their turn after so many bytes. */
+/** The parser yields to other requests after this many bytes. */
 const sliceBytes = 32 * 1024
 
 export function malformedXml(why: string): S3Error {

@@ -1,4 +1,4 @@
-// The errors of S3, and which of them the errors of the cluster become. Clients decide by these codes.
+// The S3 errors, and the mapping of cluster errors to them. Clients act on these codes.
 import { type ClusterErrorCode, codeOf, detailOf, errorResponseOf } from '@backpack/protocol'
 
 export const s3Statuses = {
@@ -51,12 +51,12 @@ export const s3Statuses = {
 
 export type S3Code = keyof typeof s3Statuses
 
-/** For the flows of the coordinator it is a fault of the client, and they count it as one. */
+/** The coordinator's core treats it as a client error, and counts it as one. */
 export class S3Error extends Error {
   override readonly name = 'S3Error'
   readonly code: ClusterErrorCode = 'REQUEST_INVALID'
   readonly s3Code: S3Code
-  /** Further elements of the answer. */
+  /** Further elements of the response. */
   readonly fields: Readonly<Record<string, string>>
 
   constructor(s3Code: S3Code, message: string, fields: Readonly<Record<string, string>> = {}) {
@@ -87,7 +87,7 @@ const translations: Readonly<Partial<Record<ClusterErrorCode, S3Code>>> = {
   UPLOAD_UNKNOWN: 'NoSuchUpload',
 }
 
-/** What the client learns about anything that was thrown. */
+/** Converts any thrown value to the error that the client sees. */
 export function asS3Error(thrown: unknown): S3Error {
   if (thrown instanceof S3Error) return thrown
   const code = codeOf(thrown)

@@ -1,4 +1,4 @@
-// Reads the bucket, the key and the query from a request target. A key is no path: dots and slashes stay as they are. Pure.
+// Reads the bucket, the key and the query from a request target. A key is not a path: dots and slashes stay as they are. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { S3Error } from './s3-error.js'
 
@@ -18,7 +18,7 @@ export interface Target {
   readonly isQueryMalformed: boolean
 }
 
-/** SDKs make `photos.localhost` of the endpoint `localhost`. In other host names nothing says which part would be a bucket. */
+/** SDKs turn the endpoint `localhost` into `photos.localhost`. In other host names, nothing identifies the bucket part. */
 export function bucketOfHost({ buckets }: ClusterSnapshot, host = ''): string | undefined {
   const name = /^(.+)\.localhost(?::\d+)?$/.exec(host)?.[1]
   return name !== undefined && buckets.has(name) ? name : undefined
