@@ -1,9 +1,9 @@
-// Lets new connections come before work that can wait. The event loop accepts only one in each of its rounds. If every round did a
-// piece of long work, a connection would wait for as many pieces as there are connections before it.
+// Gives new connections priority over deferrable work. The event loop accepts only one connection per iteration. If every iteration
+// ran a slice of a long job, a connection would wait for one slice per connection ahead of it.
 
-/** Then the work goes on, even if there are always new connections. */
+/** After this many iterations the work continues, even if new connections keep arriving. */
 const roundsMax = 32
-/** By all listeners of this process. */
+/** Connections accepted by all listeners of this process. */
 let accepted = 0
 
 /** Must be called for each connection. */
@@ -15,20 +15,20 @@ export class AcceptedFirst {
   #seen = accepted
   #roundsLeft = 0
   #work: () => void = () => undefined
-  readonly #look = () => this.#lookAgain()
+  readonly #check = () => this.#checkAgain()
 
-  /** Calls `work` after the first round that accepts no connection. Allows only one call at a time. */
+  /** Calls `work` after the first event loop iteration that accepts no connection. Allows only one call at a time. */
   after(work: () => void, rounds = roundsMax): void {
     this.#work = work
     this.#roundsLeft = rounds
-    setImmediate(this.#look)
+    setImmediate(this.#check)
   }
 
-  #lookAgain(): void {
+  #checkAgain(): void {
     this.#roundsLeft--
-    const isCalm = accepted === this.#seen
+    const isQuiet = accepted === this.#seen
     this.#seen = accepted
-    if (isCalm || this.#roundsLeft <= 0) this.#work()
-    else setImmediate(this.#look)
+    if (isQuiet || this.#roundsLeft <= 0) this.#work()
+    else setImmediate(this.#check)
   }
 }

@@ -1,5 +1,5 @@
 // The digests that a client gives for its body: Content-Digest and Repr-Digest (RFC 9530), and their forerunners Digest and
-// Content-MD5. A body that does not fit them was damaged on its way.
+// Content-MD5. A body that does not match them was corrupted in transit.
 import { createHash, type Hash } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 
@@ -19,7 +19,7 @@ const digestBytes = { md5: 16, sha256: 32, sha512: 64 } as const satisfies Recor
 
 export const digestHeaders = ['content-digest', 'repr-digest', 'digest', 'content-md5'] as const
 
-/** Of one of the headers above. Undefined if it has nothing that can be checked. Other algorithms in the list do not matter. */
+/** Parses one of the headers above. Undefined if it has nothing that can be checked. Other algorithms in the list do not matter. */
 export function digestsIn(name: string, value: string): readonly Digest[] | undefined {
   const digests: Digest[] = []
   for (const member of name === 'content-md5' ? [`md5=${value}`] : value.split(',')) {

@@ -1,33 +1,33 @@
-// Reads the bodies of requests. Gives up those that fall silent for long or come below the minimum rate, because such a client
-// would hold its place for ever.
+// Reads request bodies. Aborts those that stall for too long or arrive below the minimum rate, because such a client would hold its
+// slot forever.
 import type { IncomingMessage } from 'node:http'
 import { DigestCheck } from './body-digests.js'
 import type { ServerLimits } from './server-limits.js'
 import { shareTick } from './share-tick.js'
 
-const misfit = 'The body does not fit the digest in its headers: send it again'
+const digestMismatch = 'The body does not fit the digest in its headers: send it again'
 
 export interface BodyErrors {
   /** The client is gone, or the body has another length than it announced. */
   readonly cutShort: (message: string, cause?: unknown) => Error
   readonly tooSlow: (message: string) => Error
-  /** The body does not fit the digest that the client gave for it. */
+  /** The body does not match the digest that the client gave for it. */
   readonly damaged: (message: string) => Error
 }
 
 /** Who sends a body. */
 export interface BodySender {
-  /** Tells the clients apart that share a limit, like clientOfAddress(). */
+  /** Identifies the client among those that share a limit, like clientOfAddress(). */
   readonly client: string
-  /** How long it may be silent. Default: as the limits say. */
+  /** How long the client may send nothing. Default: the value in the limits. */
   readonly silenceMs?: number | undefined
 }
 
 /** A body that is read without a BodyReader. */
 export interface BodyWatch {
-  /** Call this with the number of bytes that came. */
+  /** Call this with the number of bytes received. */
   add(bytes: number): void
-  /** Call this when nothing more is wanted. */
+  /** Call this when no more bytes are needed. */
   end(): void
 }
 
@@ -38,7 +38,7 @@ interface Reading {
   /** The value of windowBytes at the last check, and since when it has not changed. */
   seenBytes: number
   silentSinceMs: number
-  /** Undefined while nobody waits for the client. */
+  /** Undefined while no read is waiting for the client. */
   fail: ((error: Error) => void) | undefined
 }
 
@@ -55,31 +55,32 @@ export class BodyReader {
   }
 
   /**
-   * All bytes of a body that announced `sizeBytes`. Reading by events costs less than an iterator. When it rejects, the request
-   * stays open, so that it can still be answered.
+   * Returns all bytes of a body that announced `sizeBytes`. Reading by events is cheaper than an iterator. When it rejects, the
+   * request stays open, so that a response can still be sent.
    */
   collect(request: IncomingMessage, sizeBytes: number, silenceMs?: number): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      const parts: Buffer[] = []
+      const chunks: Buffer[] = []
       let receivedBytes = 0
       const settle = (error?: Error) => {
         if (!this.#readings.delete(reading)) return
-        if (error === undefined) resolve(parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts))
+        if (error === undefined) resolve(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks))
         else reject(error)
-        parts.length = 0
+        chunks.length = 0
       }
       const check = DigestCheck.of(request.headers)
-      const settleWhole = () => settle(check?.fits() === false ? this.#errors.damaged(misfit) : undefined)
+      const settleWhole = () =>
+        settle(check?.fits() === false ? this.#errors.damaged(digestMismatch) : undefined)
       const cutShort = () => {
         if (this.#readings.has(reading)) settle(this.#errors.cutShort(mismatch(sizeBytes, receivedBytes)))
       }
       const reading = this.#begin(settle, silenceMs)
-      request.on('data', (part: Buffer) => {
+      request.on('data', (chunk: Buffer) => {
         if (!this.#readings.has(reading)) return
-        receivedBytes += part.length
-        reading.windowBytes += part.length
-        parts.push(part)
-        check?.add(part)
+        receivedBytes += chunk.length
+        reading.windowBytes += chunk.length
+        chunks.push(chunk)
+        check?.add(chunk)
       })
       request.on('end', () => (receivedBytes === sizeBytes ? settleWhole() : cutShort()))
       request.on('error', cutShort)
@@ -89,10 +90,10 @@ export class BodyReader {
     })
   }
 
-  /** The parts of a body as they come. When it throws, the request stays open, so that it can still be answered. */
+  /** Yields the chunks of a body as they arrive. When it throws, the request stays open, so that a response can still be sent. */
   async *parts(request: IncomingMessage, silenceMs?: number): AsyncGenerator<Buffer, void, undefined> {
     const reading = this.#begin(undefined, silenceMs)
-    const parts = request.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer, void>
+    const chunks = request.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer, void>
     let receivedBytes = 0
     const check = DigestCheck.of(request.headers)
     let known: Error | undefined
@@ -103,11 +104,11 @@ export class BodyReader {
             known = error
             reject(error)
           }
-          parts.next().then(resolve, reject)
+          chunks.next().then(resolve, reject)
         })
         reading.fail = undefined
         if (next.done === true) {
-          if (check?.fits() === false) known = this.#errors.damaged(misfit)
+          if (check?.fits() === false) known = this.#errors.damaged(digestMismatch)
           if (known !== undefined) throw known
           return
         }
@@ -116,7 +117,7 @@ export class BodyReader {
         reading.windowBytes += next.value.length
         const usedSinceMs = performance.now()
         yield next.value
-        // The time that the bytes took here does not count against the client.
+        // The time spent processing the chunk does not count against the client.
         reading.windowEndsMs += performance.now() - usedSinceMs
       }
     } catch (cause) {
@@ -127,7 +128,7 @@ export class BodyReader {
     }
   }
 
-  /** Holds a body that somebody else reads to the same limits. `fail` is called once if it breaks them. */
+  /** Applies the same limits to a body that is read elsewhere. `fail` is called once if the body violates them. */
   watch(fail: (error: Error) => void): BodyWatch {
     const end = () => void this.#readings.delete(reading)
     const reading = this.#begin((error) => {

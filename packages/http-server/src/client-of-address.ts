@@ -5,8 +5,8 @@ const mappedPrefix = '::ffff:'
 const groupsOfNetwork = 4
 
 /**
- * An IPv4 address stands for one client. Of an IPv6 address it is the first 64 bits, because everybody has as many of the others as
- * they like (RFC 6177).
+ * An IPv4 address identifies one client. For IPv6 only the first 64 bits count, because a client can choose the remaining bits freely
+ * (RFC 6177).
  */
 export function clientOfAddress(address = ''): string {
   if (!address.includes(':') || !isIPv6(address)) return address

@@ -1,8 +1,8 @@
-// Lets clients take turns when many requests come at once. Otherwise the requests of a client with many connections would all begin
-// before the next one of anybody else.
+// Schedules clients fairly when many requests arrive at once. Otherwise all requests of a client with many connections would start
+// before the next request of any other client.
 import { AcceptedFirst } from './accepted-first.js'
 
-/** With more, the server must not take new connections faster than it serves them. */
+/** With more waiting requests than this, the server must not accept new connections faster than it serves them. */
 const waitingMax = 256
 
 /** Returns the client of a request. */
@@ -13,7 +13,7 @@ export class ClientScheduler {
   readonly #rounds = new AcceptedFirst()
   /** The clients of the requests that began in this turn. Their addresses are needed only if there are many. */
   #begun: ClientOf[] = []
-  /** By client, each in their order. The client whose turn is next comes first. */
+  /** Waiting requests by client, in order of arrival. The client to be served next comes first. */
   readonly #waiting = new Map<string, (() => void)[]>()
   #waitingCount = 0
   readonly #next = () => this.#nextTurn()

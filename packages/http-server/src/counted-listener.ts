@@ -1,5 +1,5 @@
-// Listens for a node:http server on any number of addresses. net servers accept the connections, and all together share the places.
-// node:http does the rest. Something may stand between the two, such as TLS.
+// Listens for a node:http server on any number of addresses. net servers accept the connections, and they all share the connection
+// slots. node:http does the rest. A layer such as TLS may sit between the two.
 import type { Server as HttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { noteAccepted } from './accepted-first.js'
@@ -16,13 +16,13 @@ export interface ListenAddress {
   readonly host: string
   /** 0 picks a free port. */
   readonly port: number
-  /** Puts something around each accepted connection, such as TLS, and passes that to `proceed`. Default: nothing. */
+  /** Wraps each accepted connection, for example in TLS, and passes the result to `proceed`. Default: no wrapping. */
   readonly wrap?: (accepted: Socket, proceed: (socket: Socket) => void) => void
-  /** Takes each connection that has a place. Returns the socket on which it goes on. Default: the HTTP server takes it. */
+  /** Receives each connection that got a slot. Returns the socket to use from then on. Default: the HTTP server receives it. */
   readonly enter?: (socket: Socket) => Socket
   /** Whether a connection is paused when `enter` gets it. Default: false. */
   readonly paused?: boolean
-  /** Whether a client that has ended its side still gets its answer. Default: true. */
+  /** Whether a client that has ended its side still gets its response. Default: true. */
   readonly allowHalfOpen?: boolean
 }
 
@@ -33,27 +33,27 @@ export interface ListenerContext extends OverloadContext {
 
 /** What the listener needs of RequestRules. */
 export interface ListenerRules extends OverloadRules {
-  /** Whether no request is under way on a connection. Such a connection may be ended for a new one. */
+  /** Whether no request is in flight on a connection. Such a connection may be closed to make room for a new one. */
   readonly isIdle: (socket: Socket) => boolean
 }
 
 export class CountedListener {
   readonly #http: HttpServer
-  readonly #parts: ListenerContext
+  readonly #context: ListenerContext
   readonly #servers: Server[] = []
   readonly #connections: OpenConnections
-  readonly #sideDoor: OverloadHandler
+  readonly #overloadHandler: OverloadHandler
   readonly #stopSweeps: () => void
 
-  constructor(http: HttpServer, parts: ListenerContext) {
-    const { limits, rules } = parts
+  constructor(http: HttpServer, context: ListenerContext) {
+    const { limits, rules } = context
     this.#http = http
-    this.#parts = parts
+    this.#context = context
     this.#connections = new OpenConnections(
       { max: limits.connectionsMax, spareRatio: limits.spareRatio },
       (socket) => rules.isIdle(socket),
     )
-    this.#sideDoor = new OverloadHandler(http, parts)
+    this.#overloadHandler = new OverloadHandler(http, context)
     this.#stopSweeps = shareTick(limits.checkEveryMs, () => this.#connections.sweep())
     // The HTTP server never listens; it is given its connections. But node:http watches its timeouts only after this event.
     http.emit('listening')
@@ -68,7 +68,7 @@ export class CountedListener {
   /** Resolves with the port when it listens. Rejects with the error of listen(2), such as EADDRINUSE. */
   async listen(address: ListenAddress): Promise<number> {
     const { host, port, allowHalfOpen = true, paused = false } = address
-    const { log } = this.#parts
+    const { log } = this.#context
     const server = createServer({ noDelay: true, allowHalfOpen, pauseOnConnect: paused }, (socket) =>
       this.#take(socket, address),
     )
@@ -82,15 +82,15 @@ export class CountedListener {
     return (server.address() as AddressInfo).port
   }
 
-  /** Stops accepting, waits for requests under way (at most drainMs), and closes the rest. Call it only once. */
+  /** Stops accepting, waits for requests in flight (at most drainMs), and closes the rest. Call it only once. */
   async drain(): Promise<void> {
-    const { limits, log } = this.#parts
+    const { limits, log } = this.#context
     const closed = Promise.all(
       this.#servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))),
     )
-    // node:http believes that a connection which never sent anything has a request under way.
+    // node:http believes that a connection which never sent anything has a request in flight.
     for (const { socket } of this.#connections) if (socket.bytesRead === 0) socket.destroy()
-    this.#sideDoor.close()
+    this.#overloadHandler.close()
     this.#stopSweeps()
     this.#http.closeIdleConnections()
     const sweep = setInterval(() => this.#http.closeIdleConnections(), sweepEveryMs)
@@ -101,7 +101,7 @@ export class CountedListener {
     await closed
     clearInterval(sweep)
     clearTimeout(deadline)
-    // Ends the timer that 'listening' has started. It would keep the server and all that its handlers use in memory.
+    // Stops the timer that 'listening' has started. It would keep the server and all that its handlers use in memory.
     this.#http.close()
   }
 
@@ -109,7 +109,7 @@ export class CountedListener {
     noteAccepted()
     const connection = this.#connections.add(accepted)
     if (connection === undefined) {
-      this.#sideDoor.take(accepted, wrap)
+      this.#overloadHandler.take(accepted, wrap)
       return
     }
     const forget = () => this.#connections.remove(connection)

@@ -1,16 +1,16 @@
-// Handles a body that is answered before it was read.
+// Handles a body that is still unread when the response is sent.
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 
 /**
- * An unwanted body up to this size is read to its end, to keep the connection. A larger one ends the connection. The fast lane of
- * a store takes no more than this in one piece, so a refusal has the same effect in both lanes.
+ * An unwanted body up to this size is read to its end, to keep the connection. A larger one closes the connection. The fast path of a
+ * store accepts no more than this in one chunk, so an error response has the same effect on both paths.
  */
 const unreadBytesMax = 64 * 1024
-/** How long a client that is still sending may take to read its answer. */
+/** How long a client that is still sending may take to read its response. */
 const lingerMs = 5_000
 
-/** Call this before the head of the answer is written. The rest of the body is never taken for a request. */
+/** Call this before the head of the response is written. The rest of the body is never parsed as a request. */
 export function endUnread(request: IncomingMessage, response: ServerResponse): void {
   const { headers, readableEnded } = request
   const chunked = headers['transfer-encoding'] !== undefined
@@ -18,7 +18,7 @@ export function endUnread(request: IncomingMessage, response: ServerResponse): v
   if ((chunked || large) && !readableEnded) endConnection(request, response)
 }
 
-/** Ends the connection after this answer, whatever the client still sends. Call it before the head is written, too. */
+/** Closes the connection after this response, whatever the client still sends. Call it before the head is written, too. */
 export function endConnection(request: IncomingMessage, response: ServerResponse): void {
   const { socket } = request
   response.setHeader('Connection', 'close')
@@ -26,8 +26,8 @@ export function endConnection(request: IncomingMessage, response: ServerResponse
 }
 
 /**
- * Replaces closing the connection right after the answer. Unread bytes that arrive then would make the system reset the
- * connection, and the client would never see the answer (RFC 9112, 9.6).
+ * Replaces closing the connection right after the response. Unread bytes that arrive then would make the system reset the connection,
+ * and the client would never see the response (RFC 9112, 9.6).
  */
 function linger(socket: Socket, request: IncomingMessage): void {
   socket.destroySoon = () => socket.destroy()
@@ -36,7 +36,7 @@ function linger(socket: Socket, request: IncomingMessage): void {
   request.removeAllListeners('readable').resume()
 }
 
-/** Ends our side of a connection. Somebody must go on reading, so that the client sees the answer. */
+/** Ends our side of a connection. The socket must still be read, so that the client sees the response. */
 export function endAndLinger(socket: Socket): void {
   socket.end()
   const timer = setTimeout(() => socket.destroy(), lingerMs)

@@ -1,7 +1,7 @@
-/** A refusal must not stay in a cache on the way, where others would get it. */
+/** An error response must not be stored by an intermediate cache, which would serve it to other clients. */
 export const uncached = 'no-store'
 
-/** The headers of every reply, as a refusal has them. */
+/** The headers common to all responses, adapted for an error response. */
 export function errorResponseHeaders(
   everywhere: readonly (readonly [string, string])[],
 ): readonly (readonly [string, string])[] {

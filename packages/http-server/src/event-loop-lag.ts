@@ -1,10 +1,10 @@
-// How late the event loop is, under the names that prom-client gives it. prom-client wakes the process a hundred times a second to
-// find out. Here only a busy process is measured, so that one at rest sleeps.
+// Event loop lag, under the metric names of prom-client. prom-client wakes the process a hundred times a second to find out. Here only
+// a busy process is measured, so that an idle one can sleep.
 import { monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import { Gauge, type Registry } from 'prom-client'
 import { shareTick } from './share-tick.js'
 
-const lookEveryMs = 1_000
+const checkEveryMs = 1_000
 const busyRatio = 0.1
 /** With this period, the timer of prom-client never fires. */
 export const neverMs = 2 ** 31 - 1
@@ -14,7 +14,7 @@ const kinds = ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'] as const
 export function measureEventLoopLag(registry: Registry): void {
   const delays = monitorEventLoopDelay()
   let before = performance.eventLoopUtilization()
-  shareTick(lookEveryMs, () => {
+  shareTick(checkEveryMs, () => {
     const { utilization } = performance.eventLoopUtilization(before)
     before = performance.eventLoopUtilization()
     if (utilization > busyRatio) delays.enable()

@@ -1,10 +1,10 @@
-// Shares out something that clients use up, such as places for uploads. A limit for all of them together would let one client
-// stop the others, and a limit for each would refuse a proxy or an application server that is the only client.
+// Divides a limited resource, such as upload slots, among clients. A global limit would let one client block the others, and a
+// per-client limit would reject a proxy or an application server that is the only client.
 
 export interface ShareLimits {
-  /** One client may hold all of this while nobody else wants it. */
+  /** One client may hold all of this while no other client needs it. */
   readonly max: number
-  /** What there is beyond, for clients that hold little, as a part of `max`. */
+  /** Spare capacity above the limit, for clients that hold little, as a fraction of `max`. */
   readonly spareRatio: number
 }
 
@@ -24,9 +24,9 @@ export class FairShares {
   }
 
   /**
-   * Returns false if there is nothing for this client now. Otherwise give() must follow. Beyond `max`, a client may only hold as
-   * much as half of what is free, so that there is something left for the next one. A client that holds more gets nothing until
-   * others have given back. With `contended` this applies below `max`, too: somebody else is waiting.
+   * Returns false if nothing is available to this client now. Otherwise give() must follow. Beyond `max`, a client may hold at most
+   * half of what is free, so that some is left for the next client. A client that holds more gets nothing until others have released
+   * theirs. With `contended` this also applies below `max`: another client is waiting.
    */
   take(client: string, amount = 1, contended = false): boolean {
     const held = this.#held.get(client) ?? 0

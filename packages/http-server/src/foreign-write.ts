@@ -1,16 +1,17 @@
-// Recognises a change that a browser sends for a page of another site. Whoever reads that page would change things here with
-// the place in the network that his browser has, without knowing it. Pure.
+// Detects a write that a browser sends for a page of another site. A visitor of that page would unknowingly modify data here, using
+// the browser's position in the network. Pure.
 import type { IncomingMessage } from 'node:http'
 
 const allowedOriginHeader = 'access-control-allow-origin'
 
 /**
- * Whether a page that is not from here wants to change something. `answerHeaders` are those of every answer: an origin that
- * they let read the answers may also write. Programs send none of the headers that this looks at, so they are never foreign.
+ * Whether the request is a write by a page of another origin. `responseHeaders` are the headers of every response: an origin that they
+ * allow to read responses may also write. Clients other than browsers send none of the headers checked here, so they are never
+ * foreign.
  */
 export function isForeignWrite(
   { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>,
-  answerHeaders: readonly (readonly [string, string])[],
+  responseHeaders: readonly (readonly [string, string])[],
 ): boolean {
   if (method === 'GET' || method === 'HEAD' || method === 'OPTIONS') return false
   const { origin, host, 'sec-fetch-site': site } = headers
@@ -20,7 +21,7 @@ export function isForeignWrite(
     site === undefined
       ? origin === undefined || isOriginOf(origin, host)
       : site === 'same-origin' || site === 'none'
-  return !isOwn && !isAllowed(origin, answerHeaders)
+  return !isOwn && !isAllowed(origin, responseHeaders)
 }
 
 /** Browsers send Sec-Fetch-Site only over HTTPS and to this machine. The Host has no scheme, so that of the origin is taken. */
@@ -32,9 +33,9 @@ function isOriginOf(origin: string, host = ''): boolean {
 
 function isAllowed(
   origin: string | undefined,
-  answerHeaders: readonly (readonly [string, string])[],
+  responseHeaders: readonly (readonly [string, string])[],
 ): boolean {
-  return answerHeaders.some(
+  return responseHeaders.some(
     ([name, value]) => name.toLowerCase() === allowedOriginHeader && (value === '*' || value === origin),
   )
 }

@@ -1,10 +1,10 @@
-// Answers with JSON that may take long to make. Lines without content show that the work continues, so that neither the client nor a
-// proxy gives up. They do not matter to whoever reads the JSON.
+// Responds with JSON that may take long to produce. Empty lines serve as a heartbeat, so that neither the client nor a proxy times
+// out. JSON parsers ignore them.
 import type { ServerResponse } from 'node:http'
 
 const heartbeatMs = 1_000
 
-/** Undefined if the promise does not settle within a second. Then ask again. */
+/** Undefined if the promise does not settle within a second. Then call it again. */
 export async function withinHeartbeat<T>(promise: Promise<T>): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<undefined>((resolve) => {
@@ -18,8 +18,8 @@ export async function withinHeartbeat<T>(promise: Promise<T>): Promise<T | undef
 }
 
 /**
- * For work that withinHeartbeat() did not see end. The status is 200, whatever comes. So an error is in the body, as `errorResponseOf` says it.
- * Resolves when everything was written, or the client is gone. Never rejects.
+ * For work that did not finish within withinHeartbeat(). The status is always 200, so an error is reported in the body, as formatted
+ * by `errorResponseOf`. Resolves when everything was written, or the client is gone. Never rejects.
  */
 export async function sendLateJson(
   response: ServerResponse,

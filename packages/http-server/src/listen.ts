@@ -32,7 +32,7 @@ export interface ListenerOptions extends Pick<OverloadContext, 'onRefused' | 'is
   readonly log: DaemonLog
   readonly rules?: Partial<ListenerRules>
   /** Creates the fast path, in which connections without TLS begin. */
-  readonly fastPath?: ((parts: { server: Server; rules: RequestRules }) => FastPath) | undefined
+  readonly fastPath?: ((context: { server: Server; rules: RequestRules }) => FastPath) | undefined
   /** Called for each connection that node:http gets. */
   readonly onConnection?: (socket: Socket) => void
   /** Called for each request that node:http has parsed, before the rules can refuse it. */

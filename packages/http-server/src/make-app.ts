@@ -19,7 +19,7 @@ export function makeApp({ unreadMethods = [], ...options }: AppOptions): Fastify
     logger: false,
     return503OnClosing: false,
     forceCloseConnections: 'idle',
-    // RequestRules answers requests that could not be read.
+    // RequestRules responds to requests that could not be read.
     clientErrorHandler: () => undefined,
   })
   for (const method of unreadMethods) app.addHttpMethod(method, { hasBody: false, overrideExisting: true })

@@ -1,4 +1,4 @@
-// Makes a node:http server with limits. It leaves every answer to its handler, and never listens.
+// Makes a node:http server with limits. It leaves every response to its handler, and never listens.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { ServerLimits } from './server-limits.js'
 
@@ -13,18 +13,18 @@ export function makeServer(handler: RequestHandler, limits: ServerLimits): Serve
       connectionsCheckingInterval: limits.checkEveryMs,
       maxHeaderSize: limits.headerBytesMax,
       noDelay: true,
-      // faultOfRequest() checks the Host. node:http would answer without an explanation.
+      // faultOfRequest() checks the Host. node:http would respond without an explanation.
       requireHostHeader: false,
     },
     handler,
   )
   server.timeout = limits.stalledMs
-  // A client may end its side after its request and still gets the answer.
+  // A client may end its side after its request and still gets the response.
   Object.assign(server, { httpAllowHalfOpen: true })
   server.maxHeadersCount = limits.headersCountMax + 1
   // The route of an upload sends 100 Continue when it knows that it wants the body.
   server.on('checkContinue', handler)
-  // faultOfRequest() checks this too. node:http would answer without a message, and before earlier requests are answered.
+  // faultOfRequest() checks this too. node:http would respond without a message, and ahead of the responses to earlier requests.
   server.on('checkExpectation', handler)
   return server
 }

@@ -26,7 +26,7 @@ export class MetricsRegistry {
     return this.registry.metrics()
   }
 
-  setRequests(answers: ResponseCounts): void {
+  setRequests(responses: ResponseCounts): void {
     this.#requests ??= new Counter({
       name: `${this.#prefix}requests_total`,
       help: 'Requests answered, by method and status',
@@ -34,7 +34,7 @@ export class MetricsRegistry {
       registers: [this.registry],
     })
     this.#requests.reset()
-    for (const { method, status, count } of answers) this.#requests.inc({ method, status }, count)
+    for (const { method, status, count } of responses) this.#requests.inc({ method, status }, count)
   }
 
   /** Leaves the metric out if the value is unknown. */

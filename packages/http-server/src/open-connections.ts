@@ -1,18 +1,18 @@
-// The open connections of a listener, by client. When all places are taken, it knows whose idle connection gives way.
+// The open connections of a listener, by client. When all slots are taken, it chooses an idle connection to evict.
 import type { Socket } from 'node:net'
 import { clientOfAddress } from './client-of-address.js'
 import { FairShares, type ShareLimits } from './fair-shares.js'
 
-/** A connection gives way only when it was silent between so many sweeps. Others may be about to bring their next request. */
+/** A connection is evicted only after it was silent for this many sweeps. Others may be about to send their next request. */
 const silentSweepsMin = 2
 
 export interface Connection {
   readonly client: string
-  /** What the HTTP server has. At first it is the accepted socket. */
+  /** The socket that the HTTP server uses. At first it is the accepted socket. */
   socket: Socket
   /** How many bytes had gone through it in both directions at the last sweep. */
   movedBytes: number
-  /** At how many sweeps in a row this number was the same. */
+  /** The number of consecutive sweeps at which `movedBytes` was unchanged. */
   silentSweeps: number
 }
 
@@ -20,10 +20,10 @@ export class OpenConnections {
   readonly #limits: ShareLimits
   readonly #shares: FairShares
   readonly #isIdle: (socket: Socket) => boolean
-  /** Of each client, those that have been silent for longest come first. */
+  /** For each client, the connections that have been silent for longest come first. */
   readonly #byClient = new Map<string, Set<Connection>>()
 
-  /** `isIdle` says whether no request is under way on a connection. */
+  /** `isIdle` says whether no request is in flight on a connection. */
   constructor(limits: ShareLimits, isIdle: (socket: Socket) => boolean) {
     this.#limits = limits
     this.#shares = new FairShares(limits)
@@ -39,12 +39,12 @@ export class OpenConnections {
   }
 
   /**
-   * Gives the connection a place until it closes. If there is none, an idle connection is ended for it. Returns undefined if the client
-   * has its share and every connection that could give way is busy.
+   * Assigns the connection a slot until it closes. If none is free, an idle connection is evicted. Returns undefined if the client has
+   * used up its share and every connection that could be evicted is busy.
    */
   add(socket: Socket): Connection | undefined {
     const client = clientOfAddress(socket.remoteAddress)
-    while (this.#shares.total >= this.#limits.max && this.#endIdle(client));
+    while (this.#shares.total >= this.#limits.max && this.#evictIdle(client));
     if (!this.#shares.take(client)) return undefined
     const connection: Connection = { client, socket, movedBytes: 0, silentSweeps: 0 }
     const own = this.#byClient.get(client)
@@ -62,7 +62,7 @@ export class OpenConnections {
     this.#shares.give(client)
   }
 
-  /** Finds out which connections are silent. To be called at regular times. While there are many free places, it does nothing. */
+  /** Finds out which connections are silent. Call it periodically. While there are many free slots, it does nothing. */
   sweep(): void {
     if (2 * this.size < this.#limits.max) return
     for (const own of this.#byClient.values()) {
@@ -80,8 +80,8 @@ export class OpenConnections {
     }
   }
 
-  /** Ends one of the client that has most. Clients that have fewer than the newcomer keep theirs. */
-  #endIdle(newcomer: string): boolean {
+  /** Evicts a connection of the client that has the most. Clients that have fewer than the new connection's client keep theirs. */
+  #evictIdle(newcomer: string): boolean {
     let most = this.#byClient.get(newcomer)?.size ?? 0
     let found: Connection | undefined
     for (const own of this.#byClient.values()) {

@@ -1,5 +1,5 @@
-// Takes the connections for which there is no place. Health checks are answered here too: a supervisor must not end a daemon
-// because it has much to do. All other requests are refused.
+// Handles the connections for which there is no slot. Health checks are served here too: a supervisor must not kill a daemon because
+// it is busy. All other requests are rejected.
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { endConnection } from './end-unread.js'
@@ -8,15 +8,15 @@ import { errorResponseHeaders } from './error-response-headers.js'
 import type { ServerLimits } from './server-limits.js'
 
 const connectionsMax = 64
-/** From the connection to the end of its answer. */
+/** From the accept to the end of its response. */
 const openMsMax = 5_000
-/** How long a client that was told to go may take to read that. */
+/** How long a rejected client may take to read the response. */
 const refusedMs = 1_000
-const refusal =
+const unavailableHead =
   'HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Length: 0\r\nConnection: close\r\n'
 
 export interface OverloadRules {
-  /** Gets the server of the side door. Its health checks are admitted like all requests. */
+  /** Gets the server of the overload handler. Its health checks are admitted like all requests. */
   readonly watch: (server: Server) => void
 }
 
@@ -25,82 +25,82 @@ export interface OverloadContext {
   readonly rules: OverloadRules
   /** Called for each connection that is refused here. */
   readonly onRefused?: () => void
-  /** Headers of the refusal. Default: none. */
+  /** Headers of the error response. Default: none. */
   readonly headers?: () => readonly (readonly [string, string])[]
-  /** Whether a request for this path is always answered. Default: /-/live and /-/ready. */
+  /** Whether a request for this path is always served. Default: /-/live and /-/ready. */
   readonly isHealthCheck?: (path: string) => boolean
 }
 
 export class OverloadHandler {
-  readonly #parts: OverloadContext
+  readonly #context: OverloadContext
   readonly #server: Server
-  readonly #visitors = new Set<Socket>()
-  /** Those that have not said what they want, the oldest first, each with the function that refuses it. */
-  readonly #unheard = new Map<Socket, () => void>()
-  /** By the socket that the server got: to be called when it has a request. Then it gets its answer. */
-  readonly #onHeard = new WeakMap<Socket, () => void>()
+  readonly #sockets = new Set<Socket>()
+  /** Connections that have not sent a request yet, oldest first, each with the function that rejects it. */
+  readonly #awaitingRequest = new Map<Socket, () => void>()
+  /** Keyed by the socket that the server got: called when a request arrives on it. That request then gets its response. */
+  readonly #onRequest = new WeakMap<Socket, () => void>()
 
-  /** `http` answers the health checks. */
-  constructor(http: Server, parts: OverloadContext) {
-    const { limits, rules, isHealthCheck = isOwn } = parts
-    this.#parts = parts
+  /** `http` serves the health checks. */
+  constructor(http: Server, context: OverloadContext) {
+    const { limits, rules, isHealthCheck = isOwn } = context
+    this.#context = context
     this.#server = makeServer((request, response) => {
-      this.#onHeard.get(request.socket)?.()
+      this.#onRequest.get(request.socket)?.()
       endConnection(request, response)
       const [path = ''] = (request.url ?? '').split('?', 1)
       if (isHealthCheck(path)) http.emit('request', request, response)
-      else this.#answer(response)
+      else this.#respond(response)
     }, limits)
     rules.watch(this.#server)
   }
 
-  /** `wrap` passes the connection on to the given function, when it has done what it must do before. */
+  /** `wrap` passes the connection on to the given function, after its own setup. */
   take(accepted: Socket, wrap: (accepted: Socket, proceed: (socket: Socket) => void) => void): void {
-    const [refuseOldest] = this.#unheard.values()
-    if (this.#unheard.size >= connectionsMax) refuseOldest?.()
+    const [refuseOldest] = this.#awaitingRequest.values()
+    if (this.#awaitingRequest.size >= connectionsMax) refuseOldest?.()
     let socket: Socket | undefined
-    const heard = () => this.#unheard.delete(accepted)
+    const stopAwaiting = () => this.#awaitingRequest.delete(accepted)
     const refuse = () => {
-      heard()
+      stopAwaiting()
       if (socket === undefined) accepted.destroy()
       else this.#refuse(socket)
     }
     const timer = setTimeout(() => {
-      if (this.#unheard.has(accepted)) refuse()
+      if (this.#awaitingRequest.has(accepted)) refuse()
       else accepted.destroy()
     }, openMsMax)
     accepted.once('close', () => {
       clearTimeout(timer)
-      heard()
-      this.#visitors.delete(accepted)
+      stopAwaiting()
+      this.#sockets.delete(accepted)
     })
-    this.#visitors.add(accepted)
-    this.#unheard.set(accepted, refuse)
+    this.#sockets.add(accepted)
+    this.#awaitingRequest.set(accepted, refuse)
     wrap(accepted, (entered) => {
       socket = entered
-      this.#onHeard.set(entered, heard)
+      this.#onRequest.set(entered, stopAwaiting)
       this.#server.emit('connection', entered)
       entered.resume()
     })
   }
 
   close(): void {
-    for (const socket of this.#visitors) socket.destroy()
+    for (const socket of this.#sockets) socket.destroy()
   }
 
-  #answer(response: ServerResponse): void {
-    const { onRefused, headers = () => [] } = this.#parts
+  #respond(response: ServerResponse): void {
+    const { onRefused, headers = () => [] } = this.#context
     onRefused?.()
     for (const [name, value] of errorResponseHeaders(headers())) response.setHeader(name, value)
     response.writeHead(503, { 'Retry-After': '1', 'Content-Length': 0 }).end()
   }
 
-  /** Writes to the socket, because there is no request. Such a connection must not stay, even if the client never ends its side. */
+  /** Writes to the socket, because there is no request. Such a connection must not stay open, even if the client never ends its side. */
   #refuse(socket: Socket): void {
-    const { onRefused, headers = () => [] } = this.#parts
+    const { onRefused, headers = () => [] } = this.#context
     onRefused?.()
     const lines = errorResponseHeaders(headers()).map(([name, value]) => `${name}: ${value}\r\n`)
-    socket.end(`${refusal}${lines.join('')}\r\n`, 'latin1')
+    socket.end(`${unavailableHead}${lines.join('')}\r\n`, 'latin1')
     const timer = setTimeout(() => socket.destroy(), refusedMs)
     socket.once('close', () => clearTimeout(timer))
   }

@@ -1,4 +1,4 @@
-// Finds what is wrong with a request before anybody looks at what it asks for. A fault is a code and a sentence for people.
+// Validates a request before it is routed. A fault is a code and a human-readable message.
 import type { IncomingMessage } from 'node:http'
 
 export const faultStatuses = {
@@ -29,7 +29,7 @@ const tooLarge: Fault = {
 /** The same pattern as in node:http. */
 const continuePattern = /(?:^|\W)100-continue(?:$|\W)/i
 
-/** Whether the client waits for 100 Continue. Versions before 1.1 know no expectations (RFC 9110, 10.1.1). */
+/** Whether the client waits for 100 Continue. Versions before 1.1 do not support Expect (RFC 9110, 10.1.1). */
 export function expectsContinue({ headers, httpVersion }: IncomingMessage): boolean {
   return httpVersion === '1.1' && headers.expect !== undefined
 }
@@ -47,7 +47,7 @@ export function faultOfRequest(request: IncomingMessage, headersCountMax: number
   }
   let hosts = 0
   for (let at = 0; at < rawHeaders.length; at += 2) if (rawHeaders[at]?.toLowerCase() === 'host') hosts++
-  // Versions before 1.1 know no Host either.
+  // Versions before 1.1 do not require Host either.
   const isRight = hosts === 1 || (hosts === 0 && httpVersion !== '1.1')
   return isRight ? undefined : { code: 'BAD_REQUEST', error: 'A request has one Host (RFC 9112, 3.2)' }
 }

@@ -1,5 +1,5 @@
-// Rules that node:http leaves to the server: one Host, a limit for headers, the requests of a connection in their order, no
-// changes by pages of other sites, no ignored bodies, and an answer to what is no request at all.
+// Rules that node:http leaves to the server: exactly one Host, a limit for headers, in-order processing of the requests of a
+// connection, no cross-site writes, no ignored bodies, and a response to input that is not a request at all.
 import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import { ClientScheduler } from './client-scheduler.js'
@@ -14,24 +14,24 @@ import { announcesBody, checkUnexpectedBody } from './unexpected-body.js'
 import { faultOfWrite } from './write-headers.js'
 import { SlowConnections } from './slow-connections.js'
 
-const refusalStatuses = { ...faultStatuses, METHOD_NOT_ALLOWED: 405 } as const
+const errorStatuses = { ...faultStatuses, METHOD_NOT_ALLOWED: 405 } as const
 
-type RefusalCode = FaultCode | 'METHOD_NOT_ALLOWED'
+type ErrorCode = FaultCode | 'METHOD_NOT_ALLOWED'
 
 const foreignWrite: Fault = {
   code: 'ORIGIN_FOREIGN',
   error: 'A page of another site may not change anything here, because its origin is not allowed',
 }
 
-/** What differs between listeners: the form of a refusal, and what is refused. The APIs of 2013 use JSON. */
+/** What differs between listeners: the format of an error response, and what is refused. The APIs of 2013 use JSON. */
 export interface ListenerRules {
   readonly contentType: string
-  /** The answer to a CONNECT. */
-  readonly wrongMethod: RefusalCode
-  render(code: RefusalCode, error: string): string
-  /** Headers of every reply. */
+  /** The response to a CONNECT. */
+  readonly wrongMethod: ErrorCode
+  render(code: ErrorCode, error: string): string
+  /** Headers of every response. */
   headers(): readonly (readonly [string, string])[]
-  /** Whether the handler itself refuses changes by foreign pages, unexpected bodies and headers that it does not understand. Default: false. */
+  /** Whether the handler itself refuses cross-site writes, unexpected bodies and headers that it does not understand. Default: false. */
   readonly judgesWrites?: (request: IncomingMessage) => boolean
   /** Whether the route of a PUT or POST reads no body. Those of GET, HEAD, DELETE and OPTIONS never read one. Default: false. */
   readonly ignoresBody?: (method: string, target: string) => boolean
@@ -55,7 +55,7 @@ const jsonForm: ListenerRules = {
 export class RequestRules {
   readonly #limits: ServerLimits
   readonly #form: ListenerRules
-  readonly #turns = new WeakMap<Socket, RequestSequencer>()
+  readonly #sequencers = new WeakMap<Socket, RequestSequencer>()
   readonly #clients: ClientScheduler
   readonly #slow: SlowConnections
 
@@ -63,31 +63,31 @@ export class RequestRules {
     this.#limits = limits
     this.#form = { ...jsonForm, ...rules }
     this.#clients = new ClientScheduler(limits.begunTogetherMax)
-    this.#slow = new SlowConnections(limits, (socket) => this.#turns.get(socket)?.served)
+    this.#slow = new SlowConnections(limits, (socket) => this.#sequencers.get(socket)?.served)
   }
 
   /** Must be called with each server whose requests are admitted here, before its first connection. */
   watch(server: Server): void {
     this.#slow.watch(server)
     server.on('connection', (socket: Socket) => {
-      this.#turns.set(socket, new RequestSequencer(socket, this.#clients, this.#limits.pipelinedMax))
+      this.#sequencers.set(socket, new RequestSequencer(socket, this.#clients, this.#limits.pipelinedMax))
     })
     server.on('clientError', (error, socket) => this.#onClientError(error, socket as Socket))
     server.on('timeout', (socket: Socket) => {
-      if (!this.#isOurTurn(socket) && !this.#isReceiving(socket)) socket.destroy()
+      if (!this.#awaitsServer(socket) && !this.#isReceiving(socket)) socket.destroy()
     })
     server.on('connect', (_request, socket) => {
-      this.#turns.get(socket as Socket)?.end()
+      this.#sequencers.get(socket as Socket)?.end()
       this.#endWith(socket as Socket, this.#form.wrongMethod, 'This method is not served')
     })
   }
 
   /**
-   * Calls `proceed` when the request keeps the rules and all earlier requests on its connection are answered. Otherwise a request
-   * behind an upload would see the state before it (RFC 9112, 9.3.2). Clients take turns.
+   * Calls `proceed` when the request satisfies the rules and all earlier requests on its connection have their responses. Otherwise a
+   * request pipelined behind an upload would see the state before it (RFC 9112, 9.3.2). Clients are scheduled fairly.
    */
   admit(request: IncomingMessage, response: ServerResponse, proceed: () => void): void {
-    this.#turns.get(request.socket)?.wait(response, () => {
+    this.#sequencers.get(request.socket)?.wait(response, () => {
       request.url = originFormOf(request.url)
       const fault =
         faultOfRequest(request, this.#limits.headersCountMax) ??
@@ -103,7 +103,7 @@ export class RequestRules {
     })
   }
 
-  /** Calls `serve` when it is the turn of a client whose request does not come through admit(). */
+  /** Schedules `serve` fairly, for a client whose request does not come through admit(). */
   takeTurn(clientOf: () => string, serve: () => void): void {
     this.#clients.take(clientOf, serve)
   }
@@ -127,17 +127,17 @@ export class RequestRules {
     return isForeignWrite(request, this.#form.headers()) ? foreignWrite : faultOfWrite(method, headers)
   }
 
-  /** Whether no request is under way on a connection. */
+  /** Whether no request is in flight on a connection. */
   isIdle(socket: Socket): boolean {
-    return this.#turns.get(socket)?.latest?.closed ?? true
+    return this.#sequencers.get(socket)?.latest?.closed ?? true
   }
 
   /**
-   * Whether the client has done its part. Then the connection is not idle: the request may wait for a node, which has its own
-   * deadlines.
+   * Whether the client has sent its request and is waiting for the server. Then the connection is not idle: the request may wait for a
+   * node, which has its own deadlines.
    */
-  #isOurTurn(socket: Socket): boolean {
-    const response = this.#turns.get(socket)?.served
+  #awaitsServer(socket: Socket): boolean {
+    const response = this.#sequencers.get(socket)?.served
     return (
       response !== undefined &&
       response.req.complete &&
@@ -146,9 +146,9 @@ export class RequestRules {
     )
   }
 
-  /** Whether a body is on its way that still decides the answer. BodyReader says how long its client may be silent. */
+  /** Whether a body on which the response depends is still arriving. BodyReader decides how long its client may be silent. */
   #isReceiving(socket: Socket): boolean {
-    const response = this.#turns.get(socket)?.served
+    const response = this.#sequencers.get(socket)?.served
     return response !== undefined && !response.req.complete && !response.headersSent
   }
 
@@ -159,7 +159,7 @@ export class RequestRules {
     endUnread(response.req, response)
     // These two are well-formed requests. Closing at once could reset the connection before the client has read the response.
     if (!isForS3 && code !== 'BODY_UNEXPECTED') response.setHeader('Connection', 'close')
-    response.writeHead(refusalStatuses[code], {
+    response.writeHead(errorStatuses[code], {
       'Cache-Control': uncached,
       'Content-Type': isForS3 ? 'application/xml' : this.#form.contentType,
       'Content-Length': Buffer.byteLength(body),
@@ -167,30 +167,30 @@ export class RequestRules {
     response.end(response.req.method === 'HEAD' ? undefined : body)
   }
 
-  /** Answers what the parser refused. A complete request before it gets its own answer first. */
+  /** Responds to input that the parser rejected. A complete request before it gets its own response first. */
   #onClientError(error: NodeJS.ErrnoException, socket: Socket): void {
     const fault = faultOfError(error)
     if (fault === undefined || socket.destroyed) {
-      if (!this.#isOurTurn(socket)) socket.destroy()
+      if (!this.#awaitsServer(socket)) socket.destroy()
       return
     }
-    const turns = this.#turns.get(socket)
-    turns?.end()
-    const before = turns?.latest
-    const answer = () => this.#endWith(socket, fault.code, fault.error)
-    if (before === undefined || before.closed) answer()
-    else if (before.req.complete) before.once('close', answer)
-    else if (!before.headersSent) answer()
+    const sequencer = this.#sequencers.get(socket)
+    sequencer?.end()
+    const before = sequencer?.latest
+    const respond = () => this.#endWith(socket, fault.code, fault.error)
+    if (before === undefined || before.closed) respond()
+    else if (before.req.complete) before.once('close', respond)
+    else if (!before.headersSent) respond()
     else socket.destroy()
   }
 
   /** Writes to the socket: there is no response object for a request that node:http could not read. */
-  #endWith(socket: Socket, code: RefusalCode, error: string): void {
+  #endWith(socket: Socket, code: ErrorCode, error: string): void {
     if (!socket.writable) {
-      if (!this.#isOurTurn(socket)) socket.destroy()
+      if (!this.#awaitsServer(socket)) socket.destroy()
       return
     }
-    const status = refusalStatuses[code]
+    const status = errorStatuses[code]
     const body = this.#form.render(code, error)
     const headers = [
       ...errorResponseHeaders(this.#form.headers()),
@@ -206,7 +206,7 @@ export class RequestRules {
   }
 }
 
-/** A client may name the whole address, as for a proxy, and a server must take that (RFC 9112, 3.2.2). */
+/** A client may send an absolute URL, as to a proxy, and a server must accept it (RFC 9112, 3.2.2). */
 function originFormOf(target = '/'): string {
   if (target.startsWith('/')) return target
   const rest = target.replace(/^https?:\/\/[^/?]*/i, '')

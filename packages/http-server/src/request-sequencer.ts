@@ -1,5 +1,5 @@
-// Lets the requests of a connection wait for their turn. node:http parses everything that has come, and each request that it has
-// parsed takes kilobytes. So it gets one request after the other here, and none while enough of them wait.
+// Serves the requests of a connection in order. node:http parses everything that has arrived, and each parsed request takes kilobytes.
+// So it is fed one request at a time, and none while enough of them are waiting.
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { clientOfAddress } from './client-of-address.js'
@@ -19,7 +19,7 @@ export class RequestSequencer {
   readonly #parse: (bytes: Buffer) => void
   readonly #client = () => clientOfAddress(this.#socket.remoteAddress)
   #waiting = 0
-  /** What is still to come of the body of the newest request. */
+  /** The remaining bytes of the body of the newest request. */
   #bodyBytes = 0
   #isHeld = false
   #isOver = false
@@ -35,7 +35,7 @@ export class RequestSequencer {
     socket.on('data', (bytes: Buffer) => this.#take(bytes))
   }
 
-  /** Calls `serve` when all earlier requests of the connection are answered, and it is the turn of this client. */
+  /** Calls `serve` when all earlier requests of the connection have their responses, and this client is scheduled. */
   wait(response: ServerResponse, serve: () => void): void {
     const before = this.latest
     this.latest = response
@@ -48,7 +48,7 @@ export class RequestSequencer {
       // Other connections come first. Otherwise one that always has a request could stop them all.
       setImmediate(() => {
         this.#waiting--
-        this.#goOn()
+        this.#resume()
         this.#begin(response, serve)
       })
     })
@@ -61,28 +61,28 @@ export class RequestSequencer {
 
   #begin(response: ServerResponse, serve: () => void): void {
     this.#clients.take(this.#client, () => {
-      // The previous answer ended the connection. Requests behind it are ignored (RFC 9112, 9.6).
+      // The previous response ended the connection. Requests behind it are ignored (RFC 9112, 9.6).
       if (!this.#socket.writable) return
       this.served = response
       serve()
     })
   }
 
-  /** Passes the bytes on, at most one request at a time. The rest goes back to the socket if nobody wants it now. */
+  /** Passes the bytes on, at most one request at a time. The rest goes back to the socket if it cannot be consumed now. */
   #take(bytes: Buffer): void {
     this.#isHeld = false
     let at = 0
     while (at < bytes.length && !this.#isOver) {
       if (this.#waiting >= this.#waitingMax) this.#hold()
-      // node:http pauses the socket, too, while a body or an answer is not taken.
+      // node:http pauses the socket, too, while a body or a response is not being consumed.
       if (this.#socket.isPaused()) {
         this.#socket.unshift(bytes.subarray(at))
         return
       }
       const { latest } = this
-      // A body in chunks may look like a head.
+      // A chunked body may look like a head.
       const isHead = this.#bodyBytes === 0 && (latest === undefined || latest.req.complete)
-      const end = this.#endOfPart(bytes, at)
+      const end = this.#endOfChunk(bytes, at)
       const missingBytes = isHead && end < bytes.length ? missingOf(bytes, at, end) : undefined
       if (missingBytes === undefined) {
         this.#parse(at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end))
@@ -96,8 +96,8 @@ export class RequestSequencer {
     }
   }
 
-  /** A part ends with the head or with the body of a request. */
-  #endOfPart(bytes: Buffer, at: number): number {
+  /** A chunk for the parser ends with the head or with the body of a request. */
+  #endOfChunk(bytes: Buffer, at: number): number {
     if (this.#bodyBytes > 0) {
       const end = Math.min(at + this.#bodyBytes, bytes.length)
       this.#bodyBytes -= end - at
@@ -113,7 +113,7 @@ export class RequestSequencer {
     this.#socket.pause()
   }
 
-  #goOn(): void {
+  #resume(): void {
     if (!this.#isHeld) return
     this.#isHeld = false
     this.#socket.resume()
@@ -130,7 +130,7 @@ function missingOf(bytes: Buffer, headStart: number, bodyStart: number): number 
   return missingBytes < 0 ? undefined : missingBytes
 }
 
-/** Of a request whose head has just been parsed. The length of a body in chunks is not known. */
+/** The body size of a request whose head has just been parsed. The length of a chunked body is unknown. */
 function bodyBytesOf(response: ServerResponse | undefined): number {
   if (response === undefined || response.req.complete) return 0
   return Number(response.req.headers['content-length'] ?? 0)

@@ -1,4 +1,4 @@
-/** Counts the answers since the start by method and status, for a metric. */
+/** Counts the responses since the start by method and status, for a metric. */
 export class ResponseCounts {
   readonly #counts = new Map<string, Map<number, number>>()
 

@@ -1,4 +1,4 @@
-// One timer for everything that a daemon does at the same interval. With a timer for each, a daemon at rest would wake up for each of them.
+// One timer for everything that a daemon does at the same interval. With a timer for each, an idle daemon would wake up for each of them.
 
 interface Tick {
   timer: NodeJS.Timeout
@@ -8,11 +8,14 @@ interface Tick {
 /** By interval. */
 const ticks = new Map<number, Tick>()
 
-/** Calls `work` at about this interval, the first time maybe sooner. Returns what ends it. It does not keep the process alive. */
+/**
+ * Calls `work` at about this interval, the first time maybe sooner. Returns a function that stops it. It does not keep the process
+ * alive.
+ */
 export function shareTick(everyMs: number, work: () => void): () => void {
   const tick = ticks.get(everyMs) ?? { timer: start(everyMs), works: new Set() }
   ticks.set(everyMs, tick)
-  // A new function, because somebody else may share the same one.
+  // A new function, because another caller may register the same one.
   const own = () => work()
   tick.works.add(own)
   return () => {
@@ -23,7 +26,7 @@ export function shareTick(everyMs: number, work: () => void): () => void {
   }
 }
 
-/** Lets the interval begin now. Node wakes up once for timers of the same interval that began in the same turn. */
+/** Restarts the interval now. Node wakes up once for timers of the same interval that began in the same turn. */
 export function alignTick(everyMs: number): void {
   const tick = ticks.get(everyMs)
   if (tick === undefined) return

@@ -1,5 +1,5 @@
-// Ends connections whose client takes its answer or sends its body below the minimum rate. For node:http each byte is a sign of
-// life, so one byte a minute would hold a place for ever. A timer checks all connections, so a request costs nothing.
+// Closes connections whose client reads its response or sends its body below the minimum rate. node:http treats each byte as activity,
+// so one byte a minute would hold a slot forever. One timer checks all connections, so there is no cost per request.
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { ServerLimits } from './server-limits.js'
@@ -15,7 +15,7 @@ interface Window {
   endsMs: number
 }
 
-/** BodyReader must notice a slow body first, because it sends an answer. So this check waits for two windows. */
+/** BodyReader must notice a slow body first, because it sends a response. So this check waits for two windows. */
 const bodyWindows = 2
 
 export class SlowConnections {

@@ -40,9 +40,9 @@ export function checkUnexpectedBody(
     stop()
     done(fault)
   }
-  const onData = (part: Buffer) => {
-    if (body.length + part.length > placeholderBytesMax) finish(unexpectedBody)
-    else body = Buffer.concat([body, part])
+  const onData = (chunk: Buffer) => {
+    if (body.length + chunk.length > placeholderBytesMax) finish(unexpectedBody)
+    else body = Buffer.concat([body, chunk])
   }
   const onEnd = () => finish(isPlaceholderBody(body) ? undefined : unexpectedBody)
   const timer = setTimeout(finish, timeoutMs, {

@@ -1,5 +1,5 @@
-// Finds what a write asks for and nobody here understands. Ignoring that would answer with a success and store something else than
-// the client meant. Each daemon knows for itself which conditions, such as If-Match, it can check.
+// Finds write headers that request unsupported behaviour. Ignoring them would report success and store something other than the client
+// meant. Each daemon decides for itself which conditions, such as If-Match, it can check.
 import type { IncomingHttpHeaders } from 'node:http'
 import { digestHeaders, digestsIn } from './body-digests.js'
 import type { Fault } from './request-fault.js'
@@ -15,7 +15,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ['upload-offset', only(/^0$/, notTaken('Upload-Offset', whole))],
   ['upload-complete', only(/^\?1$/, notTaken('Upload-Complete', whole))],
   ['upload-incomplete', only(/^\?0$/, notTaken('Upload-Incomplete', whole))],
-  // A blob keeps the other codings. This one has signatures between the bytes, and is undone by whoever receives it.
+  // A blob keeps the other codings. This one has signatures between the bytes, and must be decoded by the receiver.
   ['content-encoding', only(/^(?!.*aws-chunked)/i, encoded('Content-Encoding: aws-chunked'))],
   ['content-transfer-encoding', only(/^(?:binary|7bit|8bit)?$/i, encoded('Content-Transfer-Encoding'))],
   [
@@ -43,7 +43,7 @@ const unknownDigest: Fault = {
   error: 'The digest of the body is malformed, or by none of MD5, SHA-256 and SHA-512',
 }
 
-/** Undefined if everything that the headers say of the write is understood. */
+/** Undefined if all headers of the write are supported. */
 export function faultOfWrite(method: string, headers: IncomingHttpHeaders): Fault | undefined {
   for (const name in headers) {
     const fault = rules.get(name)?.(String(headers[name]).trim(), method)

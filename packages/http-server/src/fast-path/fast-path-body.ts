@@ -1,17 +1,17 @@
-// The body of a PUT that comes in several pieces on a connection of a fast lane. They are read straight into their place behind the
-// head of the request, so nothing is copied together.
+// The body of a PUT that arrives in several chunks on a fast path connection. The chunks are read directly into position after the
+// request head, so they need not be concatenated.
 import type { BodyReader, BodyWatch } from '../body-reader.js'
 
 export interface FastPathBodyContext {
   readonly readInto: (place: Buffer | undefined) => void
   readonly bodies: BodyReader
-  /** Room for the whole request. */
+  /** The buffer for the whole request. */
   readonly request: Buffer
-  /** How much of the request is there already. */
+  /** How many bytes of the request have already arrived. */
   readonly receivedBytes: number
-  /** Gets what comes, in order. */
+  /** Receives each chunk, in order. */
   readonly onPart: (bytes: Buffer) => void
-  /** When node:http gets the rest. */
+  /** The time at which the rest is handed over to node:http. */
   readonly untilMs: number
 }
 
@@ -19,29 +19,29 @@ export interface FastPathBodyContext {
 const readBytesMax = 512 * 1024
 
 export class FastPathBody {
-  /** Resolves when everything is there. Rejects if the body is too slow, or was given up. */
+  /** Resolves when the body is complete. Rejects if it is too slow, or was aborted. */
   readonly whole: Promise<void>
-  readonly #parts: FastPathBodyContext
+  readonly #context: FastPathBodyContext
   readonly #watch: BodyWatch
   #receivedBytes: number
   #isOver = false
   #settle: (error?: Error) => void = () => undefined
 
-  constructor(parts: FastPathBodyContext) {
-    this.#parts = parts
-    this.#receivedBytes = parts.receivedBytes
-    this.#watch = parts.bodies.watch((error) => this.stop(error))
+  constructor(context: FastPathBodyContext) {
+    this.#context = context
+    this.#receivedBytes = context.receivedBytes
+    this.#watch = context.bodies.watch((error) => this.stop(error))
     this.whole = new Promise((resolve, reject) => {
       this.#settle = (error) => (error === undefined ? resolve() : reject(error))
     })
-    // The daemon may refuse the upload before it asks for the body.
+    // The daemon may reject the upload before it requests the body.
     this.whole.catch(() => undefined)
     this.#readOn()
   }
 
-  /** What has come of the request. */
+  /** The bytes of the request received so far. */
   get received(): Buffer {
-    return this.#parts.request.subarray(0, this.#receivedBytes)
+    return this.#context.request.subarray(0, this.#receivedBytes)
   }
 
   /** Whether nothing more is read into the request. */
@@ -50,19 +50,19 @@ export class FastPathBody {
   }
 
   isOverdue(nowMs: number): boolean {
-    return !this.#isOver && nowMs > this.#parts.untilMs
+    return !this.#isOver && nowMs > this.#context.untilMs
   }
 
   get isWhole(): boolean {
-    return this.#receivedBytes === this.#parts.request.length
+    return this.#receivedBytes === this.#context.request.length
   }
 
-  /** `bytes` stand in their place. Ignores them after an error. */
+  /** `bytes` are already in position. Ignores them after an error. */
   add(bytes: Buffer): void {
     if (this.#isOver) return
     this.#receivedBytes += bytes.length
     this.#watch.add(bytes.length)
-    this.#parts.onPart(bytes)
+    this.#context.onPart(bytes)
     if (this.isWhole) this.stop()
     else this.#readOn()
   }
@@ -71,12 +71,12 @@ export class FastPathBody {
     if (this.#isOver) return
     this.#isOver = true
     this.#watch.end()
-    this.#parts.readInto(undefined)
+    this.#context.readInto(undefined)
     this.#settle(error)
   }
 
   #readOn(): void {
     const at = this.#receivedBytes
-    this.#parts.readInto(this.#parts.request.subarray(at, at + readBytesMax))
+    this.#context.readInto(this.#context.request.subarray(at, at + readBytesMax))
   }
 }

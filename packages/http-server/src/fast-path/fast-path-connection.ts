@@ -1,4 +1,4 @@
-// A connection of a fast lane, and how long it may stay.
+// A fast path connection, and its timeouts.
 import type { Socket } from 'node:net'
 import type { ServerLimits } from '../server-limits.js'
 import type { FastPathBody } from './fast-path-body.js'
@@ -8,21 +8,21 @@ export interface FastPathConnection {
   readonly socket: Socket
   readonly reading: SharedRead
   readonly onEnd: () => void
-  /** Since when the connection has been waiting for a request, or for its client to read an answer. */
+  /** Since when the connection has been waiting for a request, or for its client to read a response. */
   sinceMs: number
   requests: number
-  /** A request is under way. Nothing is read meanwhile, except its body. */
+  /** A request is in flight. Nothing is read meanwhile, except its body. */
   busy: boolean
-  /** Takes everything that comes. */
+  /** Receives all incoming bytes. */
   body: FastPathBody | undefined
 }
 
-/** Call this often. Returns true if the client has not sent a request in time, or takes its answer too slowly. */
+/** Call this often. Returns true if the client has not sent a request in time, or reads its response too slowly. */
 export function isOverdue(connection: FastPathConnection, nowMs: number, limits: ServerLimits): boolean {
   const { socket, requests, busy } = connection
   const waitingBytes = socket.writableLength
   if (waitingBytes > 0) {
-    // How much of it the kernel has taken is not known before it has taken all.
+    // How much the kernel has accepted is unknown until it has accepted everything.
     const slowestMs = (waitingBytes / limits.answerBytesPerSecondMin) * 1000
     return nowMs - connection.sinceMs > limits.answerWindowMs + slowestMs
   }

@@ -1,4 +1,5 @@
-// The connections of a fast lane, from the first byte until they close or go to node:http. A daemon decides what it answers here.
+// The connections of a fast path, from the first byte until they close or are handed over to node:http. The daemon decides which
+// requests it serves here.
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { ServerLimits } from '../server-limits.js'
@@ -7,37 +8,37 @@ import { isOverdue, type FastPathConnection } from './fast-path-connection.js'
 import { readShared } from './shared-read.js'
 
 export interface FastPathConnectionsContext {
-  /** Gets the connections that bring something unusual. */
+  /** Receives the connections that send an unusual request. */
   readonly server: Server
   readonly limits: ServerLimits
-  /** Gets what comes, except the rest of a body. The next read overwrites it, so everything that is needed later must be copied. */
+  /** Receives incoming bytes, except the rest of a body. The next read overwrites them, so anything needed later must be copied. */
   readonly onBytes: (connection: FastPathConnection, bytes: Buffer) => void
-  /** The error of a body that does not come here any more: its client has gone, or it moved to node:http. */
+  /** The error for a body that no longer arrives here: its client disconnected, or it was handed over to node:http. */
   readonly errorOf: (why: 'gone' | 'moved') => Error
 }
 
 export class FastPathConnections {
-  readonly #parts: FastPathConnectionsContext
+  readonly #context: FastPathConnectionsContext
   readonly #connections = new Map<Socket, FastPathConnection>()
   readonly #stopSweeps: () => void
   #nowMs = Date.now()
   #draining = false
 
-  constructor(parts: FastPathConnectionsContext) {
-    this.#parts = parts
-    this.#stopSweeps = shareTick(parts.limits.checkEveryMs, () => this.#closeOverdue())
+  constructor(context: FastPathConnectionsContext) {
+    this.#context = context
+    this.#stopSweeps = shareTick(context.limits.checkEveryMs, () => this.#closeOverdue())
   }
 
   get size(): number {
     return this.#connections.size
   }
 
-  /** Whether the daemon is stopping. Then node:http answers new requests. */
+  /** Whether the daemon is stopping. Then node:http handles new requests. */
   get isDraining(): boolean {
     return this.#draining
   }
 
-  /** Whether no request of this connection is under way here. */
+  /** Whether no request of this connection is in flight here. */
   isIdle(socket: Socket): boolean {
     return this.#connections.get(socket)?.busy !== true && socket.writableLength === 0
   }
@@ -48,14 +49,14 @@ export class FastPathConnections {
       onBytes: (bytes) => {
         const { body } = connection
         if (body === undefined) {
-          this.#parts.onBytes(connection, bytes)
+          this.#context.onBytes(connection, bytes)
           return
         }
         body.add(bytes)
         if (body.isWhole) reading.hold()
       },
-      // node:http says what is wrong with a body that breaks off.
-      onEnding: () => this.#handOverPart(connection),
+      // node:http reports the error for a truncated body.
+      onEnding: () => this.#handOverPartialBody(connection),
     })
     const { socket } = reading
     const connection: FastPathConnection = {
@@ -73,28 +74,31 @@ export class FastPathConnections {
     socket.on('end', connection.onEnd)
     socket.on('close', () => {
       this.#connections.delete(socket)
-      connection.body?.stop(this.#parts.errorOf('gone'))
+      connection.body?.stop(this.#context.errorOf('gone'))
     })
     return socket
   }
 
-  /** Writes an answer. `onTaken` is called when the kernel has it, or the client is gone. */
-  write(connection: FastPathConnection, answer: Buffer, onTaken?: () => void): void {
+  /** Writes a response. `onFlushed` is called when the kernel has it, or the client is gone. */
+  write(connection: FastPathConnection, response: Buffer, onFlushed?: () => void): void {
     const { socket } = connection
     connection.sinceMs = this.#nowMs
     connection.requests++
-    socket.write(answer, onTaken)
+    socket.write(response, onFlushed)
     // A slow client may go on as long as it reads at all. node:net watches that with this timeout.
-    if (socket.writableLength > 0) socket.setTimeout(this.#parts.limits.stalledMs)
+    if (socket.writableLength > 0) socket.setTimeout(this.#context.limits.stalledMs)
   }
 
-  /** What the client sends now waits until finish(), even that it has ended its side. node:http could not be given the request after that. */
+  /**
+   * Holds further input until finish(), including the client's half-close, after which the request could not be handed over to
+   * node:http.
+   */
   begin(connection: FastPathConnection): void {
     connection.busy = true
     connection.reading.hold()
   }
 
-  /** Continues after an answer. An `unanswered` request goes to node:http. */
+  /** Continues after a response. An `unanswered` request goes to node:http. */
   finish(connection: FastPathConnection, unanswered: Buffer | undefined): void {
     const { socket } = connection
     connection.busy = false
@@ -112,31 +116,31 @@ export class FastPathConnections {
     socket.off('timeout', destroyQuietly)
     socket.off('end', connection.onEnd)
     socket.pause()
-    this.#parts.server.emit('connection', socket)
+    this.#context.server.emit('connection', socket)
     socket.unshift(bytes)
     connection.reading.end()
     socket.resume()
   }
 
-  /** Gives a body that is still coming to node:http. */
-  #handOverPart(connection: FastPathConnection): void {
+  /** Gives a body that is still arriving to node:http. */
+  #handOverPartialBody(connection: FastPathConnection): void {
     const { body } = connection
     if (body === undefined || body.isOver) return
     connection.body = undefined
-    body.stop(this.#parts.errorOf('moved'))
+    body.stop(this.#context.errorOf('moved'))
     this.handOver(connection, body.received)
   }
 
   #closeOverdue(): void {
     this.#nowMs = Date.now()
-    const { limits } = this.#parts
+    const { limits } = this.#context
     for (const connection of this.#connections.values()) {
       if (isOverdue(connection, this.#nowMs, limits)) connection.socket.destroy()
-      else if (connection.body?.isOverdue(this.#nowMs) === true) this.#handOverPart(connection)
+      else if (connection.body?.isOverdue(this.#nowMs) === true) this.#handOverPartialBody(connection)
     }
   }
 
-  /** Closes idle connections now, and the others after their answer. */
+  /** Closes idle connections now, and the others after their response. */
   drain(): void {
     this.#draining = true
     for (const { socket, busy } of this.#connections.values()) {

@@ -1,4 +1,4 @@
-// Decides which headers a fast lane accepts: those that do not change how a blob is served or stored. Pure.
+// Decides which headers a fast path accepts: those that do not change how a blob is served or stored. Pure.
 import { trimHeaderValue } from '@backpack/protocol'
 
 const carriageReturn = 0x0d
@@ -35,7 +35,7 @@ const harmless = new Set([
 ])
 
 /** With a body, node:http decides whether a page of this origin may write, and the blob keeps its Cache-Control. */
-const askingOnly = new Set(['cache-control', 'origin'])
+const withoutBodyOnly = new Set(['cache-control', 'origin'])
 
 /** The headers that only one daemon knows. Their names are in lower case. */
 export interface OwnHeaders<Own> {
@@ -43,7 +43,7 @@ export interface OwnHeaders<Own> {
   readonly withBody: ReadonlySet<string>
   /** Those that change nothing without a body. */
   readonly ignored: ReadonlySet<string>
-  /** Gets those of a request with a body. Returns undefined if node:http must judge them. */
+  /** Receives those of a request with a body. Returns undefined if node:http must validate them. */
   readonly read: (values: ReadonlyMap<string, string>) => Own | undefined
 }
 
@@ -62,8 +62,8 @@ export interface HeaderLines {
 }
 
 /**
- * Reads the header lines in `bytes[start..end)`, each with its line end. Returns undefined if the fast lane does not accept one
- * of them. A body must be announced if `withBody` is set, and must not be announced otherwise.
+ * Reads the header lines in `bytes[start..end)`, each with its line end. Returns undefined if the fast path does not accept one of
+ * them. A body must be announced if `withBody` is set, and must not be announced otherwise.
  */
 export function readFastPathHeaders<Own>(
   bytes: Buffer,
@@ -91,7 +91,9 @@ export function readFastPathHeaders<Own>(
       if (!withBody || body.has(name)) return undefined
       body.set(name, value)
     } else if (
-      withBody ? !harmless.has(name) || askingOnly.has(name) : !harmless.has(name) && !own.ignored.has(name)
+      withBody
+        ? !harmless.has(name) || withoutBodyOnly.has(name)
+        : !harmless.has(name) && !own.ignored.has(name)
     ) {
       return undefined
     }
@@ -100,7 +102,7 @@ export function readFastPathHeaders<Own>(
   if (hosts !== 1) return undefined
   const length = body.get('content-length') ?? ''
   if (withBody && !lengthValue.test(length)) return undefined
-  // node:http tells those who send a form how to send a file.
+  // For a form upload, the response from node:http explains how to send a file.
   const contentType = body.get('content-type') ?? ''
   if (contentType.toLowerCase().startsWith('multipart/')) return undefined
   const read = own.read(body)

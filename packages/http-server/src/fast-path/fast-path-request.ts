@@ -1,6 +1,6 @@
-// Decides whether the bytes from a socket are a request that a fast lane may answer. It must be a GET, HEAD or PUT of a blob.
-// It must be complete in one chunk, except for the body, and its headers must not change the answer. In any doubt the fast lane does not
-// answer.
+// Decides whether the bytes from a socket are a request that a fast path may serve. It must be a GET, HEAD or PUT of a blob. It must
+// be complete in one chunk, except for the body, and its headers must not change the response. If in doubt, the fast path declines the
+// request.
 import { isUtf8 } from 'node:buffer'
 import { isPresignedTarget } from '../s3-request.js'
 import { type FastPathHeaders, type OwnHeaders, readFastPathHeaders } from './fast-path-headers.js'
@@ -38,7 +38,7 @@ export class FastPathRequest<Own> {
   missingBytes = 0
   /** The content type of a PUT as the client sent it; '' if it sent none. */
   contentType = ''
-  /** What the daemon's own headers say. Undefined before the first request. */
+  /** The values of the daemon's own headers. Undefined before the first request. */
   own: Own | undefined
   #targetStart = 0
   #targetEnd = 0
@@ -84,7 +84,7 @@ export class FastPathRequest<Own> {
   #readHeaders(chunk: Buffer, start: number): KnownHeaders<Own> | undefined {
     const withBody = this.method === 'PUT'
     const known = withBody ? this.#knownWithBody : this.#known
-    if (known !== undefined && standsAt(chunk, start, known.bytes)) return known
+    if (known !== undefined && matchesAt(chunk, start, known.bytes)) return known
     const linesEnd = chunk.subarray(0, headBytesMax).indexOf(headEnd, start) + 2
     if (linesEnd < start) return undefined
     const read = readFastPathHeaders(chunk, { start, end: linesEnd, withBody }, this.#ownHeaders)
@@ -102,7 +102,7 @@ export class FastPathRequest<Own> {
     return name.toString('utf8', nameStart, nameEnd)
   }
 
-  /** Returns the position after the target, or undefined if the target is not for the fast lane. */
+  /** Returns the position after the target, or undefined if the target is not for the fast path. */
   #readTarget(chunk: Buffer, start: number): number | undefined {
     if (chunk[start] !== 0x2f) return undefined
     const limit = Math.min(chunk.length, headBytesMax)
@@ -144,7 +144,7 @@ export class FastPathRequest<Own> {
     return true
   }
 
-  /** The other lane handles `stats…` and `-/…`, whether they were percent-encoded or not, except for the photos of buckets. */
+  /** node:http handles `stats…` and `-/…`, whether they were percent-encoded or not, except for the photos of buckets. */
   #isReserved(): boolean {
     const { name, nameStart, nameEnd } = this
     if (name[nameStart] === 0x2d && name[nameStart + 1] === 0x2f)
@@ -153,7 +153,7 @@ export class FastPathRequest<Own> {
   }
 }
 
-function standsAt(chunk: Buffer, start: number, bytes: Buffer): boolean {
+function matchesAt(chunk: Buffer, start: number, bytes: Buffer): boolean {
   const end = start + bytes.length
   return end <= chunk.length && chunk.compare(bytes, 0, bytes.length, start, end) === 0
 }

@@ -1,6 +1,6 @@
-// Reads from all sockets into one shared buffer. A new buffer of 64 KiB for every read would cost about as much as the answer.
-// Node has this feature (`onread`) only for sockets that a program makes itself, not for those that a server accepts. So the
-// accepted connection moves to a socket that is made here. If this Node does not allow that, reading works in the usual way.
+// Reads from all sockets into one shared buffer. A new buffer of 64 KiB for every read would cost about as much as the response. Node
+// has this feature (`onread`) only for sockets that a program makes itself, not for those that a server accepts. So the accepted
+// connection moves to a socket that is made here. If this Node does not allow that, reading works in the usual way.
 import { Socket } from 'node:net'
 
 /** The most bytes that one read can return. The rest stays in the kernel for the next read. */
@@ -17,17 +17,17 @@ export interface SharedRead {
   /** The socket to use from now on. */
   readonly socket: Socket
   /**
-   * Reads what comes next into `place`, until this is called again. Undefined stands for the shared buffer. The method is missing if this
-   * Node does not allow it. A place of less than 64 KiB must reach to the end of the request.
+   * Reads what comes next into `place`, until this is called again. Undefined stands for the shared buffer. The method is missing if
+   * this Node does not allow it. A `place` of less than 64 KiB must extend to the end of the request.
    */
   readonly readInto: ((place: Buffer | undefined) => void) | undefined
   /**
-   * Keeps what comes next, and the end of the client's side, until release(). The socket is not paused for that: it would cost two
-   * system calls each time. It pauses when something has come.
+   * Holds further input, including the client's half-close, until release(). The socket is not paused for that, which would cost two
+   * system calls each time. It is paused only when data arrives.
    */
   hold(): void
   release(): void
-  /** Makes the socket an ordinary stream. Everything that was kept or arrives from now on comes as 'data'. */
+  /** Makes the socket an ordinary stream. Everything that was held or arrives from now on comes as 'data'. */
   end(): void
 }
 
@@ -42,7 +42,7 @@ export interface ReadHandlers {
 export function readShared(accepted: Socket, handlers: ReadHandlers): SharedRead {
   const from = accepted as unknown as SocketInternals
   const { _handle: handle, _server: server } = from
-  if (typeof handle?.useUserBuffer !== 'function') return readUsually(accepted, handlers)
+  if (typeof handle?.useUserBuffer !== 'function') return readAsStream(accepted, handlers)
   from._handle = null
   from._server = null
   const reading = new OwnReading(handle, handlers)
@@ -53,7 +53,7 @@ export function readShared(accepted: Socket, handlers: ReadHandlers): SharedRead
   return reading
 }
 
-function readUsually(socket: Socket, { onBytes }: ReadHandlers): SharedRead {
+function readAsStream(socket: Socket, { onBytes }: ReadHandlers): SharedRead {
   socket.on('data', onBytes)
   socket.resume()
   return {
@@ -71,14 +71,14 @@ class OwnReading implements SharedRead {
   #target: Buffer = shared
   #isOrdinary = false
   #isHolding = false
-  /** What came meanwhile. */
-  #kept: Buffer | undefined
+  /** The bytes that arrived during hold(). */
+  #held: Buffer | undefined
   #hasEnded = false
 
   constructor(handle: unknown, handlers: ReadHandlers) {
     this.#handlers = handlers
     const onread = {
-      /** node:net asks for it before the first read and after each one. */
+      /** node:net calls this before the first read and after each one. */
       buffer: () => this.#target,
       callback: (length: number, buffer: Buffer) => this.#onBytes(buffer.subarray(0, length), buffer),
     }
@@ -95,18 +95,18 @@ class OwnReading implements SharedRead {
 
   release(): void {
     this.#isHolding = false
-    // In a later round of the event loop, as if it had just been read. So one client cannot keep the others waiting.
-    if (this.#kept !== undefined) setImmediate(() => this.#useKept())
+    // Deferred to a later iteration of the event loop, as if just read, so that one client cannot keep the others waiting.
+    if (this.#held !== undefined) setImmediate(() => this.#deliverHeld())
     else if (this.#hasEnded) this.#end()
     else this.socket.resume()
   }
 
   end(): void {
-    const bytes = this.#kept
+    const bytes = this.#held
     this.#target = shared
     this.#isOrdinary = true
     this.#isHolding = false
-    this.#kept = undefined
+    this.#held = undefined
     if (bytes !== undefined) this.socket.push(bytes)
     if (this.#hasEnded) this.#end()
   }
@@ -115,26 +115,26 @@ class OwnReading implements SharedRead {
   #onBytes(bytes: Buffer, memory: Buffer): boolean {
     if (this.#isOrdinary) return this.socket.push(Buffer.from(bytes))
     if (this.#isHolding) {
-      this.#kept = Buffer.from(bytes)
+      this.#held = Buffer.from(bytes)
       return false
     }
-    if (memory !== this.#target && this.#target !== shared) return this.#moveToPlace(bytes)
+    if (memory !== this.#target && this.#target !== shared) return this.#moveToTarget(bytes)
     this.#handlers.onBytes(bytes)
     return true
   }
 
-  /** node:net knows nothing of a place that was named between two reads, as for a request that was kept. */
-  #moveToPlace(bytes: Buffer): boolean {
+  /** node:net is unaware of a target buffer that was set between two reads, as happens for a request that was held. */
+  #moveToTarget(bytes: Buffer): boolean {
     const place = this.#target
     const movedBytes = bytes.copy(place)
-    if (movedBytes < bytes.length) this.#kept = Buffer.from(bytes.subarray(movedBytes))
+    if (movedBytes < bytes.length) this.#held = Buffer.from(bytes.subarray(movedBytes))
     this.#handlers.onBytes(place.subarray(0, movedBytes))
-    return this.#kept === undefined
+    return this.#held === undefined
   }
 
-  #useKept(): void {
-    const bytes = this.#kept
-    this.#kept = undefined
+  #deliverHeld(): void {
+    const bytes = this.#held
+    this.#held = undefined
     if (bytes === undefined || this.socket.destroyed) return
     this.#handlers.onBytes(bytes)
     if (!this.#isOrdinary) this.socket.resume()

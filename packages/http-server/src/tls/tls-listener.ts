@@ -31,9 +31,9 @@ interface Handshake {
 }
 
 export class TlsListener {
-  readonly #parts: TlsListenerContext
+  readonly #context: TlsListenerContext
   readonly #server: Server
-  /** Those under way, by their connection. */
+  /** Handshakes in progress, by connection. */
   readonly #handshakes = new Map<string, Handshake>()
   readonly #watch: FileWatch | undefined
   #certificate: Certificate
@@ -41,10 +41,10 @@ export class TlsListener {
   #last: Promise<void> = Promise.resolve()
   #closed = false
 
-  private constructor(parts: TlsListenerContext, certificate: Certificate) {
-    this.#parts = parts
+  private constructor(context: TlsListenerContext, certificate: Certificate) {
+    this.#context = context
     this.#certificate = certificate
-    this.#watch = parts.watchesFiles ? new FileWatch(() => void this.reread(), parts.log) : undefined
+    this.#watch = context.watchesFiles ? new FileWatch(() => void this.reread(), context.log) : undefined
     const { cert, key } = certificate
     this.#server = createServer({ cert, key, minVersion, ALPNProtocols: ['http/1.1'] })
     this.#server.on('secureConnection', (socket) => {
@@ -55,15 +55,15 @@ export class TlsListener {
       else handshake.proceed(socket)
     })
     this.#server.on('tlsClientError', (_error, socket) => socket.destroy())
-    this.#warnOfEnd()
+    this.#warnIfExpired()
   }
 
   /** Throws INVALID_OPTIONS if there is no valid certificate with its key. */
-  static async open(parts: TlsListenerContext): Promise<TlsListener> {
-    const certificate = await readCertificate(parts.files()).catch((cause: unknown) => {
+  static async open(context: TlsListenerContext): Promise<TlsListener> {
+    const certificate = await readCertificate(context.files()).catch((cause: unknown) => {
       throw new ClusterError('INVALID_OPTIONS', messageOf(cause), { cause })
     })
-    const listener = new TlsListener(parts, certificate)
+    const listener = new TlsListener(context, certificate)
     await listener.#watchFiles()
     return listener
   }
@@ -71,8 +71,8 @@ export class TlsListener {
   /** Begins the handshake of a connection. `proceed` gets the connection when it is done. */
   wrap(socket: Socket, proceed: (socket: TLSSocket) => void): void {
     const connection = connectionOf(socket)
-    const timer = setTimeout(() => socket.destroy(), this.#parts.limits.headersMs).unref()
-    // Whoever ends his side during the handshake is gone. The TLS socket takes this over from the connection.
+    const timer = setTimeout(() => socket.destroy(), this.#context.limits.headersMs).unref()
+    // A client that half-closes during the handshake is gone. The TLS socket inherits this setting from the connection.
     const { allowHalfOpen } = socket
     socket.allowHalfOpen = false
     const proceedOpen = (secured: TLSSocket) => {
@@ -99,7 +99,7 @@ export class TlsListener {
 
   async #reread(): Promise<void> {
     if (this.#closed) return
-    const { log, files } = this.#parts
+    const { log, files } = this.#context
     await this.#watchFiles()
     try {
       const certificate = await readCertificate(files())
@@ -109,7 +109,7 @@ export class TlsListener {
         this.#server.setSecureContext({ cert, key, minVersion })
         this.#certificate = certificate
         log.info({ ends: new Date(certificate.endsAtMs).toISOString() }, 'the certificate was changed')
-        this.#warnOfEnd()
+        this.#warnIfExpired()
       }
     } catch (error) {
       const { message } = error as Error
@@ -123,15 +123,15 @@ export class TlsListener {
   /** The files are often symbolic links into another directory, and either the link or its target can change. */
   async #watchFiles(): Promise<void> {
     if (this.#watch === undefined) return
-    const { certFile, keyFile } = this.#parts.files()
+    const { certFile, keyFile } = this.#context.files()
     const targets = await Promise.all([certFile, keyFile].map((file) => realpath(file).catch(() => file)))
     this.#watch.watch([certFile, keyFile, ...targets])
   }
 
-  #warnOfEnd(): void {
+  #warnIfExpired(): void {
     const { endsAtMs } = this.#certificate
     if (endsAtMs > Date.now()) return
-    this.#parts.log.warn({ ended: new Date(endsAtMs).toISOString() }, 'the certificate is no longer valid')
+    this.#context.log.warn({ ended: new Date(endsAtMs).toISOString() }, 'the certificate is no longer valid')
   }
 
   #endHandshake(connection: string): void {
