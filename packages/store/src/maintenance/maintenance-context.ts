@@ -4,7 +4,7 @@ import type { Compactor } from './compact/compactor.js'
 import type { DeletionTimes } from '../engine/volume/deletion-times.js'
 import type { StoreContext } from '../open-context.js'
 
-/** What the work needs that a store does by itself. */
+/** The dependencies of a store's background maintenance. */
 export interface MaintenanceContext extends StoreContext {
   readonly finder: BlobFinder
   readonly compactor: Compactor
@@ -12,8 +12,8 @@ export interface MaintenanceContext extends StoreContext {
   readonly space: SpaceGuard
   /** Runs `work` while nobody else writes under the name. */
   holding<T>(name: string, work: () => Promise<T>): Promise<T>
-  /** Writes the tombstone of a blob that has ended. It does nothing if the name has something newer. */
+  /** Writes the tombstone of an expired blob. It does nothing if the name has something newer. */
   deleteVersion(name: Buffer, version: bigint): Promise<void>
-  /** Called if the store cannot go on. */
+  /** Called if the store cannot continue. */
   readonly onFatal: (error: Error) => void
 }

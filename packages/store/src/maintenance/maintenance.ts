@@ -1,4 +1,4 @@
-// What a store does by itself while it serves: it compacts, erases and scrubs.
+// The background maintenance of a running store: compaction, erasure and the scrub.
 import { AutoCompaction } from './compact/auto-compaction.js'
 import { isHeld } from './compact/hold.js'
 import { measureVolume } from './compact/measure-volume.js'
@@ -17,24 +17,24 @@ export class Upkeep {
   readonly #eraser: Eraser | undefined
   readonly #compaction: AutoCompaction | undefined
 
-  readonly #parts: MaintenanceContext
+  readonly #context: MaintenanceContext
   readonly #closing = new AbortController()
   #measuring: Promise<void> = Promise.resolve()
   readonly #noting: Promise<void> = Promise.resolve()
 
-  constructor(parts: MaintenanceContext) {
-    this.#parts = parts
-    this.damage = new DamageReport(parts)
-    const { compactor, options } = parts
+  constructor(context: MaintenanceContext) {
+    this.#context = context
+    this.damage = new DamageReport(context)
+    const { compactor, options } = context
     const { compactGarbageRatio, compactIntervalMs, eraseAfterMs, scrubDays, readOnly, log } = options
     if (readOnly) return
-    if (scrubDays !== undefined) this.scrubber = new Scrubber(parts, scrubDays)
+    if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
     this.#noting = notePromise(options.path, options).catch((err: unknown) =>
       log.warn({ err }, '`backpack erased` does not know when blobs are erased'),
     )
-    if (eraseAfterMs !== undefined) this.#eraser = new Eraser(parts, eraseAfterMs)
+    if (eraseAfterMs !== undefined) this.#eraser = new Eraser(context, eraseAfterMs)
     if (compactGarbageRatio !== undefined) {
-      const isShort = () => isShortOf(parts.space, options.volumeBytesMax)
+      const isShort = () => isShortOf(context.space, options.volumeBytesMax)
       this.#compaction = new AutoCompaction({
         ...{ compactor, isShort, log, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
         isHeld: () => isHeld(options.path),
@@ -44,7 +44,7 @@ export class Upkeep {
     }
   }
 
-  /** Finds out how much garbage the volumes have of which nobody knows it yet. It reads their index logs. */
+  /** Measures the garbage of the volumes for which it is not known yet. It reads their index logs. */
   async measure(): Promise<void> {
     const measuring = this.#measure()
     this.#measuring = Promise.allSettled([this.#measuring, measuring]).then(() => undefined)
@@ -52,10 +52,10 @@ export class Upkeep {
   }
 
   async #measure(): Promise<void> {
-    const { volumes, keyMap } = this.#parts
-    const parts = currentContext(keyMap, this.#closing.signal)
+    const { volumes, keyMap } = this.#context
+    const context = currentContext(keyMap, this.#closing.signal)
     for (const volume of volumes.all())
-      if (volume.garbageBytes === undefined) await measureVolume(parts, volume)
+      if (volume.garbageBytes === undefined) await measureVolume(context, volume)
   }
 
   /** When it resolves, nothing of this touches the directory any more. */

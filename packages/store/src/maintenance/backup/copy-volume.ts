@@ -1,5 +1,5 @@
-// Brings the backup of one volume up to a snapshot. It writes only the segments that are new or changed, and never exchanges an intact
-// segment for a damaged one.
+// Brings the backup of one volume up to a snapshot. It writes only the segments that are new or changed, and never replaces an intact
+// segment with a damaged one.
 import { StoreError } from '../../errors.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Segment } from './backup-records.js'

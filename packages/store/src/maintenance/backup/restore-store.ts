@@ -1,4 +1,4 @@
-// Makes a new store from volumes in a backup. It has a new identity and no lineage, so it serves everything at once.
+// Creates a new store from volumes in a backup. It has a new identity and no epoch history, so it serves everything at once.
 import { privateDirectoryMode, silentLog } from '@backpack/system'
 import { join } from 'node:path'
 import { nodeDiskFiles as files } from '../../engine/disk/disk-files.js'
@@ -14,7 +14,7 @@ import type { SegmentFiles } from './segment-files.js'
 
 export interface RestoreStoreOptions {
   readonly segments: SegmentFiles
-  /** May come from several stores of one shard. The newest needle of each name then counts, as after a repair. */
+  /** May come from several stores of one shard. The newest needle of each name then wins, as after a repair. */
   readonly volumes: readonly VolumeBackup[]
   readonly signal: AbortSignal
   /** Called twice for every byte: when it is written, and when it is read back. */
@@ -59,9 +59,9 @@ async function writeVolume(
     await writeFully(file, [encodeSuperblock({ ...superblock, volumeId: volume.id })], 0)
     let offsetBytes = superblockBytes
     for (const segment of volume.segments) {
-      const isVerified = await segments.read(segment, async (piece, at) => {
-        await writeFully(file, [piece], offsetBytes + at)
-        onBytes(piece.length)
+      const isVerified = await segments.read(segment, async (chunk, at) => {
+        await writeFully(file, [chunk], offsetBytes + at)
+        onBytes(chunk.length)
       })
       if (!isVerified) onBrokenSegment(segments.pathOf(segment.sha256))
       isIntact &&= isVerified && segment.damagedBytes === 0

@@ -17,7 +17,7 @@ export interface FileRange {
   readonly sizeBytes: number
 }
 
-type OnPiece = (piece: Buffer, offsetInRange: number) => Promise<void>
+type OnChunk = (chunk: Buffer, offsetInRange: number) => Promise<void>
 type SegmentFile = Pick<Segment, 'sha256' | 'sizeBytes'>
 
 /** Only one process may write, one segment at a time. */
@@ -53,11 +53,11 @@ export class SegmentFiles {
   }
 
   /** Returns false if the file is missing, unreadable or damaged. `onPiece` gets what could be read, before it is verified. */
-  async read({ sha256, sizeBytes }: SegmentFile, onPiece?: OnPiece): Promise<boolean> {
+  async read({ sha256, sizeBytes }: SegmentFile, onChunk?: OnChunk): Promise<boolean> {
     let file: DiskFile | undefined
     try {
       file = await this.#files.open(this.pathOf(sha256), 'r')
-      return (await this.hash({ file, offsetBytes: 0, sizeBytes }, onPiece)) === sha256
+      return (await this.hash({ file, offsetBytes: 0, sizeBytes }, onChunk)) === sha256
     } catch (error) {
       const { code, syscall } = error as NodeJS.ErrnoException
       if (code === 'ENOENT' || (code === 'EIO' && syscall === 'read')) return false
@@ -68,14 +68,14 @@ export class SegmentFiles {
   }
 
   /** If the file ends early, the hash is that of the bytes that it has. */
-  async hash({ file, offsetBytes, sizeBytes }: FileRange, onPiece?: OnPiece): Promise<string> {
+  async hash({ file, offsetBytes, sizeBytes }: FileRange, onChunk?: OnChunk): Promise<string> {
     const hash = createHash('sha256')
     for (let done = 0; done < sizeBytes; done += bufferBytes) {
       this.#signal.throwIfAborted()
       const wanted = this.#buffer.subarray(0, sizeBytes - done)
-      const piece = wanted.subarray(0, await readFully(file, wanted, offsetBytes + done))
-      hash.update(piece)
-      await onPiece?.(piece, done)
+      const chunk = wanted.subarray(0, await readFully(file, wanted, offsetBytes + done))
+      hash.update(chunk)
+      await onChunk?.(chunk, done)
     }
     return hash.digest('hex')
   }
@@ -93,7 +93,7 @@ export class SegmentFiles {
     const copy = await files.open(this.#temporary, 'wx+')
     let sha256: string
     try {
-      sha256 = await this.hash(source, (piece, at) => writeFully(copy, [piece], at))
+      sha256 = await this.hash(source, (chunk, at) => writeFully(copy, [chunk], at))
       await copy.dataSync()
       if ((await this.hash({ ...source, file: copy, offsetBytes: 0 })) !== sha256)
         throw new StoreError(

@@ -87,7 +87,7 @@ export function inspectCopy(
   return inspect(new VolumeFile(path, shifted, superblock), range)
 }
 
-/** The length of the damage at a torn end. 0 if the snapshot merely ends inside a needle. */
+/** The length of the damage at a torn tail. 0 if the snapshot merely ends inside a needle. */
 async function damageAt(volume: VolumeFile, fromBytes: number, { syncedBytes }: InspectedRange) {
   const limitBytes = Math.min(syncedBytes, await volume.file.size())
   for await (const finding of scanVolume(volume, { fromBytes, limitBytes })) {

@@ -47,9 +47,9 @@ export interface VolumeReport {
   /** Live and overwritten blobs. Tombstones are counted separately. */
   readonly needles: number
   readonly tombstones: number
-  /** Zeros in the place of blobs that had to be forgotten. */
+  /** Needles whose blobs were erased (overwritten with zeros). */
   readonly erasedNeedles: number
-  /** Those of the needles that only a newer release can serve. This one keeps them. */
+  /** The needles that only a newer release can serve. This release preserves them. */
   readonly newerNeedles: number
   /** Bytes of the blobs themselves. */
   readonly dataBytes: number

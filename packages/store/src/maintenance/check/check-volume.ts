@@ -61,7 +61,7 @@ async function checkOpened(
   const tornBytes = tornAtBytes === undefined ? 0 : limitBytes - tornAtBytes
   const promisedBytes = Math.max(coversToBytes, Number.isFinite(sealedAtBytes) ? (sealedAtBytes ?? 0) : 0)
   const damage = [...scanned.damage]
-  // Everything that the log lists or the seal promises was synced once. So an incomplete end is damage there.
+  // Everything that the log lists or the seal promises was synced once. So an incomplete tail is damage there.
   const tornIsDamage = tornAtBytes !== undefined && tornAtBytes < promisedBytes
   if (tornIsDamage) damage.push(await comparison.damage({ offsetBytes: tornAtBytes, lengthBytes: tornBytes }))
   await comparison.finish()

@@ -99,7 +99,7 @@ function isSame(record: IndexRecord, needle: IndexRecord): boolean {
     record.version === needle.version &&
     record.lengthBytes === needle.lengthBytes &&
     record.name.equals(needle.name)
-  // The log may still say what an erased needle was.
+  // The log may still describe an erased needle as it was before.
   if (isErased(needle)) return isSameNeedle
   return (
     isSameNeedle &&

@@ -1,20 +1,23 @@
-// Compacts volumes by itself when they have enough garbage. Their garbage is counted as it arises, so that nothing has to be measured as
-// long as there is little. A compaction takes new volumes, and a store has only so many in its life. So it does not come often.
+// Compacts volumes automatically when they have enough garbage. Garbage is counted as it arises, so nothing has to be measured while
+// there is little. A compaction uses new volumes, and a store can create only a limited number in its lifetime, so it runs rarely.
 import type { DaemonLog } from '@backpack/system'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { CompactedVolume, Compactor } from './compactor.js'
 
 /** So that reads and writes keep most of the disk. */
 const bytesPerSecondMax = 32 * 1024 * 1024
-/** When the disk is nearly full, less garbage is worth the work, and this part of a whole volume does not wait for its turn. */
-const garbageRatioWhenShort = 0.05
-const lookForShortageMs = 60_000
 /**
- * All volumes are measured anew after so long, because tombstones and what is kept for a time become garbage without a change. It comes
- * earlier if deleted blobs are kept for less.
+ * When the disk is nearly full, less garbage is worth the work, and garbage of this fraction of a full volume is compacted without
+ * waiting for the interval.
  */
-const wholeLookMsMax = 24 * 3_600_000
-/** A volume that had to stay is not tried again before this time. */
+const garbageRatioWhenShort = 0.05
+const shortageCheckMs = 60_000
+/**
+ * All volumes are measured again at this interval, because tombstones and retained blobs become garbage without any write. The
+ * interval is shorter if deleted blobs are retained for less time.
+ */
+const fullScanMsMax = 24 * 3_600_000
+/** A volume that could not be removed is not retried before this time. */
 const retryMs = { damaged: 24 * 3_600_000, 'no-room': 600_000 } as const
 
 export interface AutoCompactionContext {
@@ -35,17 +38,17 @@ interface Worth {
   readonly garbageBytesMin: number
 }
 
-/** All its times are those of performance.now(), so it does not matter when somebody sets the clock. */
+/** All its times are those of performance.now(), so it does not matter if the system clock is changed. */
 export class AutoCompaction {
-  readonly #parts: AutoCompactionContext
+  readonly #context: AutoCompactionContext
   readonly #timer: NodeJS.Timeout
   readonly #notBeforeMs = new Map<number, number>()
   #dueAtMs = 0
-  #wholeLookAtMs = 0
+  #fullScanAtMs = 0
 
-  constructor(parts: AutoCompactionContext) {
-    this.#parts = parts
-    this.#timer = setInterval(() => void this.#run(), Math.min(parts.everyMs, lookForShortageMs)).unref()
+  constructor(context: AutoCompactionContext) {
+    this.#context = context
+    this.#timer = setInterval(() => void this.#run(), Math.min(context.everyMs, shortageCheckMs)).unref()
   }
 
   stop(): void {
@@ -53,25 +56,25 @@ export class AutoCompaction {
   }
 
   async #run(): Promise<void> {
-    const { compactor, isShort, isHeld, log, everyMs, volumeBytesMax } = this.#parts
-    const { keepDeletedMs = wholeLookMsMax } = this.#parts
+    const { compactor, isShort, isHeld, log, everyMs, volumeBytesMax } = this.#context
+    const { keepDeletedMs = fullScanMsMax } = this.#context
     if (compactor.isRunning) return
     try {
       const short = await isShort()
       const nowMs = performance.now()
       const isDue = nowMs >= this.#dueAtMs
-      // What it moves would take the last room, and nothing would come back for it.
+      // During a hold, moving needles would use up the remaining space and free none.
       if (short ? isHeld() : !isDue) return
       if (isDue) this.#dueAtMs = nowMs + everyMs
-      const usualRatio = this.#parts.garbageRatioMin
+      const usualRatio = this.#context.garbageRatioMin
       const garbageRatioMin = short ? Math.min(garbageRatioWhenShort, usualRatio) : usualRatio
       const garbageBytesMin = isDue ? 0 : garbageRatioMin * volumeBytesMax
-      const isWholeLook = isDue && nowMs >= this.#wholeLookAtMs
-      const mayBeWorthIt = isWholeLook
+      const isFullScan = isDue && nowMs >= this.#fullScanAtMs
+      const mayBeWorthIt = isFullScan
         ? undefined
         : (volume: Volume) => this.#mayBeWorthIt(volume, { garbageRatioMin, garbageBytesMin })
       const { volumes } = await compactor.run({ garbageRatioMin, bytesPerSecondMax, mayBeWorthIt })
-      if (isWholeLook) this.#wholeLookAtMs = nowMs + Math.min(keepDeletedMs, wholeLookMsMax)
+      if (isFullScan) this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)
       for (const volume of volumes) this.#note(volume)
     } catch (err) {
       if (!compactor.isClosed) log.warn({ err }, 'compaction ended early, and is tried again')

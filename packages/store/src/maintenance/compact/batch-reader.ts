@@ -1,19 +1,19 @@
-// Reads the needles that are going to be moved, many at once. A read of its own for each would cost more than all the rest of a move, and
-// every request that comes meanwhile would wait for that.
+// Reads the needles to be moved in batches. A separate read for each would cost more than the rest of a move, and would delay every
+// concurrent request.
 import { ReusedBuffers } from '@backpack/protocol'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 
-/** Between two reads, requests have their turn. */
+/** Requests can run between two reads. */
 const readBytesMax = 512 * 1024
-/** Rather than leave out so few bytes, they are read, too. */
+/** Gaps up to this size are read rather than skipped. */
 const gapBytesMax = 64 * 1024
-/** Three requests for many photos at once need so much, also if the photos are scattered. */
-const keptBuffers = { freeBytesMax: 16 * 1024 * 1024, freeMax: 300 }
+/** Enough for three batch requests, even if the photos are scattered. */
+const poolLimits = { freeBytesMax: 16 * 1024 * 1024, freeMax: 300 }
 
-/** Bytes that stay as they are until release() is called. */
+/** Bytes that remain valid until release() is called. */
 export interface HeldBytes {
   readonly bytes: Buffer
   release(): void
@@ -38,41 +38,41 @@ interface Wanted extends Located {
 export class BatchReader {
   #wanted: Wanted[] = []
   #isReading = false
-  /** They are used again, because the garbage collector would otherwise run all the time. */
-  readonly #buffers = new ReusedBuffers(keptBuffers)
+  /** Buffers are reused, because the garbage collector would otherwise run all the time. */
+  readonly #buffers = new ReusedBuffers(poolLimits)
 
-  /** Returns what the volume has at this place. The end may be missing. Throws STORE_CLOSED and the errors of the disk. */
+  /** Returns the bytes of the volume at this location. The end may be missing. Throws STORE_CLOSED and the errors of the disk. */
   read(volume: Volume, entry: NeedleLocation): Promise<HeldBytes> {
     return new Promise((resolve, reject) => {
       this.#wanted.push({ volume, entry, resolve, reject })
       if (this.#isReading) return
       this.#isReading = true
-      // Those that are asked for in the same turn are read together.
+      // Reads that are requested in the same iteration of the event loop are batched.
       setImmediate(() => void this.#readAll())
     })
   }
 
   async #readAll(): Promise<void> {
     while (this.#wanted.length > 0) {
-      for (const together of neighboursIn(this.#wanted.splice(0))) {
+      for (const batch of neighboursIn(this.#wanted.splice(0))) {
         try {
-          await this.#readBatch(together)
+          await this.#readBatch(batch)
         } catch (error) {
-          for (const { reject } of together) reject(error)
+          for (const { reject } of batch) reject(error)
         }
       }
     }
     this.#isReading = false
   }
 
-  async #readBatch(together: readonly Wanted[]): Promise<void> {
-    const { volume } = together[0] as Wanted
-    const { startBytes, bytes, release: releaseAll } = await this.readNeighbours(volume, together)
-    let users = together.length
+  async #readBatch(batch: readonly Wanted[]): Promise<void> {
+    const { volume } = batch[0] as Wanted
+    const { startBytes, bytes, release: releaseAll } = await this.readNeighbours(volume, batch)
+    let users = batch.length
     const release = () => {
       if (--users === 0) releaseAll()
     }
-    for (const { entry, resolve } of together) {
+    for (const { entry, resolve } of batch) {
       const at = entry.offsetBytes - startBytes
       resolve({ bytes: bytes.subarray(at, at + entry.lengthBytes), release })
     }
@@ -98,7 +98,7 @@ function endOf({ entry }: Located): number {
   return entry.offsetBytes + entry.lengthBytes
 }
 
-/** Returns groups that are close enough to each other to be read with one call. Whoever wants many asks for them in order. */
+/** Returns groups that are close enough to each other to be read with one call. Callers that want many request them in order. */
 export function neighboursIn<Each extends Located>(wanted: readonly Each[]): Each[][] {
   const groups: Each[][] = []
   let group: Each[] = []

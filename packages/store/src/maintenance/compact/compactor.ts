@@ -1,5 +1,5 @@
-// Gives back the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
-// removed. Reads and writes go on. One volume is moved at a time, so the disk needs room for the rest of one.
+// Reclaims the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
+// removed. Reads and writes continue. One volume is moved at a time, so the disk needs room for the surviving needles of one.
 import type { DaemonLog } from '@backpack/system'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
@@ -24,15 +24,15 @@ const movesAtOnce = 32
 const spareBytes = 64 * 1024 * 1024
 
 export interface CompactOptions {
-  /** Moves volumes of which at least this part is garbage. Default: 0.25. */
+  /** Moves volumes of which at least this fraction is garbage. Default: 0.25. */
   readonly garbageRatioMin?: number | undefined
-  /** Only says what would be moved. */
+  /** Only reports what would be moved. */
   readonly dryRun?: boolean | undefined
   /** Bytes that are moved in a second. Default: as fast as possible. */
   readonly bytesPerSecondMax?: number | undefined
   readonly signal?: AbortSignal | undefined
   readonly onProgress?: ((progress: CompactProgress) => void) | undefined
-  /** Called when a volume is done, so that an interrupted compaction can say what it did. */
+  /** Called when a volume is done, so that an interrupted compaction can report what it did. */
   readonly onVolume?: ((volume: CompactedVolume) => void) | undefined
 }
 
@@ -45,7 +45,7 @@ export interface CompactProgress {
 
 export interface CompactedVolume extends VolumeUse {
   /**
-   * - `removed`: nothing in it is needed. Its files go when the grace time is over. Its `damagedNeedles` have moved as they are.
+   * - `removed`: nothing in it is needed. Its files are removed after the grace period. Its `damagedNeedles` have moved as they are.
    * - `planned`: in a dry run. `lackingBytes` says whether there is room now.
    * - `damaged`: some needles or their headers cannot be read, so the volume stays. The others were moved.
    * - `no-room`: nothing was moved, as the disk lacks `lackingBytes` for it.
@@ -60,7 +60,7 @@ export interface CompactedVolume extends VolumeUse {
 export interface CompactResult {
   readonly volumes: readonly CompactedVolume[]
   readonly regainedBytes: number
-  /** What came back besides from the sizes of such blobs, or would in a dry run. Missing if that is nothing. */
+  /** The additional space reclaimed from the variants of such blobs, or that would be in a dry run. Missing if it is zero. */
   readonly sizesBytes?: number | undefined
 }
 
@@ -69,7 +69,7 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'> {
   readonly keyMap: KeyMap
   /** It must sync each needle before it is acknowledged, whatever the store does with new blobs. */
   readonly writer: VolumeWriter
-  /** All that may be filling a volume. */
+  /** All writers that may be appending to a volume. */
   readonly writers: readonly VolumeWriter[]
   readonly remover: VolumeRemover
   readonly retired: RetiredVolumes
@@ -80,18 +80,18 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'> {
   readonly log: DaemonLog
 }
 
-/** Measuring a volume reads its index log. Without a selection, all are measured, and the tombstones that may go are found. */
+/** Measuring a volume reads its index log. Without a selection, all are measured, and the tombstones that may be dropped are found. */
 interface Selection {
   readonly mayBeWorthIt?: ((volume: Volume) => boolean) | undefined
 }
 
 export class Compactor {
-  readonly #parts: CompactorContext
+  readonly #context: CompactorContext
   #running: Promise<CompactResult> | undefined
   readonly #closing = new AbortController()
 
-  constructor(parts: CompactorContext) {
-    this.#parts = parts
+  constructor(context: CompactorContext) {
+    this.#context = context
   }
 
   /** Throws STORE_BUSY if another compaction is running, the reason of the signal, and the errors of put(). */
@@ -131,28 +131,28 @@ export class Compactor {
     const signals = given.signal === undefined ? [] : [given.signal]
     const options = { ...given, signal: AbortSignal.any([this.#closing.signal, ...signals]) }
     const uses: VolumeUse[] = []
-    const { volumes: all, retired, census, bin, keyMap } = this.#parts
-    const parts = currentContext(keyMap, options.signal)
-    if (!dryRun && mayBeWorthIt === undefined) await census.take(parts)
+    const { volumes: all, retired, census, bin, keyMap } = this.#context
+    const context = currentContext(keyMap, options.signal)
+    if (!dryRun && mayBeWorthIt === undefined) await census.take(context)
     for (const volume of all.all()) {
       if (retired.has(volume) || bin.keeps(volume) || mayBeWorthIt?.(volume) === false) continue
-      uses.push(await measureVolume(parts, volume, census))
+      uses.push(await measureVolume(context, volume, census))
     }
     const plan = planCompaction(uses, {
       garbageRatioMin,
       isDamaged: (id) => (all.get(id)?.damagedRegions ?? 0) > 0,
     })
-    const pace = new Pace(
+    const throttle = new Throttle(
       options,
       plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0),
     )
     const volumes: CompactedVolume[] = []
     for (const use of plan) {
-      const volume = this.#parts.volumes.get(use.volumeId)
+      const volume = this.#context.volumes.get(use.volumeId)
       if (volume === undefined) continue
       const done = dryRun
         ? { ...unmoved(use, 'planned'), lackingBytes: await this.#lackingBytes(use) }
-        : await this.#compact(volume, use, pace, options.signal)
+        : await this.#compact(volume, use, throttle, options.signal)
       if (done === undefined) continue
       volumes.push(done)
       options.onVolume?.(done)
@@ -165,21 +165,21 @@ export class Compactor {
   async #compact(
     volume: Volume,
     use: VolumeUse,
-    pace: Pace,
+    throttle: Throttle,
     signal: AbortSignal,
   ): Promise<CompactedVolume | undefined> {
-    const { writers, remover, retired, log } = this.#parts
+    const { writers, remover, retired, log } = this.#context
     if ((await this.#lackingBytes(use)) > 0) await retired.makeRoom()
-    await this.#parts.dropSizes(await this.#lackingBytes(use))
+    await this.#context.dropSizes(await this.#lackingBytes(use))
     const lackingBytes = await this.#lackingBytes(use)
     if (lackingBytes > 0) return { ...unmoved(use, 'no-room'), lackingBytes }
-    // Also if it has to wait: with one large upload after the other, its end would never be free.
+    // Retire it even if it has to wait: with back-to-back large uploads, its tail would never be free.
     volume.file.retired = true
     if (volume.file.isTaken && !volume.file.sealed) return undefined
     for (const writer of writers) await writer.leave(volume)
-    const moved = await this.#moveAll(volume, pace, signal)
-    const binnedBytes = await this.#moveToBin(volume, pace, signal)
-    const result = { ...use, ...moved, movedBytes: moved.movedBytes + binnedBytes, lackingBytes: 0 }
+    const moved = await this.#moveAll(volume, throttle, signal)
+    const trashedBytes = await this.#moveToTrash(volume, throttle, signal)
+    const result = { ...use, ...moved, movedBytes: moved.movedBytes + trashedBytes, lackingBytes: 0 }
     if (!(await remover.isEmptied(volume, signal))) {
       log.warn({ volumeId: volume.id }, 'a volume has damage, and is not removed')
       return { ...result, outcome: 'damaged' }
@@ -192,15 +192,15 @@ export class Compactor {
 
   async #lackingBytes({ liveBytes, keptBytes }: VolumeUse): Promise<number> {
     const movingBytes = liveBytes + keptBytes
-    return movingBytes === 0 ? 0 : Math.max(0, movingBytes + spareBytes - (await this.#parts.freeBytes()))
+    return movingBytes === 0 ? 0 : Math.max(0, movingBytes + spareBytes - (await this.#context.freeBytes()))
   }
 
-  async #moveAll(volume: Volume, pace: Pace, signal: AbortSignal) {
+  async #moveAll(volume: Volume, throttle: Throttle, signal: AbortSignal) {
     const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
-    const { keyMap, census } = this.#parts
-    const parts = currentContext(keyMap, signal)
-    for await (const { cursor, places } of currentNeedles(parts, volume, census.isNeeded)) {
+    const { keyMap, census } = this.#context
+    const context = currentContext(keyMap, signal)
+    for await (const { cursor, places } of currentNeedles(context, volume, census.isNeeded)) {
       const needles = places.map((place) => {
         cursor.at = place
         census.noteMove(cursor)
@@ -209,16 +209,16 @@ export class Compactor {
       })
       for (let at = 0; at < needles.length; at += movesAtOnce) {
         const some = needles.slice(at, at + movesAtOnce)
-        const ends = await allSettled(
+        const outcomes = await allSettled(
           some.map(({ name, ...place }) => this.#move(name, { volumeId: volume.id, ...place })),
         )
-        for (const end of ends) counts[end]++
+        for (const outcome of outcomes) counts[outcome]++
         const bytes = some.reduce(
-          (sum, { lengthBytes }, index) => sum + (ends[index]?.startsWith('moved') ? lengthBytes : 0),
+          (sum, { lengthBytes }, index) => sum + (outcomes[index]?.startsWith('moved') ? lengthBytes : 0),
           0,
         )
         movedBytes += bytes
-        await pace.moved(volume.id, bytes)
+        await throttle.moved(volume.id, bytes)
         signal.throwIfAborted()
       }
     }
@@ -226,15 +226,15 @@ export class Compactor {
   }
 
   /** Returns the bytes that moved. */
-  async #moveToBin(volume: Volume, pace: Pace, signal: AbortSignal): Promise<number> {
-    const { keyMap, census, bin } = this.#parts
+  async #moveToTrash(volume: Volume, throttle: Throttle, signal: AbortSignal): Promise<number> {
+    const { keyMap, census, bin } = this.#context
     let movedBytes = 0
     const add = async (records: readonly IndexRecord[]) => {
       bin.closeOldVolumes()
       const sizes = await allSettled(records.map((record) => bin.add(volume.id, record)))
       const bytes = sizes.reduce((sum, size) => sum + size, 0)
       movedBytes += bytes
-      await pace.moved(volume.id, bytes)
+      await throttle.moved(volume.id, bytes)
       signal.throwIfAborted()
     }
     for await (const { cursor, places, present } of replacedNeedles(currentContext(keyMap, signal), volume)) {
@@ -249,7 +249,7 @@ export class Compactor {
   }
 
   #move(name: Buffer, place: Place): Promise<MoveEnd> {
-    return moveNeedle(this.#parts, name, place)
+    return moveNeedle(this.#context, name, place)
   }
 }
 
@@ -257,21 +257,21 @@ function unmoved(use: VolumeUse, outcome: CompactedVolume['outcome']): Compacted
   return { ...use, outcome, movedNeedles: 0, movedBytes: 0, damagedNeedles: 0, lackingBytes: 0 }
 }
 
-/** Like Promise.all(), but nothing is still under way when it throws. */
+/** Like Promise.all(), but nothing is still in flight when it throws. */
 async function allSettled<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   await Promise.allSettled(promises)
   return Promise.all(promises)
 }
 
-type PaceOptions = Pick<CompactOptions, 'bytesPerSecondMax' | 'onProgress' | 'signal'>
+type ThrottleOptions = Pick<CompactOptions, 'bytesPerSecondMax' | 'onProgress' | 'signal'>
 
-class Pace {
-  readonly #options: PaceOptions
+class Throttle {
+  readonly #options: ThrottleOptions
   readonly #totalBytes: number
   readonly #startedAtMs = performance.now()
   #movedBytes = 0
 
-  constructor(options: PaceOptions, totalBytes: number) {
+  constructor(options: ThrottleOptions, totalBytes: number) {
     this.#options = options
     this.#totalBytes = totalBytes
   }

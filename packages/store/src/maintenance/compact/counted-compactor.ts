@@ -1,4 +1,4 @@
-// Remembers what the last compaction did, also after a restart, so that statistics can show it without reading a volume.
+// Persists what the last compaction did across restarts, so that statistics can show it without reading a volume.
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import { Compactor, type CompactorContext, type CompactResult } from './compactor.js'
@@ -27,9 +27,9 @@ export class CountedCompactor extends Compactor {
   #last: LastCompaction | undefined
   #running: Promise<unknown> = Promise.resolve()
 
-  constructor(parts: CountedCompactorContext) {
-    super(parts)
-    this.#file = new StateFile(parts, 'compaction.json', figuresSchema)
+  constructor(context: CountedCompactorContext) {
+    super(context)
+    this.#file = new StateFile(context, 'compaction.json', figuresSchema)
     this.#last = this.#file.read()
   }
 
@@ -70,13 +70,13 @@ export class CountedCompactor extends Compactor {
       })
     } finally {
       if (movedBytes > 0 || removedVolumes > 0) {
-        await this.#remember({ endedAtMs: Date.now(), movedBytes, regainedBytes, removedVolumes })
+        await this.#persist({ endedAtMs: Date.now(), movedBytes, regainedBytes, removedVolumes })
       }
     }
   }
 
-  /** The file is only for people. If it cannot be written, the figures are gone after a restart. */
-  async #remember(last: LastCompaction): Promise<void> {
+  /** The file is only informational. If it cannot be written, the figures are gone after a restart. */
+  async #persist(last: LastCompaction): Promise<void> {
     this.#last = last
     await this.#file.tryWrite(last, 'the figures of this compaction are not remembered over a restart')
   }

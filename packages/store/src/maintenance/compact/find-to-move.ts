@@ -26,7 +26,7 @@ export interface HeldNeedle {
   release(): void
 }
 
-/** Each store has its own, so that a disk that hangs holds up no other. */
+/** One per store, so that a hung disk blocks no other store. */
 const readers = new WeakMap<VolumeSet, BatchReader>()
 
 export function readerOf(volumes: VolumeSet): BatchReader {
@@ -36,8 +36,8 @@ export function readerOf(volumes: VolumeSet): BatchReader {
 }
 
 /**
- * Like BlobFinder.find(), which has the last word about every needle that is not sound where it should be. Of one with damaged data, it
- * gives the header.
+ * Like BlobFinder.find(), which decides about every needle that is not intact at its expected location. For a needle with damaged
+ * data, it returns the header.
  */
 export async function findToMove(
   { finder, keyMap, volumes }: MoveSource,
@@ -75,7 +75,7 @@ async function readSound(
   return undefined
 }
 
-/** Returns what stands at this place if it is a needle of this name with sound data. */
+/** Returns the needle at this location if it has this name and intact data. */
 export function soundNeedle(bytes: Buffer, place: NeedlePlace, name: Buffer): NeedleRead | undefined {
   const header = readAnyHeader(bytes, 0, place)
   if (typeof header === 'string' || isErased(header)) return undefined

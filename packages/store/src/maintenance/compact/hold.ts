@@ -1,5 +1,6 @@
-// Somebody who copies the data directory can hold the store, so that no volume goes before it is copied. A small file says until when.
-// Another one says that the store is removing volumes. Each side writes its file before it looks for the other's, so one of them waits.
+// A process that copies the data directory can place a hold on the store, so that no volume is removed before it is copied. A small
+// file records when the hold expires. Another one shows that the store is removing volumes. Each side writes its file before it checks
+// for the other's, so one of them waits.
 import { privateFileMode } from '@backpack/system'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
@@ -9,7 +10,7 @@ import { DirectoryLock } from '../../engine/disk/directory-lock.js'
 import type { DiskFiles } from '../../engine/disk/disk-files.js'
 import { replaceFile } from '../../engine/disk/replace-file.js'
 
-/** If the copy ends without a release, the store goes on after this time at the latest. */
+/** If the copy ends without a release, the store resumes after this time at the latest. */
 export const holdMsMax = 7 * 24 * 3_600_000
 
 const holdSchema = z.object({ untilMs: z.number() })
@@ -27,12 +28,12 @@ function readUntilMs(file: string): number {
   try {
     return holdSchema.parse(JSON.parse(readFileSync(file, 'utf8'))).untilMs
   } catch {
-    // Perhaps another user holds the store, whose file cannot be read. It still says when he began.
+    // Perhaps another user holds the store, and the file is unreadable. Its modification time still shows when the hold began.
     return begunMs(file) + holdMsMax
   }
 }
 
-/** Long ago if nobody holds the store. If the disk does not tell, somebody may be holding it. */
+/** Long ago if nobody holds the store. If the file cannot be examined, somebody may be holding it. */
 function begunMs(file: string): number {
   try {
     return statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Number.NEGATIVE_INFINITY

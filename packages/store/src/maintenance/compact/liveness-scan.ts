@@ -1,5 +1,5 @@
-// Walks through all index logs before a compaction, to find what it need not move: tombstones that nobody needs any more, and deleted
-// blobs whose time in the bin is over.
+// Scans all index logs before a compaction, to find what it need not move: tombstones that are no longer needed, and deleted blobs
+// whose retention in the trash is over.
 import { randomBytes } from 'node:crypto'
 import {
   type CurrentNeedlesContext,
@@ -20,24 +20,24 @@ import { NameSet } from './name-set.js'
 export interface LivenessScanContext {
   readonly volumes: VolumeSet
   readonly tombstones: Tombstones
-  /** Undefined: there is no bin. */
+  /** Undefined: there is no trash. */
   readonly keepDeletedMs: number | undefined
 }
 
 interface Findings {
   readonly safeBeforeMs: number
-  /** How far each volume went. Of later needles nothing is known. */
+  /** The end offset of each volume at the time of the scan. Nothing is known about later needles. */
   readonly ends: ReadonlyMap<number, number>
-  /** Deleted names that still have older needles. These would come back when the key map is made anew. */
+  /** Deleted names that still have older needles. These would reappear when the key map is rebuilt. */
   readonly needTombstone: NameSet
-  /** Names that were written or deleted since this time. What they replaced may still belong in the bin. */
+  /** Names that were written or deleted since this time. What they replaced may still belong in the trash. */
   readonly changed: NameSet
 }
 
 export class Census implements Needs {
   readonly #parts: LivenessScanContext
   #findings: Findings | undefined
-  /** Damaged parts may hide older needles that a later repair of the index log finds. */
+  /** Damaged regions may hide older needles that a later repair of the index log finds. */
   #hidesNeedles = false
 
   constructor(parts: LivenessScanContext) {
@@ -54,7 +54,7 @@ export class Census implements Needs {
     const hash = new NameHash(randomBytes(hashKeyBytes))
     const findings = {
       safeBeforeMs,
-      // Before the walk: whatever changes meanwhile counts as new.
+      // Before the scan: whatever changes meanwhile counts as new.
       ends: new Map(volumes.all().map(({ id, file }) => [id, file.committedBytes])),
       needTombstone: new NameSet(hash, counted.tombstones),
       changed: new NameSet(hash, keepDeletedMs === undefined ? 0 : counted.names),
@@ -85,24 +85,24 @@ export class Census implements Needs {
     return findings.needTombstone.has(cursor)
   }
 
-  /** Whether a replaced needle belongs in the bin. `present` is where the newest one of its name is. */
+  /** Whether a replaced needle belongs in the trash. `present` is where the newest one of its name is. */
   isKept(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
     const findings = this.#findings
     if (this.#parts.keepDeletedMs === undefined || present === undefined) return false
     if (cursor.tombstone || isErased(cursor) || hasEnded(cursor.endSeconds)) return false
-    // Once is enough: a volume of the bin stays until the time of all its blobs is over.
+    // Once is enough: a trash volume stays until the retention of all its blobs is over.
     if (this.#writerOf(cursor) === 'bin') return false
     if (findings === undefined || findings.changed.has(cursor)) return true
     return this.#isNew(findings, present)
   }
 
-  /** Call it before the newest needle of a name moves: in its new place, nobody sees that it is new. */
+  /** Call it before the newest needle of a name moves: its new location does not show that it is new. */
   noteMove(cursor: IndexCursor): void {
     const findings = this.#findings
     if (findings !== undefined && this.#isNew(findings, cursor)) findings.changed.add(cursor)
   }
 
-  /** Whether it was written since the walk. What compaction has moved is as old as before. */
+  /** Whether it was written since the scan. What compaction has moved is as old as before. */
   #isNew(findings: Findings, place: Place): boolean {
     return this.#writerOf(place) !== 'moved' && isLater(findings, place)
   }

@@ -9,7 +9,7 @@ import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 
-/** Of a blob that has ended, compaction keeps only a tombstone. */
+/** Of an expired blob, compaction keeps only a tombstone. */
 const tombstoneBytesMax = 64
 
 export interface VolumeUse {
@@ -18,9 +18,9 @@ export interface VolumeUse {
   readonly usedBytes: number
   /** The newest needles of their names, with the tombstones. */
   readonly liveBytes: number
-  /** Deleted and overwritten blobs that may still come back. */
+  /** Deleted and overwritten blobs that may still be restored. */
   readonly keptBytes: number
-  /** What speaks for compaction: all garbage, and also what is kept if the volume is older than that time. */
+  /** The bytes that count towards compaction: all garbage, plus the retained blobs if the volume is older than the retention period. */
   readonly dueBytes: number
   readonly liveNeedles: number
   readonly tombstones: number
@@ -29,9 +29,9 @@ export interface VolumeUse {
 export interface Needs {
   /** Whether the newest needle of a name is needed. */
   readonly isNeeded: (cursor: IndexCursor) => boolean
-  /** Whether a replaced needle is. `present` is where the newest one of its name is. */
+  /** Whether a replaced needle is retained. `present` is where the newest one of its name is. */
   isKept(cursor: IndexCursor, present: NeedleLocation | undefined): boolean
-  /** Such blobs go only when they have been moved to the bin once. */
+  /** Whether the volume's retained blobs are due for the trash. They are dropped only after they have been moved there once. */
   belongsInBin(volume: Volume): boolean
 }
 
@@ -39,7 +39,7 @@ const allCurrent: Needs = { isNeeded: () => true, isKept: () => false, belongsIn
 
 /** Reads the index log, some records at a time. Throws the errors of the key map. */
 export async function measureVolume(
-  parts: CurrentNeedlesContext,
+  context: CurrentNeedlesContext,
   volume: Volume,
   needs: Needs = allCurrent,
 ): Promise<VolumeUse> {
@@ -48,12 +48,12 @@ export async function measureVolume(
   let liveNeedles = 0
   let tombstones = 0
   const replacedBytes = volume.replacedBytes
-  for await (const { cursor, places, present } of indexedNeedles(parts, volume, () => true)) {
+  for await (const { cursor, places, present } of indexedNeedles(context, volume, () => true)) {
     for (const [at, place] of places.entries()) {
       cursor.at = place
       const entry = present[at]
       if (entry !== undefined && standsAt(cursor, entry)) {
-        if (!needs.isNeeded(cursor) || parts.damaged.has(entry)) continue
+        if (!needs.isNeeded(cursor) || context.damaged.has(entry)) continue
         liveBytes += hasEnded(cursor.endSeconds) ? tombstoneBytesMax : cursor.lengthBytes
         liveNeedles++
         if (cursor.tombstone) tombstones++

@@ -29,8 +29,8 @@ export interface NeedleMover extends MoveSource {
 export type MoveEnd = 'moved' | 'replaced' | 'moved-damaged' | 'stuck'
 
 /**
- * 'replaced': meanwhile the name has a newer needle. 'moved-damaged': its data does not verify, and neither does that of its copy. 'stuck':
- * its header is damaged, or the disk does not give it back, so it stays where it is. Throws the errors of the disk and the key map.
+ * 'replaced': meanwhile the name has a newer needle. 'moved-damaged': its data does not verify, and neither does that of its copy.
+ * 'stuck': its header is damaged, or it cannot be read, so it stays where it is. Throws the errors of the disk and the key map.
  */
 export function moveNeedle(mover: NeedleMover, name: Buffer, place: Place): Promise<MoveEnd> {
   return mover.holding(name.toString('utf8'), async () => {
@@ -56,8 +56,8 @@ async function moveFound(
   { name, place }: { name: Buffer; place: Place },
 ): Promise<MoveEnd> {
   if (found === undefined || !isSamePlace(found.entry, place)) return 'replaced'
-  // The key map may keep the name longer than the bytes of the needle are held. A scan that has passed other volumes must still meet the
-  // needle, and of two equal ones the later place counts.
+  // The key map may keep the name longer than the bytes of the needle are held. A scan that has passed other volumes must still find
+  // the needle, and of two equal ones the later location wins.
   const target = { name, replaces: found.entry, aboveVolumeId: place.volumeId }
   const { file } = found.volume
   if (!file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
@@ -70,7 +70,7 @@ async function moveFound(
     const state = await stateOfData(found)
     if (state !== 'sound') finder.noteDamage(found.entry)
     if (state === 'unreadable') return 'stuck'
-    // Damaged data keeps the checksums that it fails. So it is never served, hides what it replaced, and can be healed.
+    // Damaged data keeps the checksums that it fails. So it is never served, hides what it replaced, and can be repaired.
     const moved = await writer.append({ ...draftOf(found), ...target, isDamaged: state === 'damaged' })
     if (state === 'damaged') {
       volumes.damaged.note(moved)
@@ -90,7 +90,7 @@ async function stateOfData(found: FoundNeedle): Promise<'sound' | 'damaged' | 'u
   const { entry, volume, needle } = found
   try {
     if (needle.dataVerified) return 'sound'
-    // A small needle has just failed. If it verifies now, the next read may give anything.
+    // A small needle has just failed verification. If it verifies now, the next read may return anything.
     if (await chunksVerify(found)) return isReadWhole(entry.lengthBytes) ? 'unreadable' : 'sound'
     const part = Buffer.allocUnsafe(chunkBytes)
     for (let at = 0; at < entry.lengthBytes; at += chunkBytes) {
@@ -105,7 +105,7 @@ async function stateOfData(found: FoundNeedle): Promise<'sound' | 'damaged' | 'u
   }
 }
 
-/** For a blob that has ended. Replicas count both alike. */
+/** For an expired blob. Replicas treat the expired blob and its tombstone alike. */
 function tombstoneOf({ needle }: FoundNeedle) {
   return {
     name: nameOf(needle),

@@ -1,4 +1,4 @@
-// Remembers very many names in little memory. It may also have a name that was never added, but it never lacks one.
+// Stores very many names in little memory. It may have false positives, but no false negatives.
 import type { NameHash } from '../../engine/key-map/name-hash.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 
@@ -11,7 +11,7 @@ export class NameSet {
   readonly #hash: NameHash
   readonly #bits: Uint8Array
 
-  /** `names` is how many there may be; -1 if nobody knows. */
+  /** `names` is how many there may be; -1 if unknown. */
   constructor(hash: NameHash, names: number) {
     this.#hash = hash
     let bits = names === -1 ? bitsMax / 8 : bitsMin

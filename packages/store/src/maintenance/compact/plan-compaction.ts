@@ -2,18 +2,18 @@
 import type { VolumeUse } from './measure-volume.js'
 
 export interface PlanOptions {
-  /** A volume is moved if at least this part of it is due. */
+  /** A volume is moved if at least this fraction of it is due. */
   readonly garbageRatioMin: number
   /** Such a volume is always moved. While it is there, all tombstones stay, because it may hide what they deleted. */
   readonly isDamaged: (volumeId: number) => boolean
 }
 
-/** The space that comes back. */
+/** The space that is reclaimed. */
 export function garbageOf({ usedBytes, liveBytes, keptBytes }: VolumeUse): number {
   return usedBytes - liveBytes - keptBytes
 }
 
-/** The volume that gives back most for each byte that has to be moved comes first. */
+/** The volume that reclaims the most for each byte that has to be moved comes first. */
 export function planCompaction(
   uses: readonly VolumeUse[],
   { garbageRatioMin, isDamaged }: PlanOptions,

@@ -1,12 +1,12 @@
-// Volumes that compaction has emptied stay for a while, because somebody may be copying the directory: his copy has the new place of a
-// photo only if he began after it was written.
+// Volumes that compaction has emptied stay for a grace period, because a copy of the directory may be in progress: the copy has the
+// new location of a photo only if it began after that was written.
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { beginRemoval, endRemoval, isHeld } from './hold.js'
 
-const lookEveryMs = 1_000
+const checkEveryMs = 1_000
 /** After an error. */
 const retryMs = 60_000
 
@@ -18,87 +18,87 @@ export interface RetiredVolumesContext extends StateFileContext {
   readonly graceMs: number
   /** A hold lasts no longer than this after the volume was emptied. */
   readonly heldMsMax: number
-  /** Whether uploads are about to be refused. Then nothing waits for its time. */
+  /** Whether uploads are about to be refused. Then the grace period is skipped. */
   readonly isShort: () => Promise<boolean>
   /** Removes a volume if nothing in it is needed. Returns false if something is. */
   readonly remove: (volume: Volume) => Promise<boolean>
 }
 
 export class RetiredVolumes {
-  readonly #parts: RetiredVolumesContext
-  /** Since when, in ms since 1970. */
+  readonly #context: RetiredVolumesContext
+  /** When each volume was emptied, in ms since 1970. */
   readonly #sinceMs = new Map<Volume, number>()
   /** The file only saves work. Without it, the next compaction finds these volumes empty. */
   readonly #file: StateFile<z.infer<typeof fileSchema>>
-  /** Set while there are any. */
+  /** Set while there are retired volumes. */
   #timer: NodeJS.Timeout | undefined
   #working: Promise<void> = Promise.resolve()
   #closed = false
   /** As in performance.now(). */
   #notBeforeMs = 0
 
-  constructor(parts: RetiredVolumesContext) {
-    this.#parts = parts
-    this.#file = new StateFile(parts, 'retired.json', fileSchema)
-    if (parts.readOnly) return
-    // The last process may have died in one.
-    this.#working = endRemoval(parts.path)
+  constructor(context: RetiredVolumesContext) {
+    this.#context = context
+    this.#file = new StateFile(context, 'retired.json', fileSchema)
+    if (context.readOnly) return
+    // The last process may have died during a removal.
+    this.#working = endRemoval(context.path)
     for (const [volumeId, sinceMs] of Object.entries(this.#file.read()?.retired ?? {})) {
-      const volume = parts.volumes.get(Number(volumeId))
+      const volume = context.volumes.get(Number(volumeId))
       if (volume === undefined) continue
       volume.file.retired = true
       this.#sinceMs.set(volume, sinceMs)
     }
-    this.#lookLater()
+    this.#scheduleCheck()
   }
 
-  #lookLater(): void {
+  #scheduleCheck(): void {
     if (this.#sinceMs.size === 0 || this.#closed) return
-    this.#timer ??= setTimeout(() => void this.#look(), lookEveryMs).unref()
+    this.#timer ??= setTimeout(() => void this.#check(), checkEveryMs).unref()
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     if (performance.now() >= this.#notBeforeMs) await this.#removeDue()
     this.#timer = undefined
-    this.#lookLater()
+    this.#scheduleCheck()
   }
 
   has(volume: Volume): boolean {
     return this.#sinceMs.has(volume)
   }
 
-  /** The volume goes when its time is over, perhaps before this resolves. */
+  /** The volume is removed when its grace period is over, perhaps before this resolves. */
   async add(volume: Volume): Promise<void> {
     this.#sinceMs.set(volume, Date.now())
-    this.#lookLater()
+    this.#scheduleCheck()
     await this.#removeDue()
-    if (this.#sinceMs.has(volume)) await this.#remember()
+    if (this.#sinceMs.has(volume)) await this.#persist()
   }
 
-  /** Gives back what nobody holds. */
+  /** Removes the volumes that are not under a hold. */
   makeRoom(): Promise<void> {
     return this.#removeDue({ graceMs: 0 })
   }
 
-  /** The rest goes after the next start. */
+  /** The remaining volumes are removed after the next start. */
   async close(): Promise<void> {
     this.#closed = true
     clearTimeout(this.#timer)
     await this.#working
   }
 
-  #removeDue({ graceMs }: { graceMs: number } = this.#parts): Promise<void> {
+  #removeDue({ graceMs }: { graceMs: number } = this.#context): Promise<void> {
     if (this.#sinceMs.size > 0) this.#working = this.#working.then(() => this.#remove(graceMs))
     return this.#working
   }
 
   /** Never rejects. */
   async #remove(wantedGraceMs: number): Promise<void> {
-    const { path, log, heldMsMax, isShort, remove } = this.#parts
+    const { path, log, heldMsMax, isShort, remove } = this.#context
     const graceMs = wantedGraceMs > 0 && (await isShort().catch(() => false)) ? 0 : wantedGraceMs
     const isDue = (sinceMs: number) => {
       const agoMs = Date.now() - sinceMs
-      // After the clock was set back, the time would never be over.
+      // After the clock was set back, the grace period would never end.
       return isHeld(path) ? agoMs >= heldMsMax : agoMs < 0 || agoMs >= graceMs
     }
     if (![...this.#sinceMs.values()].some(isDue)) return
@@ -116,18 +116,18 @@ export class RetiredVolumes {
         this.#notBeforeMs = performance.now() + retryMs
       }
     }
-    if (removed > 0) await this.#remember()
+    if (removed > 0) await this.#persist()
     await endRemoval(path)
   }
 
-  async #remember(): Promise<void> {
+  async #persist(): Promise<void> {
     const retired = Object.fromEntries([...this.#sinceMs].map(([{ id }, sinceMs]) => [id, sinceMs]))
     if (this.#sinceMs.size > 0) {
       await this.#file.tryWrite({ retired }, 'emptied volumes are not remembered over a restart')
       return
     }
     await this.#file.remove().catch((err: unknown) => {
-      this.#parts.log.warn({ err }, `${this.#file.path} cannot be removed`)
+      this.#context.log.warn({ err }, `${this.#file.path} cannot be removed`)
     })
   }
 }

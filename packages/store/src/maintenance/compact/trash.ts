@@ -1,5 +1,5 @@
-// Keeps deleted and overwritten blobs for as long as undelete() should bring them back. Compaction copies them to volumes of their own.
-// Such a volume is not compacted: when the time of its last blob is over, it goes as a whole.
+// Retains deleted and overwritten blobs for as long as undelete() should be able to restore them. Compaction copies them to dedicated
+// volumes. Such a volume is not compacted: when the retention of its last blob is over, it is removed as a whole.
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import type { DeletionTimes } from '../../engine/volume/deletion-times.js'
 import { compareRank } from '../../engine/volume/blob-version.js'
@@ -9,47 +9,47 @@ import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { draftOf, type NeedleMover } from './move-needle.js'
 
-/** A volume takes blobs for this part of the time that they are kept. */
-const fillingPart = 1 / 8
+/** A volume accepts blobs for this fraction of the retention period. */
+const fillingRatio = 1 / 8
 
 /** The writer must not publish what it writes. */
 export interface TrashContext extends Omit<NeedleMover, 'keyMap'> {
   readonly volumes: VolumeSet
   readonly deaths: Pick<DeletionTimes, 'copy'>
-  /** Undefined: there is no bin any more. */
+  /** Undefined: there is no trash any more. */
   readonly keepDeletedMs: number | undefined
 }
 
 export class Bin {
-  readonly #parts: TrashContext
+  readonly #context: TrashContext
 
-  constructor(parts: TrashContext) {
-    this.#parts = parts
+  constructor(context: TrashContext) {
+    this.#context = context
   }
 
-  /** Whether the volume belongs to the bin, and its time is not over. */
+  /** Whether the volume belongs to the trash, and its retention is not over. */
   keeps({ file }: Volume): boolean {
-    const { keepDeletedMs } = this.#parts
+    const { keepDeletedMs } = this.#context
     const { writer, createdAtMs } = file.superblock
     if (writer !== 'bin' || keepDeletedMs === undefined) return false
-    return Date.now() < createdAtMs + keepDeletedMs * (1 + fillingPart)
+    return Date.now() < createdAtMs + keepDeletedMs * (1 + fillingRatio)
   }
 
-  /** From now on, no blob goes to a volume whose others end much earlier. */
+  /** From now on, no blob goes to a volume whose other blobs leave the trash much earlier. */
   closeOldVolumes(): void {
-    const { volumes, keepDeletedMs = 0 } = this.#parts
+    const { volumes, keepDeletedMs = 0 } = this.#context
     for (const { file } of volumes.all()) {
       const { writer, createdAtMs } = file.superblock
-      if (writer === 'bin' && Date.now() > createdAtMs + keepDeletedMs * fillingPart) file.retired = true
+      if (writer === 'bin' && Date.now() > createdAtMs + keepDeletedMs * fillingRatio) file.retired = true
     }
   }
 
   /**
-   * Returns the bytes that were written: none if the needle is damaged or erased, or if its name still has the same one in another place.
-   * Throws the errors of the disk and the key map.
+   * Returns the bytes that were written: none if the needle is damaged or erased, or if its name still has the same needle in another
+   * location. Throws the errors of the disk and the key map.
    */
   async add(volumeId: number, record: IndexRecord): Promise<number> {
-    const { finder, holding } = this.#parts
+    const { finder, holding } = this.#context
     const present = await finder.present(record.name)
     if (present !== undefined && compareRank(present.rank, record) === 0) return 0
     const copy = () => this.#copy(volumeId, record)
@@ -58,7 +58,7 @@ export class Bin {
   }
 
   async #copy(volumeId: number, record: IndexRecord): Promise<number> {
-    const { volumes, writer, deaths } = this.#parts
+    const { volumes, writer, deaths } = this.#context
     const opened = await openReplaced(volumes, { volumeId, ...record }, { withData: true })
     if (typeof opened === 'string') return 0
     try {

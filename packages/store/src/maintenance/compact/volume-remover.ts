@@ -20,7 +20,7 @@ export interface VolumeRemoverContext {
   readonly keyMap: KeyMap
   readonly census: Census
   readonly finder: BlobFinder
-  /** All that may be filling a volume. */
+  /** All writers that may be appending to a volume. */
   readonly writers: readonly VolumeWriter[]
   /** Reads what it needs of a volume. Never rejects. */
   readonly names: { release(volume: Volume): Promise<void> }
@@ -34,8 +34,8 @@ export class VolumeRemover {
   }
 
   /**
-   * Whether all that was in the volume is in other volumes, for good. Throws KEY_MAP_AWAY, the reason of the signal and the errors of
-   * sync().
+   * Whether everything in the volume is durably stored in other volumes. Throws KEY_MAP_AWAY, the reason of the signal and the errors
+   * of sync().
    */
   async isEmptied(volume: Volume, signal?: AbortSignal): Promise<boolean> {
     const { keyMap } = this.#parts
@@ -47,7 +47,7 @@ export class VolumeRemover {
     return this.#isReplacedForGood(volume)
   }
 
-  /** A power cut leaves damage where photos were on their way that nobody was told of. This needs not stay. */
+  /** A power cut leaves damage where unacknowledged photos were being written. Such damage need not be preserved. */
   async #hidesBlobs(volume: Volume): Promise<boolean> {
     if (volume.damagedRegions === 0) return false
     if (!volume.file.acquire()) return true
@@ -56,14 +56,14 @@ export class VolumeRemover {
         if (await holdsPresentBlob(volume.file, this.#parts.finder, region)) return true
       return false
     } catch {
-      // What the disk does not give back may be anything.
+      // Unreadable bytes may be anything.
       return true
     } finally {
       volume.file.release()
     }
   }
 
-  /** With durability 'os', a power cut could otherwise take both a needle and the one that it replaced. */
+  /** With durability 'os', a power cut could otherwise lose both a needle and the one that it replaced. */
   async #isReplacedForGood(volume: Volume): Promise<boolean> {
     for (const writer of this.#parts.writers) await writer.sync()
     // What a sealed volume did not sync is lost at the next start.
@@ -77,12 +77,12 @@ export class VolumeRemover {
     const { keyMap, volumes } = this.#parts
     await this.#parts.names.release(volume)
     await keyMap.forgetVolume?.(volume.id)
-    // Whoever reads an index log can read it to its end, also after the volume was removed.
+    // A reader of an index log can read it to its end, even after the volume was removed.
     const tombstones = currentNeedles(currentContext(keyMap), volume, (cursor) => cursor.tombstone)
     try {
       const first = await tombstones.next()
       await volumes.remove(volume)
-      // A name whose tombstone has no volume is unknown all the same. It only takes room, until the key map is made anew.
+      // A name whose tombstone has no volume is unknown all the same. It only takes space, until the key map is rebuilt.
       await forgetNames(keyMap, first, tombstones).catch(() => undefined)
     } finally {
       await tombstones.return()
@@ -108,7 +108,7 @@ async function forgetNames(
   }
 }
 
-/** Damaged needles count: what they replaced must not come back. */
+/** Damaged needles count: what they replaced must not reappear. */
 export function currentContext(keyMap: KeyMap, signal?: AbortSignal): CurrentNeedlesContext {
   return { keyMap, damaged: new DamagedNeedles(), throwIfStopped: () => signal?.throwIfAborted() }
 }

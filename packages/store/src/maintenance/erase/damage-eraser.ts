@@ -1,4 +1,4 @@
-// Overwrites damaged parts of a volume. Nobody can read them, but they may have bytes of blobs that had to be forgotten.
+// Overwrites damaged regions of a volume. Nobody can read them, but they may have bytes of blobs that must be erased.
 import type { BlobFinder } from '../../engine/blob/blob-finder.js'
 import { holdsPresentBlob } from '../../engine/blob/present-in-damage.js'
 import { readFully } from '../../engine/disk/whole-io.js'
@@ -17,7 +17,7 @@ export class DamageEraser {
     this.#overwriter = overwriter
   }
 
-  /** Returns how many bytes it had to leave, because they may be the only ones of a present blob. */
+  /** Returns how many bytes it had to leave, because they may be the only copy of a current blob. */
   async run(): Promise<number> {
     const { index } = this.#volume
     if (this.#volume.damagedRegions === 0) return 0
@@ -29,7 +29,7 @@ export class DamageEraser {
       else await this.#overwriter.clear(region)
     }
     if (leftBytes > 0) return leftBytes
-    // What is nothing but zeros needs no attention any more, and compaction may remove the volume.
+    // Damage that is all zeros needs no attention any more, and compaction may remove the volume.
     this.#volume.damagedRegions = 0
     this.#volume.damagedBytes = 0
     return 0

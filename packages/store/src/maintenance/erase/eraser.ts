@@ -1,4 +1,4 @@
-// Overwrites the bytes of deleted and replaced needles where they stand, within the time that was promised.
+// Overwrites the bytes of deleted and replaced needles in place, within the promised time.
 import { setTimeout as delay } from 'node:timers/promises'
 import { isHeld } from '../compact/hold.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
@@ -12,18 +12,18 @@ const bytesPerSecondMax = 32 * 1024 * 1024
 const firstPassAfterMs = 1_000
 
 export class Eraser {
-  readonly #parts: MaintenanceContext
+  readonly #context: MaintenanceContext
   readonly #eraseAfterMs: number
   readonly #times: ErasureTimes
   readonly #closing = new AbortController()
-  readonly #pace = new Pace(bytesPerSecondMax, this.#closing.signal)
+  readonly #throttle = new Pace(bytesPerSecondMax, this.#closing.signal)
   readonly #erasures = new WeakMap<Volume, VolumeErasure>()
   readonly #running: Promise<void>
 
-  constructor(parts: MaintenanceContext, eraseAfterMs: number) {
-    this.#parts = parts
+  constructor(context: MaintenanceContext, eraseAfterMs: number) {
+    this.#context = context
     this.#eraseAfterMs = eraseAfterMs
-    this.#times = erasureTimes({ ...parts.options, eraseAfterMs })
+    this.#times = erasureTimes({ ...context.options, eraseAfterMs })
     this.#running = this.#run()
   }
 
@@ -36,24 +36,24 @@ export class Eraser {
   async #run(): Promise<void> {
     const { signal } = this.#closing
     const { everyMs } = this.#times
-    const { deaths, volumes } = this.#parts
+    const { deaths, volumes } = this.#context
     deaths.load()
     for (let waitMs = Math.min(everyMs, firstPassAfterMs); !signal.aborted; waitMs = everyMs) {
       await delay(waitMs, undefined, { signal, ref: false }).catch(() => undefined)
-      if (!signal.aborted && this.#parts.keyMap.ready()) await this.#pass()
+      if (!signal.aborted && this.#context.keyMap.ready()) await this.#pass()
       await deaths.save(volumes)
     }
   }
 
   async #pass(): Promise<void> {
-    const { volumes, options } = this.#parts
+    const { volumes, options } = this.#context
     const { ageMs, heldAgeMs, moveAgeMs } = this.#times
     for (const volume of volumes.all()) {
       try {
         const erasure = this.#erasureOf(volume)
         if (!erasure.isDue) continue
         const { mustMove, needles, bytes } = await erasure.run({
-          // A backup wants everything to stay where it is. Erasing waits for it, though not beyond the promised time.
+          // A backup needs all needles to stay in place. Erasure waits for it, though not beyond the promised time.
           ageMs: isHeld(options.path) ? heldAgeMs : ageMs,
           moveAgeMs,
         })
@@ -70,8 +70,8 @@ export class Eraser {
     let erasure = this.#erasures.get(volume)
     if (erasure === undefined) {
       const { signal } = this.#closing
-      const parts = { ...this.#parts, pace: this.#pace, signal, eraseAfterMs: this.#eraseAfterMs }
-      erasure = new VolumeErasure(volume, parts)
+      const context = { ...this.#context, pace: this.#throttle, signal, eraseAfterMs: this.#eraseAfterMs }
+      erasure = new VolumeErasure(volume, context)
       this.#erasures.set(volume, erasure)
     }
     return erasure
@@ -79,7 +79,7 @@ export class Eraser {
 
   /** Moves what is needed to another volume, and removes this one. */
   async #move({ id }: Volume): Promise<void> {
-    const { compactor, options } = this.#parts
+    const { compactor, options } = this.#context
     // The next pass tries again.
     if (compactor.isRunning) return
     const { volumes } = await compactor.run({

@@ -1,23 +1,23 @@
 // Decides when the bytes of a needle are overwritten. Pure.
 import { versionMs } from '../../engine/volume/blob-version.js'
 
-/** The most time between two passes. */
+/** The maximum interval between two passes. */
 const everyMsMax = 3_600_000
 const everyMsMin = 10
 
 export interface ErasureTimes {
-  /** Only needles that were replaced so long ago are overwritten. A backup that has begun before can still copy them. */
+  /** Only needles that were replaced at least this long ago are overwritten. A backup that began earlier can still copy them. */
   readonly ageMs: number
   /** The same while a longer backup holds the store. */
   readonly heldAgeMs: number
   /** The same for volumes that compaction must move, because nothing can be overwritten there. */
   readonly moveAgeMs: number
-  /** Such a volume must be removed so long after it was emptied. */
+  /** Such a volume must be removed within this time after it was emptied. */
   readonly emptiedMsMax: number
   readonly everyMs: number
 }
 
-/** At least three passes come between the age of a needle and the promised time. The options are those of the store. */
+/** At least three passes run between the time a needle becomes due and the promised time. The options are those of the store. */
 export function erasureTimes({
   eraseAfterMs,
   keepDeletedMs = 0,
@@ -43,12 +43,12 @@ interface Dying {
 }
 
 /**
- * When a needle became garbage, in ms since 1970, as far as `present` tells: what the name has now. If a clock was ahead then, it counts as
- * now.
+ * When a needle became garbage, in ms since 1970, judging by `present`, the current needle of the name. If a clock was ahead then, it
+ * counts as now.
  */
 export function diedAtMs({ version, endSeconds }: Dying, present: { readonly version: bigint }): number {
-  const endedAtMs = endSeconds === 0 ? Number.POSITIVE_INFINITY : endSeconds * 1000
-  // The tombstone of a blob that has ended has its version.
+  const expiredAtMs = endSeconds === 0 ? Number.POSITIVE_INFINITY : endSeconds * 1000
+  // The tombstone of an expired blob has the blob's version.
   const replacedAtMs = present.version === version ? Number.POSITIVE_INFINITY : versionMs(present.version)
-  return Math.min(endedAtMs, replacedAtMs, Date.now())
+  return Math.min(expiredAtMs, replacedAtMs, Date.now())
 }

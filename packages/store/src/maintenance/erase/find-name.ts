@@ -1,5 +1,5 @@
-// Looks for a name in all volumes of a directory, whether a store runs there or not, and reads what the disk has in the place of each of its
-// needles. It opens all files only for reading.
+// Looks for a name in all volumes of a directory, whether a store runs there or not, and reads what the disk has at the location of
+// each of its needles. It opens all files only for reading.
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { silentLog } from '@backpack/system'
@@ -24,7 +24,7 @@ import { readPromise } from './promise-file.js'
 
 export interface NeedleOnDisk {
   readonly name: string
-  /** Set if it is a size that was made of the blob. Then the volume is one in `sizes/`. */
+  /** Set if it is a variant of the blob. Then the volume is one in `sizes/`. */
   readonly isSize?: true
   readonly volumeId: number
   readonly offsetBytes: number
@@ -34,7 +34,7 @@ export interface NeedleOnDisk {
    * - `present`: the blob that the store serves, or a copy of it that compaction has not removed yet.
    * - `deleted`: only says that the blob was deleted.
    * - `erased`: all bytes are zeros.
-   * - `old`: the bytes of an earlier blob, or of one that has ended, are still there.
+   * - `old`: the bytes of an earlier blob, or of an expired one, are still there.
    */
   readonly state: 'present' | 'deleted' | 'erased' | 'old'
   /** Until when the store promises to overwrite old bytes, in ms since 1970. Undefined if it promises nothing. */
@@ -43,7 +43,7 @@ export interface NeedleOnDisk {
 
 export interface NameOnDisk {
   readonly needles: readonly NeedleOnDisk[]
-  /** In damaged parts of volumes, and after the end of sealed ones. They may be from any blob. */
+  /** In damaged regions of volumes, and after the end of sealed ones. They may be from any blob. */
   readonly unknownBytes: number
 }
 
@@ -71,14 +71,14 @@ export async function findName(
   await readIdentity(directory, { files: nodeDiskFiles, writable: false, log })
   const blobs = await searchFolder(volumesDirectory(directory), names, options)
   const onVolumes = (count: number) => options.onVolumes(blobs.length + count)
-  const sizes =
+  const variants =
     (await searchFolder(variantsDirectory(directory), names, { ...options, onVolumes }).catch(ifRemoved)) ??
     []
   const damaged = DamagedNeedles.open({ files: nodeDiskFiles, path: directory, writable: false, log })
-  const all = [...blobs, ...sizes]
+  const all = [...blobs, ...variants]
   const records = [
     ...blobs.flatMap((found) => found.records),
-    ...sizes.flatMap((found) => found.records.map((record) => ({ ...record, isSize: true }))),
+    ...variants.flatMap((found) => found.records.map((record) => ({ ...record, isSize: true }))),
   ]
   const eraseAfterMs = readPromise(directory)
   return {
@@ -191,7 +191,7 @@ function judge(
     const { volumeId, offsetBytes, lengthBytes, version, tombstone, endSeconds, hasBytes } = record
     const isPresent = newest !== undefined && belongsTo(record, newest) && !hasEnded(endSeconds)
     const state = !hasBytes ? 'erased' : tombstone ? 'deleted' : isPresent ? 'present' : 'old'
-    // What died at no known time counts from when it was stored.
+    // A needle whose deletion time is unknown counts from when it was stored.
     const goneByMs =
       state === 'old' && eraseAfterMs !== undefined && newest !== undefined
         ? Math.max(diedAtMs(record, newest), versionMs(version)) + eraseAfterMs

@@ -1,5 +1,5 @@
-// Overwrites needles in one volume, so that the disk has a valid needle there at every moment: first the one that stood there, then an
-// erased one with old bytes in it, then zeros.
+// Overwrites needles in one volume, so that the disk has a valid needle there at every moment: first the original one, then an erased
+// one with old bytes in it, then zeros.
 import { isDiskFull } from '../../engine/disk/disk-errors.js'
 import type { DiskFiles } from '../../engine/disk/disk-files.js'
 import { writeFully, zeros } from '../../engine/disk/whole-io.js'
@@ -19,13 +19,13 @@ export interface OverwriterContext {
 
 export class NeedleOverwriter {
   readonly #volume: Volume
-  readonly #parts: OverwriterContext
+  readonly #context: OverwriterContext
   /** True once a write failed. What is in the volume can still be moved to another one. */
   #hasFailed = false
 
-  constructor(volume: Volume, parts: OverwriterContext) {
+  constructor(volume: Volume, context: OverwriterContext) {
     this.#volume = volume
-    this.#parts = parts
+    this.#context = context
   }
 
   /** Volumes of format 1 have no erased needles, and a sealed one is never written again. */
@@ -42,7 +42,7 @@ export class NeedleOverwriter {
     await this.#write([this.#prefixOf(needle).subarray(0, erasingBytes)], needle.offsetBytes)
   }
 
-  /** When it resolves, the bytes of these needles are gone for good. begin() was called for each. */
+  /** When it resolves, the bytes of these needles are gone durably. begin() was called for each. */
   async finish(needles: readonly IndexRecord[]): Promise<void> {
     // Without this sync, a power cut could leave zeros behind a header that promises a blob. That would look like damage.
     await this.#sync()
@@ -50,7 +50,7 @@ export class NeedleOverwriter {
     await this.#sync()
   }
 
-  /** Overwrites a part of the volume that has no valid needle. */
+  /** Overwrites a region of the volume that has no valid needle. */
   async clear(region: IndexRecord): Promise<void> {
     await this.#overwrite(region)
     await this.#sync()
@@ -62,7 +62,7 @@ export class NeedleOverwriter {
       const bytes = Math.min(writeBytesMax, lengthBytes - done)
       const buffers = done === 0 ? [start, ...zeros(bytes - start.length)] : zeros(bytes)
       await this.#write(buffers, offsetBytes + done)
-      await this.#parts.pace.wrote(bytes)
+      await this.#context.pace.wrote(bytes)
     }
   }
 
@@ -71,7 +71,7 @@ export class NeedleOverwriter {
     return encodeErasedPrefix(needle, { seed, offsetBytes: needle.offsetBytes })
   }
 
-  /** A failure endangers nothing that was acknowledged. So others may go on writing to the volume. */
+  /** A failure endangers nothing that was acknowledged. So others may continue writing to the volume. */
   async #write(buffers: readonly Buffer[], position: number): Promise<void> {
     try {
       await writeFully(this.#volume.file.file, buffers, position)
@@ -89,8 +89,8 @@ export class NeedleOverwriter {
     try {
       await this.#volume.file.file.dataSync()
     } catch (cause) {
-      await this.#volume.seal(this.#parts.files, cause).catch((error: unknown) => {
-        this.#parts.onFatal(error as Error)
+      await this.#volume.seal(this.#context.files, cause).catch((error: unknown) => {
+        this.#context.onFatal(error as Error)
         throw error
       })
       throw cause

@@ -1,4 +1,5 @@
-// A small file says within which time the store erases, so that others who look at the directory can say when something will be gone.
+// A small file records the store's erasure deadline, so that other processes that read the directory can tell when a blob will be
+// erased.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
@@ -16,7 +17,7 @@ export function readPromise(path: string): number | undefined {
   }
 }
 
-/** Without `eraseAfterMs` the file goes. */
+/** Without `eraseAfterMs` the file is removed. */
 export async function notePromise(
   path: string,
   { files, eraseAfterMs }: { files: DiskFiles; eraseAfterMs?: number | undefined },

@@ -1,4 +1,4 @@
-// Leaves most of the disk to others.
+// Throttles writes, to leave most of the disk's bandwidth to others.
 import { setTimeout as delay } from 'node:timers/promises'
 
 export class Pace {
@@ -11,7 +11,7 @@ export class Pace {
     this.#signal = signal
   }
 
-  /** Waits as long as so many bytes may take. Throws the reason of the signal. */
+  /** Waits as long as this many bytes may take. Throws the reason of the signal. */
   async wrote(bytes: number): Promise<void> {
     const nowMs = performance.now()
     this.#freeAtMs = Math.max(nowMs, this.#freeAtMs) + (bytes / this.#bytesPerSecondMax) * 1000

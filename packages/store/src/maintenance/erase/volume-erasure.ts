@@ -1,4 +1,4 @@
-// Finds the needles of one volume that had to be forgotten, and overwrites them. It remembers what it has done, so that it reads the index
+// Finds the needles of one volume that must be erased, and overwrites them. It remembers what it has done, so that it reads the index
 // log again only when there is something to do.
 import { join } from 'node:path'
 import { isSamePlace, type PresentNeedle } from '../../engine/blob/blob-finder.js'
@@ -15,10 +15,10 @@ import { diedAtMs, type ErasureTimes } from './erasure-times.js'
 import { NeedleOverwriter } from './needle-overwriter.js'
 import type { Pace } from './throttle.js'
 
-/** The headers of so many needles are read at once. */
+/** The headers of this many needles are read at once. */
 const atOnce = 32
-/** So many needles share their syncs. */
-const togetherMax = 65_536
+/** This many needles share their syncs. */
+const batchMax = 65_536
 /** A needle is counted as replaced before the key map says so. With Redis, there is some time in between. */
 const publishedWithinMs = 60_000
 /** The disk writes whole pages. */
@@ -33,13 +33,13 @@ export interface ErasureContext extends MaintenanceContext {
 export interface ErasureResult {
   readonly needles: number
   readonly bytes: number
-  /** Something has to go, and cannot be overwritten here. */
+  /** Something must be erased, and cannot be overwritten here. */
   readonly mustMove: boolean
 }
 
 export class VolumeErasure {
   readonly #volume: Volume
-  readonly #parts: ErasureContext
+  readonly #context: ErasureContext
   readonly #overwriter: NeedleOverwriter
   #scannedAtMs = Number.NEGATIVE_INFINITY
   #scannedBytes = 0
@@ -51,27 +51,27 @@ export class VolumeErasure {
   #recordAtMs = Number.POSITIVE_INFINITY
   #isCut = false
 
-  constructor(volume: Volume, parts: ErasureContext) {
+  constructor(volume: Volume, context: ErasureContext) {
     this.#volume = volume
-    this.#parts = parts
-    this.#overwriter = new NeedleOverwriter(volume, { ...parts, files: parts.options.files })
+    this.#context = context
+    this.#overwriter = new NeedleOverwriter(volume, { ...context, files: context.options.files })
   }
 
   get isDue(): boolean {
     const { file, replacedAtMs } = this.#volume
-    const { exact } = this.#parts.keyMap
+    const { exact } = this.#context.keyMap
     return (
       this.#dueAtMs <= performance.now() ||
       (file.sealed && !this.#isCut) ||
-      // There may be new blobs with an end, and what compaction has put into the bin.
+      // There may be new blobs with an expiry, and blobs that compaction has moved to the trash.
       file.committedBytes > this.#scannedBytes ||
       replacedAtMs >= this.#scannedAtMs - (exact ? publishedWithinMs : 0)
     )
   }
 
   /**
-   * Erases what has been garbage for `ageMs`, or asks for a move when it has been for `moveAgeMs`. Throws the errors of the key map and
-   * the disk, and the reason of the signal.
+   * Erases what has been garbage for `ageMs`, or requests a move when it has been for `moveAgeMs`. Throws the errors of the key map
+   * and the disk, and the reason of the signal.
    */
   async run({ ageMs, moveAgeMs }: Pick<ErasureTimes, 'ageMs' | 'moveAgeMs'>): Promise<ErasureResult> {
     const { file } = this.#volume
@@ -95,10 +95,10 @@ export class VolumeErasure {
   }
 
   async #eraseAll(round: Round): Promise<void> {
-    const { keyMap, volumes, signal, deaths } = this.#parts
-    const parts = { keyMap, damaged: volumes.damaged, throwIfStopped: () => signal.throwIfAborted() }
+    const { keyMap, volumes, signal, deaths } = this.#context
+    const context = { keyMap, damaged: volumes.damaged, throwIfStopped: () => signal.throwIfAborted() }
     let begun: IndexRecord[] = []
-    for await (const { cursor, places, present } of indexedNeedles(parts, this.#volume, (at) =>
+    for await (const { cursor, places, present } of indexedNeedles(context, this.#volume, (at) =>
       this.#mayHold(at),
     )) {
       const found = places.flatMap((place, at) => {
@@ -110,13 +110,15 @@ export class VolumeErasure {
       })
       for (let at = 0; at < found.length && !round.mustMove; at += atOnce) {
         const some = found.slice(at, at + atOnce)
-        const ends = await Promise.allSettled(some.map((needle) => this.#begin(needle, round)))
-        begun.push(...some.filter((_, index) => ends[index]?.status === 'fulfilled' && ends[index].value))
-        for (const end of ends) if (end.status === 'rejected') throw end.reason
-        await this.#parts.pace.wrote(some.length * pageBytes)
+        const results = await Promise.allSettled(some.map((needle) => this.#begin(needle, round)))
+        begun.push(
+          ...some.filter((_, index) => results[index]?.status === 'fulfilled' && results[index].value),
+        )
+        for (const result of results) if (result.status === 'rejected') throw result.reason
+        await this.#context.pace.wrote(some.length * pageBytes)
       }
       if (round.mustMove) break
-      if (begun.length >= togetherMax) {
+      if (begun.length >= batchMax) {
         await this.#finish(begun, round)
         begun = []
       }
@@ -125,7 +127,7 @@ export class VolumeErasure {
   }
 
   async #eraseDamage(round: Round): Promise<void> {
-    const { finder, options } = this.#parts
+    const { finder, options } = this.#context
     const damagedBytes = await new DamageEraser(this.#volume, finder, this.#overwriter).run()
     const volumeId = this.#volume.id
     if (damagedBytes === 0) return
@@ -138,7 +140,7 @@ export class VolumeErasure {
     const { file, sealed, committedBytes, syncedBytes } = this.#volume.file
     if (!sealed) return
     const endBytes = Math.max(committedBytes, syncedBytes)
-    // A write may still be under way when this cuts. So the next pass looks again.
+    // A write may still be in flight when this cuts. So the next pass looks again.
     this.#isCut = (await file.size()) <= endBytes
     if (this.#isCut) return
     await file.truncate(endBytes)
@@ -153,12 +155,12 @@ export class VolumeErasure {
 
   /** Returns whether the needle is an erased one now. */
   async #begin(needle: IndexRecord, round: Round): Promise<boolean> {
-    const { finder, volumes, holding, deleteVersion, deaths } = this.#parts
+    const { finder, volumes, holding, deleteVersion, deaths } = this.#context
     const { name, offsetBytes, version } = needle
     const place = { volumeId: this.#volume.id, offsetBytes }
     if (hasEnded(needle.endSeconds)) {
       const present = await finder.present(name)
-      // Its tombstone keeps older blobs from coming back.
+      // Its tombstone keeps older blobs from reappearing.
       if (present !== undefined && isSamePlace(present.entry, place)) await deleteVersion(name, version)
     }
     return holding(name.toString('utf8'), async () => {
@@ -186,11 +188,11 @@ export class VolumeErasure {
     await this.#overwriter.finish(needles)
     for (const { offsetBytes, lengthBytes } of needles) {
       this.#done.add(offsetBytes)
-      this.#parts.deaths.forget({ volumeId: this.#volume.id, offsetBytes })
+      this.#context.deaths.forget({ volumeId: this.#volume.id, offsetBytes })
       this.#doneBytes += lengthBytes
       round.count(lengthBytes)
     }
-    this.#recordAtMs = Math.min(this.#recordAtMs, Date.now() + this.#parts.eraseAfterMs)
+    this.#recordAtMs = Math.min(this.#recordAtMs, Date.now() + this.#context.eraseAfterMs)
   }
 
   /** Notes in the index log what is done, when that writes no more than the erasing did, or after some time. */
@@ -198,7 +200,7 @@ export class VolumeErasure {
     const { index, id } = this.#volume
     if (this.#done.size === 0) return
     if (this.#doneBytes < index.sizeBytes && this.#recordAtMs > Date.now()) return
-    const { files, directory } = this.#parts.volumes
+    const { files, directory } = this.#context.volumes
     const change = (cursor: IndexCursor) =>
       this.#done.has(cursor.offsetBytes) ? erasedRecord(cursor.record()) : undefined
     if (!(await index.rewrite(files, join(directory, indexFileName(id)), change))) return
@@ -220,7 +222,7 @@ class Round implements ErasureResult {
     this.#ageMs = ageMs
   }
 
-  /** `diedAtMs` is what is known of its death. */
+  /** `diedAtMs` is its deletion time, if known. */
   isCandidate(
     cursor: IndexCursor,
     { isCurrent, diedAtMs }: { isCurrent: boolean; diedAtMs: number | undefined },
@@ -234,7 +236,7 @@ class Round implements ErasureResult {
     return versionMs > Date.now() || this.isOld(versionMs)
   }
 
-  /** Whether something that is garbage since then has to go now. */
+  /** Whether something that has been garbage since then must be erased now. */
   isOld(sinceMs: number): boolean {
     const dueAtMs = sinceMs + this.#ageMs
     return dueAtMs <= Date.now() || this.wait(dueAtMs)

@@ -1,4 +1,4 @@
-// Knows the names of the needles that are known to be damaged and still needed. The list of damaged needles has only their places.
+// Tracks the names of the needles that are known to be damaged and still needed. The list of damaged needles has only their locations.
 import { isSamePlace } from '../../engine/blob/blob-finder.js'
 import { currentNeedles } from '../../replication/digest/current-needles.js'
 import { StoreError } from '../../errors.js'
@@ -11,7 +11,7 @@ const namesMax = 100
 
 export interface DamagedBlobs {
   readonly count: number
-  /** At most 100 of them. Those of deleted blobs count too: without its tombstone, a blob could come back. */
+  /** At most 100 of them. Those of deleted blobs count too: without its tombstone, a blob could reappear. */
   readonly names: readonly string[]
 }
 
@@ -34,7 +34,7 @@ export class DamageReport {
     this.#volumes = volumes
   }
 
-  /** While the key map is away, and after close(), this returns what it returned before. */
+  /** While the key map is unreachable, and after close(), this returns what it returned before. */
   latest(): Promise<DamagedBlobs> {
     if (this.#closed || !this.#keyMap.ready()) return Promise.resolve(this.#last)
     this.#making ??= this.#make().finally(() => {
@@ -53,7 +53,7 @@ export class DamageReport {
       await this.#learn()
       this.#last = await this.#count()
     } catch {
-      // The key map went away, an index log cannot be read, or the store is closed. The next call tries again.
+      // The key map became unreachable, an index log cannot be read, or the store is closed. The next call tries again.
     }
     return this.#last
   }
@@ -73,11 +73,11 @@ export class DamageReport {
     const throwIfStopped = () => {
       if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     }
-    const parts = { keyMap: this.#keyMap, damaged: new DamagedNeedles(), throwIfStopped }
+    const context = { keyMap: this.#keyMap, damaged: new DamagedNeedles(), throwIfStopped }
     for (const [volumeId, offsets] of unknown) {
       const volume = this.#volumes.get(volumeId)
       if (volume === undefined) continue
-      const found = currentNeedles(parts, volume, ({ offsetBytes }) => offsets.has(offsetBytes))
+      const found = currentNeedles(context, volume, ({ offsetBytes }) => offsets.has(offsetBytes))
       for await (const { cursor, places } of found) {
         for (const at of places) {
           cursor.at = at

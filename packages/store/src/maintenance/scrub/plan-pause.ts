@@ -1,10 +1,10 @@
-// Decides how fast the scrub may read, so that a pass takes the time that it has and nobody else waits for the disk. Pure.
+// Decides how fast the scrub may read, so that a pass takes its allotted time and nobody else waits for the disk. Pure.
 
-/** The most that is read in a second, whatever the days say. */
+/** The maximum read rate, regardless of the configured days per pass. */
 const bytesPerSecondMax = 32 * 1024 * 1024
 /** What a read costs at least. Many small blobs cost time rather than bytes. */
 const readCostBytes = 16 * 1024
-/** After so much, others have their turn. */
+/** After this cost, the scrub yields to other work. */
 const sliceCostBytes = 1024 * 1024
 
 /** What was read since the last pause. */

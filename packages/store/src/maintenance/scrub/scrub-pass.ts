@@ -1,4 +1,4 @@
-// How far the scrub is, remembered over a restart. The file is only a help: without it, a pass begins anew.
+// The progress of the scrub, persisted across restarts. The file is optional: without it, a new pass begins.
 import * as z from 'zod'
 import { StateFile } from '../../engine/disk/state-file.js'
 import type { ResolvedOptions } from '../../engine/options.js'
@@ -11,7 +11,7 @@ export interface ScrubPass {
   readonly startedAtMs: number
   /** When the pass before this one ended. Undefined if there was none. */
   readonly lastEndedAtMs?: number | undefined
-  /** Everything before this place was read. */
+  /** Everything before this position was read. */
   volumeId: number
   offsetBytes: number
   readBytes: number

@@ -10,25 +10,25 @@ import { hasSuperblock, type ListedNeedle, needleUnder, needleVerifies } from '.
 export interface ScrubContext extends CurrentNeedlesContext {
   readonly finder: BlobFinder
   readonly log: DaemonLog
-  /** Called after each read. It may take its time. */
+  /** Called after each read. It may be slow. */
   readonly onRead: (bytes: number) => Promise<void>
 }
 
 /**
- * Begins where the pass is, and moves it on. Throws STORE_CLOSED if the volume was removed meanwhile, and the errors of the key map, of
- * `onRead` and of the index log.
+ * Begins at the position of the pass, and advances it. Throws STORE_CLOSED if the volume was removed meanwhile, and the errors of the
+ * key map, of `onRead` and of the index log.
  */
-export async function scrubVolume(parts: ScrubContext, volume: Volume, pass: ScrubPass): Promise<void> {
+export async function scrubVolume(context: ScrubContext, volume: Volume, pass: ScrubPass): Promise<void> {
   const endBytes = volume.file.committedBytes
   const fromBytes = pass.offsetBytes
   if (fromBytes === superblockBytes && !(await hasSuperblock(volume))) {
-    parts.log.warn(
+    context.log.warn(
       { volumeId: volume.id },
       'the first bytes of a volume are damaged: it needs its index log to open',
     )
   }
   for await (const { cursor, places } of currentNeedles(
-    parts,
+    context,
     volume,
     (one) => one.offsetBytes >= fromBytes,
   )) {
@@ -36,10 +36,10 @@ export async function scrubVolume(parts: ScrubContext, volume: Volume, pass: Scr
       cursor.at = place
       const needle = needleUnder(cursor)
       const { offsetBytes, lengthBytes } = needle.entry
-      if (await needleVerifies(volume, needle, parts.onRead)) parts.finder.noteSound(needle.entry)
-      else if (await isCurrent(parts, needle)) {
-        parts.finder.noteDamage(needle.entry)
-        parts.log.warn({ volumeId: volume.id, offsetBytes }, 'the scrub found a damaged blob')
+      if (await needleVerifies(volume, needle, context.onRead)) context.finder.noteSound(needle.entry)
+      else if (await isCurrent(context, needle)) {
+        context.finder.noteDamage(needle.entry)
+        context.log.warn({ volumeId: volume.id, offsetBytes }, 'the scrub found a damaged blob')
         pass.damagedNeedles++
       }
       pass.offsetBytes = offsetBytes + lengthBytes

@@ -1,5 +1,5 @@
-// Reads every needle once in so many days, so that damage is found before a reader finds it. It reads a little at a time, in the order of
-// the volumes, and goes on where it was after a restart.
+// Reads every needle once in the configured number of days, so that damage is found before a reader finds it. It reads a little at a
+// time, in the order of the volumes, and resumes after a restart.
 import { setTimeout as delay } from 'node:timers/promises'
 import { measureVolume } from '../compact/measure-volume.js'
 import type { StateFile } from '../../engine/disk/state-file.js'
@@ -16,13 +16,13 @@ const dayMs = 86_400_000
 /** A pause ends after this time at the latest, because there may be more to read than when it began. */
 const pauseMsMax = 60_000
 const saveEveryMs = 600_000
-/** For each ms in which a volume is measured, others have so many. */
+/** For each ms spent measuring a volume, the scrub pauses for this many. */
 const restPerMs = 9
 
 export interface ScrubStats {
   /** When this pass began, ms since 1970. */
   readonly startedAtMs: number
-  /** The part of all volumes that it has passed, from 0 to 1. */
+  /** The fraction of all volumes that it has covered, from 0 to 1. */
   readonly progress: number
   readonly readBytes: number
   /** What did not verify in this pass, even if it was replaced since. */
@@ -32,8 +32,8 @@ export interface ScrubStats {
 }
 
 export class Scrubber {
-  readonly #parts: MaintenanceContext
-  readonly #scrubParts: ScrubContext
+  readonly #context: MaintenanceContext
+  readonly #scrubContext: ScrubContext
   readonly #passMs: number
   readonly #closing = new AbortController()
   readonly #running: Promise<void>
@@ -42,17 +42,17 @@ export class Scrubber {
   #slice = newSlice(performance.now())
   #savedAtMs = Date.now()
 
-  constructor(parts: MaintenanceContext, passDays: number) {
-    const { keyMap, finder, options } = parts
-    this.#parts = parts
+  constructor(context: MaintenanceContext, passDays: number) {
+    const { keyMap, finder, options } = context
+    this.#context = context
     this.#file = passFile(options)
     this.#pass = this.#file.read() ?? newPass()
     this.#passMs = passDays * dayMs
-    this.#scrubParts = {
+    this.#scrubContext = {
       keyMap,
       finder,
       log: options.log,
-      // What is known to be damaged is read, too. Perhaps the disk gives it back.
+      // Needles known to be damaged are read too, because they may be readable again.
       damaged: new DamagedNeedles(),
       throwIfStopped: () => this.#closing.signal.throwIfAborted(),
       onRead: (bytes) => this.#noteRead(bytes),
@@ -62,7 +62,7 @@ export class Scrubber {
 
   get stats(): ScrubStats {
     const { startedAtMs, readBytes, damagedNeedles, lastEndedAtMs } = this.#pass
-    const totalBytes = this.#parts.volumes.all().reduce((sum, { usedBytes }) => sum + usedBytes, 0)
+    const totalBytes = this.#context.volumes.all().reduce((sum, { usedBytes }) => sum + usedBytes, 0)
     const progress = totalBytes === 0 ? 1 : 1 - this.#left.bytes / totalBytes
     return { startedAtMs, progress, readBytes, damagedNeedles, lastEndedAtMs }
   }
@@ -74,7 +74,7 @@ export class Scrubber {
   }
 
   async #run(): Promise<void> {
-    const { volumes, options } = this.#parts
+    const { volumes, options } = this.#context
     try {
       await this.#measureAll()
       while (true) {
@@ -89,12 +89,12 @@ export class Scrubber {
     await this.#save()
   }
 
-  /** The pass comes to the last volumes after days. Statistics should know their garbage earlier. */
+  /** The pass reaches the last volumes after days. Statistics should know their garbage earlier. */
   async #measureAll(): Promise<void> {
-    for (const volume of this.#parts.volumes.all()) {
+    for (const volume of this.#context.volumes.all()) {
       if (volume.garbageBytes !== undefined) continue
       const startMs = performance.now()
-      await this.#tried(volume, () => measureVolume(this.#scrubParts, volume))
+      await this.#tried(volume, () => measureVolume(this.#scrubContext, volume))
       await this.#pause((performance.now() - startMs) * restPerMs)
     }
   }
@@ -103,20 +103,20 @@ export class Scrubber {
     const pass = this.#pass
     const endBytes = volume.file.committedBytes
     if (pass.volumeId !== volume.id) {
-      // What has ended since the volume was measured is garbage now.
-      await this.#tried(volume, () => measureVolume(this.#scrubParts, volume))
+      // Blobs that have expired since the volume was measured are garbage now.
+      await this.#tried(volume, () => measureVolume(this.#scrubContext, volume))
       Object.assign(pass, { volumeId: volume.id, offsetBytes: superblockBytes })
     }
-    const isDone = await this.#tried(volume, () => scrubVolume(this.#scrubParts, volume, pass))
+    const isDone = await this.#tried(volume, () => scrubVolume(this.#scrubContext, volume, pass))
     if (isDone) pass.offsetBytes = Math.max(pass.offsetBytes, endBytes)
   }
 
   /**
-   * Returns false after a while if Redis is away: then the work must be tried again. Any other error is logged, because nobody knows what
-   * a volume has if its index log cannot be read.
+   * Returns false after a while if Redis is unreachable: then the work must be retried. Any other error is logged, because nobody
+   * knows what a volume has if its index log cannot be read.
    */
   async #tried(volume: Volume, work: () => Promise<unknown>): Promise<boolean> {
-    const { volumes, options } = this.#parts
+    const { volumes, options } = this.#context
     const about = { volumeId: volume.id }
     try {
       await work()
@@ -137,14 +137,14 @@ export class Scrubber {
 
   async #beginAnew(): Promise<void> {
     const { readBytes, damagedNeedles } = this.#pass
-    this.#parts.options.log.info({ readBytes, damagedNeedles }, 'the scrub has read every blob')
+    this.#context.options.log.info({ readBytes, damagedNeedles }, 'the scrub has read every blob')
     this.#pass = newPass(Date.now())
     await this.#save()
   }
 
   /** What remains of this pass. */
   get #left(): { bytes: number; ms: number } {
-    const bytes = this.#parts.volumes.all().reduce((sum, volume) => sum + leftIn(volume, this.#pass), 0)
+    const bytes = this.#context.volumes.all().reduce((sum, volume) => sum + leftIn(volume, this.#pass), 0)
     const endMs = this.#pass.startedAtMs + this.#passMs
     return { bytes, ms: Math.min(this.#passMs, Math.max(0, endMs - Date.now())) }
   }

@@ -10,7 +10,7 @@ import type { Volume } from '../../engine/volume/volume.js'
 export interface ListedNeedle {
   readonly name: Buffer
   readonly entry: NeedleLocation
-  /** Nobody gets the data of a blob that has ended. */
+  /** The data of an expired blob is never served. */
   readonly withData: boolean
 }
 
@@ -28,8 +28,8 @@ export async function hasSuperblock(volume: Volume): Promise<boolean> {
 }
 
 /**
- * Returns false if the needle does not verify, or if the disk does not give it back. Calls `onRead` after each read. Throws STORE_CLOSED if
- * the volume is closed or was removed, and the errors of `onRead`, which must be StoreErrors.
+ * Returns false if the needle does not verify, or cannot be read. Calls `onRead` after each read. Throws STORE_CLOSED if the volume is
+ * closed or was removed, and the errors of `onRead`, which must be StoreErrors.
  */
 export async function needleVerifies(
   volume: Volume,
@@ -37,7 +37,7 @@ export async function needleVerifies(
   onRead: (bytes: number) => Promise<void>,
 ): Promise<boolean> {
   const needle = await orFalse(readOpen(volume, () => readNeedle(volume.file, entry, { name, withData })))
-  // Of a large blob, the data comes later.
+  // The data of a large blob is read later.
   await onRead(isReadWhole(entry.lengthBytes) ? entry.lengthBytes : 0)
   if (typeof needle !== 'object') return false
   return needle.dataVerified || !withData || orFalse(chunksVerify({ entry, volume, needle }, onRead))

@@ -1,4 +1,4 @@
-// What the store says of the blobs that it can bring back.
+// Describes the blobs that the store can restore.
 import { type BlobInfo, infoOfNeedle } from '../../engine/blob/blob-info.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
@@ -16,7 +16,7 @@ export interface DeletedVersions {
   /** The newest version of the name, also if that was deleted. Undefined if the store does not know the name. */
   readonly present: bigint | undefined
   /**
-   * What undelete() can bring back, the newest first, with the present blob. Of a name that was written more than 1,000 times, only the
+   * What undelete() can restore, the newest first, with the present blob. Of a name that was written more than 1,000 times, only the
    * latest are listed.
    */
   readonly versions: readonly DeletedVersion[]
@@ -24,7 +24,7 @@ export interface DeletedVersions {
   readonly keepDeletedMs: number | undefined
 }
 
-/** Its JSON has the versions as everywhere: sixteen hex digits. */
+/** Its JSON formats versions as everywhere else: sixteen hex digits. */
 export class ListedVersions implements DeletedVersions {
   readonly present: bigint | undefined
   readonly versions: readonly DeletedVersion[]
@@ -49,7 +49,7 @@ export async function describeEarlier(
 ): Promise<DeletedVersion[] | 'moved'> {
   const versions: DeletedVersion[] = []
   for (const { record, replacedAtMs, deleted } of earlier) {
-    // Equal needles may be in several places.
+    // Equal needles may be in several locations.
     if (versions.at(-1)?.version === record.version) continue
     const opened = await openReplaced(volumes, record, { withData: false })
     if (opened === 'moved') return 'moved'

@@ -1,4 +1,4 @@
-// Chooses among the needles of a name those that can be brought back. Pure, except for the clock that ends blobs.
+// Chooses among the needles of a name those that can be restored. Pure, except for the clock that expires blobs.
 import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
 import { isErased, needsNewerRelease } from '../../engine/volume/index-format.js'
@@ -13,8 +13,8 @@ export interface EarlierVersion {
 }
 
 /**
- * `records` are those of one name, the newest first. Of equal needles all are returned, because only one may be sound. Leaves out
- * tombstones, blobs that have ended, and what this release cannot serve.
+ * `records` are those of one name, the newest first. Of equal needles all are returned, because only one may be intact. Leaves out
+ * tombstones, expired blobs, and what this release cannot serve.
  */
 export function earlierVersions(records: readonly FoundRecord[]): EarlierVersion[] {
   const earlier: EarlierVersion[] = []

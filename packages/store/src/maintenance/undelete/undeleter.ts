@@ -1,4 +1,4 @@
-// Brings back blobs that were deleted or overwritten: an older needle of the name is written again, with a new version. So replicas,
+// Restores blobs that were deleted or overwritten: an older needle of the name is written again, with a new version. So replicas,
 // caches and the next undelete see an ordinary upload.
 import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder, PresentNeedle } from '../../engine/blob/blob-finder.js'
@@ -27,14 +27,14 @@ const searchesMax = 5
 const hourMs = 3_600_000
 
 export interface UndeleteOptions extends Preconditions {
-  /** Which blob to bring back, as deletedVersions() lists them. Default: the newest that is older than the present one. */
+  /** Which blob to restore, as deletedVersions() lists them. Default: the newest that is older than the present one. */
   readonly version?: bigint | undefined
   /**
    * Only for replicas: the version that the blob gets. A second call with the same one changes nothing. If it is missing, this store
    * assigns one.
    */
   readonly newVersion?: bigint | undefined
-  /** Who asks, such as an address. Clients share the memory for uploads. */
+  /** Identifies the client, such as an address. Clients share the memory for uploads. */
   readonly client?: string | undefined
 }
 
@@ -48,7 +48,7 @@ export interface UndeleterContext extends VersionSearchContext {
   readonly requireWritable: () => void
 }
 
-/** What was found for a name, and what it was then. */
+/** What was found for a name, and its current needle at that time. */
 interface Candidates {
   readonly present: PresentNeedle | undefined
   /** The best first. */
@@ -56,12 +56,12 @@ interface Candidates {
 }
 
 export class Undeleter {
-  readonly #parts: UndeleterContext
+  readonly #context: UndeleterContext
   readonly #search: VersionSearch
 
-  constructor(parts: UndeleterContext) {
-    this.#parts = parts
-    this.#search = new VersionSearch(parts)
+  constructor(context: UndeleterContext) {
+    this.#context = context
+    this.#search = new VersionSearch(context)
   }
 
   /** Running searches end with STORE_CLOSED. */
@@ -72,7 +72,7 @@ export class Undeleter {
   async undelete(name: string, options: UndeleteOptions): Promise<PutResult> {
     const nameBytes = encodeNewName(name)
     checkVersion(options.newVersion)
-    const { finder, blobs, requireWritable } = this.#parts
+    const { finder, blobs, requireWritable } = this.#context
     for (let searches = 1; ; searches++) {
       const present = await finder.present(nameBytes)
       checkPreconditions(present, options)
@@ -100,7 +100,7 @@ export class Undeleter {
 
   async versions(name: string): Promise<DeletedVersions> {
     const nameBytes = encodeName(name)
-    const { finder, volumes, keepDeletedMs } = this.#parts
+    const { finder, volumes, keepDeletedMs } = this.#context
     for (let searches = 1; ; searches++) {
       const present = (await finder.present(nameBytes))?.rank.version
       const found = await this.#find(nameBytes, { to: present })
@@ -120,13 +120,13 @@ export class Undeleter {
     return earlierVersions(records).filter(({ record }) => record.version >= from && record.version <= to)
   }
 
-  /** Call it while the name is held. Undefined: what was found is out of date. */
+  /** Call it while the name is locked. Undefined: what was found is out of date. */
   async #restoreVersion(
     name: string,
     { nameBytes, present, earlier }: Candidates & { readonly nameBytes: Buffer },
     options: UndeleteOptions,
   ): Promise<PutResult | undefined> {
-    const { finder, volumes, blobs, space } = this.#parts
+    const { finder, volumes, blobs, space } = this.#context
     if (!isSame(await finder.present(nameBytes), present)) return undefined
     for (const { record } of earlier) {
       const opened = await openReplaced(volumes, record, { withData: true })
@@ -149,16 +149,16 @@ export class Undeleter {
     throw this.#gone(options.version)
   }
 
-  /** The answer to the first call did not arrive. */
+  /** Handles a retry after the response to the first call was lost. */
   async #repeat(name: string, nameBytes: Buffer): Promise<PutResult> {
-    const found = await this.#parts.finder.find(nameBytes, { withData: false })
+    const found = await this.#context.finder.find(nameBytes, { withData: false })
     if (found === undefined) throw this.#gone()
     return Object.assign(infoOfNeedle(name, found.needle, found.entry), { created: false })
   }
 
-  /** A large blob is copied in parts. */
+  /** A large blob is copied in chunks. */
   async #takeMemory({ earlier }: Candidates, client: string | undefined): Promise<() => void> {
-    const { budget } = this.#parts
+    const { budget } = this.#context
     const largestBytes = earlier.reduce((most, { record }) => Math.max(most, record.dataLength), 0)
     const bytes = Math.min(largestBytes, wholeChecksumBytesMax)
     await budget.take(bytes, client)
@@ -166,16 +166,16 @@ export class Undeleter {
   }
 
   #gone(version?: bigint): StoreError {
-    const { keepDeletedMs } = this.#parts
+    const { keepDeletedMs } = this.#context
     const what =
       version === undefined
         ? 'There is no earlier blob of this name'
         : 'This version of the blob is not there'
-    const kept =
+    const retention =
       keepDeletedMs === undefined
         ? 'Without keepDeletedMs (--keep-deleted), a store keeps deleted and overwritten blobs only until their space is needed'
         : `This store keeps deleted and overwritten blobs for ${Number((keepDeletedMs / hourMs).toFixed(1))} h (--keep-deleted)`
-    return new StoreError('VERSION_GONE', `${what}. ${kept}`, { keepDeletedMs })
+    return new StoreError('VERSION_GONE', `${what}. ${retention}`, { keepDeletedMs })
   }
 }
 

@@ -1,5 +1,5 @@
-// Finds all needles of a name, not only the newest, which is all that the key map knows. For that it reads the index logs. Searches that
-// wait for another one are made together, so that bringing back many blobs does not read the logs once for each.
+// Finds all needles of a name, not only the newest, which is all that the key map knows. For that it reads the index logs. Searches
+// that wait for another one are batched, so that restoring many blobs does not read the logs once for each.
 import { hourOf, slotsPerHour, toBucket } from '../../replication/digest/bucket.js'
 import { currentNeedles, type CurrentNeedlesContext } from '../../replication/digest/current-needles.js'
 import type { VolumeHours } from '../../replication/digest/volume-hours.js'
@@ -36,13 +36,13 @@ interface Search extends SearchedName {
 }
 
 export class VersionSearch {
-  readonly #parts: VersionSearchContext
+  readonly #context: VersionSearchContext
   #waiting: Search[] = []
   #running: Promise<void> | undefined
   #closed = false
 
-  constructor(parts: VersionSearchContext) {
-    this.#parts = parts
+  constructor(context: VersionSearchContext) {
+    this.#context = context
   }
 
   /** Returns the needles in order, the newest first. Throws STORE_CLOSED. */
@@ -90,7 +90,7 @@ export class VersionSearch {
     searches: readonly Search[],
     byLength: ReadonlyMap<number, readonly Search[]>,
   ): Promise<boolean> {
-    const { volumes, hours } = this.#parts
+    const { volumes, hours } = this.#context
     const waiting = new Set(volumes.all())
     for (const volume of volumes.living()) {
       this.#throwIfClosed()
@@ -106,7 +106,7 @@ export class VersionSearch {
   }
 
   async #searchVolume(volume: Volume, byLength: ReadonlyMap<number, readonly Search[]>): Promise<void> {
-    const hours = this.#parts.hours.watch(volume)
+    const hours = this.#context.hours.watch(volume)
     const visit = (cursor: IndexCursor) => {
       hours.note(cursor.versionMs)
       const { nameStart, nameEnd } = cursor
@@ -118,8 +118,8 @@ export class VersionSearch {
       return false
     }
     try {
-      // `visit` sees every record. As it wants none of them, the key map is never asked, and nothing is yielded.
-      for await (const _none of currentNeedles(this.#scanParts(), volume, visit)) this.#throwIfClosed()
+      // `visit` sees every record. As it wants none of them, the key map is never queried, and nothing is yielded.
+      for await (const _none of currentNeedles(this.#scanContext(), volume, visit)) this.#throwIfClosed()
     } catch (error) {
       // The file of the log may have been closed during the scan.
       this.#throwIfClosed()
@@ -128,8 +128,8 @@ export class VersionSearch {
     hours.done()
   }
 
-  #scanParts(): CurrentNeedlesContext {
-    const { keyMap, volumes } = this.#parts
+  #scanContext(): CurrentNeedlesContext {
+    const { keyMap, volumes } = this.#context
     return { keyMap, damaged: volumes.damaged, throwIfStopped: () => this.#throwIfClosed() }
   }
 
@@ -138,7 +138,7 @@ export class VersionSearch {
   }
 }
 
-/** Of equal versions the one in the later place comes first, as everywhere. */
+/** Of equal versions the one in the later location comes first, as everywhere. */
 function newestFirst(records: readonly FoundRecord[]): FoundRecord[] {
   return records
     .toSorted(
