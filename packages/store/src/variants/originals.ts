@@ -1,5 +1,5 @@
-// Tells whether the original of a size is still there. The key map has no versions, so that takes a read. Therefore each size has a mark,
-// which says where its original stood: as long as the key map points there, nothing has to be read.
+// Checks whether the original of a variant still exists. The key map has no versions, so that takes a read. Therefore each variant has
+// a mark, which records the location of its original: as long as the key map points there, nothing has to be read.
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { StoreError } from '../errors.js'
 import type { KeyMap } from '../engine/key-map/key-map.js'
@@ -8,14 +8,14 @@ import type { IndexRecord } from '../engine/volume/index-format.js'
 import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
 import type { Place } from '../engine/volume/needle-location.js'
 
-/** Marks that are no place. Those below 0 never become a place again. */
+/** Marks that are not locations. Negative ones never become a location again. */
 export const marks = { unknown: 0, dead: -1, erased: -2 } as const
 
 export function markOf({ volumeId, offsetBytes }: Place): number {
   return volumeId * 2 ** 32 + offsetBytes
 }
 
-/** Whether a needle could not be read, as opposed to a store that cannot answer now. */
+/** Whether a needle could not be read, as opposed to a store that cannot respond now. */
 export function isUnreadable(error: unknown): boolean {
   return error instanceof StoreError && (error.code === 'BLOB_DAMAGED' || error.code === 'READ_FAILED')
 }
@@ -24,7 +24,7 @@ export function isLiveIn({ needle: { header } }: Pick<FoundNeedle, 'needle'>, ve
   return !header.tombstone && !hasEnded(header.endSeconds) && headerVersion(header) === version
 }
 
-/** Returns the present marks of sizes that had the marks `before`. Throws KEY_MAP_AWAY, STORE_CLOSED and the reason of the signal. */
+/** Returns the current marks of variants that had the marks `before`. Throws KEY_MAP_AWAY, STORE_CLOSED and the reason of the signal. */
 export async function markAnew(
   { keyMap, finder }: { readonly keyMap: KeyMap; readonly finder: BlobFinder },
   { records, before }: { records: readonly IndexRecord[]; before: readonly number[] },

@@ -1,5 +1,5 @@
-// Keeps pictures that were made from the photos of a store. A size counts only while its original is served in the same version, so
-// nothing has to be told when a photo goes. docs/formats/sizes.md has the rules.
+// Caches the variants of a store's photos. A variant is valid only while its original is served in the same version, so nothing has to
+// be invalidated when a photo is removed. docs/formats/sizes.md has the rules.
 import { storedVariantBytesMax, variantKeyPattern } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
@@ -36,29 +36,34 @@ export interface SizesContext extends StoreContext {
 }
 
 export class StoreVariants implements Sizes {
-  readonly #parts: SizesContext
+  readonly #context: SizesContext
   readonly #counts = { hits: 0, misses: 0, stored: 0, damagedReads: 0 }
-  /** Both are undefined until there is a size. */
+  /** Both are undefined until there is a variant. */
   #ring: VariantRing | undefined
   #sweeper: VariantSweeper | undefined
 
-  /** The sizes of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
-  constructor(parts: SizesContext) {
-    this.#parts = parts
-    if (!parts.options.readOnly && existsSync(variantsDirectory(parts.options.path))) this.#begin()
+  /** The variants of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
+  constructor(context: SizesContext) {
+    this.#context = context
+    if (!context.options.readOnly && existsSync(variantsDirectory(context.options.path))) this.#start()
   }
 
-  /** Returns a size of which every byte has verified. Throws INVALID_OPTIONS, NAME_INVALID, NAME_TOO_LONG, STORE_BUSY and KEY_MAP_AWAY. */
+  /**
+   * Returns a variant whose bytes have all been verified. Throws INVALID_OPTIONS, NAME_INVALID, NAME_TOO_LONG, STORE_BUSY and
+   * KEY_MAP_AWAY.
+   */
   async open(address: SizeAddress): Promise<BlobHandle | undefined> {
-    this.#parts.state.requireReadable()
-    const size = await this.#open(address, checkedName(address))
-    this.#counts[size === undefined ? 'misses' : 'hits']++
-    return size
+    this.#context.state.requireReadable()
+    const variant = await this.#open(address, checkedName(address))
+    this.#counts[variant === undefined ? 'misses' : 'hits']++
+    return variant
   }
 
-  /** Returns false if the original is not served in this version. A power cut may lose the size. Throws like open() and Store.put(). */
+  /**
+   * Returns false if the original is not served in this version. A power cut may lose the variant. Throws like open() and Store.put().
+   */
   async put(address: SizeAddress, source: BodySource, options: PutSizeOptions = {}): Promise<boolean> {
-    const { state, store } = this.#parts
+    const { state, store } = this.#context
     const { version, key } = address
     state.requireWritable()
     const name = checkedName(address)
@@ -73,10 +78,10 @@ export class StoreVariants implements Sizes {
       state.requireWritable()
       const { dataChecksum, endSeconds } = original.needle.header
       const about = { name, version, contentType, endSeconds, details: variantMetadata(key, dataChecksum) }
-      const isKept = await (this.#ring ?? this.#begin())
+      const isStored = await (this.#ring ?? this.#start())
         .add({ ...body, ...about, tombstone: false, kind: needleKinds.derived }, markOf(original.entry))
         .catch((cause: unknown) => Promise.reject(writeError(cause, 'A size could not be written')))
-      if (!isKept)
+      if (!isStored)
         throw new StoreError(
           'DISK_FULL',
           'There is no room for this size; see sizesBytesMax (--sizes-bytes-max)',
@@ -88,9 +93,9 @@ export class StoreVariants implements Sizes {
     }
   }
 
-  /** The disk as photos see it: what the sizes have counts as free. If that will soon be needed, sizes go first. */
+  /** The disk as photos see it: the space of the variants counts as free. If that will soon be needed, variants are evicted first. */
   async space(): Promise<{ freeBytes: number; totalBytes: number }> {
-    const { options } = this.#parts
+    const { options } = this.#context
     let space = await options.files.space(options.path)
     if (this.#ring === undefined) return space
     const lackingBytes = variantLimits(space.totalBytes, options).freeBytesMin - space.freeBytes
@@ -101,12 +106,12 @@ export class StoreVariants implements Sizes {
     return { ...space, freeBytes: space.freeBytes + this.#ring.sum(({ diskBytes }) => diskBytes) }
   }
 
-  /** Drops the oldest sizes until so much has come back. */
+  /** Evicts the oldest variants until this much space is freed. */
   async free(bytes: number): Promise<void> {
     if (bytes > 0) await this.#ring?.free(bytes)
   }
 
-  /** Returns the bytes that came back, or would in a dry run. */
+  /** Returns the bytes that were reclaimed, or would be in a dry run. */
   async compact(options: CompactOptions): Promise<number> {
     return (await this.#sweeper?.compact(options)) ?? 0
   }
@@ -117,7 +122,7 @@ export class StoreVariants implements Sizes {
     return {
       count: ring?.sum(({ marks }) => marks.length) ?? 0,
       diskBytes: ring?.sum(({ diskBytes }) => diskBytes) ?? 0,
-      bytesMax: variantLimits(totalBytes, this.#parts.options).bytesMax,
+      bytesMax: variantLimits(totalBytes, this.#context.options).bytesMax,
       memoryBytes: ring?.sum(({ memoryBytes }) => memoryBytes) ?? 0,
       dropped: ring?.dropped ?? 0,
       ...this.#counts,
@@ -129,14 +134,14 @@ export class StoreVariants implements Sizes {
     await this.#ring?.close()
   }
 
-  #begin(): VariantRing {
-    this.#ring = new VariantRing(this.#parts)
-    this.#sweeper = new VariantSweeper(this.#parts, this.#ring)
+  #start(): VariantRing {
+    this.#ring = new VariantRing(this.#context)
+    this.#sweeper = new VariantSweeper(this.#context, this.#ring)
     return this.#ring
   }
 
   async #original(name: Buffer, version: bigint): Promise<FoundNeedle | undefined> {
-    const { finder, lineage, store } = this.#parts
+    const { finder, lineage, store } = this.#context
     if (lineage.isMisplaced) return undefined
     try {
       const wanted = { withData: false }
@@ -164,16 +169,16 @@ export class StoreVariants implements Sizes {
     const { needle, entry: location } = found
     const contentType = contentTypeOf(needle)
     const info = toBlobInfo({ ...needle.header, ...address, contentType, details: undefined, location })
-    const size = new BlobHandle(info, found, {
-      memory: this.#parts.store.downloads,
+    const variant = new BlobHandle(info, found, {
+      memory: this.#context.store.downloads,
       hot: undefined,
       onDamage: () => this.#counts.damagedReads++,
       find: () => this.#find(ring, wanted, false),
     })
     try {
-      // Damage in a later chunk would otherwise show only when half of the answer has left.
-      if (size.data === undefined) for await (const _ of size.read());
-      return size
+      // Damage in a later chunk would otherwise show only when half of the response has been sent.
+      if (variant.data === undefined) for await (const _ of variant.read());
+      return variant
     } catch (error) {
       if (isUnreadable(error) || (error as StoreError).code === 'STORE_CLOSED') return undefined
       throw error

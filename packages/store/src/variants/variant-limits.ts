@@ -1,17 +1,17 @@
-// Decides how much of a disk the sizes get. Pure.
+// Decides how much of a disk the variants get. Pure.
 import { reserveOf } from '../engine/disk/space-guard.js'
 import type { ResolvedOptions } from '../engine/options.js'
 
 const gibibyte = 1024 ** 3
-/** When the sizes have reached their limit, one of so many parts of them goes. */
-const parts = 32
+/** When the variants reach their limit, one part in this many is evicted. */
+const volumesPerRing = 32
 
 export interface VariantLimits {
   readonly bytesMax: number
   readonly volumeBytesMax: number
   /** Compaction makes volumes smaller, so there can be more than it takes to reach the limit. Each has two open files. */
   readonly volumesMax: number
-  /** Sizes go when less than this is free. */
+  /** Variants are evicted when less than this is free. */
   readonly freeBytesMin: number
 }
 
@@ -20,12 +20,12 @@ export function variantLimits(
   options: Pick<ResolvedOptions, 'sizesBytesMax' | 'reserveBytes' | 'volumeBytesMax'>,
 ): VariantLimits {
   const bytesMax = options.sizesBytesMax ?? Math.floor(Math.min(0.05 * totalBytes, 32 * gibibyte))
-  const volumeBytesMax = Math.max(1, Math.min(bytesMax / parts, 3 * gibibyte))
+  const volumeBytesMax = Math.max(1, Math.min(bytesMax / volumesPerRing, 3 * gibibyte))
   return {
     bytesMax,
     volumeBytesMax,
     volumesMax: 4 * Math.ceil(bytesMax / volumeBytesMax),
-    // The store looks at the disk once a second. What is above the reserve is for the photos that come in between.
+    // The store checks the disk once a second. The margin above the reserve is for the photos that arrive in between.
     freeBytesMin: reserveOf(totalBytes, options) + Math.min(0.02 * totalBytes, gibibyte),
   }
 }

@@ -1,4 +1,4 @@
-// What is done with the needle of a single size: it is described, copied and overwritten.
+// Operations on the needle of a single variant: describing, copying and overwriting it.
 import type { NeedleDraft } from '../engine/blob/write-needles.js'
 import { dataAsFile } from '../maintenance/compact/source-data.js'
 import { readFully, writeFully } from '../engine/disk/whole-io.js'
@@ -33,7 +33,7 @@ export async function whileOpen<T>(volume: VolumeFile, work: () => Promise<T>): 
   }
 }
 
-/** Undefined if the size is damaged. A large one is not verified, but keeps its checksums. */
+/** Undefined if the variant is damaged. A large one is not verified, but keeps its checksums. */
 export async function draftOfCopy(
   volume: VolumeFile,
   { name, offsetBytes, lengthBytes }: IndexRecord,
@@ -59,8 +59,9 @@ export async function draftOfCopy(
 }
 
 /**
- * Makes an erased needle of a size, and zeros of damage, unless that was done before. It needs no order and no sync in between, as a photo
- * does: whatever a power cut leaves is still a size without an original, or damage, and is overwritten again.
+ * Overwrites a variant with an erased needle, and damage with zeros, unless that was done before. Unlike a photo, it needs no write
+ * ordering and no sync in between: whatever a power cut leaves is still a variant without an original, or damage, and is overwritten
+ * again.
  */
 export async function overwriteVariant({ file, seed }: VolumeFile, record: IndexRecord): Promise<void> {
   const { offsetBytes, lengthBytes, damage } = record

@@ -1,5 +1,5 @@
-// The volumes of sizes in the order in which they were begun. New sizes go to the last one, and the first one goes when room is needed.
-// Every size can be made again, so a volume that makes any trouble is removed.
+// The volumes of variants in order of creation. New variants go to the last one, and the first one is evicted when space is needed.
+// Every variant can be regenerated, so a volume that causes any error is removed.
 import { privateDirectoryMode, silentLog } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs/promises'
@@ -20,10 +20,10 @@ import { chargedBytesMin, hashVariant, type VariantIdentity, VariantVolume } fro
 
 /** The name of a file has eight digits. */
 const idMax = 99_999_999
-/** More than a size takes beside its needle and its name: its record, and the headers of a new volume, log and block. */
+/** More than a variant takes beside its needle and its name: its record, and the headers of a new volume, log and block. */
 const overheadBytes = 256
 
-type RingParts = Pick<StoreContext, 'options' | 'storeId'>
+type RingContext = Pick<StoreContext, 'options' | 'storeId'>
 
 /** Ids come in pairs. The compacted copy of a volume gets the other one, and so keeps its place in the order. */
 export function twinOf(volumeId: number): number {
@@ -33,23 +33,23 @@ export function twinOf(volumeId: number): number {
 export class VariantRing {
   /** Resolves when the volumes of earlier runs are known. It never rejects. */
   readonly loaded: Promise<void>
-  /** Sizes that went to make room. */
+  /** The number of variants that were evicted to make room. */
   dropped = 0
-  readonly #parts: RingParts
+  readonly #context: RingContext
   readonly #directory: string
   readonly #hash = new NameHash(randomBytes(hashKeyBytes))
   readonly #writer = new NeedleWriter()
   #volumes: readonly VariantVolume[] = []
   #lastId = 0
-  #turn: Promise<unknown>
+  #queue: Promise<unknown>
   #isClosed = false
 
-  constructor(parts: RingParts) {
-    const { path, log } = parts.options
-    this.#parts = parts
+  constructor(context: RingContext) {
+    const { path, log } = context.options
+    this.#context = context
     this.#directory = variantsDirectory(path)
     this.loaded = this.#load().catch((err: unknown) => log.warn({ err }, 'kept sizes cannot be read'))
-    this.#turn = this.loaded
+    this.#queue = this.loaded
   }
 
   /** The oldest first. The list itself never changes. */
@@ -61,9 +61,9 @@ export class VariantRing {
     return this.#volumes.reduce((sum, volume) => sum + of(volume), 0)
   }
 
-  /** The latest needle with the hash of this size. */
-  find(size: VariantIdentity): { volume: Volume; entry: NeedleLocation } | undefined {
-    const hash = hashVariant(this.#hash, size)
+  /** The latest needle with the hash of this variant. */
+  find(variant: VariantIdentity): { volume: Volume; entry: NeedleLocation } | undefined {
+    const hash = hashVariant(this.#hash, variant)
     for (let at = this.#volumes.length - 1; at >= 0; at--) {
       const each = this.#volumes[at] as VariantVolume
       const entry = each.find(hash)
@@ -74,14 +74,14 @@ export class VariantRing {
 
   /** Returns false if there is no room. Throws the errors of the disk. */
   add(draft: NeedleDraft & { name: Buffer }, mark: number): Promise<boolean> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       if (this.#isClosed) return false
       const bytes = Math.max(chargedBytesMin, needleLength(draft) + draft.name.length + overheadBytes)
-      const { files, path } = this.#parts.options
+      const { files, path } = this.#context.options
       const { freeBytes, totalBytes } = await files.space(path)
       const { bytesMax, freeBytesMin, volumeBytesMax, volumesMax } = variantLimits(
         totalBytes,
-        this.#parts.options,
+        this.#context.options,
       )
       const diskBytesMax = this.#diskBytes + freeBytes - freeBytesMin
       if (bytes > Math.min(bytesMax, diskBytesMax)) return false
@@ -101,26 +101,26 @@ export class VariantRing {
     })
   }
 
-  /** Gives back so much of the disk, or all that the sizes have. */
+  /** Frees this much disk space, or all that the variants occupy. */
   free(bytes: number): Promise<void> {
-    return this.#inTurn(() => {
+    return this.#serialized(() => {
       const bytesMax = this.#diskBytes - bytes
       return this.#dropWhile(() => this.#diskBytes > bytesMax)
     })
   }
 
-  /** Removes a volume if `mayGo` still holds when no size is being written. Returns whether it did. */
+  /** Removes a volume if `mayGo` still holds when no variant is being written. Returns whether it did. */
   drop(volume: VariantVolume, mayGo = () => true): Promise<boolean> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       if (!this.#volumes.includes(volume) || !mayGo()) return false
       await this.#drop(volume)
       return true
     })
   }
 
-  /** Puts a copy in the place of a volume, if that is still there. Before, `complete` runs while no size is written. */
+  /** Replaces a volume with a copy, if the volume still exists. First, `complete` runs while no variant is written. */
   replace(old: VariantVolume, copy: VariantVolume, complete: () => Promise<void>): Promise<boolean> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       if (!this.#volumes.includes(old)) return false
       await complete()
       await copy.flush()
@@ -130,9 +130,9 @@ export class VariantRing {
     })
   }
 
-  /** Makes a volume that is not in the ring. */
+  /** Creates a volume that is not in the ring. */
   async create(volumeId: number): Promise<VariantVolume> {
-    const { options, storeId } = this.#parts
+    const { options, storeId } = this.#context
     await makeDirectory(this.#directory, options.files, privateDirectoryMode)
     return new VariantVolume(
       await Volume.create(options.files, this.#directory, { volumeId, storeId }),
@@ -143,7 +143,7 @@ export class VariantRing {
   /** Removes a volume that is not in the ring. It never rejects. */
   async discard({ volume }: VariantVolume): Promise<void> {
     volume.closeWhenUnread()
-    // The disk has the space only when the file is closed.
+    // The space is freed only when the file is closed.
     await volume.file.close().catch(() => undefined)
     await this.#removeFiles(volume.id)
   }
@@ -151,8 +151,8 @@ export class VariantRing {
   /** It never rejects. */
   close(): Promise<void> {
     this.#isClosed = true
-    const note = (err: unknown) => this.#parts.options.log.warn({ err }, 'the latest sizes may be lost')
-    return this.#inTurn(async () => {
+    const note = (err: unknown) => this.#context.options.log.warn({ err }, 'the latest sizes may be lost')
+    return this.#serialized(async () => {
       const volumes = this.#volumes
       this.#volumes = []
       for (const each of volumes) {
@@ -170,9 +170,9 @@ export class VariantRing {
     return this.sum(({ chargedBytes }) => chargedBytes)
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work)
-    this.#turn = done.catch(() => undefined)
+  #serialized<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#queue.then(work)
+    this.#queue = done.catch(() => undefined)
     return done
   }
 
@@ -199,7 +199,7 @@ export class VariantRing {
   }
 
   async #removeFiles(volumeId: number): Promise<void> {
-    const { files, log } = this.#parts.options
+    const { files, log } = this.#context.options
     try {
       await files.remove(join(this.#directory, volumeFileName(volumeId)))
       await files.remove(join(this.#directory, indexFileName(volumeId)))
@@ -227,16 +227,16 @@ export class VariantRing {
         await this.#drop(before.diskBytes < opened.diskBytes ? before : opened)
     }
     // A command that opens a stopped store does not know the limit with which it is served.
-    const { sizesBytesMax = Number.POSITIVE_INFINITY } = this.#parts.options
+    const { sizesBytesMax = Number.POSITIVE_INFINITY } = this.#context.options
     await this.#dropWhile(() => this.#chargedBytes > sizesBytesMax)
   }
 
   async #open(volumeId: number): Promise<VariantVolume | undefined> {
-    const { files, log } = this.#parts.options
+    const { files, log } = this.#context.options
     let opened: VariantVolume | undefined
     try {
       const path = join(this.#directory, volumeFileName(volumeId))
-      // Its lines in the log would be taken for lines about the volume of photos with this id.
+      // Its log messages would be mistaken for messages about the volume of photos with this id.
       const { volume } = await recoverVolume(path, { files, writable: true, log: silentLog })
       opened = new VariantVolume(volume, this.#hash)
       await opened.load(marks.unknown)

@@ -1,4 +1,4 @@
-// Finds the sizes whose originals are gone. It gives back their space, and overwrites them if the store has promised that.
+// Finds the variants whose originals are gone. It reclaims their space, and overwrites them if the store has promised that.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import { NeedleWriter } from '../engine/blob/write-needles.js'
@@ -17,7 +17,7 @@ import type { VariantVolume } from './variant-volume.js'
 /** So that reads and writes keep most of the disk. */
 const ownBytesPerSecondMax = 32 * 1024 * 1024
 const firstErasureAfterMs = 1_000
-/** A longer timer would end at once. */
+/** A longer timer would fire at once. */
 const waitMsMax = 2 ** 31 - 1
 
 export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap'> {
@@ -25,27 +25,27 @@ export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap'>
 }
 
 export class VariantSweeper {
-  readonly #parts: SweeperContext
+  readonly #context: SweeperContext
   readonly #ring: VariantRing
   readonly #closing = new AbortController()
   readonly #loops: Promise<void>[] = []
   #compaction: { readonly done: Promise<unknown>; readonly stop: AbortController | undefined } | undefined
 
-  constructor(parts: SweeperContext, ring: VariantRing) {
-    this.#parts = parts
+  constructor(context: SweeperContext, ring: VariantRing) {
+    this.#context = context
     this.#ring = ring
-    const { compactGarbageRatio: garbageRatioMin, compactIntervalMs, eraseAfterMs } = parts.options
+    const { compactGarbageRatio: garbageRatioMin, compactIntervalMs, eraseAfterMs } = context.options
     if (garbageRatioMin !== undefined)
-      this.#loops.push(this.#repeat(() => this.#compactUnasked(garbageRatioMin), compactIntervalMs))
+      this.#loops.push(this.#repeat(() => this.#compactAutomatically(garbageRatioMin), compactIntervalMs))
     if (eraseAfterMs !== undefined) {
-      // A photo that is brought back gets a new version, so its sizes need not wait for that.
+      // A photo that is restored gets a new version, so its variants need not wait for that.
       const { everyMs } = erasureTimes({ eraseAfterMs })
       const erase = () => this.#forEach((volume) => this.#erase(volume), this.#closing.signal)
       this.#loops.push(this.#repeat(erase, everyMs, Math.min(everyMs, firstErasureAfterMs)))
     }
   }
 
-  /** Returns the bytes that came back, or would. Throws STORE_BUSY, STORE_CLOSED, KEY_MAP_AWAY and the reason of the signal. */
+  /** Returns the bytes that were reclaimed, or would be. Throws STORE_BUSY, STORE_CLOSED, KEY_MAP_AWAY and the reason of the signal. */
   async compact(options: CompactOptions): Promise<number> {
     while (this.#compaction !== undefined) {
       const { stop, done } = this.#compaction
@@ -64,7 +64,7 @@ export class VariantSweeper {
 
   async #repeat(work: () => Promise<void>, everyMs: number, firstMs = everyMs): Promise<void> {
     const { signal } = this.#closing
-    const { keyMap, options } = this.#parts
+    const { keyMap, options } = this.#context
     for (let waitMs = firstMs; !signal.aborted; waitMs = everyMs) {
       try {
         await delay(Math.min(waitMs, waitMsMax), undefined, { signal, ref: false })
@@ -76,8 +76,8 @@ export class VariantSweeper {
     }
   }
 
-  /** It gives way to a compaction that somebody asks for. */
-  async #compactUnasked(garbageRatioMin: number): Promise<void> {
+  /** An automatic compaction yields to an explicitly requested one. */
+  async #compactAutomatically(garbageRatioMin: number): Promise<void> {
     if (this.#compaction !== undefined) return
     const stop = new AbortController()
     const options = { garbageRatioMin, bytesPerSecondMax: ownBytesPerSecondMax, signal: stop.signal }
@@ -97,36 +97,36 @@ export class VariantSweeper {
   async #compact(options: CompactOptions): Promise<number> {
     const { garbageRatioMin = 0.25, dryRun = false, bytesPerSecondMax = Number.POSITIVE_INFINITY } = options
     const signal = AbortSignal.any([this.#closing.signal, options.signal ?? this.#closing.signal])
-    const { eraseAfterMs = Number.POSITIVE_INFINITY } = this.#parts.options
+    const { eraseAfterMs = Number.POSITIVE_INFINITY } = this.#context.options
     let regainedBytes = 0
-    await this.#forEach(async (sizes) => {
+    await this.#forEach(async (variants) => {
       let deadBytes = 0
-      for await (const { record } of this.#dead(sizes, signal)) deadBytes += record.lengthBytes
-      if (deadBytes === 0 || deadBytes < garbageRatioMin * sizes.volume.usedBytes) return
+      for await (const { record } of this.#dead(variants, signal)) deadBytes += record.lengthBytes
+      if (deadBytes === 0 || deadBytes < garbageRatioMin * variants.volume.usedBytes) return
       // Nothing is erased in a copy before it is complete, so it gets a quarter of the promised time at most.
-      const bytesPerSecondMin = (sizes.volume.usedBytes / (eraseAfterMs / 4)) * 1000
-      const pace = new Pace(Math.max(bytesPerSecondMax, bytesPerSecondMin), signal)
-      if (!dryRun) await this.#shrink(sizes, deadBytes, pace)
+      const bytesPerSecondMin = (variants.volume.usedBytes / (eraseAfterMs / 4)) * 1000
+      const throttle = new Pace(Math.max(bytesPerSecondMax, bytesPerSecondMin), signal)
+      if (!dryRun) await this.#shrink(variants, deadBytes, throttle)
       regainedBytes += deadBytes
     }, signal)
     return regainedBytes
   }
 
-  /** A volume on which the work fails is removed. That does whatever the work was for. */
+  /** A volume on which the work fails is removed. That achieves the purpose of the work, too. */
   async #forEach(work: (volume: VariantVolume) => Promise<void>, signal: AbortSignal): Promise<void> {
     const ring = this.#ring
     await ring.loaded
     for (const { volume } of ring.volumes) {
       signal.throwIfAborted()
-      const sizes = ring.volumes.find(({ volume: { id } }) => id === volume.id || id === twinOf(volume.id))
-      if (sizes === undefined) continue
+      const variants = ring.volumes.find(({ volume: { id } }) => id === volume.id || id === twinOf(volume.id))
+      if (variants === undefined) continue
       try {
-        await work(sizes)
+        await work(variants)
       } catch (err) {
         signal.throwIfAborted()
         if (err instanceof StoreError && err.code.startsWith('KEY_MAP_')) throw err
-        if (await ring.drop(sizes))
-          this.#parts.options.log.warn(
+        if (await ring.drop(variants))
+          this.#context.options.log.warn(
             { err, volumeId: volume.id },
             'a volume of sizes failed, and is removed',
           )
@@ -134,50 +134,51 @@ export class VariantSweeper {
     }
   }
 
-  /** Brings the marks up to date, and yields what nobody needs, with its number in the log. */
+  /** Brings the marks up to date, and yields the records that are no longer needed, with their numbers in the log. */
   async *#dead(
-    sizes: VariantVolume,
+    variants: VariantVolume,
     signal: AbortSignal,
   ): AsyncGenerator<{ record: IndexRecord; at: number }> {
-    for await (const { first, records } of sizes.pages()) {
-      const before = sizes.marks.slice(first, first + records.length)
-      const after = await markAnew(this.#parts, { records, before }, signal)
+    for await (const { first, records } of variants.pages()) {
+      const before = variants.marks.slice(first, first + records.length)
+      const after = await markAnew(this.#context, { records, before }, signal)
       for (const [index, record] of records.entries()) {
         const at = first + index
-        if ((sizes.marks[at] as number) >= 0) {
+        if ((variants.marks[at] as number) >= 0) {
           const latest = this.#ring.find(record)
-          const isLatest = latest?.volume === sizes.volume && latest.entry.offsetBytes === record.offsetBytes
-          sizes.marks[at] = isLatest ? (after[index] as number) : marks.dead
+          const isLatest =
+            latest?.volume === variants.volume && latest.entry.offsetBytes === record.offsetBytes
+          variants.marks[at] = isLatest ? (after[index] as number) : marks.dead
         }
-        if ((sizes.marks[at] as number) < 0) yield { record, at }
+        if ((variants.marks[at] as number) < 0) yield { record, at }
       }
     }
   }
 
-  async #erase(sizes: VariantVolume): Promise<void> {
+  async #erase(variants: VariantVolume): Promise<void> {
     const { signal } = this.#closing
-    const { file } = sizes.volume
-    const pace = new Pace(ownBytesPerSecondMax, signal)
+    const { file } = variants.volume
+    const throttle = new Pace(ownBytesPerSecondMax, signal)
     let mustSync = false
     try {
-      for await (const { record, at } of this.#dead(sizes, signal)) {
-        if (sizes.marks[at] === marks.erased) continue
+      for await (const { record, at } of this.#dead(variants, signal)) {
+        if (variants.marks[at] === marks.erased) continue
         mustSync = true
         await whileOpen(file, () => overwriteVariant(file, record))
-        sizes.marks[at] = marks.erased
-        await pace.wrote(record.lengthBytes)
+        variants.marks[at] = marks.erased
+        await throttle.wrote(record.lengthBytes)
       }
     } finally {
       if (mustSync) await whileOpen(file, () => file.file.dataSync())
     }
   }
 
-  async #shrink(old: VariantVolume, deadBytes: number, pace: Pace): Promise<void> {
+  async #shrink(old: VariantVolume, deadBytes: number, throttle: Pace): Promise<void> {
     const ring = this.#ring
-    const { options } = this.#parts
+    const { options } = this.#context
     const { file } = old.volume
     if (await ring.drop(old, () => old.volume.usedBytes === deadBytes)) return
-    // The copy must not take what photos need either.
+    // The copy must not take the space that photos need either.
     const { freeBytes, totalBytes } = await options.files.space(options.path)
     const lackingBytes =
       variantLimits(totalBytes, options).freeBytesMin + old.diskBytes - deadBytes - freeBytes
@@ -186,7 +187,7 @@ export class VariantSweeper {
     const copy = await ring.create(twinOf(file.id))
     const writer = new NeedleWriter()
     let next = 0
-    const copyRest = async (paced?: Pace) => {
+    const copyRest = async (copyThrottle?: Pace) => {
       for await (const { records } of old.pages(next)) {
         for (const record of records) {
           const mark = old.marks[next++] as number
@@ -195,14 +196,14 @@ export class VariantSweeper {
             const draft = await draftOfCopy(file, record)
             if (draft !== undefined) await copy.append(writer, draft, mark)
           })
-          await paced?.wrote(record.lengthBytes)
+          await copyThrottle?.wrote(record.lengthBytes)
         }
       }
     }
     let isReplaced = false
     try {
-      await copyRest(pace)
-      // Sizes may have come meanwhile. New ones wait only for the few that come while these are copied.
+      await copyRest(throttle)
+      // Variants may have arrived meanwhile. New ones wait only for the few that arrive while these are copied.
       await copyRest()
       isReplaced = await ring.replace(old, copy, copyRest)
     } finally {

@@ -1,4 +1,4 @@
-// One volume of sizes, with a table of its own. So when the volume goes, nothing has to be taken out of a table.
+// One volume of variants, with a table of its own. So when the volume is removed, nothing has to be taken out of a table.
 import type { NeedleDraft, NeedleWriter } from '../engine/blob/write-needles.js'
 import { noteInIndex } from '../engine/blob/note-in-index.js'
 import type { NameHash } from '../engine/key-map/name-hash.js'
@@ -9,16 +9,16 @@ import type { NeedleLocation } from '../engine/volume/needle-location.js'
 import type { Volume } from '../engine/volume/volume.js'
 import { setImmediate } from 'node:timers/promises'
 
-/** Sizes count as at least so large on average. So the limit for the disk is one for memory, too. */
+/** Variants are charged at least this much on average, so the disk limit also bounds memory. */
 export const chargedBytesMin = 4096
-/** After a kill, about this much of a volume is read to find the sizes that its log does not list. */
+/** After a kill, about this much of a volume is read to find the variants that its log does not list. */
 const unlistedBytesMax = 8 * 1024 * 1024
 const pendingBytesMax = 32 * 1024
 /** Of the upper half of a hash, four bits choose the segment. */
 const segmentShift = 28
 const recordsAtOnce = 256
 
-/** What an index record has of the address of a size. The key is in the details. */
+/** What an index record has of the address of a variant. The key is in the metadata. */
 export type VariantIdentity = Pick<IndexRecord, 'name' | 'version' | 'detailsChecksum'>
 
 export interface VariantHash {
@@ -26,11 +26,11 @@ export interface VariantHash {
   readonly fingerprint: number
 }
 
-export function hashVariant(hash: NameHash, size: VariantIdentity): VariantHash {
-  const bytes = Buffer.allocUnsafe(12 + size.name.length)
-  bytes.writeBigUInt64LE(size.version)
-  bytes.writeUInt32LE(size.detailsChecksum, 8)
-  bytes.set(size.name, 12)
+export function hashVariant(hash: NameHash, variant: VariantIdentity): VariantHash {
+  const bytes = Buffer.allocUnsafe(12 + variant.name.length)
+  bytes.writeBigUInt64LE(variant.version)
+  bytes.writeUInt32LE(variant.detailsChecksum, 8)
+  bytes.set(variant.name, 12)
   hash.hash(bytes, 0, bytes.length)
   return { segment: hash.high >>> segmentShift, fingerprint: hash.low }
 }
@@ -70,7 +70,7 @@ export class VariantVolume {
     }
   }
 
-  /** Yields the records from number `from` on, a few in each turn. Throws if the log is damaged. */
+  /** Yields the records from number `from` on, a few per iteration of the event loop. Throws if the log is damaged. */
   async *pages(from = 0): AsyncGenerator<{ first: number; records: IndexRecord[] }, void, undefined> {
     const { index, id } = this.volume
     const cursor = new IndexCursor()
@@ -93,7 +93,7 @@ export class VariantVolume {
     if (index.isDamaged) throw new Error(`The index log of volume ${id} of sizes is damaged`)
   }
 
-  /** The needle there may be another size with the same hash. */
+  /** The needle there may be another variant with the same hash. */
   find({ segment: index, fingerprint }: VariantHash): NeedleLocation | undefined {
     const segment = this.#table.get(index)
     if (segment === undefined) return undefined
@@ -103,7 +103,7 @@ export class VariantVolume {
       : { ...entryAt(segment.words, at), volumeId: this.volume.id }
   }
 
-  /** One at a time. Throws the errors of the disk; then the volume must go, because its end may have bytes that no log lists. */
+  /** One at a time. Throws the errors of the disk; then the volume must be removed, because its end may have bytes that no log lists. */
   async append(writer: NeedleWriter, draft: NeedleDraft & { name: Buffer }, mark: number): Promise<void> {
     const { file, index } = this.volume
     const offsetBytes = file.committedBytes
@@ -112,13 +112,13 @@ export class VariantVolume {
     file.committedBytes += lengthBytes
     noteInIndex(this.volume, [{ draft: { ...draft, replaces: undefined }, lengthBytes }], offsetBytes)
     this.marks.push(mark)
-    const size = { ...draft, detailsChecksum: detailsChecksum(draft.details, draft.endSeconds) }
-    this.#enter(size, { offsetBytes, lengthBytes })
+    const variant = { ...draft, detailsChecksum: detailsChecksum(draft.details, draft.endSeconds) }
+    this.#enter(variant, { offsetBytes, lengthBytes })
     if (file.committedBytes - file.syncedBytes > unlistedBytesMax || index.pendingBytes > pendingBytesMax)
       await this.flush()
   }
 
-  /** As with photos, the log lists only what is synced. So it never names another size than the one that stands there. */
+  /** As with photos, the log lists only what is synced. So it never names a variant other than the one at that location. */
   async flush(): Promise<void> {
     const { file, index } = this.volume
     const { committedBytes } = file
@@ -128,18 +128,18 @@ export class VariantVolume {
     await index.flush(committedBytes)
   }
 
-  /** Of two sizes with one hash, the earlier is lost. It can be made again. */
+  /** Of two variants with one hash, the earlier is lost. It can be regenerated. */
   #enter(
-    size: VariantIdentity,
+    variant: VariantIdentity,
     { offsetBytes, lengthBytes }: { offsetBytes: number; lengthBytes: number },
   ): void {
-    const { segment: index, fingerprint } = hashVariant(this.#hash, size)
+    const { segment: index, fingerprint } = hashVariant(this.#hash, variant)
     const segment = this.#table.withRoom(index, 1)
     const at = slotOf(segment, fingerprint)
     if (segment.words[at + 2] === 0) segment.used++
     segment.words[at] = fingerprint
     segment.words[at + 1] = toPlace({ offsetBytes, tombstone: false })
-    // The id of a volume of sizes may be too high for a slot, and this table needs none.
+    // The id of a volume of variants may be too high for a slot, and this table needs none.
     segment.words[at + 2] = toWhere({ volumeId: 1, lengthBytes })
   }
 }

@@ -1,4 +1,4 @@
-// What others see of the sizes of a store. store-variants.ts has the code and the errors.
+// The public interface of a store's variants. store-variants.ts has the implementation and the errors.
 import type { BlobHandle } from '../engine/blob/blob-handle.js'
 import type { BodySource } from '../engine/blob/incoming/body-receiver.js'
 import type { PutOptions } from '../engine/blob/put-rules.js'
@@ -8,14 +8,14 @@ export interface SizeAddress {
   /** The name and the version are those of the original. */
   readonly name: string
   readonly version: bigint
-  /** Tells the sizes of one photo apart: 1 to 64 of `a-z0-9_.-`. */
+  /** Tells the variants of one photo apart: 1 to 64 of `a-z0-9_.-`. */
   readonly key: string
 }
 
 export type PutSizeOptions = Pick<PutOptions, 'contentType' | 'sizeBytes' | 'checksum' | 'client'>
 
 export interface SizesStats {
-  /** With those whose originals are gone, until their volume is compacted. */
+  /** Includes those whose originals are gone, until their volume is compacted. */
   readonly count: number
   readonly diskBytes: number
   readonly bytesMax: number
@@ -24,7 +24,7 @@ export interface SizesStats {
   readonly hits: number
   readonly misses: number
   readonly stored: number
-  /** To make room for photos or newer sizes. */
+  /** Evicted to make room for photos or newer variants. */
   readonly dropped: number
   readonly damagedReads: number
 }
@@ -34,7 +34,7 @@ export interface Sizes {
   put(address: SizeAddress, source: BodySource, options?: PutSizeOptions): Promise<boolean>
   /** Of the disk, as photos can use it. */
   space(): Promise<{ freeBytes: number; totalBytes: number }>
-  /** Returns the bytes that it gave back. */
+  /** Returns the bytes that it reclaimed. */
   compact(options: CompactOptions): Promise<number>
   stats(totalBytes: number): SizesStats
 }
