@@ -1,11 +1,11 @@
-// Moves expired names out of the way of listings, and back if the clock turns out to have been ahead. The keeper's loop calls it for one
-// piece at a time, so nothing else changes the index during a piece.
+// Moves expired names out of the way of listings, and back if the clock turns out to have been ahead. The keeper's loop calls it for
+// one batch at a time, so nothing else changes the index during a batch.
 import { hasEnded } from '../engine/volume/blob-metadata.js'
 import { keySpaces } from './name-entry.js'
 import { type ExpiredRun, type PageQuery, readPage } from './name-page.js'
 import type { NameTable } from './name-table.js'
 
-const pieceNames = { sweep: 2_000, restore: 20_000 }
+const batchNames = { sweep: 2_000, restore: 20_000 }
 /** LevelDB steps over deleted keys until it compacts them. For a run of this length, that is not left to chance. */
 const compactedNamesMin = 1_000
 
@@ -20,7 +20,7 @@ export class ExpirySweeper {
     this.#table = table
   }
 
-  /** The clock has gone back behind the expiry of a name that was moved. A listing would lack it. */
+  /** The clock has been set back to before the expiry of a name that was moved. A listing would miss it. */
   get mustRestore(): boolean {
     const { expiredToSeconds } = this.#table
     return expiredToSeconds !== 0 && !hasEnded(expiredToSeconds)
@@ -30,7 +30,7 @@ export class ExpirySweeper {
     return this.#sweeping !== undefined || this.#restoring !== undefined || this.mustRestore
   }
 
-  /** Like readPage(). If `maySweep`, the expired names that it skips are swept later, unless a sweep is under way. */
+  /** Like readPage(). If `maySweep`, the expired names that it skips are swept later, unless a sweep is in progress. */
   async readPage(query: PageQuery, { maySweep }: { maySweep: boolean }): Promise<string> {
     const runs: ExpiredRun[] = []
     const page = readPage(this.#table.database, query, (run) => runs.push(run))
@@ -41,7 +41,7 @@ export class ExpirySweeper {
     return lines
   }
 
-  /** Does one piece of work. Throws the errors of LevelDB, and NameIndexDamaged. */
+  /** Does one batch of work. Throws the errors of LevelDB, and NameIndexDamaged. */
   async step(): Promise<void> {
     if (this.mustRestore) this.#restoring ??= this.#restore()
     if (this.#restoring !== undefined) {
@@ -55,7 +55,7 @@ export class ExpirySweeper {
     // This writes LevelDB's memory to a table. Names that reach one table together with their deletions would stay in it.
     if (long.length > 0) await database.compactRange(Buffer.of(0), Buffer.of(0))
     for (const { first, last } of runs) {
-      for await (const entries of this.#pieces(first, last, pieceNames.sweep)) {
+      for await (const entries of this.#batches(first, last, batchNames.sweep)) {
         await this.#table.moveExpired(entries)
         yield
       }
@@ -78,16 +78,16 @@ export class ExpirySweeper {
   async *#restore(): AsyncGenerator<void> {
     let latestSeconds = 0
     const [first, last] = [Buffer.of(keySpaces.expired), Buffer.of(keySpaces.expired + 1)]
-    for await (const entries of this.#pieces(first, last, pieceNames.restore)) {
+    for await (const entries of this.#batches(first, last, batchNames.restore)) {
       latestSeconds = Math.max(latestSeconds, await this.#table.restoreExpired(entries))
-      if (entries.length === pieceNames.restore) yield
+      if (entries.length === batchNames.restore) yield
     }
     // This comes last, so that the work begins again after a kill.
     await this.#table.noteRestored(latestSeconds)
   }
 
-  /** Each piece is read when it is wanted, since the index changes in between. */
-  async *#pieces(first: Buffer, lte: Buffer, limit: number): AsyncGenerator<[Buffer, Buffer][]> {
+  /** Each batch is read on demand, since the index changes in between. */
+  async *#batches(first: Buffer, lte: Buffer, limit: number): AsyncGenerator<[Buffer, Buffer][]> {
     for (let from: { gte: Buffer } | { gt: Buffer } = { gte: first }; ; ) {
       const entries: [Buffer, Buffer][] = await this.#table.database.iterator({ ...from, lte, limit }).all()
       const last = entries.at(-1)

@@ -1,4 +1,4 @@
-// What a listing may ask for, in the library and over HTTP.
+// The options of a listing, in the library and over HTTP.
 import { storedNameBytesMax } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
@@ -12,9 +12,9 @@ const limitMax = 10_000
 export interface ListOptions {
   /** Only names that begin with this. */
   readonly prefix?: string | undefined
-  /** Names that have this behind the prefix are listed together, up to there, as the files of a folder. */
+  /** Names that contain this after the prefix are grouped up to that point, like the files of a folder. */
   readonly delimiter?: string | undefined
-  /** Go on behind this name or folder, the last one of the page before. */
+  /** Continue after this name or folder, the last one of the previous page. */
   readonly after?: string | undefined
   /** Default: 1,000. At most 10,000. */
   readonly limit?: number | undefined
@@ -26,7 +26,7 @@ export type ListedBlob = Pick<
   'name' | 'sizeBytes' | 'version' | 'checksum' | 'etag' | 'modifiedAtMs' | 'expiresAtMs'
 >
 
-/** What names have in common that the delimiter puts together. */
+/** The common prefix of the names that the delimiter groups. */
 export interface ListedPrefix {
   readonly prefix: string
 }

@@ -1,4 +1,4 @@
-// Reads the index logs of a store from where the name index is, and adds their records to it.
+// Reads the index logs of a store from the position that the name index has reached, and adds their records to it.
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
 import { IndexLogReader } from '../engine/volume/index-log-reader.js'
@@ -60,7 +60,7 @@ export class LogFollower {
     return (this.#places.get(volumeId)?.atBytes ?? 0) < logBytes
   }
 
-  /** The first volume of which something is missing. */
+  /** The first volume whose log is not fully indexed. */
   next(): number | undefined {
     for (const id of this.#volumes.keys()) if (this.isBehind(id)) return id
     return undefined

@@ -1,4 +1,4 @@
-// What the store and the worker of its name index say to each other.
+// The messages between the store and the worker of its name index.
 import type { FollowedVolume } from './log-follower.js'
 import type { NamesStatus } from './name-keeper.js'
 import type { PageQuery } from './name-page.js'
@@ -21,13 +21,13 @@ export type NamesRequest =
 export interface NamesResponse {
   /** Of the request. */
   readonly id: number
-  /** Lines of JSON, if it was a listing that could be made. */
+  /** Lines of JSON, if it was a listing that succeeded. */
   readonly lines?: string | undefined
   readonly error?: string | undefined
   readonly status: NamesStatus
 }
 
-/** Without an `id`: something that the log should have. `missing`: there is no LevelDB for this platform. */
+/** Without an `id`: a message for the log. `missing`: there is no LevelDB for this platform. */
 export interface NamesNote {
   readonly reason: string
   readonly missing: boolean

@@ -3,16 +3,16 @@ import { crc32 } from 'node:zlib'
 import type { NeedleRank } from '../engine/volume/blob-version.js'
 import { type IndexRecord, needsNewerRelease } from '../engine/volume/index-format.js'
 
-/** With another number, every store makes its index anew. */
+/** If this number changes, every store rebuilds its index. */
 export const namesFormat = 2
 const entryBytes = 24
 const checksumBytes = 4
 
 /** The first byte of a key says what the entry is. */
 export const keySpaces = {
-  /** A listed entry that had expired, out of the way of listings. It still keeps older needles out. */
+  /** A listed entry that had expired, out of the way of listings. It still shadows older needles. */
   expired: 0x45,
-  /** What keeps older needles of a name out: a tombstone, or a needle that only a newer release can serve. */
+  /** An entry that shadows older needles of a name: a tombstone, or a needle that only a newer release can serve. */
   hidden: 0x48,
   /** A photo that listings show. */
   listed: 0x4c,
@@ -24,11 +24,11 @@ export const keySpaces = {
 } as const
 
 export interface NameEntry extends NeedleRank {
-  /** Of a hidden entry 0, like the end. */
+  /** 0 for a hidden entry, like the expiry. */
   readonly dataLength: number
-  /** Seconds since 1970; 0 if the blob does not end. */
+  /** Seconds since 1970; 0 if the blob does not expire. */
   readonly endSeconds: number
-  /** Of a hidden entry, the last volume that has the needle. When that is removed, the entry goes, too. Of a listed one 0. */
+  /** For a hidden entry, the last volume that has the needle. The entry is removed with that volume. 0 for a listed entry. */
   readonly volumeId: number
 }
 

@@ -1,5 +1,5 @@
-// Opens the name index of a store, or makes an empty one if what is there does not fit the volumes: they were restored from a copy, an
-// earlier release has removed some, or the index is damaged.
+// Opens the name index of a store, or creates an empty one if the existing one does not match the volumes: they were restored from a
+// copy, an earlier release has removed some, or the index is damaged.
 import { privateDirectoryMode } from '@backpack/system'
 import type { ClassicLevel } from 'classic-level'
 import fs from 'node:fs/promises'
@@ -10,7 +10,7 @@ import { NameIndexDamaged, namesFormat } from './name-entry.js'
 import { type Mark, NameTable } from './name-table.js'
 import { TableCheck, type TablePaths } from './table-check.js'
 
-/** So much of the newest tables is verified before the first listing, and the rest afterwards. */
+/** This much of the newest tables is verified before the first listing, and the rest afterwards. */
 const verifiedAtStartBytes = 64 * 1024 * 1024
 
 export interface OpenNames {
@@ -38,12 +38,12 @@ export function namesDirectory(storePath: string): string {
   return join(storePath, 'names')
 }
 
-/** Without this file, an index does not count. */
+/** Without this file, an index is ignored. */
 export function identityPath(path: string): string {
   return join(path, 'index.json')
 }
 
-/** Makes the next start make the index anew, also on a full disk. */
+/** Makes the next start rebuild the index. It works even on a full disk. */
 export async function disown(path: string): Promise<void> {
   await nodeDiskFiles.remove(identityPath(path))
   await nodeDiskFiles.syncDirectory(path)

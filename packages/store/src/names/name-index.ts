@@ -17,12 +17,12 @@ import { disown, identityPath, namesDirectory } from './name-folder.js'
 import type { NamesStatus } from './name-keeper.js'
 import { NamesWorker } from './names-worker.js'
 
-/** So many listings may wait. */
+/** This many listings may wait. */
 const listingsMax = 64
-/** Compaction waits so long until the index has read a volume that is about to go. */
+/** How long compaction waits for the index to read a volume that is about to be removed. */
 const releaseMsMax = 30_000
 const listingTriesMax = 20
-/** A worker that has ended starts again after a pause, which is longer if it has just done so. */
+/** A worker that has exited is restarted after a pause, which is longer if it has exited recently before. */
 const restartMs = { first: 1_000, again: 10_000 }
 const statusMsMax = 1_000
 
@@ -35,14 +35,14 @@ export interface NameIndexContext extends Pick<StoreContext, 'options' | 'uuid' 
 export type NameIndexStats = NamesStatus | { readonly state: 'off'; readonly reason: string }
 
 export class NameIndex implements NameLists {
-  readonly #parts: NameIndexContext
+  readonly #context: NameIndexContext
   readonly #path: string
   /** Why there is no index. */
   #missing: string | undefined
   #starting: Promise<void> | undefined
   #worker: NamesWorker | undefined
   /** The length of each index log that the worker knows. */
-  readonly #told = new Map<number, number>()
+  readonly #reportedLogBytes = new Map<number, number>()
   /** Those that are about to be removed. A worker that starts now must not look for them. */
   readonly #released = new WeakSet<Volume>()
   /** The volumes that were copied here. */
@@ -51,19 +51,19 @@ export class NameIndex implements NameLists {
   /** On the clock of performance.now(). */
   #releasedAtMs = Number.NEGATIVE_INFINITY
   #endedAtMs = Number.NEGATIVE_INFINITY
-  #hasNews = false
-  #telling: Promise<void> | undefined
+  #hasUpdates = false
+  #notifying: Promise<void> | undefined
   #removing: Promise<void> = Promise.resolve()
   #closed = false
 
-  constructor(parts: NameIndexContext) {
-    this.#parts = parts
-    const { path, readOnly, nameIndex } = parts.options
+  constructor(context: NameIndexContext) {
+    this.#context = context
+    const { path, readOnly, nameIndex } = context.options
     this.#path = namesDirectory(path)
     if (readOnly) this.#missing = 'the store was opened to read only'
     else if (nameIndex === false) {
       this.#missing = 'it is switched off'
-      // It would miss what happens now.
+      // The index would miss the changes from now on.
       this.#removing = rm(this.#path, { recursive: true, force: true })
         .catch(() => disown(this.#path))
         .catch(() => undefined)
@@ -75,23 +75,23 @@ export class NameIndex implements NameLists {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     await this.#start()
     const worker = this.#worker
-    if (worker === undefined) throw this.#refusal()
+    if (worker === undefined) throw this.#unavailableError()
     if (worker.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings wait')
     try {
       for (let tries = 0; tries < listingTriesMax; tries++) {
         const startedAtMs = performance.now()
-        await flushIndexLogs(this.#parts)
+        await flushIndexLogs(this.#context)
         void this.#follow()
         const { lines } = await worker.ask({ kind: 'list', query })
         if (lines === undefined) break
-        // A needle that was erased or moved meanwhile keeps no older one out, and the index may not have its successor yet.
+        // A needle that was erased or moved meanwhile no longer shadows older ones, and the index may not have its successor yet.
         if (this.#releasedAtMs >= startedAtMs) continue
-        if (this.#parts.volumes.all().every(({ index }) => index.rewrittenAtMs < startedAtMs)) return lines
+        if (this.#context.volumes.all().every(({ index }) => index.rewrittenAtMs < startedAtMs)) return lines
       }
     } catch (cause) {
-      throw this.#refusal(cause)
+      throw this.#unavailableError(cause)
     }
-    throw this.#refusal()
+    throw this.#unavailableError()
   }
 
   async list(options: ListOptions): Promise<ListEntry[]> {
@@ -100,7 +100,7 @@ export class NameIndex implements NameLists {
 
   async stats(): Promise<NameIndexStats> {
     const worker = this.#worker
-    // Whoever looks after the store must get an answer, also if LevelDB does not.
+    // Monitoring must get a response even if LevelDB hangs.
     if (worker !== undefined)
       return Promise.race([this.#follow(), setTimeout(statusMsMax, worker.status, { ref: false })])
     if (this.#missing === undefined && this.#starting !== undefined) return { state: 'making', progress: 0 }
@@ -109,16 +109,16 @@ export class NameIndex implements NameLists {
 
   /** Call it when an index log has grown. */
   readonly noteNews = (): void => {
-    this.#hasNews = true
-    this.#telling ??= this.#tellNews()
+    this.#hasUpdates = true
+    this.#notifying ??= this.#notifyWorker()
   }
 
-  async #tellNews(): Promise<void> {
-    while (this.#hasNews) {
-      this.#hasNews = false
+  async #notifyWorker(): Promise<void> {
+    while (this.#hasUpdates) {
+      this.#hasUpdates = false
       await this.#follow()
     }
-    this.#telling = undefined
+    this.#notifying = undefined
   }
 
   /** Call it before a volume is removed. Then the index needs no record of it any more. */
@@ -136,13 +136,13 @@ export class NameIndex implements NameLists {
       await volume.index.flush(volume.file.syncedBytes)
       void this.#follow()
       this.#released.add(volume)
-      const late = setTimeout(releaseMsMax, undefined, isRead).then(() => {
+      const timeout = setTimeout(releaseMsMax, undefined, isRead).then(() => {
         throw new Error('this takes too long')
       })
-      late.catch(() => undefined)
-      await Promise.race([worker.ask({ kind: 'release', volumeId }), late])
+      timeout.catch(() => undefined)
+      await Promise.race([worker.ask({ kind: 'release', volumeId }), timeout])
     } catch (err) {
-      this.#parts.options.log.warn(
+      this.#context.options.log.warn(
         { err, volumeId },
         'the name index has not read a volume, and is made anew',
       )
@@ -170,7 +170,7 @@ export class NameIndex implements NameLists {
   }
 
   async #begin(): Promise<void> {
-    const { options, uuid, volumes } = this.#parts
+    const { options, uuid, volumes } = this.#context
     if (this.#missing !== undefined || this.#closed) return
     const file = findBuiltFile('names-worker.js', import.meta.url)
     if (file === undefined) this.#missing = 'the file of its worker is missing'
@@ -180,7 +180,7 @@ export class NameIndex implements NameLists {
     await this.#removing
     this.#copies = copiedVolumes(await lookAtVolumeFiles(volumes.directory), volumes.all())
     if (this.#closed) return
-    this.#told.clear()
+    this.#reportedLogBytes.clear()
     const orders = { path: this.#path, volumesPath: volumes.directory, uuid }
     this.#worker = new NamesWorker(file, orders, {
       onNote: ({ reason, missing }) => {
@@ -199,7 +199,7 @@ export class NameIndex implements NameLists {
   #end(reason: string): void {
     this.#worker = undefined
     if (this.#missing !== undefined || this.#closed) return
-    this.#parts.options.log.warn({ reason }, 'the name index has stopped, and starts again')
+    this.#context.options.log.warn({ reason }, 'the name index has stopped, and starts again')
     const ended = { ref: false, signal: this.#closing.signal }
     const isAgain = performance.now() - this.#endedAtMs < 2 * restartMs.again
     this.#endedAtMs = performance.now()
@@ -217,21 +217,21 @@ export class NameIndex implements NameLists {
     const worker = this.#worker
     if (worker === undefined) return { state: 'behind', progress: 0 }
     const grown: FollowedVolume[] = []
-    for (const volume of this.#parts.volumes.all()) {
+    for (const volume of this.#context.volumes.all()) {
       if (this.#released.has(volume)) continue
       const { id, index, file } = volume
       const { sizeBytes: logBytes } = index
-      if ((this.#told.get(id) ?? 0) >= logBytes) continue
-      this.#told.set(id, logBytes)
+      if ((this.#reportedLogBytes.get(id) ?? 0) >= logBytes) continue
+      this.#reportedLogBytes.set(id, logBytes)
       const identity = file.superblock.salt.toString('hex') + (this.#copies[volumeFileName(id)] ?? '')
       grown.push({ id, identity, logBytes, endBytes: file.committedBytes })
     }
-    const isShort = this.#parts.space.availableBytes <= 0
-    const answered = worker.ask({ kind: 'follow', volumes: grown, isShort })
-    return answered.then(({ status }) => status).catch(() => worker.status)
+    const isShort = this.#context.space.availableBytes <= 0
+    const response = worker.ask({ kind: 'follow', volumes: grown, isShort })
+    return response.then(({ status }) => status).catch(() => worker.status)
   }
 
-  #refusal(cause?: unknown): StoreError {
+  #unavailableError(cause?: unknown): StoreError {
     if (this.#missing !== undefined) {
       return new StoreError('NAME_INDEX_OFF', `This store has no index of its names: ${this.#missing}`)
     }

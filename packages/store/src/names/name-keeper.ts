@@ -1,21 +1,21 @@
-// Keeps the name index up to date and answers listings. It runs in the worker. One loop does all that changes the index.
+// Keeps the name index up to date and serves listings. It runs in the worker. One loop makes all changes to the index.
 import type { ClassicLevel } from 'classic-level'
 import { ExpirySweeper } from './expiry-sweeper.js'
 import { type FollowedVolume, LogFollower } from './log-follower.js'
 import { disown, isDamage, type NameFolder, type OpenNames, openNames } from './name-folder.js'
 import type { PageQuery } from './name-page.js'
 
-/** A listing waits for so much of the index logs, which takes about a second. When more is missing, it is refused. */
+/** A listing waits for at most this much of the index logs, which takes about a second. When more is missing, it is refused. */
 const waitedBytesMax = 8 * 1024 * 1024
-/** When the disk is full up to its reserve, the index takes only so much. */
-const newsBytesMax = 64 * 1024 * 1024
+/** When the disk is full up to its reserve, the index catches up on at most this much. */
+const backlogBytesMax = 64 * 1024 * 1024
 /** After an error. */
 const retryMs = 10_000
 
 export interface NamesStatus {
-  /** `making`: it is new, or far behind. `behind`: it cannot go on now, and `reason` says why. */
+  /** `making`: it is new, or far behind. `behind`: it cannot proceed now, and `reason` says why. */
   readonly state: 'making' | 'ready' | 'behind'
-  /** The part of the index logs that is in the index, from 0 to 1. */
+  /** The fraction of the index logs that is in the index, from 0 to 1. */
   readonly progress: number
   readonly reason?: string | undefined
 }
@@ -24,11 +24,11 @@ export interface KeeperContext extends NameFolder {
   readonly Level: typeof ClassicLevel
   /** `DIR/volumes` */
   readonly volumesPath: string
-  /** Called with each new reason why the index cannot go on, or is rebuilt. */
+  /** Called with each new reason why the index cannot proceed, or is rebuilt. */
   readonly onFailure: (reason: string) => void
 }
 
-/** Somebody who waits until these index logs were read so far. */
+/** A caller that waits until these index logs have been read up to the given offsets. */
 interface Waiter {
   readonly ends: Map<number, number>
   /** The volume is about to be removed. */
@@ -43,13 +43,13 @@ interface OpenIndex extends OpenNames {
 }
 
 export class NameKeeper {
-  readonly #parts: KeeperContext
+  readonly #context: KeeperContext
   /** As the store last described them. */
   readonly #volumes = new Map<number, FollowedVolume>()
   #open: OpenIndex | undefined
   #waiters: Waiter[] = []
   #working: Promise<void> | undefined
-  /** Somebody has something new for the loop. */
+  /** There is new work for the loop. */
   #isCalled = false
   #startsAgain = false
   #isShort = false
@@ -58,8 +58,8 @@ export class NameKeeper {
   #timer: NodeJS.Timeout | undefined
   #closed = false
 
-  constructor(parts: KeeperContext) {
-    this.#parts = parts
+  constructor(context: KeeperContext) {
+    this.#context = context
   }
 
   get status(): NamesStatus {
@@ -71,7 +71,7 @@ export class NameKeeper {
   }
 
   get #isStopped(): boolean {
-    return this.#isShort && this.#open !== undefined && this.#open.follower.behindBytes > newsBytesMax
+    return this.#isShort && this.#open !== undefined && this.#open.follower.behindBytes > backlogBytesMax
   }
 
   /** Takes volumes that are new or have longer index logs. The first call must name all. */
@@ -104,12 +104,12 @@ export class NameKeeper {
     }
   }
 
-  /** Takes over what is still missing of a volume that is about to be removed. If this rejects, the index must start again. */
+  /** Indexes what is still missing of a volume that is about to be removed. If this rejects, the index must be rebuilt. */
   release(volumeId: number): Promise<void> {
     return this.#reach([volumeId], { leaving: true })
   }
 
-  /** Makes the index anew. `lostVolumeId` was removed before the index had read it. */
+  /** Rebuilds the index. `lostVolumeId` was removed before the index had read it. */
   startAgain(lostVolumeId?: number): void {
     if (lostVolumeId !== undefined) {
       this.#volumes.delete(lostVolumeId)
@@ -120,7 +120,7 @@ export class NameKeeper {
     this.#call()
   }
 
-  /** Nothing may be asked of it any more. */
+  /** It accepts no requests afterwards. */
   async close(): Promise<void> {
     this.#closed = true
     clearTimeout(this.#timer)
@@ -140,7 +140,7 @@ export class NameKeeper {
   #call(): void {
     this.#isCalled = true
     const isResting = this.#failure !== undefined && performance.now() < this.#failure.atMs + retryMs - 1
-    if (isResting || this.#closed) this.#refuse()
+    if (isResting || this.#closed) this.#rejectWaiters()
     else this.#working ??= this.#work()
   }
 
@@ -150,7 +150,7 @@ export class NameKeeper {
       try {
         const isDone = await this.#step()
         this.#failure = undefined
-        // Nobody can call between this and the end.
+        // Nobody can call between this and the end of the loop.
         if (isDone && !this.#isCalled) break
       } catch (error) {
         // After a failed write, LevelDB must be opened again.
@@ -176,38 +176,40 @@ export class NameKeeper {
     return next === undefined && !sweeper.hasWork && check.isDone
   }
 
-  /** A damaged index is made anew at once, but not all the time. */
+  /** A damaged index is rebuilt at once, but not repeatedly. */
   #startsAgainFor(error: unknown): boolean {
     if (!isDamage(error)) return false
     this.#startsAgain = true
-    const isNews = performance.now() > this.#damagedAtMs + retryMs
-    if (isNews) this.#damagedAtMs = performance.now()
-    if (isNews) this.#noteDamage(error)
-    return isNews
+    const isNewDamage = performance.now() > this.#damagedAtMs + retryMs
+    if (isNewDamage) this.#damagedAtMs = performance.now()
+    if (isNewDamage) this.#noteDamage(error)
+    return isNewDamage
   }
 
   #noteDamage(error: unknown): void {
-    this.#parts.onFailure(`${reasonOf(error)}. It is rebuilt`)
+    this.#context.onFailure(`${reasonOf(error)}. It is rebuilt`)
   }
 
   #fail(error: unknown): void {
     const reason = reasonOf(error)
-    if (reason !== this.#failure?.reason) this.#parts.onFailure(reason)
+    if (reason !== this.#failure?.reason) this.#context.onFailure(reason)
     this.#failure = { reason, atMs: performance.now() }
-    this.#refuse()
+    this.#rejectWaiters()
     this.#timer = setTimeout(() => this.#call(), retryMs)
   }
 
   async #start(): Promise<OpenIndex> {
-    const { Level, volumesPath } = this.#parts
+    const { Level, volumesPath } = this.#context
     const volumes = [...this.#volumes.values()]
-    const { table, check } = await openNames(Level, this.#parts, volumes, (error) => this.#noteDamage(error))
+    const { table, check } = await openNames(Level, this.#context, volumes, (error) =>
+      this.#noteDamage(error),
+    )
     return { table, check, follower: new LogFollower(table, volumesPath), sweeper: new ExpirySweeper(table) }
   }
 
   async #drop(): Promise<void> {
     await this.#leave()
-    await disown(this.#parts.path)
+    await disown(this.#context.path)
     this.#startsAgain = false
   }
 
@@ -237,17 +239,17 @@ export class NameKeeper {
   async #forget(volumeId: number, follower: LogFollower): Promise<void> {
     await follower.forget(volumeId)
     this.#volumes.delete(volumeId)
-    // What others want of it was read, and nothing more will come.
+    // What other waiters need of it was read, and nothing more will come.
     for (const { ends } of this.#waiters) ends.delete(volumeId)
   }
 
-  #refuse(): void {
+  #rejectWaiters(): void {
     const error = new Error(this.#failure?.reason ?? 'The store is closed')
     for (const { reject } of this.#waiters.splice(0)) reject(error)
   }
 }
 
-/** LevelDB says more in the cause. */
+/** LevelDB gives details in the cause. */
 function reasonOf(error: unknown): string {
   const { message, cause } = error as Error
   return cause instanceof Error ? `${message}: ${cause.message}` : message

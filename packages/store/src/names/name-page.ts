@@ -1,5 +1,5 @@
-// Reads one page of the name index as lines of JSON. With a delimiter, names that go on behind it are one line, as the files of a folder.
-// Names are strings here, since that takes half the time. LevelDB compares their UTF-8.
+// Reads one page of the name index as lines of JSON. With a delimiter, names that continue after it are grouped into one line, like
+// the files of a folder. Names are strings here, since that takes half the time. LevelDB compares their UTF-8.
 import { hasEnded } from '../engine/volume/blob-metadata.js'
 import { keySpaces, listedFields } from './name-entry.js'
 import type { NameDatabase } from './name-table.js'
@@ -8,7 +8,7 @@ export interface PageQuery {
   /** Only names that begin with this. */
   readonly prefix: string
   readonly delimiter: string | undefined
-  /** The last name or folder of the page before. */
+  /** The last name or folder of the previous page. */
   readonly after: string
   readonly limit: number
 }
@@ -21,10 +21,10 @@ export interface ExpiredRun {
 }
 
 const space = String.fromCharCode(keySpaces.listed)
-const pieceBytesMax = 1024 * 1024
-const pieceNamesMax = 1_000
-/** Behind a folder it is cheaper to read some names too many than to look for the next one. */
-const pieceNamesInFolders = 32
+const batchBytesMax = 1024 * 1024
+const batchNamesMax = 1_000
+/** After a folder it is cheaper to read some names too many than to seek to the next one. */
+const batchNamesInFolders = 32
 /** A shorter run of expired names is cheaper to skip than to remove. */
 const runNamesMin = 32
 
@@ -35,7 +35,7 @@ export async function readPage(
   onExpired?: (run: ExpiredRun) => void,
 ): Promise<string> {
   const { limit, prefix, delimiter } = query
-  const pieceNames = delimiter === undefined ? pieceNamesMax : pieceNamesInFolders
+  const batchNames = delimiter === undefined ? batchNamesMax : batchNamesInFolders
   let [lines, count] = ['', 0]
   let folder: string | undefined
   let [first, last, expired] = ['', '', 0]
@@ -44,12 +44,12 @@ export async function readPage(
       onExpired?.({ first: Buffer.from(first), last: Buffer.from(last), names: expired })
     expired = 0
   }
-  const options = { keyEncoding: 'utf8', highWaterMarkBytes: pieceBytesMax } as const
+  const options = { keyEncoding: 'utf8', highWaterMarkBytes: batchBytesMax } as const
   const iterator = database.iterator<string, Buffer>({ ...rangeOf(query), ...options })
   try {
     while (count < limit) {
-      // Pieces double while names are expired.
-      const wanted = Math.max(Math.min(pieceNames, limit - count), Math.min(pieceNamesMax, expired))
+      // The batch size doubles while names are expired.
+      const wanted = Math.max(Math.min(batchNames, limit - count), Math.min(batchNamesMax, expired))
       const entries = await iterator.nextv(wanted)
       if (entries.length === 0) break
       for (const [key, value] of entries) {
@@ -93,13 +93,13 @@ function rangeOf({ prefix, delimiter, after }: PageQuery) {
   const end = behind(prefix)
   const lt = end === undefined ? String.fromCharCode(keySpaces.listed + 1) : space + end
   if (Buffer.compare(Buffer.from(after), Buffer.from(prefix)) < 0) return { gte: space + prefix, lt }
-  // It was the line of a folder, so the page goes on behind all that is in there.
+  // It was the line of a folder, so the page continues after everything in that folder.
   const isFolder = after.startsWith(prefix) && folderOf(after, prefix, delimiter) === after
   const next = isFolder ? behind(after) : undefined
   return next === undefined ? { gt: space + after, lt } : { gte: space + next, lt }
 }
 
-/** The first text, in the order of UTF-8, behind all that begin with this one. Undefined if there is none. */
+/** The first string, in UTF-8 order, after all that begin with this one. Undefined if there is none. */
 export function behind(text: string): string | undefined {
   const characters = [...text]
   while (characters.length > 0) {
@@ -114,8 +114,8 @@ export function behind(text: string): string | undefined {
 /** In the form of a BlobInfo. */
 function photoLine(name: string, fields: ReturnType<typeof listedFields>): string {
   const { versionHex, checksumHex, versionMs, dataChecksum, dataLength, endSeconds } = fields
-  const end = endSeconds === 0 ? '' : `,"expiresAtMs":${endSeconds * 1000}`
+  const expiry = endSeconds === 0 ? '' : `,"expiresAtMs":${endSeconds * 1000}`
   const about = `"sizeBytes":${dataLength},"version":"${versionHex}","checksum":${dataChecksum}`
   const etag = `"etag":"\\"${versionHex}-${checksumHex}\\""`
-  return `{"name":${JSON.stringify(name)},${about},${etag},"modifiedAtMs":${versionMs}${end}}\n`
+  return `{"name":${JSON.stringify(name)},${about},${etag},"modifiedAtMs":${versionMs}${expiry}}\n`
 }

@@ -21,14 +21,14 @@ export type NameDatabase = ClassicLevel<Buffer, Buffer>
 
 /** How far the index log of a volume was read. */
 export interface Mark {
-  /** Another text means that the volume is another one, or a copy. */
+  /** A different value means that it is a different volume, or a copy. */
   readonly identity: string
   /** All needles before this offset in the volume are in the index. */
   readonly coversToBytes: number
 }
 
 interface TableState {
-  /** No entry has a higher version. A needle that has one needs no look at what is there. */
+  /** No entry has a higher version. A needle that has one needs no lookup of the existing entry. */
   readonly versionMax: string
   /** The highest id of all volumes that the index has known. */
   readonly volumeIdMax: number
@@ -87,8 +87,8 @@ export class NameTable {
   }
 
   /**
-   * LevelDB's recovery drops what it cannot read of its log, and goes on with later writes. Each write deletes the number of the one before,
-   * so a gap leaves a number behind for good. A gap at the beginning takes the number 0 with it.
+   * LevelDB's recovery drops what it cannot read of its log, and continues with later writes. Each write deletes the number of the one
+   * before, so a gap leaves a number behind permanently. A gap at the beginning takes the number 0 with it.
    */
   async #readChain(): Promise<void> {
     const space = { gte: Buffer.of(keySpaces.write), lt: Buffer.of(keySpaces.write + 1) }
@@ -113,7 +113,7 @@ export class NameTable {
     await this.#write(this.database.batch(), { marks })
   }
 
-  /** Takes over some records of the volume's index log, and the mark behind them. */
+  /** Applies some records of the volume's index log, and the mark after them. */
   async apply(piece: IndexPiece, volumeId: number, mark: Mark): Promise<void> {
     const changed = new Map<string, { name: Buffer; entry: NameEntry; revives: boolean }>()
     let versionMax = this.#versionMax
@@ -235,7 +235,7 @@ function replaces(entry: NameEntry, present: NameEntry): boolean {
   return order > 0 || (order === 0 && entry.volumeId > present.volumeId)
 }
 
-/** Without damage, and without needles that had to be forgotten. */
+/** Omits damage and erased needles. */
 function recordsIn(piece: IndexPiece): IndexRecord[] {
   const records: IndexRecord[] = []
   new IndexCursor().visitAll(piece, (cursor) => {

@@ -6,27 +6,27 @@ import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './mes
 import type { NamesStatus } from './name-keeper.js'
 
 const closeMsMax = 10_000
-/** A worker that takes longer is stuck, and is ended. */
-const answerMsMax = 60_000
+/** A worker that takes longer is stuck, and is killed. */
+const responseMsMax = 60_000
 /** How LevelDB ends its process when a table is damaged, or the disk cannot read one. */
 const damageSignals = new Set(['SIGABRT', 'SIGBUS', 'SIGSEGV', 'SIGFPE', 'SIGILL', 'SIGTRAP'])
 
 export interface WorkerEvents {
   onNote(note: NamesNote): void
-  /** It has ended by itself, and answers nothing any more. */
+  /** The worker has exited by itself, and no longer responds. */
   onEnd(reason: string, isDamaged: boolean): void
 }
 
 export class NamesWorker {
   readonly #child: ChildProcess
   readonly #ended: Promise<void>
-  readonly #asked = new Map<
+  readonly #inFlight = new Map<
     number,
-    { resolve: (answer: NamesResponse) => void; reject: (error: Error) => void }
+    { resolve: (response: NamesResponse) => void; reject: (error: Error) => void }
   >()
   #lastId = 0
   #isEnding = false
-  /** Why it has ended. */
+  /** Why it has exited. */
   #end: Error | undefined
   status: NamesStatus = { state: 'making', progress: 0 }
 
@@ -34,7 +34,7 @@ export class NamesWorker {
     const child = forkWorker(file, [JSON.stringify(orders)])
     this.#child = child
     child.on('message', (message: NamesResponse | NamesNote) => {
-      if ('id' in message) this.#take(message)
+      if ('id' in message) this.#handleResponse(message)
       else events.onNote(message)
     })
     this.#keepAlive()
@@ -44,32 +44,32 @@ export class NamesWorker {
     this.#ended = new Promise((resolve) => {
       child.on('close', (code, signal) => {
         this.#end ??= new Error(`its process ended with ${signal ?? code}`)
-        for (const { reject } of this.#asked.values()) reject(this.#end)
-        this.#asked.clear()
+        for (const { reject } of this.#inFlight.values()) reject(this.#end)
+        this.#inFlight.clear()
         if (!this.#isEnding) events.onEnd(this.#end.message, damageSignals.has(signal ?? ''))
         resolve()
       })
     })
   }
 
-  /** Waiting calls keep the process alive. Rejects with what the worker says, or when it ends. */
+  /** Waiting calls keep the process alive. Rejects with the worker's error, or when it exits. */
   ask(request: NamesRequest): Promise<NamesResponse> {
     if (this.#end !== undefined) return Promise.reject(this.#end)
     const id = ++this.#lastId
-    const late = setTimeout(() => {
-      this.#end ??= new Error(`it did not answer within ${answerMsMax} ms`)
+    const timeout = setTimeout(() => {
+      this.#end ??= new Error(`it did not answer within ${responseMsMax} ms`)
       this.#child.kill('SIGKILL')
-    }, answerMsMax)
+    }, responseMsMax)
     return new Promise<NamesResponse>((resolve, reject) => {
-      this.#asked.set(id, { resolve, reject })
+      this.#inFlight.set(id, { resolve, reject })
       this.#keepAlive()
-      // If it cannot be sent, the worker is ending, and that rejects all.
+      // If it cannot be sent, the worker is exiting, which rejects all pending requests.
       if (this.#child.connected) this.#child.send({ ...request, id }, () => undefined)
-    }).finally(() => clearTimeout(late))
+    }).finally(() => clearTimeout(timeout))
   }
 
   get waiting(): number {
-    return this.#asked.size
+    return this.#inFlight.size
   }
 
   /** When it resolves, nothing touches the index any more. */
@@ -83,17 +83,17 @@ export class NamesWorker {
   }
 
   #keepAlive(): void {
-    const change = this.#isEnding || this.#asked.size > 0 ? 'ref' : 'unref'
+    const change = this.#isEnding || this.#inFlight.size > 0 ? 'ref' : 'unref'
     this.#child[change]()
     this.#child.channel?.[change]()
   }
 
-  #take(answer: NamesResponse): void {
-    this.status = answer.status
-    const asked = this.#asked.get(answer.id)
-    this.#asked.delete(answer.id)
+  #handleResponse(response: NamesResponse): void {
+    this.status = response.status
+    const pending = this.#inFlight.get(response.id)
+    this.#inFlight.delete(response.id)
     this.#keepAlive()
-    if (answer.error === undefined) asked?.resolve(answer)
-    else asked?.reject(new Error(answer.error))
+    if (response.error === undefined) pending?.resolve(response)
+    else pending?.reject(new Error(response.error))
   }
 }

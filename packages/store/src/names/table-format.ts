@@ -22,7 +22,7 @@ export function isSoundTable(table: Buffer): boolean {
   try {
     const footer = new Reader(table.subarray(-footerBytes))
     const [metaindex, index] = [footer.handle(), footer.handle()]
-    // These two blocks have the places of all others: the filter and the data.
+    // These two blocks have the locations of all others: the filter and the data.
     for (const list of [metaindex, index]) {
       if (!isSoundBlock(table, list)) return false
       const stored = table.subarray(list.start, list.end)
@@ -81,7 +81,7 @@ function uncompress(block: Buffer): Buffer {
   return output
 }
 
-/** Throws RangeError for a number behind the end. */
+/** Throws RangeError for a number beyond the end. */
 class Reader {
   readonly #bytes: Buffer
   #at = 0

@@ -8,26 +8,26 @@ const orders = JSON.parse(process.argv[2] as string) as WorkerOrders
 /** Without waiting for LevelDB, whose lock the next store needs. */
 const end = () => process.kill(process.pid, 'SIGKILL')
 
-function tell(message: NamesResponse | NamesNote, onSent: () => void = () => undefined): void {
+function send(message: NamesResponse | NamesNote, onSent: () => void = () => undefined): void {
   process.send?.(message, undefined, undefined, onSent)
 }
 
 async function start(): Promise<void> {
   // The package is optional: some platforms have no binary of it.
   const { ClassicLevel } = await import('classic-level')
-  const onFailure = (reason: string) => tell({ reason, missing: false })
+  const onFailure = (reason: string) => send({ reason, missing: false })
   const keeper = new NameKeeper({ ...orders, Level: ClassicLevel, onFailure })
   process.on('message', (message: NamesRequest & { readonly id: number }) => {
-    const answer = (about: Pick<NamesResponse, 'lines' | 'error'>) =>
-      tell({ ...about, id: message.id, status: keeper.status })
-    obey(keeper, message).then(
-      (lines) => answer({ lines }),
-      (error: unknown) => answer({ error: messageOf(error) }),
+    const respond = (about: Pick<NamesResponse, 'lines' | 'error'>) =>
+      send({ ...about, id: message.id, status: keeper.status })
+    handle(keeper, message).then(
+      (lines) => respond({ lines }),
+      (error: unknown) => respond({ error: messageOf(error) }),
     )
   })
 }
 
-async function obey(keeper: NameKeeper, request: NamesRequest): Promise<string | undefined> {
+async function handle(keeper: NameKeeper, request: NamesRequest): Promise<string | undefined> {
   switch (request.kind) {
     case 'follow':
       keeper.follow(request.volumes, request)
@@ -50,4 +50,4 @@ async function obey(keeper: NameKeeper, request: NamesRequest): Promise<string |
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined)
 process.on('disconnect', end)
 if (!process.connected) end()
-start().catch((error: unknown) => tell({ reason: messageOf(error), missing: true }, end))
+start().catch((error: unknown) => send({ reason: messageOf(error), missing: true }, end))
