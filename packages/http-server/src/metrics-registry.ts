@@ -44,7 +44,7 @@ export class MetricsRegistry {
     else gauge.set(value)
   }
 
-  /** A count since the start of the process, perhaps one for each value of a label. */
+  /** A count since the start of the process. */
   total(name: string, help: string, value: number): void {
     const counter = this.labelledTotal(name, help)
     counter.reset()

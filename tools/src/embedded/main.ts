@@ -74,6 +74,11 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
             },
             capacity: { type: 'string', describe: 'Of the shard when it is made, such as 100gb' },
             ...storeOptions,
+            durability: {
+              choices: ['sync', 'os'],
+              default: 'sync',
+              describe: storeOptions.durability.describe,
+            },
             ...clusterSecretOption,
             'log-level': {
               choices: schema.shape.logLevel.options,
