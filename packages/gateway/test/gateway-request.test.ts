@@ -1,4 +1,4 @@
-// Targets of the gateway: decoded once, and their query read as the standard says.
+// Request targets of the gateway: decoded once, and their query parsed according to the standard.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
@@ -12,7 +12,7 @@ describe('a target', () => {
     ['/get/b1//a//b', 'get', 'b1', '/a//b'],
     ['/get/b1/..%2fa', 'get', 'b1', '../a'],
     ['/upload/b1/%C3%A9%3F?x=1', 'upload', 'b1', 'é?'],
-  ])('%s is of %s, bucket %s, key %s', (target, handler, shardId, key) => {
+  ])('%s has handler %s, bucket %s, key %s', (target, handler, shardId, key) => {
     const parsed = parseGatewayTarget(target)
     expect([handlerOf(target), parsed.handler]).toEqual([handler, handler])
     expect(shardAndKey(parsed)).toEqual({ shardId, key })

@@ -5,7 +5,7 @@ import { RecentErrors } from '../src/recent-errors.js'
 describe('recent errors', () => {
   const failed = { method: 'GET', remoteAddress: '::1:1', url: '/get/1/a', error: 'no', status: 404 }
 
-  test('are the last 128, the oldest first, each cut to a length', () => {
+  test('are the last 128, oldest first, each truncated', () => {
     const errors = new RecentErrors()
     for (let at = 1; at <= 200; at++)
       errors.add({ ...failed, error: 'x'.repeat(5_000), url: '/'.repeat(9_000) }, at)

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest'
 import { RequestRates } from '../src/request-rates.js'
 
 describe('rates', () => {
-  test('fade as an exponential average over 1, 2 and 3 seconds does', () => {
+  test('decay as exponential averages over 1, 2 and 3 seconds', () => {
     let nowMs = 0
     const rates = new RequestRates(() => nowMs)
-    // 10 requests a second of 100 bytes each, for a minute: the averages come near to what there is.
+    // 10 requests a second of 100 bytes each, for a minute: the averages approach the actual rates.
     for (let request = 0; request < 600; request++) {
       nowMs += 100
       rates.count('get', 206, 100)
@@ -22,7 +22,7 @@ describe('rates', () => {
     expect(rates.describe()['get']).toEqual({ RS: {} })
   })
 
-  test('have a place for every handler and for no other name', () => {
+  test('have an entry for every handler and for no other name', () => {
     const rates = new RequestRates()
     const before = Object.keys(rates.describe())
     for (const name of ['static', '__proto__', 'x'.repeat(100)]) rates.count(name, 404, 0)

@@ -27,7 +27,7 @@ describe('without TLS', () => {
     const jpeg = await jpegOf(800, 600)
     for (const bucket of Object.keys(buckets))
       await cluster.ask(`PUT /${bucket}/cat.jpg`, { body: jpeg, headers: { 'content-type': 'image/jpeg' } })
-    /** The width of the picture, or the outcome of a refusal. */
+    /** The width of the image, or the outcome of an error response. */
     const widthAt = async (target: string, sent?: Sent) => {
       const { outcome, body } = await cluster.ask(`GET ${target}`, sent)
       return outcome === '200' ? (await sharp(body).metadata()).width : outcome
@@ -48,7 +48,7 @@ describe('without TLS', () => {
     )
   })
 
-  test('a size needs the right to read the original', async () => {
+  test('a variant requires read access to the original', async () => {
     const { widthAt } = await shared()
     expect(await widthAt('/photos/cat.jpg?w=400', anonymous)).toBe('403')
     expect(await widthAt('/photos/cat.jpg?w=400', { expiresIn: 60, token: 'another token' })).toBe('403')
@@ -91,7 +91,7 @@ describe('without TLS', () => {
     expect(parsed).toEqual(['/-/live'])
   })
 
-  test('it has the page, its data, and each metric of coordinator and images once', async () => {
+  test('it serves the page, its data, and each coordinator and image metric once', async () => {
     const { ask, outcome, widthAt } = await shared()
     await widthAt('/photos/cat.jpg?w=50')
     const { text } = await ask('GET /-/metrics', anonymous)
@@ -141,7 +141,7 @@ describe('with TLS', () => {
     expect(errors).toEqual([expect.stringContaining('not accepted')])
   })
 
-  test('an unusable certificate is refused at the start', async () => {
+  test('an unusable certificate is rejected at startup', async () => {
     const { coordinator } = await smallCluster({ nodesPerShard: [1] })
     const tls = makeCertificate(temporaryDirectory(), 'site')
     writeFileSync(tls.keyFile, 'no key')

@@ -10,7 +10,7 @@ import { anonymous, smallS3 } from '../s3/small-s3.js'
 const behind = () => new StoreError('NAME_INDEX_BEHIND', 'The index of names is not complete')
 const never = 3_600_000
 
-test('it is ready when the name index answers, writes nothing and tells no details', async () => {
+test('it is ready when the name index responds, writes nothing and reveals no details', async () => {
   const { ask, outcome, node, coordinator, storedNames } = await smallS3({ combined: true })
   const lines = vi.spyOn(node('11').store.names, 'lines').mockRejectedValue(behind())
   expect(await ask('GET /-/ready', anonymous)).toMatchObject({ outcome: '503', text: '{"ready":false}' })
@@ -41,7 +41,7 @@ test('one node of every shard is enough', async () => {
   await expect.poll(() => outcome('GET /-/ready')).toBe('503')
 })
 
-test('a full disk is ready, also if its index cannot catch up', async () => {
+test('a store with a full disk is ready, even if its index cannot catch up', async () => {
   const storeOptions = { reserveBytes: 2 ** 50 }
   const { outcome, node, coordinator } = await smallS3({ combined: true, storeOptions })
   await coordinator.whenReady()

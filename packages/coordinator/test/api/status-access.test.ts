@@ -110,7 +110,7 @@ describe('a server that requires keys', () => {
     expect([accepts('writer', aclFlags.write), accepts('*', aclFlags.admin)]).toEqual([false, false])
   })
 
-  test('other spellings and malformed targets get no further', async () => {
+  test('other spellings and malformed targets do not bypass the check', async () => {
     const { outcome, ports } = await shared()
     for (const port of [ports.combined, ports.admin, ports.plain]) {
       for (const target of [
@@ -182,7 +182,7 @@ describe('a server that requires keys', () => {
   })
 })
 
-test('an admin list alone closes the status only on the combined port', async () => {
+test('an admin list alone protects the status only on the combined port', async () => {
   const { outcome, ports } = await serverWith('an admin list')
   const outcomes = Object.values(ports).map((port) => outcome('GET /-/metrics', { ...anonymous, port }))
   expect(await Promise.all(outcomes)).toEqual(['401', '200', '200', '200'])

@@ -24,7 +24,7 @@ const closedGateway = sharedFixture(async () => {
   return { gateway, wendy: as('wendy'), rita: as('rita'), as }
 })
 
-/** The status with which a gateway refused it. */
+/** The status with which the gateway rejected the request. */
 async function refusedWith(work: Promise<unknown>): Promise<unknown> {
   const error = await work.then(
     () => undefined,
@@ -34,7 +34,7 @@ async function refusedWith(work: Promise<unknown>): Promise<unknown> {
 }
 
 describe('a blob', () => {
-  test.each(keys)('of the key %s goes up, comes down, whole and in part, and is deleted', async (key) => {
+  test.each(keys)('with the key %s is uploaded, downloaded whole and in part, and deleted', async (key) => {
     const { gateway, wendy, rita } = await closedGateway()
     const bytes = patternBytes(100_000)
     const uploaded = await wendy.upload(key, bytes, { bucket: '1', contentType: 'image/jpeg' })
@@ -56,7 +56,7 @@ describe('a blob', () => {
     expect(await gateway.node('11').read(key)).toBeUndefined()
   })
 
-  test('as a stream goes to a bucket that the gateway chooses, small and large', async () => {
+  test('streamed, small or large, goes to a bucket that the gateway chooses', async () => {
     const { wendy } = await closedGateway()
     for (const sizeBytes of [1, 1_100_000]) {
       const bytes = patternBytes(sizeBytes)
@@ -68,12 +68,12 @@ describe('a blob', () => {
     }
   })
 
-  test('as a stream without a size is refused before anything is sent', async () => {
+  test('streamed without a size is rejected before anything is sent', async () => {
     const { wendy } = await closedGateway()
     await expect(wendy.upload('x', Readable.from(['a']))).rejects.toThrow(TypeError)
   })
 
-  test('that is not there is undefined, and deleting it false', async () => {
+  test('that is missing reads as undefined, and deleting it returns false', async () => {
     const { wendy } = await closedGateway()
     expect(await wendy.get('1', 'nothing')).toBeUndefined()
     expect(await wendy.delete('1', 'nothing')).toBe(false)
@@ -95,7 +95,7 @@ describe('links', () => {
     }
   })
 
-  test.each(['PUT', 'POST'] as const)('for an upload by %s let a browser bring a blob', async (method) => {
+  test.each(['PUT', 'POST'] as const)('for an upload by %s let a browser upload a blob', async (method) => {
     const { gateway, wendy } = await closedGateway()
     const key = `${method} from a browser`
     const link = wendy.sign({ method, bucket: '2', key, validSeconds: 60 })
@@ -109,7 +109,7 @@ describe('links', () => {
     expect((await fetch(chosen, { method, body: 'meow' })).status).toBe(200)
   })
 
-  test('end when they say so', async () => {
+  test('expire at their stated time', async () => {
     const { gateway, wendy } = await closedGateway()
     await wendy.upload('a', Buffer.from('meow'), { bucket: '1' })
     const expiresAtSeconds = Math.floor(Date.now() / 1000) - 1
@@ -130,7 +130,7 @@ describe('links', () => {
   })
 })
 
-test('what the gateway refuses is an error with its status, and changes nothing', async () => {
+test('a request that the gateway rejects throws an error with its status, and changes nothing', async () => {
   const { gateway, wendy, rita, as } = await closedGateway()
   await wendy.upload('a', Buffer.from('meow'), { bucket: '1' })
   const stranger = as('stranger')
@@ -155,7 +155,7 @@ test('a large upload that is refused is an error with its status, not a broken c
   expect(await refusedWith(rita.upload('b', Buffer.alloc(20_000_000), { bucket: '1' }))).toBe(403)
 })
 
-test('a gateway that is away is an error of its own', async () => {
+test('an unreachable gateway gives a distinct error', async () => {
   const url = await deadAddress()
   const client = clientOf({ url, user: 'u', token: 'the token of u' })
   expect(await refusedWith(client.get('1', 'a'))).toBe('GATEWAY_AWAY')
@@ -163,7 +163,7 @@ test('a gateway that is away is an error of its own', async () => {
   expect(await refusedWith(client.delete('1', 'a'))).toBe('GATEWAY_AWAY')
 })
 
-test('no error and no client shows the token', async () => {
+test('neither errors nor the client reveal the token', async () => {
   const { gateway } = await closedGateway()
   const token = 'a token that nobody must see'
   const client = clientOf({ url: gateway.gatewayUrl, user: 'wendy', token })

@@ -1,4 +1,4 @@
-// The ways in which a request may be signed, or not, and the request that comes of each.
+// The ways to sign a request, or not to, and the resulting requests.
 import { pathOfName } from '@backpack/protocol'
 import { authorizationOf, inSeconds, queryOf, signatureOf, type ToSign } from './small-gateway.js'
 
@@ -20,32 +20,32 @@ export const accessCases = [
 
 export type AccessCase = (typeof accessCases)[number]
 
-/** 'link': everything in the query. 'plain': by header on the listener of 2013, whose names hold their query. */
+/** 'link': everything in the query. 'plain': by header on the plain API, where the query is part of the name. */
 export type SignedForm = 'header' | 'link' | 'plain'
 
 export interface RequestToSign {
   readonly method: string
   /** Decoded. */
   readonly path: string
-  /** Who may do it. */
+  /** A user who has the right. */
   readonly right: string
-  /** Who has a token, but not the flag. */
+  /** A user who has a token, but not the flag. */
   readonly without: string
-  /** Who needs no signature and has no other flag. */
+  /** A user who needs no signature and has no other flag. */
   readonly unsigned: string
 }
 
 export interface SignedRequest {
   readonly target: string
   readonly headers: Readonly<Record<string, string>>
-  /** What a 403 must not tell: the signature with which each of the users would be let in. */
+  /** What a 403 must not reveal: the valid signature of each user. */
   readonly rightSignatures: readonly string[]
 }
 
-/** What stands behind each path on the listener of 2013, and is part of a name. One that `/-/explain` knows. */
+/** The query appended to each path on the plain API, where it is part of a name. `/-/explain` accepts it. */
 export const plainQuery = '?size=1'
 
-/** Each stands for another one, that does something else. */
+/** Maps each method to one with a different effect. */
 const otherMethod: Readonly<Record<string, string>> = {
   GET: 'HEAD',
   HEAD: 'POST',
@@ -64,7 +64,7 @@ function userOf(how: AccessCase, { right, without, unsigned }: RequestToSign): s
   return how === 'unsigned' ? unsigned : right
 }
 
-/** What is signed where something else is sent. */
+/** The request that is signed when a different one is sent. */
 function replayed(how: AccessCase, sent: ToSign): ToSign {
   const { method, path, headers } = sent
   if (how === 'method') return { ...sent, method: otherMethod[method] ?? 'GET' }

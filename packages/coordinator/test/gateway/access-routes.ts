@@ -1,4 +1,4 @@
-// Every route of both listeners as the table of accesses asks for it, and what tells whether it did anything.
+// Every route of both listeners as the access table requests it, and how to detect whether it had an effect.
 import { readFileSync } from 'node:fs'
 import { send } from '@backpack/test-cluster/http-request'
 import { buildGateway } from '../../../gateway/src/build-gateway.js'
@@ -8,13 +8,13 @@ import { coordinatorLimits } from '../../src/core/limits.js'
 import type { SmallGateway } from './small-gateway.js'
 
 export interface AccessRoute {
-  /** Decoded; `key` is another one for each request. */
+  /** Decoded; `key` differs for each request. */
   readonly path: (key: string) => string
   /** What it does to the blob of this name. */
   readonly effect: 'read' | 'write' | 'delete' | 'undelete' | 'configure' | 'none'
   readonly body?: (key: string, gateway: SmallGateway) => string
   readonly contentType?: string
-  /** It belongs to the administrators. */
+  /** Only for administrators. */
   readonly admin?: boolean
 }
 
@@ -96,7 +96,7 @@ function blobRoute(method: string): string {
   return method === 'DELETE' ? '(old blob)' : '(blob)'
 }
 
-/** `GET /get` and so on, from fastify's drawing of its tree. */
+/** `GET /get` and so on, parsed from fastify's printed route tree. */
 function routesIn(drawing: string): string[] {
   const prefixes: string[] = []
   const routes: string[] = []

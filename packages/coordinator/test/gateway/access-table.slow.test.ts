@@ -1,5 +1,5 @@
-// Who gets in: each route of both listeners in each way of signing, and of not signing, a request. What is refused has
-// changed nothing and told nothing.
+// Access control: each route of both listeners with each way of signing, or not signing, a request. A rejected request
+// changes nothing and reveals nothing.
 import { treePaths } from '@backpack/cluster-model'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ import {
 import { sharedFixture } from '../helpers/shared-fixture.js'
 
 // Columns: no signature at all; a malformed one; a user who is not listed; a wrong token; the right token of a user
-// without the flag; a user who needs no signature and has no other flag; right; right but expired; and what was signed
+// without the flag; a user who needs no signature and has no other flag; valid; valid but expired; and a signature
 // for another method, path, query or x-ell- header. The same for signatures in the header and in the query.
 const table = `
                                       none malf unkn tokn flag unsg RIGH expi meth path quer head
@@ -117,7 +117,7 @@ async function closedGateway(): Promise<{ gateway: SmallGateway; log: LogText }>
 
 const sharedGateway = sharedFixture(() => closedGateway())
 
-/** The names of the columns' users: who may do it, and who lacks the flag. */
+/** The users of the columns: one who has the right, and one who lacks the flag. */
 function peopleOf({ effect, admin = false }: AccessRoute) {
   if (admin) return { right: 'root', without: 'wendy', unsigned: 'anna' }
   if (effect === 'write' || effect === 'delete' || effect === 'undelete')
@@ -132,7 +132,7 @@ interface Asked {
   readonly how: AccessCase
 }
 
-/** What was wrong beside the status, in words. */
+/** Describes what was wrong apart from the status. */
 type Fault = (what: string) => void
 
 async function ask(gateway: SmallGateway, { line, method, form, how }: Asked, fault: Fault): Promise<number> {
@@ -202,12 +202,12 @@ async function deviations(gateway: SmallGateway, line: Line): Promise<string[]> 
   return found
 }
 
-test('every route answers each signature as the table says; what it refuses changes nothing and tells nothing', async () => {
+test('every route responds to each signature as the table says; rejected requests change and reveal nothing', async () => {
   const { gateway, log } = await closedGateway()
   const found = await Promise.all(lines.map((line) => deviations(gateway, line)))
   expect(found.flat()).toEqual([])
 
-  // Nothing that anybody can read shows a token, or a signature that could be used again.
+  // No readable output contains a token, or a signature that could be replayed.
   const link = linkOf({ user: 'wendy', method: 'GET', path: '/get/1/not there' })
   expect((await send(gateway.gatewayPort, 'GET', link)).status).toBe(404)
   await gateway.node('11').stop()
@@ -230,9 +230,9 @@ test('every route answers each signature as the table says; what it refuses chan
   }
 })
 
-test('a route without lines in the table does not exist', async () => {
+test('every route has rows in the table', async () => {
   const { gateway } = await sharedGateway()
-  // A line that refuses everybody is of a route that does not exist.
+  // A row that rejects everybody belongs to a route that does not exist.
   const ofRoutes = lines.filter(({ text }) => / [23]\d\d/.test(text))
   const listed = new Set(
     ofRoutes.flatMap(({ listener, methods, name }) =>
@@ -244,14 +244,14 @@ test('a route without lines in the table does not exist', async () => {
   expect(served.filter((route) => !listed.has(route))).toEqual([])
 })
 
-test('a link is no way in on the listener of 2013: it belongs to the name', async () => {
+test('a signed link grants no access on the plain API, where the query is part of the name', async () => {
   const { gateway } = await sharedGateway()
   await gateway.node('11').store.put('cat', Buffer.from('meow'))
   const link = linkOf({ user: 'rita', method: 'GET', path: '/1:cat' })
   expect((await send(gateway.port, 'GET', link)).status).toBe(403)
 })
 
-test('without an admin ACL nobody may do what belongs to the administrators of the gateway', async () => {
+test('without an admin ACL nobody may use the admin routes of the gateway', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1], acls: { 1: [aclLine('root', 'admin', 'write')] } })
   for (const [method, path] of [
     ['GET', '/stat/'],
@@ -265,7 +265,7 @@ test('without an admin ACL nobody may do what belongs to the administrators of t
   }
 })
 
-test('an ACL is gone by in running coordinators, and one that cannot be understood keeps everybody out', async () => {
+test('running coordinators apply an ACL, and one that cannot be parsed denies everybody', async () => {
   const everybody = aclLine('*', 'unsigned', 'write')
   const gateway = await smallGateway({ nodesPerShard: [1, 1], acls: { 1: [everybody] } })
   const { coordinator, tree, gatewayPort, port } = gateway

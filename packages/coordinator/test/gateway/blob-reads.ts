@@ -29,13 +29,13 @@ export const get = ({ gatewayPort }: SmallGateway, path: string, headers: Record
 export const head = ({ gatewayPort }: SmallGateway, path: string, headers: Record<string, string> = {}) =>
   send(gatewayPort, 'HEAD', path, { headers })
 
-/** What a Content-Range says. */
+/** A parsed Content-Range. */
 export function slice(contentRange: string, data = bytes): Buffer {
   const [, start, end] = /(\d+)-(\d+)/.exec(contentRange) ?? []
   return data.subarray(Number(start), Number(end) + 1)
 }
 
-/** The parts of a multipart/byteranges body: what each says of itself, and its bytes. */
+/** The parts of a multipart/byteranges body: the headers and bytes of each. */
 export function partsOf({ headers, body }: Answer): { type: string; range: string; data: Buffer }[] {
   const boundary = /^multipart\/byteranges; boundary=([0-9a-f]{32})$/.exec(headers['content-type'] ?? '')?.[1]
   const text = body.toString('latin1')

@@ -8,12 +8,12 @@ import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const emptyGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
-describe('deleting many', () => {
+describe('a bulk delete', () => {
   function bulkDelete({ gatewayPort }: SmallGateway, body: Buffer | string, target = '/bulk_delete/1') {
     return send(gatewayPort, 'POST', target, { body })
   }
 
-  test('10,000 keys, some of them missing or impossible: each failure is reported, the others are gone', async () => {
+  test('of 10,000 keys, some missing or invalid, reports each failure and deletes the others', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     const { store } = gateway.node('11')
     const there = Array.from({ length: 200 }, (_, at) => `there/${at}`)
@@ -31,7 +31,7 @@ describe('deleting many', () => {
     expect(await namesIn(gateway, '11')).toEqual(['stays'])
   })
 
-  test('with a node down: what it would have to forget is queued, what nobody can say of is reported', async () => {
+  test('with a node down queues its deletes, and reports keys whose state is unknown', async () => {
     const gateway = await smallGateway({ nodesPerShard: [2] })
     for (const id of ['11', '12']) await gateway.node(id).store.put('on both', Buffer.from('meow'))
     await gateway.node('12').store.put('on the other', Buffer.from('meow'))
@@ -43,7 +43,7 @@ describe('deleting many', () => {
     expect(await namesIn(gateway, '11')).toEqual([])
   })
 
-  test('takes a list as editors for Windows save it, and names the line that is no text', async () => {
+  test('accepts a list as Windows editors save it, and names the line that is not valid text', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     const { store } = gateway.node('11')
     const text = '\ufeff{"keys":\r\n["caf\u00e9"]}\r\n'
@@ -57,7 +57,7 @@ describe('deleting many', () => {
     expect(refused.body.toString()).toContain('line 2 is not UTF-8 text')
   })
 
-  test('takes names that objects have already', async () => {
+  test('accepts keys that are properties of Object.prototype', async () => {
     const gateway = await emptyGateway()
     const keys = '["__proto__","constructor","toString"]'
     const failed = JSON.parse((await bulkDelete(gateway, `{"keys":${keys}}`)).body.toString()) as object
@@ -77,7 +77,7 @@ describe('deleting many', () => {
     expect((await bulkDelete(gateway, body)).status).toBe(400)
   })
 
-  test('refuses an address with anything behind the bucket, and a bucket that is not there', async () => {
+  test('rejects a path with anything after the bucket, and an unknown bucket', async () => {
     const gateway = await emptyGateway()
     for (const target of ['/bulk_delete', '/bulk_delete/', '/bulk_delete/1/a', '/bulk_delete/9']) {
       expect((await bulkDelete(gateway, '{"keys":["a"]}', target)).status).toBe(400)

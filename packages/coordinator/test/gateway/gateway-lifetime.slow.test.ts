@@ -1,4 +1,4 @@
-// The part of the lifetime of a gateway that needs a certificate from openssl.
+// The gateway lifecycle tests that need a certificate from openssl.
 // @module-tag openssl
 import { isListening } from '@backpack/test-cluster/is-listening'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -14,7 +14,7 @@ test('a gateway that is still starting when the coordinator is closed does not l
   const directory = temporaryDirectory()
   const { certFile, keyFile } = makeCertificate(directory, 'site')
   let closed: Promise<void> | undefined
-  // What is said of a name without a meaning is the last thing before the gateway starts; its certificate takes a while.
+  // The warning about an ignored setting is the last log line before the gateway starts; loading its certificate takes a while.
   const note = (_details: object, message: string) => {
     if (!message.includes('mean nothing here')) return
     setImmediate(() => {

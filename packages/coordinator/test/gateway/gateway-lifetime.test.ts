@@ -1,4 +1,4 @@
-// A gateway from its start to its end, beside the coordinator that it belongs to.
+// The lifecycle of a gateway within its coordinator.
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ function configured(proxy: object): string {
   return configFile
 }
 
-test('one that was drained leaves its place to another, and its limits are forgotten', async () => {
+test('a drained gateway can be replaced by another, and its limits no longer apply', async () => {
   const { coordinator, port, nodes } = await smallCluster({ nodesPerShard: [1] })
   expect(nodes.size).toBe(1)
   const full = { 'free-space-ratio-soft': 1, 'free-space-ratio-hard': 1 }
@@ -27,7 +27,7 @@ test('one that was drained leaves its place to another, and its limits are forgo
   expect(await put()).toBe(200)
   const gateway = await coordinator.listenGateway(second)
   expect((await send(gateway.port, 'GET', '/ping/')).status).toBe(200)
-  // Drained again, the first one takes nothing away from the second.
+  // Draining the first one again does not affect the second.
   await first.drain()
   await expect(coordinator.listenGateway(second)).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
 })

@@ -1,11 +1,11 @@
-// What the configuration of the gateway says about the whole coordinator holds from the moment it says so.
+// Gateway settings that affect the whole coordinator apply as soon as they are configured.
 import { writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { send } from '@backpack/test-cluster/http-request'
 import { smallGateway } from './small-gateway.js'
 
-test('the hard limit of free space holds on both listeners, and changes with the configuration', async () => {
+test('the hard limit of free space applies on both listeners, and changes with the configuration', async () => {
   const full = { 'free-space-ratio-soft': 1, 'free-space-ratio-hard': 1 }
   const gateway = await smallGateway({ proxy: full })
   const put = async (port: number, target: string) => (await send(port, 'PUT', target, { body: 'x' })).status

@@ -1,4 +1,4 @@
-// Reads while nodes fail, lie, or have another version: an answer is of one version, or ends.
+// Reads while nodes fail, respond wrongly, or have another version: a response has one version, or is aborted.
 import type { RequestListener } from 'node:http'
 import { describe, expect, it } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -16,7 +16,7 @@ const several = { Range: 'bytes=0-9,50000-89999' }
 
 type Version = typeof old
 
-/** Answers as a store does that has this version now; ranges are single. */
+/** Responds like a store that currently has this version; single ranges only. */
 function answerAs({ etag, data }: Version): RequestListener {
   return (request, response) => {
     const ifMatch = request.headers['if-match']
@@ -37,7 +37,7 @@ function answerAs({ etag, data }: Version): RequestListener {
   }
 }
 
-/** A node that gives each answer in its turn, the last one for ever, and tells which request comes. */
+/** A node that sends the given responses in order, repeats the last one, and reports each request. */
 async function nodeOf(...answers: RequestListener[]): Promise<string> {
   let at = 0
   return falseNode((request, response) => answers[Math.min(at++, answers.length - 1)]!(request, response))
@@ -143,7 +143,7 @@ describe('several ranges of a blob', () => {
   })
 })
 
-describe('several ranges of a blob, whose client leaves before a part of it comes,', () => {
+describe('several ranges of a blob, whose client disconnects before a part arrives,', () => {
   it('leave no connection to the node behind', async () => {
     const large = { ...old, data: Buffer.alloc(64 * 2 ** 20) }
     let asked = false

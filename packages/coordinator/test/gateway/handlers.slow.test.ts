@@ -1,4 +1,4 @@
-// Each handler where all is well, and what it refuses as Backrunner did; keys of every kind.
+// Each handler's success path, and the requests it rejects as Backrunner did; keys of every kind.
 import { pathOfName } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
@@ -33,7 +33,7 @@ function upload({ gatewayPort }: SmallGateway, target: string, body: Buffer | st
 }
 
 describe('an upload', () => {
-  test.each(['POST', 'PUT'])('by %s to a bucket says where the blob is', async (method) => {
+  test.each(['POST', 'PUT'])('by %s to a bucket returns the location of the blob', async (method) => {
     const gateway = await smallGateway({ nodesPerShard: [2, 1], options: { copies: 2 } })
     const headers = { 'Content-Type': 'image/webp' }
     const answer = await send(gateway.gatewayPort, method, '/upload/1/cat.jpg', { body: 'meow', headers })
@@ -53,7 +53,7 @@ describe('an upload', () => {
     expect(await namesIn(gateway, '21')).toEqual([])
   })
 
-  test('without a bucket goes to one that takes it', async () => {
+  test('without a bucket goes to one that accepts it', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1, 1] })
     const answer = await upload(gateway, '/nobucket_upload/folder/cat.jpg')
     const { bucket, key } = jsonOf<UploadAnswer>(answer)
@@ -79,7 +79,7 @@ describe('an upload', () => {
     expect([await namesIn(gateway, '21'), await namesIn(gateway, '31')]).toEqual([[], []])
   })
 
-  test('of many bytes is stored as it is', async () => {
+  test('of a large body is stored unchanged', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     const bytes = patternBytes(1_100_001)
     expect((await upload(gateway, '/upload/1/large', bytes)).status).toBe(200)
@@ -116,7 +116,7 @@ describe('an upload', () => {
     expect(await namesIn(gateway, '11')).toEqual([])
   })
 
-  test('that no node takes is 503 in plain words', async () => {
+  test('that no node accepts gets 503 with a plain message', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     await gateway.node('11').stop()
     const answer = await upload(gateway, '/upload/1/cat.jpg')
@@ -166,7 +166,7 @@ describe('a key', () => {
     expect(await namesIn(gateway, '11')).toEqual([])
   })
 
-  test('that the stores keep for themselves is refused', async () => {
+  test('that is reserved by the stores is rejected', async () => {
     const gateway = await emptyGateway()
     for (const key of ['stats', '-/live', '-/x', '%2d/live']) {
       expect((await upload(gateway, `/upload/1/${key}`)).status).toBe(400)
@@ -176,20 +176,17 @@ describe('a key', () => {
   })
 })
 
-describe('what reads', () => {
-  test.each(['get', 'lookup', 'redirect', 'delete'])(
-    '/%s refuses an address that lacks something',
-    async (handler) => {
-      const gateway = await emptyGateway()
-      const method = handler === 'delete' ? 'POST' : 'GET'
-      const status = async (target: string) => (await send(gateway.gatewayPort, method, target)).status
-      for (const target of ['', '/', '/1', '/1/', '//x', '/9/x', '/1/%ff']) {
-        expect([target, await status(`/${handler}${target}`)]).toEqual([target, 400])
-      }
-    },
-  )
+describe('the read handlers', () => {
+  test.each(['get', 'lookup', 'redirect', 'delete'])('/%s rejects an incomplete path', async (handler) => {
+    const gateway = await emptyGateway()
+    const method = handler === 'delete' ? 'POST' : 'GET'
+    const status = async (target: string) => (await send(gateway.gatewayPort, method, target)).status
+    for (const target of ['', '/', '/1', '/1/', '//x', '/9/x', '/1/%ff']) {
+      expect([target, await status(`/${handler}${target}`)]).toEqual([target, 400])
+    }
+  })
 
-  test('answers a bad range with 416 on /get and 400 on /redirect', async () => {
+  test('respond to a bad range with 416 on /get and 400 on /redirect', async () => {
     const gateway = await smallGateway({
       nodesPerShard: [1],
       proxy: { 'redirect-port': 'node', 'redirect-token': 'of the redirects' },
@@ -200,7 +197,7 @@ describe('what reads', () => {
     expect((await send(gateway.gatewayPort, 'GET', '/redirect/1/a', { headers })).status).toBe(400)
   })
 
-  test('answers 404 for a blob that is not there', async () => {
+  test('respond with 404 for a missing blob', async () => {
     const gateway = await redirectingGateway()
     for (const handler of ['get', 'lookup', 'redirect']) {
       const answer = await send(gateway.gatewayPort, 'GET', `/${handler}/1/nothing`)
@@ -210,7 +207,7 @@ describe('what reads', () => {
   })
 })
 
-test('/ping answers, and configured headers are on every answer, errors included', async () => {
+test('/ping responds, and configured headers are on every response, errors included', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1], proxy: { headers: { 'X-Everywhere': 'yes' } } })
   const { gatewayPort: port } = gateway
   expect((await send(port, 'GET', '/ping')).status).toBe(200)

@@ -1,4 +1,4 @@
-// The gateway's listeners: HTTP, HTTPS or both, certificates that change, connections that stay idle, and the end of all.
+// The gateway's listeners: HTTP, HTTPS or both, certificate changes, idle connections, and shutdown.
 // @module-tag openssl
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -63,7 +63,7 @@ async function secured(port: number, options: ConnectionOptions = {}): Promise<T
   return socket
 }
 
-/** The common name of the certificate that a new connection meets. */
+/** The common name of the certificate presented to a new connection. */
 async function nameMet(port: number): Promise<string> {
   const socket = await secured(port)
   const { subject } = socket.getPeerCertificate()
@@ -94,7 +94,7 @@ function sendSecurely(
 }
 
 describe('HTTPS', () => {
-  test('beside HTTP serves the same photos, large ones too', async () => {
+  test('alongside HTTP serves the same photos, large ones too', async () => {
     makeCertificate(directory, 'site')
     const { gateway, port } = await started({ address: any, https_address: any, ...files })
     expect(gateway.doors.map(({ url }) => url.replace(/\d+\/$/, ''))).toEqual([
@@ -125,7 +125,7 @@ describe('HTTPS', () => {
     })
   })
 
-  test('takes a new certificate without a restart, and connections there stay', async () => {
+  test('loads a new certificate without a restart, and existing connections stay open', async () => {
     const site = makeCertificate(directory, 'site')
     const next = makeCertificate(directory, 'next')
     const { port } = await started({ https_address: any, ...files }, { limits: { headersMs: 3_600_000 } })
@@ -139,7 +139,7 @@ describe('HTTPS', () => {
     expect(answer.toString()).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
   })
 
-  test('keeps the certificate it has while the new one is no good, and says so once', async () => {
+  test('keeps its certificate while the new one is invalid, and logs that once', async () => {
     const site = makeCertificate(directory, 'site')
     const next = makeCertificate(directory, 'next')
     const { gateway, port } = await started({ https_address: any, ...files })
@@ -157,7 +157,7 @@ describe('HTTPS', () => {
     await until(async () => (await nameMet(port(true))) === 'next', 'the pair that belongs together is used')
   })
 
-  test('takes another pair when the configuration names one', async () => {
+  test('loads another key pair when the configuration names one', async () => {
     makeCertificate(directory, 'site')
     makeCertificate(directory, 'next')
     const { gateway, port } = await started({ https_address: any, ...files })
@@ -166,10 +166,10 @@ describe('HTTPS', () => {
     await until(async () => (await nameMet(port(true))) === 'next', 'the other certificate is used')
   })
 
-  test('frees the place of a client that disconnects without a request', async () => {
+  test('frees the connection slot of a client that disconnects without a request', async () => {
     makeCertificate(directory, 'site')
     const accepted = watchAccepted()
-    // No deadline and no eviction of idle connections frees the only place.
+    // Neither a deadline nor eviction of idle connections frees the only slot.
     const limits = { connectionsMax: 1, spareRatio: 0, headersMs: 3_600_000, checkEveryMs: 3_600_000 }
     const { gateway, port } = await started(
       { https_address: any, ...files, 'idle-timeout': 3_600 },
@@ -185,17 +185,17 @@ describe('HTTPS', () => {
     expect(logged).not.toContain('closing connections that did not end in time')
   })
 
-  test('closes who does not speak TLS, and who does not finish the handshake in time', async () => {
+  test('disconnects clients that do not speak TLS, or do not finish the handshake in time', async () => {
     makeCertificate(directory, 'site')
     const { port } = await started({ https_address: any, ...files }, { limits: { headersMs: 300 } })
     const plain = await RawConnection.open(port(true))
     plain.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n')
     await plain.ended()
     const slow = connectTcp({ port: port(true), host: '127.0.0.1' })
-    // A ClientHello of 512 bytes, byte by byte, for as long as the server likes.
+    // A ClientHello of 512 bytes, byte by byte, until the server disconnects.
     slow.write(Buffer.from('160301020001' + '0001fc0303', 'hex'))
     const drip = setInterval(() => slow.write(Buffer.alloc(1)), 20)
-    // A byte that meets the end of the connection is an error here, and one of the ways in which it ends.
+    // Writing to the closed connection raises an error here, which is one way in which it can end.
     slow.on('error', () => undefined)
     await new Promise<void>((resolve) => slow.once('close', () => resolve()))
     clearInterval(drip)
@@ -204,7 +204,7 @@ describe('HTTPS', () => {
   })
 })
 
-describe('the start', () => {
+describe('startup', () => {
   test.each([
     ['without an address', {}, 'proxy.address: is missing'],
     [
@@ -225,7 +225,7 @@ describe('the start', () => {
     )
   })
 
-  test('with a busy port for HTTPS leaves that of HTTP free', async () => {
+  test('with a busy HTTPS port leaves the HTTP port free', async () => {
     makeCertificate(directory, 'site')
     const busyPort = await listenOnFreePort(createServer())
     const port = await freePort()
@@ -282,7 +282,7 @@ describe('connections', () => {
     expect(await connection.ended()).toHaveLength(0)
   })
 
-  test('that take nothing of their answer are closed after idle-timeout', async () => {
+  test('that do not read their response are closed after idle-timeout', async () => {
     const accepted = watchAccepted()
     const otherNodes = { 11: await endlessNode() }
     const limits = { connectionsMax: 1, answerWindowMs: 3_600_000 }
@@ -295,7 +295,7 @@ describe('connections', () => {
     expect((await connection.ended()).toString('latin1', 0, 13)).toBe('HTTP/1.1 200 ')
   })
 
-  test('are drained: what is under way is finished over HTTPS too, then all is closed', async () => {
+  test('are drained: requests in flight finish over HTTPS too, then all are closed', async () => {
     makeCertificate(directory, 'site')
     const { cluster, gateway, port } = await started({ https_address: any, ...files })
     const upload = await secured(port(true))

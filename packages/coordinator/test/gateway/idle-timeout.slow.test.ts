@@ -1,11 +1,11 @@
-// Who is idle: a client that does nothing, never one that waits for a node.
+// A client is idle when it does nothing, never while it waits for a node.
 import { expect, test } from 'vitest'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { send } from '@backpack/test-cluster/http-request'
 import { falseNode } from '../helpers/false-node.js'
 import { smallGateway } from './small-gateway.js'
 
-/** A process that gets no processor for so long would lose a connection before it has read its request. */
+/** A process that gets no CPU for this long would lose a connection before it has read its request. */
 const idleSeconds = 2
 
 test('a lookup and an upload whose node takes longer than idle-timeout get their responses', async () => {
@@ -29,11 +29,11 @@ test('a lookup and an upload whose node takes longer than idle-timeout get their
   expect([lookup.status, upload.status >= 500, puts]).toEqual([404, true, 1])
 })
 
-test('a small and a large upload whose clients fall silent end after idle-timeout', async () => {
+test('a small and a large upload whose clients stall are aborted after idle-timeout', async () => {
   const gateway = await smallGateway({
     nodesPerShard: [1],
     proxy: { 'idle-timeout': idleSeconds },
-    // So that no minimum rate ends them.
+    // So that the minimum rate does not abort them.
     limits: { bodyWindowMs: 3_600_000 },
   })
   const fallSilent = async (sizeBytes: number) => {

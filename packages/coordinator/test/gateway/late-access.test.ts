@@ -1,5 +1,5 @@
-// Rights at the two ends of an upload: nobody's body is taken who may write nowhere, and an ACL that changes while a body
-// comes holds for it.
+// Access checks before and after an upload: no body is read from a user who may write nowhere, and an ACL that changes
+// while a body arrives applies to it.
 import { once } from 'node:events'
 import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http'
 import { expect, test } from 'vitest'
@@ -25,7 +25,7 @@ async function isUnderWay({ port }: SmallGateway): Promise<boolean> {
 }
 
 test.each(['/upload/1/photo', '/nobucket_upload/photo'])(
-  '%s is refused when its user was taken off meanwhile',
+  '%s is rejected when its user was removed meanwhile',
   async (path) => {
     const gateway = await smallGateway({ nodesPerShard: [1], acls: { 1: [aclLine('mary', 'write')] } })
     const Authorization = authorizationOf({ user: 'mary', method: 'PUT', path })
@@ -43,7 +43,7 @@ test.each(['/upload/1/photo', '/nobucket_upload/photo'])(
 )
 
 test.each(['/upload/1/photo', '/nobucket_upload/photo'])(
-  '%s of somebody who may write nowhere is refused before its body',
+  '%s by a user who may write nowhere is rejected before its body',
   async (path) => {
     const gateway = await smallGateway({ nodesPerShard: [1], acls: { 1: [aclLine('mary', 'write')] } })
     const upload = begin(gateway, path, { Expect: '100-continue' })

@@ -1,4 +1,4 @@
-// Many requests on one connection to the gateway: all are answered in their order, and other clients are served meanwhile.
+// Pipelined requests to the gateway: all get their responses in order, and other clients are served meanwhile.
 // @module-tag openssl
 import { send } from '@backpack/test-cluster/http-request'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'

@@ -1,4 +1,4 @@
-// The question of a browser before an upload from a page of another origin.
+// A browser's preflight request before an upload from a page of another origin.
 import { describe, expect, it } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { aclLine, smallGateway } from './small-gateway.js'
@@ -73,7 +73,7 @@ describe('a CORS preflight', () => {
   it('lets nobody write', async () => {
     const { gatewayPort } = await openGateway()
     const put = await send(gatewayPort, 'PUT', '/upload/1/a', { headers: asked, body: Buffer.from('x') })
-    // A page can read why: the configured headers are on refusals too.
+    // A page can read the reason: error responses have the configured headers too.
     expect([put.status, put.headers['access-control-allow-origin']]).toEqual([403, '*'])
   })
 })

@@ -1,4 +1,4 @@
-// What /proxy_stat tells an administrator, and what /update_local_config takes from one.
+// What /proxy_stat reports to an administrator, and what /update_local_config accepts from one.
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
@@ -34,7 +34,7 @@ const statistics = async (gateway: SmallGateway) =>
   jsonOf<Statistics>(await asAdmin(gateway, 'GET', '/proxy_stat/'))
 
 describe('/proxy_stat/', () => {
-  test('tells of the gateway and its configuration, without a secret', async () => {
+  test('reports the gateway and its configuration, without secrets', async () => {
     const gateway = await smallGateway({
       admins,
       proxy: { 'redirect-token': token, 'redirect-port': 'node', 'bucket-update-interval': 7 },
@@ -57,7 +57,7 @@ describe('/proxy_stat/', () => {
     expect(errors).toEqual([])
   })
 
-  test('counts what was asked, by handler and class of status', async () => {
+  test('counts requests by handler and status class', async () => {
     const gateway = await smallGateway({ admins })
     await send(gateway.gatewayPort, 'PUT', '/upload/1/cat', { body: 'meow' })
     await send(gateway.gatewayPort, 'GET', '/get/1/cat')
@@ -73,7 +73,7 @@ describe('/proxy_stat/', () => {
     expect([get?.RS['200']?.BPS.length, get?.RS['200']?.RPS.length]).toEqual([3, 3])
   })
 
-  test('counts bytes that came and went, once, and not those that a client only speaks of', async () => {
+  test('counts bytes received and sent once, and not those that a client only announces', async () => {
     const gateway = await smallGateway({ admins })
     const { gatewayPort: port } = gateway
     const large = 'Content-Length: 1000000000'
@@ -85,7 +85,7 @@ describe('/proxy_stat/', () => {
     const connection = await RawConnection.open(port)
     const head = 'HEAD /get/1/cat HTTP/1.1\r\nHost: x\r\n\r\n'
     const get = 'GET /get/1/cat HTTP/1.1\r\nHost: x\r\n\r\n'
-    // The answer to the second goes when the first is done; to the first it must not be added.
+    // The second response is sent when the first is done, and must not be counted towards the first.
     connection.write(
       `GET /ping/ HTTP/1.1\r\nHost: x\r\n\r\n${get}${head}GET /lookup/1/cat HTTP/1.1\r\nHost: x\r\n\r\n`,
     )
@@ -98,7 +98,7 @@ describe('/proxy_stat/', () => {
       Math.max(...(RS[name]?.BPS ?? []))
     expect(most(upload, '400')).toBeLessThan(10_000)
     expect([most(ping), most(lookup)].every((bytes) => bytes < 10_000)).toBe(true)
-    // What the average over 3 seconds keeps of a million for so long at least.
+    // The least that remains of a million in the 3-second average after this time.
     const elapsedSeconds = (performance.now() - startedAtMs) / 1000
     const leastBytes = (1_000_000 / 3) * Math.exp(-elapsedSeconds / 3)
     for (const bytes of [most(upload), most(gets)]) {
@@ -107,7 +107,7 @@ describe('/proxy_stat/', () => {
     }
   })
 
-  test('lists what went wrong, without the signature of a link', async () => {
+  test('lists errors, without the signature of a link', async () => {
     const gateway = await smallGateway({ admins, acls: { 1: [aclLine('mary')] } })
     const link = linkOf({ user: 'mary', method: 'GET', path: '/get/1/none' })
     expect((await send(gateway.gatewayPort, 'GET', link)).status).toBe(404)
@@ -126,14 +126,14 @@ describe('/proxy_stat/', () => {
   test.each([
     ['nobody', {}],
     ['a writer', { Authorization: authorizationOf({ user: 'mary', method: 'GET', path: '/proxy_stat/' }) }],
-  ])('is not for %s', async (_name, headers) => {
+  ])('is denied to %s', async (_name, headers) => {
     const gateway = await sharedGateway()
     expect((await send(gateway.gatewayPort, 'GET', '/proxy_stat/', { headers })).status).toBe(403)
   })
 })
 
 describe('/update_local_config/', () => {
-  test('takes what /proxy_stat/ shows back, changed', async () => {
+  test('accepts the modified output of /proxy_stat/', async () => {
     const gateway = await smallGateway({
       admins,
       proxy: { 'redirect-token': token, headers: { 'X-A': 'b' } },
@@ -145,7 +145,7 @@ describe('/update_local_config/', () => {
     expect((await send(gateway.gatewayPort, 'GET', '/ping/')).headers['x-a']).toBe('c')
   })
 
-  test('tells every problem in text, shows no secret, and changes nothing', async () => {
+  test('reports every problem as text, shows no secret, and changes nothing', async () => {
     const gateway = await smallGateway({ admins, proxy: { headers: { 'X-A': 'b' } } })
     const body = JSON.stringify({ proxy: { frob: 1, 'redirect-token': 'hush', headers: { 'X-A': 'c' } } })
     const answer = await asAdmin(gateway, 'POST', '/update_local_config/', body)
@@ -165,7 +165,7 @@ describe('/update_local_config/', () => {
     expect((await asAdmin(gateway, 'POST', '/update_local_config/', body)).status).toBe(400)
   })
 
-  test('is not for a writer, nor for anybody without an admin ACL, nor by GET', async () => {
+  test('rejects writers, everybody if there is no admin ACL, and GET', async () => {
     const gateway = await sharedGateway()
     const post = (user: string) => asAdmin(gateway, 'POST', '/update_local_config/', '{"proxy":{}}', user)
     expect([(await post('mary')).status, (await post('eve')).status]).toEqual([403, 403])

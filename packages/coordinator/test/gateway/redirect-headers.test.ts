@@ -9,7 +9,7 @@ const target = '/redirect/1/photo'
 const proxy = { 'redirect-port': 'node', 'redirect-token': token }
 const data = Buffer.from('hello, world')
 
-/** Its store serves nothing but what is signed. */
+/** Its store serves only signed requests. */
 async function closedGateway(more: object): Promise<SmallGateway> {
   const gateway = await smallGateway({
     nodesPerShard: [1],
@@ -21,7 +21,7 @@ async function closedGateway(more: object): Promise<SmallGateway> {
   return gateway
 }
 
-/** Every x-ell- header of the redirect, and its signature, as they came. */
+/** Every x-ell- header of the redirect, and its signature, as received. */
 async function headersOf({ gatewayPort }: SmallGateway): Promise<Record<string, string>> {
   const { status, headers } = await send(gatewayPort, 'GET', target)
   expect(status).toBe(302)
@@ -35,7 +35,7 @@ it.each([
   ['with space around it', { 'X-Ell-Spaced': '  a b \t' }],
   ['beyond ASCII', { 'X-Ell-Name': 'caf\u00e9' }],
   ['that says nothing', { 'X-Ell-Empty': '' }],
-])('a configured X-Ell- header %s is signed too: the store takes them all', async (_name, headers) => {
+])('a configured X-Ell- header %s is signed too: the store accepts them all', async (_name, headers) => {
   const gateway = await closedGateway({ headers })
   const sentOn = await headersOf(gateway)
   const configured = Object.keys(headers).filter((name) => /^x-ell-/i.test(name))

@@ -96,7 +96,7 @@ describe('a redirect', () => {
     const gateway = await smallGateway({ nodesPerShard: [3], proxy })
     await put(gateway, '11', '12')
     const origins = new Set<string>()
-    // Of 64 tosses of a coin all are the same once in 2^63 tries.
+    // 64 coin tosses are all the same once in 2^63 tries.
     for (let at = 0; at < 64 && origins.size < 2; at++) {
       const { headers } = await send(gateway.gatewayPort, 'GET', target)
       origins.add(new URL(headers.location ?? '').origin)
@@ -144,7 +144,7 @@ describe('a redirect', () => {
     await put(gateway, '11')
     await gateway.node('11').store.delete(name, { version: 0x018b_cfe5_6801_0001n })
     await gateway.node(id).store.put(name, data, { version })
-    // The node with the tombstone is asked first.
+    // The node with the tombstone is queried first.
     ranks = [0.1, 0.9]
     expect((await send(gateway.gatewayPort, 'GET', target)).status).toBe(status)
   })
@@ -175,7 +175,7 @@ describe('a redirect', () => {
   })
 })
 
-describe('a part of a blob, asked for in the query,', () => {
+describe('a part of a blob, requested in the query,', () => {
   it.each(['?offset=2', '?size=5', '?offset=2&size=10', '?offset=0&size=12'])(
     'is refused: the store would send the whole blob to %s',
     async (query) => {

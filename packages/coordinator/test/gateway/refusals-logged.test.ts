@@ -1,5 +1,5 @@
-// What of refused requests stands in the log and in the last errors: anybody can bring refusals about, and must not be
-// able to fill a log with stacks.
+// How rejected requests appear in the log and in the recent errors: anybody can cause them, and must not be
+// able to fill a log with stack traces.
 import { untilSeen } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -22,7 +22,7 @@ function recordedLog(): { readonly log: DaemonLog; readonly lines: Line[] } {
   return { log: { info: at('info'), warn: at('warn'), error: at('error') }, lines }
 }
 
-test('what is not configured, full or away is a line without a stack', async () => {
+test('"not configured", "full" and "unreachable" are each logged as a line without a stack trace', async () => {
   const { log, lines } = recordedLog()
   const gateway = await smallGateway({ nodesPerShard: [2], capacityBytes: 1_000, options: { log } })
   const { gatewayPort: port } = gateway
@@ -50,14 +50,14 @@ test('what is not configured, full or away is a line without a stack', async () 
   }
 })
 
-test('what nobody expects is an error with its stack', () => {
+test('an unexpected failure is logged as an error with its stack trace', () => {
   const { log, lines } = recordedLog()
   const fault = new Error('a slip of ours')
   logFailure(log, fault, { status: 500 }, 'request failed')
   expect(lines).toEqual([{ level: 'error', details: { err: fault, status: 500 }, message: 'request failed' }])
 })
 
-test('a list of keys that are not deleted is one line, with how many and why', async () => {
+test('the failed keys of a bulk delete are logged as one line, with count and reason', async () => {
   const { log, lines } = recordedLog()
   const gateway = await smallGateway({ nodesPerShard: [2], options: { log } })
   await gateway.node('12').stop()
@@ -84,7 +84,7 @@ test('a list of keys that are not deleted is one line, with how many and why', a
   ])
 })
 
-test('the last errors know the address of a client that is gone', async () => {
+test('the recent errors have the address of a client that has disconnected', async () => {
   const gateway = await smallGateway({ admins: [aclLine('root', 'admin')] })
   const connection = await RawConnection.open(gateway.gatewayPort)
   const { localPort } = connection.socket

@@ -1,4 +1,4 @@
-// What the answers of a coordinator say to caches on the way: only what everybody may have is kept for others.
+// What a coordinator's responses tell shared caches: only public content may be cached for others.
 import { send } from '@backpack/test-cluster/http-request'
 import { setMaxAge } from '@backpack/cluster-model'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
@@ -138,7 +138,7 @@ it('the plain API says the same of its shards', async () => {
 describe('an open photo', () => {
   const sharedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
-  /** Where it is read, and its address there. A store answers an odd header in its other lane. */
+  /** Where it is read, and its address there. An unusual header makes a store bypass its fast path. */
   const doors = ({ node, port, gatewayPort }: SmallGateway) =>
     [
       [node('11').port, `/${key}`, {}],

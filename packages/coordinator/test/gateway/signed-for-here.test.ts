@@ -1,4 +1,4 @@
-// What a user signed opens one photo of one bucket, for one purpose and time, at both listeners. The user has the same token in
+// A signature is valid for one photo of one bucket, for one purpose and time, at both listeners. The user has the same token in
 // every bucket here, so that nothing but the signed text can make a difference.
 import { send } from '@backpack/test-cluster/http-request'
 import { signLink } from '@backpack/gateway'
@@ -12,7 +12,7 @@ const linkTo = (method: string, path: string, expiresInSeconds = secondsAhead) =
     expiresAtSeconds: Math.floor(Date.now() / 1000) + expiresInSeconds,
   })
 
-test('a link opens nothing but what it was signed for', async () => {
+test('a link grants access only to what it was signed for', async () => {
   const wendy = [aclLine('wendy', 'write')]
   const gateway = await smallGateway({ nodesPerShard: [1, 1], acls: { 1: wendy, 2: wendy } })
   for (const id of ['11', '21']) {

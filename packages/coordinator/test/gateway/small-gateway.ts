@@ -1,4 +1,4 @@
-// A small cluster with a gateway before it, all in this process, on free ports; gone when the test ends.
+// A small cluster behind a gateway, all in this process, on free ports; stopped when the test ends.
 //
 //   const gateway = await smallGateway({
 //     nodesPerShard: [1, 1],
@@ -11,7 +11,7 @@
 //   })
 //   await send(gateway.gatewayPort, 'GET', linkOf({ user: 'mary', method: 'GET', path: '/get/1/a b' }))
 //
-// `gateway.port` is the listener of 2013, `gateway.node('11').read('a b')` what a store has. Paths are given decoded.
+// `gateway.port` is the plain API, `gateway.node('11').read('a b')` reads from a store. Paths are given decoded.
 import { aclFlags, type ShardAccess, treePaths } from '@backpack/cluster-model'
 import { pathOfName, Secret, signedText, signText } from '@backpack/protocol'
 import { type ClusterPlan, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
@@ -31,7 +31,7 @@ export interface GatewayPlan extends ClusterPlan {
   /** By the shard's id; a shard that is not named is open. */
   readonly acls?: Readonly<Record<string, readonly AclLine[]>>
   readonly admins?: readonly AclLine[]
-  /** More of the section `proxy` of the configuration; the address is a free port. */
+  /** Further settings for the `proxy` section of the configuration; the address is a free port. */
   readonly proxy?: Readonly<Record<string, unknown>>
 }
 
@@ -40,12 +40,12 @@ export interface SmallGateway extends SmallCluster {
   readonly gatewayUrl: string
   readonly gatewayPort: number
   readonly configFile: string
-  /** Both resolve once the coordinator goes by it. */
+  /** Both resolve once the coordinator has applied the change. */
   setAcl(shardId: string, lines: readonly AclLine[]): Promise<void>
   setAdmins(lines: readonly AclLine[]): Promise<void>
 }
 
-/** What smallGateway() users have, so that no test has to write them down: never the name itself. */
+/** The token of a smallGateway() user, so that no test has to spell it out; never the name itself. */
 export function tokenOf(user: string): string {
   return `the secret token of ${user}`
 }
@@ -144,13 +144,13 @@ export function linkOf({ expires = inSeconds(3600), ...request }: LinkToSign): s
   return pathOfName(request.path.slice(1)) + queryOf([...query, ['signature', signature]])
 }
 
-/** `?a=b&…`, percent-encoded; '' for nothing. */
+/** `?a=b&…`, percent-encoded; '' for an empty query. */
 export function queryOf(query: readonly (readonly [string, string])[]): string {
   if (query.length === 0) return ''
   return `?${query.map(([name, value]) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`).join('&')}`
 }
 
-/** Unix seconds so far from now. */
+/** The Unix time in seconds at this offset from now. */
 export function inSeconds(seconds: number): number {
   return Math.floor(Date.now() / 1000) + seconds
 }

@@ -1,4 +1,4 @@
-// Which buckets /stat is about, however they are listed.
+// Which buckets /stat covers, in each list syntax.
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { aclLine, smallGateway } from './small-gateway.js'
@@ -29,7 +29,7 @@ describe('the statistics', () => {
     ['/stat/[]', ['1', '2', '3']],
     ['/stat/', ['1', '2', '3']],
     ['/stat', ['1', '2', '3']],
-  ])('%s are of the buckets %j, with every node of them', async (target, buckets) => {
+  ])('at %s cover the buckets %j, with all their nodes', async (target, buckets) => {
     const answer = await stat(target)
     expect(answer.status).toBe(200)
     const { Buckets } = jsonOf<Stat & Record<string, unknown>>(answer)

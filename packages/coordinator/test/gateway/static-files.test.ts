@@ -10,7 +10,7 @@ import { smallGateway } from './small-gateway.js'
 const secret = 'nobody may see this'
 const policy = '<cross-domain-policy/>'
 
-/** A root with everything that could go wrong in it, reached through a link itself, and a neighbour of a similar name. */
+/** A root with every problematic kind of entry, itself reached through a symlink, and a sibling with a similar name. */
 function makeRoot(): { root: string; outside: string } {
   const directory = temporaryDirectory()
   const real = join(directory, 'real')

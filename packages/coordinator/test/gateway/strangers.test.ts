@@ -1,4 +1,4 @@
-// What somebody without rights learns of a guarded cluster: no bucket, no name and no address.
+// What an unauthorized client learns about a protected cluster: no bucket, no name and no address.
 import type { Task } from '@backpack/cluster-model'
 import { describe, expect, it } from 'vitest'
 import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
@@ -11,7 +11,7 @@ const acls = { 1: [aclLine('rita'), aclLine('wendy', 'write')] }
 
 const guardedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1, 1], acls }))
 
-/** What a client sees of an answer, without the time. */
+/** What a client sees of a response, without the time. */
 function seen({ status, headers, body }: Answer) {
   const { date: _date, ...others } = headers
   return { status, headers: others, said: body.toString() }
@@ -22,7 +22,7 @@ function ask(gateway: SmallGateway, method: string, path: string, user?: string)
   return send(gateway.gatewayPort, method, path, { headers, ...(method === 'PUT' ? { body: 'x' } : {}) })
 }
 
-describe('a guarded bucket', () => {
+describe('a protected bucket', () => {
   it.each([
     ['GET', '/get/BUCKET/a'],
     ['GET', '/get/BUCKET'],

@@ -50,21 +50,24 @@ async function recordRequests(cluster: SmallGateway) {
   return requests
 }
 
-test.each([{ clusterSecret }, {}])('with %j, a redirect opens nothing on another shard', async (secret) => {
-  const cluster = await newCluster(secret)
-  await cluster.node('11').store.put('photo', Buffer.from('public'))
-  await cluster.node('21').store.put('photo', Buffer.from('private'))
-  const redirect = await send(cluster.gatewayPort, 'GET', '/redirect/1/photo')
-  const { pathname, search } = new URL(redirect.headers.location ?? '')
-  const signed = Object.entries(redirect.headers).filter(([name]) => /^x-ell-|^authorization$/.test(name))
-  const headers = Object.fromEntries(signed) as Record<string, string>
-  const statusesAt = async (id: string) => [
-    (await send(portOf(cluster, id), 'GET', pathname + search)).status,
-    (await send(portOf(cluster, id), 'GET', pathname, { headers })).status,
-  ]
-  expect(await statusesAt('11')).toEqual([200, 200])
-  expect(await statusesAt('21')).toEqual([403, 403])
-})
+test.each([{ clusterSecret }, {}])(
+  'with %j, a redirect grants no access on another shard',
+  async (secret) => {
+    const cluster = await newCluster(secret)
+    await cluster.node('11').store.put('photo', Buffer.from('public'))
+    await cluster.node('21').store.put('photo', Buffer.from('private'))
+    const redirect = await send(cluster.gatewayPort, 'GET', '/redirect/1/photo')
+    const { pathname, search } = new URL(redirect.headers.location ?? '')
+    const signed = Object.entries(redirect.headers).filter(([name]) => /^x-ell-|^authorization$/.test(name))
+    const headers = Object.fromEntries(signed) as Record<string, string>
+    const statusesAt = async (id: string) => [
+      (await send(portOf(cluster, id), 'GET', pathname + search)).status,
+      (await send(portOf(cluster, id), 'GET', pathname, { headers })).status,
+    ]
+    expect(await statusesAt('11')).toEqual([200, 200])
+    expect(await statusesAt('21')).toEqual([403, 403])
+  },
+)
 
 test('a recorded upload is refused with another body, and at another store', async () => {
   const cluster = await newCluster({ clusterSecret })

@@ -1,4 +1,4 @@
-// What an administrator is told of a configuration that was sent: how long it holds, and what of it does not.
+// The response to a posted configuration: how long it applies, and which of its settings do not.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -35,7 +35,7 @@ test.each([
   expect(await responseTo(proxy)).toBe(text)
 })
 
-test('static files stay when the configuration that comes over HTTP names no folder', async () => {
+test('static files stay when a configuration sent over HTTP names no folder', async () => {
   const root = temporaryDirectory()
   writeFileSync(join(root, 'about.txt'), 'about us')
   const gateway = await smallGateway({

@@ -11,7 +11,7 @@ type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['newPage'
 
 const often = { sizesEveryMs: 20 }
 
-/** Opens the page. The second value has what the browser complains about, such as a breach of the policy. */
+/** Opens the page. The second value has the browser's errors, such as a policy violation. */
 async function openPage({ url }: SmallCluster): Promise<[Page, string[]]> {
   const browser = await openBrowser()
   const page = await browser.newPage()
@@ -22,7 +22,7 @@ async function openPage({ url }: SmallCluster): Promise<[Page, string[]]> {
   return [page, complaints]
 }
 
-test('the page names what is wrong, and says so when the coordinator is away', async () => {
+test('the page lists problems, and reports an unreachable coordinator', async () => {
   const cluster = await smallCluster({ limits: often })
   await send(cluster.port, 'PUT', '/a', { body: 'meow' })
   await cluster.node('12').stop()
@@ -44,7 +44,7 @@ test('the page names what is wrong, and says so when the coordinator is away', a
   await page.getByText('What you see is from').waitFor()
 })
 
-test('names and addresses from the cluster stay text', async () => {
+test('names and addresses from the cluster are rendered as text', async () => {
   const cluster = await smallCluster({ limits: often })
   const hostile = '<img src=x onerror="document.title=1">'
   const daemon = await registerDaemon(cluster.tree, {

@@ -19,7 +19,7 @@ const text = sources
   )
   .join('\n')
 
-/** What only a caller of the library sees, and what only the log says of a node. */
+/** Codes that only a library caller sees, or that are only logged for a node. */
 const notAnswered = new Set([
   'INVALID_OPTIONS',
   'NODE_AWAY',
@@ -38,7 +38,7 @@ test('every code that is thrown here is documented with its status, and no other
   expect(documented.sort()).toEqual(expected.sort())
 })
 
-test('the coordinator’s own answers are documented with their statuses', () => {
+test('the coordinator’s own responses are documented with their statuses', () => {
   for (const [code, status] of Object.entries(responseCatalogue))
     expect(docs).toContain(`\`${code}\` (${status})`)
 })

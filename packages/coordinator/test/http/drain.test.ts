@@ -1,4 +1,4 @@
-// SIGTERM's way out: what is under way is finished, what is idle is closed, nothing new is taken.
+// Shutdown on SIGTERM: requests in flight finish, idle connections are closed, nothing new is accepted.
 import { isListening } from '@backpack/test-cluster/is-listening'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
@@ -7,7 +7,7 @@ import { headerOf, RawConnection } from '@backpack/test-cluster/raw-http'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 
-test('an upload and a download under way are finished, then their connections closed', async () => {
+test('an upload and a download in flight finish, then their connections are closed', async () => {
   const { port, drain, node } = await smallCluster({ nodesPerShard: [1], limits: { drainMs: 3_600_000 } })
   const large = Buffer.alloc(20 * 1024 * 1024, patternBytes(99_991))
   await node('11').store.put('large', large)
@@ -33,7 +33,7 @@ test('an upload and a download under way are finished, then their connections cl
   expect((await node('11').read('new'))?.toString()).toBe('halfdone')
 })
 
-test('a drain takes the daemon out of the tree and ends when its time is over', async () => {
+test('a drain removes the daemon from the tree and ends at its timeout', async () => {
   const { port, drain, tree } = await smallCluster({ nodesPerShard: [1], limits: { drainMs: 200 } })
   await expect.poll(() => tree.children('/daemons')).toHaveLength(1)
   const stuck = await RawConnection.open(port)

@@ -1,4 +1,4 @@
-// What is said when nothing fits, and how a choice is explained.
+// The error when no shard fits, and how a placement is explained.
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -41,7 +41,7 @@ describe('X-Backpack-Explain: 1', () => {
     }
   })
 
-  test('is not needed: without it the answer is that of 2013', async () => {
+  test('is optional: without it the response is that of 2013', async () => {
     const { port } = await sharedCluster()
     const answer = await send(port, 'PUT', '/a', { body: 'meow' })
     expect(answer.body.toString()).toBe('{"shard_id":"1"}')
@@ -49,7 +49,7 @@ describe('X-Backpack-Explain: 1', () => {
     expect(other.body.toString()).toBe('{"shard_id":"1"}')
   })
 
-  test('explains a refusal, too, and a shard that was asked for', async () => {
+  test('also explains an error response, and a requested shard', async () => {
     const { port } = await smallCluster({ nodesPerShard: [1], capacityBytes: 1_000 })
     const body = patternBytes(1_001)
     const refused = await send(port, 'PUT', '/a', { body, headers: explainHeader })
@@ -66,7 +66,7 @@ describe('X-Backpack-Explain: 1', () => {
     expect(jsonOf<Explained>(wanted)).toMatchObject({ code: 'SHARD_FULL', explain: { among: 'wanted' } })
   })
 
-  test('shows which shard failed the upload before', async () => {
+  test('shows the shard on which the upload failed first', async () => {
     const url = await falseNode((_request, response) => response.writeHead(500).end('{}'))
     const cluster = await smallCluster({
       nodesPerShard: [1, 1],
@@ -82,7 +82,7 @@ describe('X-Backpack-Explain: 1', () => {
 })
 
 describe('GET /-/explain', () => {
-  test('shows where an upload would go, without one', async () => {
+  test('shows where an upload would go, without uploading', async () => {
     const { port, coordinator } = await smallCluster({ nodesPerShard: [1, 1], capacityBytes: 10_000 })
     const shown = jsonOf<Explained>(await send(port, 'GET', '/-/explain?size=9000'))
     expect(shown).toMatchObject({ sizeBytes: 9_000, pick: null, among: 'whole' })
@@ -98,7 +98,7 @@ describe('GET /-/explain', () => {
   })
 })
 
-describe('when nothing fits', () => {
+describe('when no shard fits', () => {
   const of = (...codes: ExclusionCode[]) =>
     nothingFits(
       codes.map((code, at) => ({ shard: shardOf(String(at)), excluded: { code, reason: `for ${code}` } })),
@@ -121,7 +121,7 @@ describe('when nothing fits', () => {
     )
   })
 
-  test('the message has the reasons, of very many shards only some', () => {
+  test('the message lists the reasons, truncated for very many shards', () => {
     expect(of('no-room', 'read-only').message).toContain('shard 0: for no-room; shard 1: for read-only')
     const many = of(...Array.from({ length: 1_000 }, () => 'no-room' as const))
     expect(many.message).toMatch(/and 980 more$/)
@@ -129,7 +129,7 @@ describe('when nothing fits', () => {
   })
 })
 
-test('the limits of a shard’s bytes and blobs hold from one upload to the next', async () => {
+test('a shard’s byte and blob limits are enforced from one upload to the next', async () => {
   const cluster = await smallCluster({ nodesPerShard: [1], limits: { sizesEveryMs: 3_600_000 } })
   const path = '/shard-acl-1'
   const limits = { acl: [], flags: 0, 'max-size': 0, 'max-key-num': 2 }
@@ -144,7 +144,7 @@ test('the limits of a shard’s bytes and blobs hold from one upload to the next
   expect(codes).toEqual([200, 200, 'max-key-num'])
 })
 
-test('uploads at the same moment do not pass a limit together', async () => {
+test('concurrent uploads do not exceed a limit together', async () => {
   const cluster = await smallCluster({ nodesPerShard: [1], capacityBytes: 100_000 })
   await untilKnown(cluster.port)
   const uploads = Array.from({ length: 12 }, (_, at) => {
@@ -153,7 +153,7 @@ test('uploads at the same moment do not pass a limit together', async () => {
   await Promise.all(uploads)
   const { usedBytes } = await cluster.node('11').store.stats()
   expect(usedBytes).toBeGreaterThan(20_000)
-  // A record is somewhat larger than its blob, which is what the choice counts until the node is asked again.
+  // A record is somewhat larger than its blob, whose size placement counts until the node is probed again.
   expect(usedBytes).toBeLessThanOrEqual(100_000 + 5 * 100)
 })
 

@@ -1,4 +1,4 @@
-// One corpus of raw requests to one coordinator, through its fast lane and through node:http: the same answers.
+// One corpus of raw requests to one coordinator gets the same responses through the fast path and through node:http.
 import { FastPathConnections } from '@backpack/http-server'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { headerOf, RawConnection, type RawResponse } from '@backpack/test-cluster/raw-http'
@@ -18,31 +18,31 @@ function put(target: string, body: string | Buffer = 'meow', ...headers: string[
   return Buffer.concat([Buffer.from(head, 'latin1'), Buffer.from(body)])
 }
 
-/** Both lanes of one coordinator, by their ports. */
+/** The ports of one coordinator's fast path and node:http path. */
 async function bothLanes(cluster: SmallCluster) {
   const slow = await cluster.coordinator.listen({ host: '127.0.0.1', port: 0, fastLane: false })
   return { fast: cluster.port, slow: slow.port }
 }
 
-/** An answer without what differs each time: dates of the answer and versions of uploads. */
+/** A response without the parts that vary: its dates and the versions of uploads. */
 function comparable({ status, headers, body }: RawResponse) {
   const lines = headers.map(([name, value]) =>
     name === 'Date'
       ? name
       : `${name}: ${status === 200 && name === 'X-Backpack-Version' ? '' : value.replace(/^"[0-9a-f]{16}-(?=[0-9a-f]{8}"$)/, '"')}`,
   )
-  // The two lanes of a store have their headers in different orders, and either may have answered.
+  // A store's two paths order their headers differently, and either may have responded.
   return { status, lines: lines.sort(), body: body.toString('latin1') }
 }
 
-/** Sends one entry, and a plain read behind it to see whether the connection lives on. */
+/** Sends one entry, then a plain read to see whether the connection stays open. */
 async function outcomeOf(port: number, [title, , ...parts]: Entry) {
   const connection = await RawConnection.open(port)
   for (const [at, part] of parts.entries()) {
     connection.write(part)
     if (at === parts.length - 1) break
     await new Promise((resolve) => setTimeout(resolve, 5))
-    // On a busy machine the time is over before the coordinator has had its turns to accept and to read.
+    // On a busy machine the time runs out before the coordinator has had a chance to accept and to read.
     for (let turn = 0; turn < 4; turn++) await new Promise(setImmediate)
   }
   const head = title.startsWith('HEAD')
@@ -57,7 +57,7 @@ async function outcomeOf(port: number, [title, , ...parts]: Entry) {
 
 async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promise<void> {
   const ports = await bothLanes(cluster)
-  /** By port, because the stores have lanes, too. */
+  /** By port, because the stores have fast paths, too. */
   const handedOver = new Set<number | undefined>()
   const { handOver } = FastPathConnections.prototype
   const spy = vi.spyOn(FastPathConnections.prototype, 'handOver').mockImplementation(function (
@@ -85,7 +85,7 @@ async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promis
   expect(wrong).toEqual([])
 }
 
-test('uploads get the same answers in both lanes', async () => {
+test('uploads get the same responses with and without the fast path', async () => {
   const cluster = await smallCluster({
     nodesPerShard: [2, 1],
     capacityBytes: 10 * mebibyte,
@@ -133,7 +133,7 @@ test('uploads get the same answers in both lanes', async () => {
   expect((await cluster.node('11').read('e'))?.equals(largest)).toBe(true)
 })
 
-test('uploads that no shard takes get the same answers in both lanes', async () => {
+test('uploads that no shard accepts get the same responses with and without the fast path', async () => {
   const full = await smallCluster({ nodesPerShard: [1], capacityBytes: 1 })
   await full.node('11').store.put('next', Buffer.from('next'))
   const entries: Entry[] = [
@@ -144,7 +144,7 @@ test('uploads that no shard takes get the same answers in both lanes', async () 
   await compare(full, entries)
 })
 
-test('reads get the same answers in both lanes', async () => {
+test('reads get the same responses with and without the fast path', async () => {
   const cluster = await smallCluster({ nodesPerShard: [2] })
   const photos: [string, Buffer, object?][] = [
     ['next', Buffer.from('next')],

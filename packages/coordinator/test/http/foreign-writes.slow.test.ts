@@ -1,4 +1,4 @@
-// What Chromium sends for a page of another site changes nothing. Pages of the gateway itself may write.
+// Cross-site requests from Chromium change nothing. Pages of the gateway itself may write.
 // @module-tag chromium
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { openBrowser } from '@backpack/test-cluster/browser'
@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 import { smallGateway } from '../gateway/small-gateway.js'
 
 describe('Chromium', () => {
-  /** Sends the requests that a page may send without asking first, and a form. */
+  /** Sends the requests that a page may send without a preflight, and a form. */
   const attack = (urls: readonly string[]) => `(async () => {
     const [form, ...urls] = ${JSON.stringify(urls)}
     for (const url of urls) await fetch(url, { method: 'POST', mode: 'no-cors', body: 'planted' })
@@ -17,7 +17,7 @@ describe('Chromium', () => {
   })()`
 
   it.each(['127.0.0.1', 'localhost', 'other.example'])(
-    'deletes and plants nothing for a page of %s',
+    'deletes and stores nothing for a page of %s',
     async (host) => {
       const gateway = await smallGateway({ nodesPerShard: [1] })
       const { gatewayPort } = gateway

@@ -1,10 +1,10 @@
-// What a browser sends for a page of another site changes nothing, at no listener. Programs and pages from here may write.
+// Cross-site requests from a browser change nothing at any listener. Programs and same-origin pages may write.
 import { send } from '@backpack/test-cluster/http-request'
 import { describe, expect, it } from 'vitest'
 import { type SmallGateway, smallGateway } from '../gateway/small-gateway.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 
-/** One change for each way to make one, in an order in which each would succeed. */
+/** One write of each kind, in an order in which each would succeed. */
 function writesOf(gateway: SmallGateway) {
   const { port, gatewayPort } = gateway
   const store = gateway.node('11').port
@@ -53,8 +53,8 @@ const emptyGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
 const writtenGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 
-describe('a change', () => {
-  it.each(foreign)('of a foreign page is refused everywhere: %j', async (headers) => {
+describe('a write', () => {
+  it.each(foreign)('from a cross-site page is rejected everywhere: %j', async (headers) => {
     const gateway = await emptyGateway()
     for (const [port, method, target] of writesOf(gateway)) {
       const answer = await send(port, method, target, { headers: { Host: own, ...headers }, body: 'x' })
@@ -67,7 +67,7 @@ describe('a change', () => {
     expect(await gateway.node('11').read('a')).toBeUndefined()
   })
 
-  it.each(ours)('of a program or an own page is taken: %j', async (headers) => {
+  it.each(ours)('from a program or a same-origin page is accepted: %j', async (headers) => {
     const gateway = await writtenGateway()
     for (const [port, method, target] of writesOf(gateway)) {
       const answer = await send(port, method, target, { headers: { Host: own, ...headers }, body: 'x' })

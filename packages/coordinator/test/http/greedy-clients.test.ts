@@ -1,4 +1,4 @@
-// One client that takes all it can get, and another one that is served all the same. Each has an address of its own.
+// One client takes all the capacity it can, and another is still served. Each has its own address.
 // @module-tag linux
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { setTimeout } from 'node:timers/promises'
@@ -10,7 +10,7 @@ import { smallGateway } from '../gateway/small-gateway.js'
 const greedy = '127.0.0.2'
 const other = '127.0.0.3'
 
-/** Has a request admitted whose body never comes. */
+/** Gets a request admitted whose body never arrives. */
 async function hold(port: number, start: string, from: string, ...headers: string[]): Promise<RawConnection> {
   const connection = await RawConnection.open(port, { from })
   const lines = [`${start} HTTP/1.1`, 'Host: a', 'Content-Length: 14', 'Expect: 100-continue', ...headers]
@@ -19,7 +19,7 @@ async function hold(port: number, start: string, from: string, ...headers: strin
   return connection
 }
 
-test('uploads of one client do not refuse those of another', async () => {
+test('one client’s uploads do not lock out those of another', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1], limits: { uploadsMax: 4 } })
   for (let count = 0; count < 4; count++) await hold(gateway.port, `PUT /held-${count}`, greedy)
   const put = async (from: string) => [
@@ -32,7 +32,7 @@ test('uploads of one client do not refuse those of another', async () => {
   ])
 })
 
-test('lists of keys to delete of one client do not refuse those of another', async () => {
+test('one client’s bulk deletes do not lock out those of another', async () => {
   const { gatewayPort: port } = await smallGateway({ nodesPerShard: [1] })
   for (let count = 0; count < 8; count++) await hold(port, 'POST /bulk_delete/1', greedy)
   const bulk = async (from: string) =>
@@ -49,13 +49,13 @@ test('behind a trusted proxy the clients are told apart by the addresses that it
     return (await send(port, 'PUT', '/upload/1/cat', { body: 'meow', from, headers })).status
   }
   expect(await put(greedy, '192.0.2.1')).toBe(503)
-  // What a client wrote itself comes before what the proxies saw.
+  // Addresses that the client supplied come before those that the proxies added.
   expect(await put(greedy, '192.0.2.9, 192.0.2.1, 10.1.1.1')).toBe(503)
   expect(await put(greedy, '192.0.2.1, 192.0.2.2')).toBe(200)
   expect(await put(other, '192.0.2.1')).toBe(200)
 })
 
-test('an upload may be silent for longer than a reader, at both listeners', async () => {
+test('an upload may stall for longer than a reader, at both listeners', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1], limits: { stalledMs: 200 } })
   const phones = await Promise.all([
     hold(gateway.port, 'PUT /phone', other),
@@ -67,7 +67,7 @@ test('an upload may be silent for longer than a reader, at both listeners', asyn
   for (const phone of phones) expect((await phone.read())?.status).toBe(200)
 })
 
-test('an upload that is silent for long gets 408', async () => {
+test('an upload that stalls for long gets 408', async () => {
   const { port } = await smallCluster({ nodesPerShard: [1], limits: { bodySilenceMs: 300 } })
   const phone = await hold(port, 'PUT /phone', other)
   expect((await phone.read())?.status).toBe(408)

@@ -1,4 +1,4 @@
-// Requests after which the client ends its side of the connection.
+// Requests after which the client half-closes the connection.
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { expect } from 'vitest'
 import { aclLine, smallGateway } from '../gateway/small-gateway.js'

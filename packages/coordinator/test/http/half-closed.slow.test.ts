@@ -1,4 +1,4 @@
-// A client may end its side right behind its request, also over HTTPS. The certificate needs openssl.
+// A client may half-close right after its request, also over HTTPS. The certificate needs openssl.
 // @module-tag openssl
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
@@ -19,7 +19,7 @@ async function overTls(port: number, bytes: string): Promise<number[]> {
   return statusesOf(connection)
 }
 
-test('a gateway answers over HTTPS', async () => {
+test('a gateway responds over HTTPS', async () => {
   const { certFile, keyFile } = makeCertificate(temporaryDirectory(), 'site')
   const proxy = { address: undefined, https_address: '127.0.0.1:0', cert_file: certFile, key_file: keyFile }
   await expectGatewayResponses(overTls, proxy)

@@ -1,4 +1,4 @@
-// A client may end its side right behind its request. It still gets its answer, from the coordinator and from its gateway.
+// A client may half-close right after its request. It still gets its response, from the coordinator and from its gateway.
 import { expect, test } from 'vitest'
 import { aclLine, smallGateway } from '../gateway/small-gateway.js'
 import {
@@ -11,7 +11,7 @@ import {
   request,
 } from './half-closed-requests.js'
 
-test('a coordinator answers', async () => {
+test('a coordinator responds', async () => {
   const { port } = await smallGateway({
     acls: { 1: [aclLine('mary', 'write')] },
     nodesPerShard: [1, 1],
@@ -38,4 +38,4 @@ test('a coordinator answers', async () => {
   )
 })
 
-test('a gateway answers over HTTP', () => expectGatewayResponses(overTcp))
+test('a gateway responds over HTTP', () => expectGatewayResponses(overTcp))

@@ -1,4 +1,4 @@
-// Deadlines and bounds, shortened; and the other clients, who do not notice.
+// Shortened deadlines and limits, which must not affect other clients.
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { dueTasks, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { readdirSync } from 'node:fs'
@@ -37,7 +37,7 @@ describe('an upload', () => {
   test.each([
     ['in memory', 100_000],
     ['in a file', 3 * mebibyte],
-  ])('that comes too slowly gets 408 and leaves nothing (%s)', async (_, sizeBytes) => {
+  ])('that arrives too slowly gets 408 and leaves nothing (%s)', async (_, sizeBytes) => {
     const cluster = await run({ bodyWindowMs: 200, bodyBytesPerSecondMin: 10_000 })
     const connection = await RawConnection.open(cluster.port)
     connection.write(request('PUT', '/slow', `Content-Length: ${sizeBytes}`))
@@ -54,7 +54,7 @@ describe('an upload', () => {
   test.each([
     ['in memory', 100_000],
     ['in a file', 3 * mebibyte],
-  ])('whose client goes in the middle leaves nothing (%s)', async (_, sizeBytes) => {
+  ])('whose client disconnects midway leaves nothing (%s)', async (_, sizeBytes) => {
     const cluster = await run()
     for (const leave of ['close', 'reset', 'end'] as const) {
       const { socket, write } = await RawConnection.open(cluster.port).then((connection) => ({
@@ -78,7 +78,7 @@ describe('an upload', () => {
     expect(await dueTasks(cluster.queue)).toEqual([])
   })
 
-  test('larger than a blob may be gets 413, announced or not', async () => {
+  test('over the blob size limit gets 413, announced or not', async () => {
     const { port } = await run({ blobBytesMax: 2 * mebibyte })
     const announced = await requestOnce(port, request('PUT', '/a', `Content-Length: ${2 * mebibyte + 1}`))
     expect([announced.status, codeIn(announced)]).toEqual([413, 'BLOB_TOO_LARGE'])
@@ -95,13 +95,13 @@ describe('an upload', () => {
     expect([answer?.status, codeIn(answer)]).toEqual([413, 'BLOB_TOO_LARGE'])
   })
 
-  test('of the largest size there is is refused at 1 GiB and one byte', async () => {
+  test('is rejected at 1 GiB and one byte, just over the maximum size', async () => {
     const { port } = await sharedCluster()
     const answer = await requestOnce(port, request('PUT', '/a', `Content-Length: ${1024 * mebibyte + 1}`))
     expect(answer.status).toBe(413)
   })
 
-  test('with Expect is told to go on once it is wanted, and not when it is refused', async () => {
+  test('with Expect gets 100 Continue once it is admitted, and not when it is rejected', async () => {
     const { port } = await sharedCluster()
     const wanted = await RawConnection.open(port)
     wanted.write(request('PUT', '/a', 'Content-Length: 4', 'Expect: 100-continue'))
@@ -113,7 +113,7 @@ describe('an upload', () => {
     expect((await refused.read())?.status).toBe(400)
   })
 
-  test('beyond as many as may be under way gets 503 with Retry-After; then there is room again', async () => {
+  test('beyond the in-flight limit gets 503 with Retry-After; later ones are accepted again', async () => {
     const cluster = await run({ uploadsMax: 2 })
     const holders = [await RawConnection.open(cluster.port), await RawConnection.open(cluster.port)]
     for (const holder of holders) holder.write(request('PUT', '/held', 'Content-Length: 4'))
@@ -132,8 +132,8 @@ describe('an upload', () => {
   })
 })
 
-test('an upload that its node takes its time for is not taken for a stalled client', async () => {
-  // Long enough for the request itself: a connection that says nothing for so long is closed.
+test('an upload to a slow node is not mistaken for a stalled client', async () => {
+  // Long enough for the request itself: a connection that is idle for this long is closed.
   const stalledMs = 1_000
   const slow = await falseNode((request, response) => {
     request.resume().on('end', () => {
@@ -151,7 +151,7 @@ test('an upload that its node takes its time for is not taken for a stalled clie
 describe('slow clients', () => {
   test('many of them, uploading and downloading, do not stop a fast one', async () => {
     const count = faultCount('slow clients', { short: 20, full: 100 })
-    // None of them is closed before all are there.
+    // None of them is closed before all are connected.
     const cluster = await run({ bodyWindowMs: 3_600_000 })
     const small = patternBytes(500_000)
     const large = patternBytes(4 * mebibyte)
@@ -175,7 +175,7 @@ describe('slow clients', () => {
     expect((await send(cluster.port, 'GET', '/1:large')).body.equals(large)).toBe(true)
   })
 
-  test('one that reads no further has its node wait, not the memory filled', async () => {
+  test('one that stops reading puts backpressure on its node instead of filling memory', async () => {
     const sizeBytes = 256 * mebibyte
     const chunk = Buffer.alloc(mebibyte)
     let sentBytes = 0
@@ -205,7 +205,7 @@ describe('slow clients', () => {
     expect(sentBytes).toBeLessThan(64 * mebibyte)
   })
 
-  test('one that takes nothing of its answer is closed in the end', async () => {
+  test('one that reads none of its response is eventually closed', async () => {
     const accepted = watchAccepted()
     const otherNodes = { 11: await endlessNode() }
     const limits = { stalledMs: 300, answerWindowMs: 3_600_000 }
@@ -219,14 +219,14 @@ describe('slow clients', () => {
 })
 
 describe('connections', () => {
-  test('beyond the limit get 503 with Retry-After, the others are served, and then there is room again', async () => {
+  test('beyond the limit get 503 with Retry-After, the others are served, and later ones are accepted again', async () => {
     expect(coordinatorLimits.connectionsMax).toBe(1_024)
     const connectionsMax = fullFaults ? coordinatorLimits.connectionsMax : 64
     const count = faultCount('connections', { short: 200, full: 2_000 })
-    // All of them are connected before the first says a word, and served by one process, like the node.
+    // All of them are connected before the first sends anything, and served by one process, like the node.
     const cluster = await run({
       ...{ connectionsMax, headersMs: 3_600_000, connectMs: 30_000, readSilenceMsMax: 60_000 },
-      // No connection counts as silent, so none gives way.
+      // No connection counts as idle, so none is evicted.
       checkEveryMs: 3_600_000,
     })
     await cluster.node('11').store.put('cat.jpg', Buffer.from('meow'))
@@ -236,7 +236,7 @@ describe('connections', () => {
     const served = answers.filter((answer) => answer?.status === 200)
     const refused = answers.filter((answer) => answer?.status === 503)
     expect(served.length).toBe(connectionsMax)
-    // What a refused client had sent already can turn its answer into a reset.
+    // Data that a rejected client has already sent can turn its response into a reset.
     expect(refused.length).toBeGreaterThan(0)
     for (const answer of refused) expect(headerOf(answer!, 'Retry-After')).toBe('1')
     for (const connection of open) connection.close()
@@ -267,7 +267,7 @@ describe('connections', () => {
     expect((await requestOnce(port, bytes)).status).toBe(status)
   })
 
-  test('an Expect other than 100-continue gets 417 in its turn, and its body is not taken', async () => {
+  test('an Expect other than 100-continue gets 417 in request order, and its body is not accepted', async () => {
     const { port } = await sharedCluster()
     const answer = await requestOnce(port, request('PUT', '/a', 'Content-Length: 4', 'Expect: wonders'))
     expect([answer.status, codeIn(answer), headerOf(answer, 'Connection')]).toEqual([
@@ -280,12 +280,12 @@ describe('connections', () => {
     pipelined.write(upload + request('GET', '/1:b', 'Expect: wonders'))
     expect((await pipelined.read())?.status).toBe(200)
     expect((await pipelined.read())?.status).toBe(417)
-    // HTTP/1.0 knows no expectations (RFC 9110, 10.1.1).
+    // HTTP/1.0 has no Expect (RFC 9110, 10.1.1).
     const old = 'GET /1:b HTTP/1.0\r\nHost: x\r\nExpect: wonders\r\n\r\n'
     expect((await requestOnce(port, old)).status).toBe(200)
   })
 
-  test('what is no HTTP behind an upload does not take its answer', async () => {
+  test('invalid HTTP after an upload does not replace its response', async () => {
     const { port } = await sharedCluster()
     const connection = await RawConnection.open(port)
     connection.write(`${request('PUT', '/a', 'Content-Length: 4')}meowgarbage\r\n\r\n`)
@@ -295,7 +295,7 @@ describe('connections', () => {
     expect(Date.parse(headerOf(refusal!, 'Date') ?? '')).not.toBeNaN()
   })
 
-  test('a request behind an upload on one connection sees it', async () => {
+  test('a request after an upload on the same connection sees it', async () => {
     const { port } = await sharedCluster()
     const connection = await RawConnection.open(port)
     connection.write(`${request('PUT', '/cat.jpg', 'Content-Length: 4')}meow${request('GET', '/1:cat.jpg')}`)

@@ -66,7 +66,7 @@ test.each(rows)('%s: %s refuses a body with content, and accepts an empty one', 
 })
 
 test.each(['images', 'replicator', 'plain', 'admin', 'store'] as const)(
-  '%s: a health check takes no upload',
+  '%s: a health check accepts no upload',
   async (listener) => {
     const { ports } = await sharedListeners()
     expect((await send(ports[listener], 'PUT', '/-/ready', { body: 'photo' })).status).toBeGreaterThanOrEqual(

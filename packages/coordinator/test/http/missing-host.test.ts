@@ -1,4 +1,4 @@
-// A request of HTTP/1.1 has a Host (RFC 9112, 3.2): without one it is refused as everything else is, in the form of the
+// An HTTP/1.1 request needs a Host (RFC 9112, 3.2): without one it is rejected like any other, in the error format of the
 // listener.
 import { expect, test } from 'vitest'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
@@ -18,7 +18,7 @@ test.each(targets)('the gateway refuses %s in text, with its configured headers'
   expect(answer.body.toString()).toMatch(/one Host.*\n$/)
 })
 
-test('the plain listener refuses it in JSON, and what comes behind it is not looked at', async () => {
+test('the plain listener rejects it in JSON, and ignores what follows', async () => {
   const { port } = await sharedGateway()
   for (const target of ['/1:none', '/-/live', '/stats']) {
     const connection = await RawConnection.open(port)
@@ -32,7 +32,7 @@ test('the plain listener refuses it in JSON, and what comes behind it is not loo
   }
 })
 
-test('HTTP/1.0 knows no Host, and an empty one is one', async () => {
+test('HTTP/1.0 needs no Host, and an empty one counts as present', async () => {
   const { gatewayPort, port } = await sharedGateway()
   for (const head of ['GET /ping/ HTTP/1.0\r\n\r\n', 'GET /ping/ HTTP/1.1\r\nHost:\r\n\r\n']) {
     expect((await requestOnce(gatewayPort, head)).status).toBe(200)
@@ -40,7 +40,7 @@ test('HTTP/1.0 knows no Host, and an empty one is one', async () => {
   expect((await requestOnce(port, 'GET /-/live HTTP/1.0\r\n\r\n')).status).toBe(200)
 })
 
-test('CONNECT is a wrong method: 400 at the gateway, as of Backrunner, 405 at the plain listener', async () => {
+test('CONNECT is a wrong method: 400 at the gateway, as in Backrunner, 405 at the plain listener', async () => {
   const { gatewayPort, port } = await sharedGateway()
   const connect = 'CONNECT photos:80 HTTP/1.1\r\nHost: photos:80\r\n\r\n'
   const answer = await requestOnce(gatewayPort, connect)

@@ -168,7 +168,7 @@ describe('/-/queue', () => {
     expect(await dueTasks(queue)).toHaveLength(2)
   })
 
-  test('retries as many tasks at once as it says', async () => {
+  test('accepts the stated maximum of tasks in one retry', async () => {
     const { port } = await emptyCluster()
     const ids = Array.from({ length: 10_000 }, (_, at) => `${at}`.padEnd(1_200, 'x'))
     const headers = { 'Content-Type': 'application/json' }

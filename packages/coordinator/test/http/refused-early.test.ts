@@ -1,4 +1,4 @@
-// What nobody would take is refused before its body is sent.
+// An upload that cannot be accepted is rejected before its body is sent.
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { once } from 'node:events'
 import { connect } from 'node:net'
@@ -7,7 +7,7 @@ import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 
 const mebibyte = 1024 * 1024
 
-/** The status of the first answer to an upload of which no byte of the body is sent. */
+/** The status of the first response to an upload that sends none of its body. */
 async function firstStatus(
   port: number,
   sizeBytes: number,
@@ -25,19 +25,19 @@ async function firstStatus(
   return (await connection.read())?.status
 }
 
-test('more than the shards have room for', async () => {
+test('an upload larger than the shards’ free space is rejected early', async () => {
   const { port } = await smallCluster({ nodesPerShard: [1], capacityBytes: 4 * mebibyte })
   expect(await firstStatus(port, 3 * mebibyte)).toBe(100)
   expect(await firstStatus(port, 5 * mebibyte)).toBe(500)
   expect(await firstStatus(port, 5 * mebibyte, 'X-Backpack-Shard: 1')).toBe(507)
 })
 
-test('more than a blob may have', async () => {
+test('an upload over the blob size limit is rejected early', async () => {
   const { port } = await smallCluster({ nodesPerShard: [1] })
   expect(await firstStatus(port, 1024 * mebibyte + 1)).toBe(413)
 })
 
-/** As a client that sends all of it before it looks for its answer, and gives up when the connection breaks. */
+/** Like a client that sends the whole body before it reads the response, and gives up when the connection breaks. */
 async function statusOfSendingOn(port: number, target: string, sizeBytes: number): Promise<number> {
   const socket = connect(port, '127.0.0.1')
   onTestFinished(() => void socket.destroy())
@@ -50,13 +50,13 @@ async function statusOfSendingOn(port: number, target: string, sizeBytes: number
   return Number(/^HTTP\/1\.1 (\d{3}) /.exec(answer.toString('latin1'))?.[1])
 }
 
-test('its answer reaches a client that goes on sending', async () => {
+test('the error response reaches a client that keeps sending', async () => {
   const { port } = await smallCluster({ nodesPerShard: [1], capacityBytes: 4 * mebibyte })
   expect(await statusOfSendingOn(port, '/a', 30 * mebibyte)).toBe(500)
   expect(await statusOfSendingOn(port, '/-/nothing', 30 * mebibyte)).toBe(404)
 })
 
-test('what would use the reserve of the spool, while small bodies need no spool', async () => {
+test('an upload that would use the spool’s reserve is rejected early, while small bodies need no spool', async () => {
   const { port } = await smallCluster({
     nodesPerShard: [1],
     options: { spoolReserveBytes: Number.MAX_SAFE_INTEGER },

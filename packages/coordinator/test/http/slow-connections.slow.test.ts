@@ -26,7 +26,7 @@ function ticking(client: SlowClient): SlowClient {
   return client
 }
 
-test('a reader that goes on, but too slowly, is closed', async () => {
+test('a reader below the minimum rate is disconnected', async () => {
   const accepted = watchAccepted()
   const cluster = await smallCluster({
     nodesPerShard: [1],
@@ -43,7 +43,7 @@ test('a reader that goes on, but too slowly, is closed', async () => {
 })
 
 /**
- * Reads a mebibyte now and then. No less: of the megabytes that the kernel holds, a third is gone before it takes any more
+ * Reads a mebibyte now and then. No less: a third of the megabytes that the kernel buffers must drain before it accepts more
  * from the server.
  */
 function readSlowly(socket: Socket): Promise<number> {
@@ -59,7 +59,7 @@ function readSlowly(socket: Socket): Promise<number> {
   return new Promise((resolve) => socket.on('close', () => resolve(receivedBytes)))
 }
 
-test('a slow reader whose rate is enough gets everything, over TLS as well', async () => {
+test('a slow reader that meets the minimum rate gets everything, over TLS as well', async () => {
   const sizeBytes = 30 * mebibyte
   const gateway = await smallGateway({
     nodesPerShard: [1],
@@ -75,7 +75,7 @@ test('a slow reader whose rate is enough gets everything, over TLS as well', asy
   for (const bytes of received) expect(bytes).toBeGreaterThan(sizeBytes)
 })
 
-test('a reader that goes on, but too slowly, is closed over TLS as well', async () => {
+test('a reader below the minimum rate is disconnected over TLS as well', async () => {
   const accepted = watchAccepted()
   const gateway = await smallGateway({
     nodesPerShard: [1],
@@ -98,7 +98,7 @@ test.each([
   ['a read', 'GET /1:x', 'Content-Length: 60000'],
   ['a read, in chunks', 'GET /-/live', 'Transfer-Encoding: chunked'],
   ['JSON', 'POST /-/queue/retry', 'Content-Type: application/json\r\nContent-Length: 60000'],
-])('a body behind %s that does not come is the end of the connection', async (_, start, header) => {
+])('a body that never arrives after %s closes the connection', async (_, start, header) => {
   const accepted = watchAccepted()
   const { port } = await smallCluster({ nodesPerShard: [1], limits: { bodyWindowMs: 100 } })
   const drip = header.startsWith('Transfer') ? '1\r\nx\r\n' : ' '
@@ -108,7 +108,7 @@ test.each([
   client.socket.destroy()
 })
 
-test('a body that waits behind another answer is not taken for slow, nor is a connection without a request', async () => {
+test('neither a body queued behind another response nor a connection without a request counts as slow', async () => {
   // Long enough for the second body, which this process has to send within one.
   const windowMs = 1_000
   const slow = await falseNode((request, response) => {

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { send } from '@backpack/test-cluster/http-request'
 
-/** A UDP socket that keeps the lines it gets, without their prefix; fails on one that has another. */
+/** A UDP socket that records the lines it receives, without their prefix; fails on any other prefix. */
 async function statsdServer() {
   const socket = createSocket('udp4')
   const lines: string[] = []
@@ -35,7 +35,7 @@ function gaugesIn(lines: readonly string[]): Record<string, number> {
   return Object.fromEntries(gauges)
 }
 
-test('gauges and counters come with the names of 2013', async () => {
+test('gauges and counters are sent with the names of 2013', async () => {
   const { lines, address } = await statsdServer()
   const { port, tree, coordinator } = await smallCluster({
     nodesPerShard: [2, 3],
@@ -59,7 +59,7 @@ test('gauges and counters come with the names of 2013', async () => {
   expect(count(/^add_photo\.error:1\|c$/)).toBe(1)
   expect(count(/^add_photo\.error:[\d.]+\|ms$/)).toBe(1)
   expect(count(/^files\.uploaded:1\|c$/)).toBe(1)
-  // Gauges of one moment come in two datagrams now and then, with those of the next moment half way.
+  // One sample of gauges sometimes spans two datagrams, and the next sample may have arrived only in part.
   const isWhole = ({ used_size: used = 0, available_space: available = 0 }) =>
     used + available === 2_000_000_000
   await until(() => isWhole(gaugesIn(lines)), 'what is used and what is available make up the whole')
@@ -83,7 +83,7 @@ test('a name that has an IPv6 address first is reached over IPv4', async () => {
   const { lines, address } = await statsdServer()
   const lookup = vi.spyOn(dns, 'lookup')
   onTestFinished(() => lookup.mockRestore())
-  // As the system's, with both addresses for this name.
+  // Like the system's lookup, with both addresses for this name.
   lookup.mockImplementation((name: string, options: unknown, answer = options) => {
     const found = options === 4 && name !== '::1' ? ['127.0.0.1', 4] : ['::1', 6]
     process.nextTick(answer as (...found: unknown[]) => void, null, ...found)
@@ -95,7 +95,7 @@ test('a name that has an IPv6 address first is reached over IPv4', async () => {
   await until(() => gaugesIn(lines)['total_shards'] === 1, 'the shard is reported')
 })
 
-test('a statsd server that is not there, or a name that does not resolve, hurts nobody', async () => {
+test('a missing statsd server, or a name that does not resolve, does no harm', async () => {
   const socket = createSocket('udp4')
   await once(socket.bind(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void socket.close())

@@ -1,5 +1,5 @@
-// Every registered header that changes what a write means is understood or refused, at every listener. Nothing is stored with a
-// success that is not what the client meant.
+// Every registered header that changes the meaning of a write is supported or rejected, at every listener. No write
+// succeeds with a result that the client did not intend.
 import { send } from '@backpack/test-cluster/http-request'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { createHash } from 'node:crypto'
@@ -17,7 +17,7 @@ const farAhead = 'Sun, 06 Nov 2044 08:49:37 GMT'
 
 type Headers = Readonly<Record<string, string>>
 
-/** Each way to write the blob `a`. A store answers a plain PUT in its fast lane, and one with an odd header in the other. */
+/** Each way to write the blob `a`. A store serves a plain PUT on its fast path, and one with an unusual header through node:http. */
 const ways = {
   'store, fast lane': (gateway: SmallGateway) => [gateway.node('11').port, '/a', {}] as const,
   store: (gateway: SmallGateway) => [gateway.node('11').port, '/a', { 'X-Odd': '1' }] as const,
@@ -55,7 +55,7 @@ const refused: readonly (readonly [Headers, number])[] = [
   [{ 'X-HTTP-Method-Override': 'DELETE' }, 400],
 ]
 
-/** A store knows its own blob. The others would have to ask every node, so they refuse the question. */
+/** A store can check its own blob. The others would have to query every node, so they reject these conditions. */
 const conditions: readonly Headers[] = [
   { 'If-Match': '"another"' },
   { 'If-None-Match': '*' },
@@ -76,7 +76,7 @@ const taken: readonly Headers[] = [
   { 'Content-Location': '/b', Prefer: 'return=minimal' },
 ]
 
-/** They stay with the photo. */
+/** These are stored with the photo. */
 const kept: readonly Headers[] = [
   { 'Content-Encoding': 'gzip' },
   { 'Cache-Control': 'no-store', Expires: longAgo },
@@ -157,7 +157,7 @@ it('a name that is not ASCII comes back byte for byte', async () => {
 it.each([
   ['Transfer-Encoding: gzip, chunked', 501],
   ['Trailer: Content-Digest\r\nTransfer-Encoding: chunked', 400],
-])('a body in pieces with %j is refused', async (lines, status) => {
+])('a chunked body with %j is rejected', async (lines, status) => {
   const gateway = await sharedGateway()
   for (const [port, target] of Object.values(ways).map((wayOf) => wayOf(gateway))) {
     const request = `PUT ${target} HTTP/1.1\r\nHost: x\r\n${lines}\r\n\r\n1\r\nx\r\n0\r\n\r\n`

@@ -43,7 +43,7 @@ test('the parameters mean what they mean at imgix', async () => {
   expect(await shown(get('/1:cat.jpg?w=10', { Accept: 'image/webp;q=0,image/*' }))).toBe('jpeg 10x5')
 })
 
-test('without a size the answer is the original, with ranges and conditions', async () => {
+test('without size parameters the response is the original, with ranges and conditions', async () => {
   const { photos, get, images } = await smallImages()
   const { etag } = await photos.put('a b.html', Buffer.from('hello'), {
     headers: { 'cache-control': 'max-age=7' },
@@ -83,7 +83,7 @@ test('@nuxt/image and unpic work with their provider for imgix', async () => {
   }
 })
 
-test('a site can allow only named sizes, some widths, and what the library of imgix has signed', async () => {
+test('a site can allow only presets, some widths, and URLs signed by the imgix library', async () => {
   const folder = temporaryDirectory()
   const secureURLToken = 'the token of this site'
   writeFileSync(join(folder, 'token'), `${secureURLToken}\n`)
@@ -107,7 +107,7 @@ test('a site can allow only named sizes, some widths, and what the library of im
     expect(await shown(get(target))).toBe('403 SIZE_REFUSED')
 })
 
-test('all mistakes of a configuration are named', async () => {
+test('all errors of a configuration are reported', async () => {
   const reading = readImageConfig({
     sizes: { thumb: 'w=1&fitt=crop' },
     presets: ['big'],
@@ -127,7 +127,7 @@ test.each(['', ' \n', '# widths: [400]\n', '---\n', 'null', '\ufeff'])(
   },
 )
 
-test('any query is refused, or gives a key that stores take', () => {
+test('any query is rejected, or gives a key that stores accept', () => {
   const value = fc.oneof(
     fc.string(),
     fc.double().map(String),

@@ -7,12 +7,12 @@ import { expect, test } from 'vitest'
 import { prepare, tokenOf } from '../s3/signing.js'
 import { jpegOf, shown, smallImages } from './small-images.js'
 
-/** It takes minutes to draw. */
+/** Takes minutes to render. */
 const slowDrawing = Buffer.from(
   `<svg xmlns="http://www.w3.org/2000/svg" width="2000" height="2000"><filter id="f"><feTurbulence baseFrequency=".1" numOctaves="9"/></filter>${'<rect width="2000" height="2000" filter="url(#f)"/>'.repeat(100)}</svg>`,
 )
 
-test('access lists and signed links hold for sizes as for originals', async () => {
+test('access lists and signed links apply to variants as to originals', async () => {
   const { coordinator, photos, tree, get } = await smallImages()
   await coordinator.put('a', await jpegOf(400, 200))
   await photos.put('a', await jpegOf(400, 200))
@@ -43,7 +43,7 @@ test('access lists and signed links hold for sizes as for originals', async () =
         `${signLink({ ...link, token: 'wrong' })}&w=10`,
         `${signLink({ ...link, expiresAtSeconds: 1 })}&w=10`,
       ],
-      // At the gateway this link opens only the end of the photo.
+      // At the gateway this link grants access only to the end of the photo.
       signedLink({ offset: '100' }),
       ...['', 'w=400&', 'w=&w=10&', 'w=10&dpr=5&'].map((other) => forOneSize.replace('w=10&', other)),
     ]
@@ -58,7 +58,7 @@ test('access lists and signed links hold for sizes as for originals', async () =
   }
 })
 
-test('an S3 signature opens only the object that it opens at the S3 port', async () => {
+test('an S3 signature grants access only to the same object as at the S3 port', async () => {
   const { coordinator, photos, tree, get } = await smallImages()
   await photos.put('a', await jpegOf(400, 200))
   const user = 'reader'
@@ -92,7 +92,7 @@ test('an S3 signature opens only the object that it opens at the S3 port', async
   expect.soft(await results('', { host: 'other.localhost:9000' })).toEqual([403, 403, 403, 403])
 })
 
-test('what is no picture is refused, or served as it is', async () => {
+test('a non-image is rejected, or served unchanged', async () => {
   const cut = (await jpegOf(800, 800)).subarray(0, 1_500)
   const files = {
     'a.pdf': Buffer.from('%PDF-1.4'),
@@ -111,7 +111,7 @@ test('what is no picture is refused, or served as it is', async () => {
   }
 })
 
-test('bytes, pixels, frames and memory have limits, and the next picture is made all the same', async () => {
+test('bytes, pixels, frames and memory have limits, and the next image is still processed', async () => {
   const limits = {
     originalBytesMax: 100_000,
     originalPixelsMax: 70_000_000,
@@ -148,7 +148,7 @@ test('bytes, pixels, frames and memory have limits, and the next picture is made
   expect(await shown(get('/photos/a.gif?w=10'))).toBe('png 10x10')
 })
 
-test('work that takes too long is ended, and past the queue the answer is 503', async () => {
+test('work that takes too long is aborted, and requests beyond the queue limit get 503', async () => {
   const { photos, get } = await smallImages({ limits: { workMs: 1_000, waitingMax: 1 } })
   await photos.put('slow.svg', slowDrawing)
   const answers = await Promise.all(
@@ -160,7 +160,7 @@ test('work that takes too long is ended, and past the queue the answer is 503', 
   for (const { headers } of answers) expect(Number(headers['retry-after'])).toBeGreaterThan(0)
 })
 
-test('the sizes of one slow picture leave a process and places in the queue to others', async () => {
+test('the variants of one slow image leave a process and queue slots for others', async () => {
   const { photos, get } = await smallImages(
     { limits: { workers: 2, waitingMax: 2 } },
     { limits: { drainMs: 50 } },

@@ -8,7 +8,7 @@ import { Coordinator } from '../../src/coordinator.js'
 import type { ImageFacts } from '../../src/core/image-options.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
 
-test('a size is made once for all who ask, found by any image server at any node, and goes with its original', async () => {
+test('a variant is made once for all requests, found by any image server at any node, and removed with its original', async () => {
   const clusterSecret = 'the secret of this cluster'
   const cluster = await smallImages({}, { options: { clusterSecret }, daemonOptions: { clusterSecret } })
   const { photos, get, made, tree, queue, stop } = cluster
@@ -27,12 +27,12 @@ test('a size is made once for all who ask, found by any image server at any node
   await photos.put('cat.jpg', await jpegOf(200, 400))
   expect(await shown(get(target, known))).toBe('jpeg 100x200')
   await photos.delete('cat.jpg')
-  // This node has missed both, and still has the first size.
+  // This node has missed both, and still has the first variant.
   await cluster.restart('11')
   expect([(await get(target)).status, (await send(port, 'GET', target)).status]).toEqual([404, 404])
 })
 
-test('AVIF takes over when it is ready', async () => {
+test('AVIF is served once it is ready', async () => {
   const { coordinator, get } = await smallImages()
   await coordinator.put('cat.jpg', await jpegOf(400, 200))
   const first = await get('/1:cat.jpg?w=100', takesAvif)
@@ -47,7 +47,7 @@ test('AVIF takes over when it is ready', async () => {
   )
 })
 
-test('with presets an upload is measured, and its sizes are made ahead', async () => {
+test('with presets an upload is measured, and its variants are made in advance', async () => {
   const { port, photos, get, made } = await smallImages({ sizes: { thumb: 'w=20' }, presets: ['thumb'] })
   const body = await sharp(await jpegOf(400, 200, 'red'))
     .withMetadata({ orientation: 6 })

@@ -1,4 +1,4 @@
-// Every kind of picture, made smaller by the image server and by ImageMagick, and shown by Chromium.
+// Every kind of image, downscaled by the image server and by ImageMagick, and displayed by Chromium.
 // @module-tag chromium
 // @module-tag imagemagick
 import { openBrowser } from '@backpack/test-cluster/browser'
@@ -16,9 +16,9 @@ import { shown, smallImages, takesWebp } from './small-images.js'
 const fixture = fileURLToPath(
   new URL('../../../store/test/fixtures/images/animals/clown_loach_01.jpg', import.meta.url),
 )
-/** The mean difference of all values, of 255. A photo in Adobe RGB whose profile is ignored has more. */
+/** The mean difference of all values, out of 255. A photo in Adobe RGB whose profile is ignored exceeds it. */
 const differenceMax = 4
-/** Clear parts are compared on this, so that neither black nor white passes for them. */
+/** Transparent areas are compared on this background, so that neither black nor white passes for them. */
 const ground = '#ff00ff'
 const width = 200
 
@@ -92,7 +92,7 @@ test('all kinds look as they do with ImageMagick, and Chromium shows them', {
   }
 })
 
-/** The frames of an animation stand below each other. */
+/** The frames of an animation are stacked vertically. */
 function pixelsOf(picture: Buffer) {
   return sharp(picture, { animated: true, ignoreIcc: true })
     .flatten({ background: ground })

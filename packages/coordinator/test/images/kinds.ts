@@ -1,5 +1,5 @@
-// Kinds of pictures as cameras and programs write them, each as the shell command that makes the file `$F`. `photo.png` has 480 x 320
-// pixels, `cut-out.png` has the same with soft and clear parts, and `frames.miff` three frames.
+// Kinds of images as cameras and programs write them, each as the shell command that makes the file `$F`. `photo.png` has 480 x 320
+// pixels, `cut-out.png` is the same with translucent and transparent areas, and `frames.miff` has three frames.
 export const profiles = '/usr/share/color/icc/ghostscript'
 
 const inProfile = (name: string) => `-profile ${profiles}/srgb.icc -profile ${profiles}/${name}.icc`

@@ -1,4 +1,4 @@
-// A small cluster with an image server, and pictures for it.
+// A small cluster with an image server, and images for it.
 import { type Answer, send } from '@backpack/test-cluster/http-request'
 import type { ClusterPlan } from '@backpack/test-cluster/small-cluster'
 import sharp from 'sharp'
@@ -25,7 +25,7 @@ export function jpegOf(width: number, height: number, background = 'teal'): Prom
     .toBuffer()
 }
 
-/** `jpeg 400x300`, or the status and code of a refusal. */
+/** `jpeg 400x300`, or the status and code of an error response. */
 export async function shown(answering: Answer | Promise<Answer>): Promise<string> {
   const { status, headers, body } = await answering
   if (status !== 200) return `${status} ${/"code":"(\w+)"/.exec(String(body))?.[1]}`

@@ -52,7 +52,7 @@ test.each<[string, Sent, Record<keyof typeof buckets, string>]>([
   expect((await ask('GET /', sent)).all('Name')).toEqual(listed.sort())
 })
 
-test('anybody makes and deletes buckets while the cluster has no access list', async () => {
+test('anybody can create and delete buckets while the cluster has no access list', async () => {
   const { outcome } = await smallS3({ lists: true, buckets: {} })
   expect(await outcome('GET /')).toBe('200')
   expect(await outcome('PUT /No_Name')).toBe('400 InvalidBucketName')
@@ -66,7 +66,7 @@ test('anybody makes and deletes buckets while the cluster has no access list', a
   expect(await outcome('GET /new')).toBe('404 NoSuchBucket')
 })
 
-test('writers make buckets for themselves until there are admins', async () => {
+test('writers can create buckets for themselves until there are admins', async () => {
   const { ask, outcome, tree, coordinator } = await smallS3({
     lists: true,
     buckets: { photos: { wendy: 2, otto: 2, rita: 0 } },

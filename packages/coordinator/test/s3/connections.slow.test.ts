@@ -1,4 +1,4 @@
-// What both lanes do with a connection: several requests, readers that go away, limits, and the end.
+// Connection handling with and without the fast path: several requests, readers that disconnect, limits, and shutdown.
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
@@ -11,8 +11,8 @@ const head = (line: string, more = '') => `${line} HTTP/1.1\r\nHost: a\r\n${more
 const putHead = head('PUT /photos/a', 'Content-Length: 4\r\n')
 const get = head('GET /photos/a')
 
-describe.each([true, false])('with fast lane: %s', (fastLane) => {
-  test('requests are answered in their order, one by one and all at once', async () => {
+describe.each([true, false])('with fast path: %s', (fastLane) => {
+  test('responses come in request order, sequential or pipelined', async () => {
     const { s3 } = await smallS3({ buckets, fastLane })
     const withUnreadBody = head('PUT /none/a', `Content-Length: ${get.length}\r\n`) + get
     const requests = [
@@ -33,7 +33,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
     for (const status of statuses) expect((await connection.read())?.status).toBe(status)
   })
 
-  test('a slow upload is answered although the listener drains', async () => {
+  test('a slow upload gets its response while the listener drains', async () => {
     const { s3, metrics } = await smallS3({ buckets, fastLane })
     const connection = await RawConnection.open(s3.port)
     connection.write(`${putHead}me`)
@@ -46,7 +46,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
 
   test('a large object waits for its reader, while others come and go', async () => {
     const { s3, coordinator, ask } = await smallS3({ buckets, fastLane })
-    // More than the sockets on its way can hold.
+    // More than the socket buffers can hold.
     const large = Buffer.alloc(20 * 2 ** 20, patternBytes(99_991))
     await coordinator.bucket('photos').put('a', large)
     const begin = async () => {
@@ -64,7 +64,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
   })
 })
 
-test('connections have the limit of the other listeners', async () => {
+test('connections have the same limit as on the other listeners', async () => {
   const { s3, outcome, metrics } = await smallS3({ buckets, limits: { connectionsMax: 1, spareRatio: 0 } })
   const connection = await RawConnection.open(s3.port)
   connection.write(head('PUT /photos/a', 'Content-Length: 4\r\nExpect: 100-continue\r\n'))

@@ -9,7 +9,7 @@ test.each([
   ['', 'marker', 'NextMarker'],
   ['list-type=2', 'continuation-token', 'NextContinuationToken'],
   ['versions', 'key-marker', 'NextKeyMarker'],
-])('the pages of ?%s have each key and folder once, in the order of bytes', async (kind, parameter, next) => {
+])('the pages of ?%s have each key and folder once, in byte order', async (kind, parameter, next) => {
   const { ask } = await twoShards()
   for (const key of ['😀', '\uff5e', 'b/1', 'b/2', 'a +', 'b0']) await ask(`PUT /photos/${encodePath(key)}`)
   const found: string[] = []

@@ -8,14 +8,14 @@ import { beginUpload, ownS3 } from './begin-upload.js'
 
 const sharedS3 = sharedFixture(ownS3)
 
-test('uploads end with their bucket', async () => {
+test('uploads are aborted when their bucket is deleted', async () => {
   const { outcome, ask } = await smallS3({ buckets: { photos: {} }, lists: true })
   for (const line of ['POST /photos/film?uploads', 'DELETE /photos', 'PUT /photos'])
     expect(await outcome(line)).toMatch(/^20/)
   expect(['IsTruncated', 'Key'].flatMap((await ask('GET /photos?uploads')).all)).toEqual(['false'])
 })
 
-test('parts go with their bucket', async () => {
+test('parts are deleted with their bucket', async () => {
   const { outcome, part, complete, nodes } = await beginUpload(ownS3, 'film')
   expect((await complete(await part(1, 'one'))).outcome).toBe('200')
   expect([await outcome('DELETE /photos/film'), await outcome('DELETE /photos')]).toEqual(['204', '204'])

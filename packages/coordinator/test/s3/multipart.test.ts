@@ -34,7 +34,7 @@ test('uploaded and copied parts become one object', async () => {
   expect((await ask('GET /photos?uploads')).all('UploadId')).toEqual([])
 })
 
-test('a wrong part makes no object', async () => {
+test('a wrong part creates no object', async () => {
   const { outcome, upload, part, complete } = await beginUpload(sharedS3, 'film')
   const [one, two] = [await part(1, 'one'), await part(2, 'two')]
   const cases: [string, string, object?][] = [
@@ -65,13 +65,13 @@ test('a wrong part makes no object', async () => {
   expect(await outcome('GET /photos/film')).toBe('404 NoSuchKey')
 })
 
-test('the checksum of the whole may be that of the checksums of its parts', async () => {
+test('the object’s checksum may be the checksum of its parts’ checksums', async () => {
   const { part, complete } = await beginUpload(sharedS3, 'composite')
   const headers = { 'x-amz-checksum-crc32': `${crc32Of(Buffer.from(crc32Of('one'), 'base64'))}-1` }
   expect((await complete(await part(1, 'one'), headers)).outcome).toBe('200')
 })
 
-test('the size is that of the parts that are named, not of later ones with their numbers', async () => {
+test('the size is that of the listed parts, not of later ones with the same numbers', async () => {
   const { part, complete } = await beginUpload(sharedS3, 'replaced-part')
   const first = await part(1, 'one')
   await part(1, 'a longer one')

@@ -11,7 +11,7 @@ const sharedS3 = sharedFixture(() => smallS3())
 const body = '0123456789'
 const buckets = { photos: { wendy: 2, '*': 1 }, others: { otto: 2 } }
 
-describe.each([true, false])('with fast lane: %s', (fastLane) => {
+describe.each([true, false])('with fast path: %s', (fastLane) => {
   const laneS3 = sharedFixture(() => smallS3({ fastLane }))
 
   test('any key is stored', async () => {
@@ -105,7 +105,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
   })
 })
 
-test('caches keep only what is for everybody, and an uploaded page runs no scripts', async () => {
+test('only public objects are cacheable, and an uploaded page runs no scripts', async () => {
   const { ask, outcome } = await smallS3({ lists: true, buckets })
   await ask('PUT /photos/a.jpg', { body })
   const open = await ask('GET /photos/a.jpg?fbclid=1&sale=50%&location=here', anonymous)
@@ -181,7 +181,7 @@ test('several objects are deleted at once', async () => {
   expect((await ask('GET /photos')).all('Key')).toEqual(['c'])
 })
 
-test('what is not implemented says so, and leaves the object alone', async () => {
+test('an unimplemented operation is reported as such, and leaves the object unchanged', async () => {
   const { ask, outcome } = await sharedS3()
   await ask('PUT /photos/a', { body })
   for (const line of [
@@ -199,7 +199,7 @@ test('what is not implemented says so, and leaves the object alone', async () =>
   expect((await ask('GET /photos/a')).text).toBe(body)
 })
 
-test('a store that is away is a 503, which is counted, and logged without the signature', async () => {
+test('an unreachable store gives a 503, which is counted, and logged without the signature', async () => {
   const lines: string[] = []
   const note = (details: object) => void lines.push(JSON.stringify(details))
   const { ask, node, metrics } = await smallS3({ options: { log: { info: note, warn: note, error: note } } })
@@ -213,7 +213,7 @@ test('a store that is away is a 503, which is counted, and logged without the si
   expect(await metrics()).toContain('requests_total{method="GET",status="503"} 1')
 })
 
-test('the first part of an object is all of it, and says so', async () => {
+test('the first part of an object is the whole object, and the response says so', async () => {
   const { ask, outcome } = await sharedS3()
   await ask('PUT /photos/a', { body })
   await ask('PUT /photos/empty', { body: '' })

@@ -1,4 +1,4 @@
-// What is written can be read again, and anything else is an error of S3.
+// Encoded data round-trips, and any other input gives an S3 error.
 import { Secret } from '@backpack/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -63,7 +63,7 @@ test('the example of AWS is decoded, and no flipped bit gives other data', () =>
   )
 })
 
-test('any chunks in any pieces give their data, and none that are cut off', () => {
+test('any chunks, split anywhere, decode to their data, and truncated ones do not', () => {
   const chunk = fc.string({ unit: fc.constantFrom('\r', '\n', '0', ';', 'a'), minLength: 1, maxLength: 40 })
   fc.assert(
     fc.property(fc.array(chunk), fc.integer({ min: 1, max: 50 }), fc.nat(), (chunks, pieceBytes, cut) => {
@@ -77,7 +77,7 @@ test('any chunks in any pieces give their data, and none that are cut off', () =
 })
 
 test.each(['crc32c', 'crc64nvme', 'xxhash64', 'xxhash3', 'xxhash128'])(
-  'uploads that take turns do not mix their %s',
+  'interleaved uploads do not mix their %s',
   async (name) => {
     const begin = checksumKinds.get(`x-amz-checksum-${name}`)!.begin!
     const [whole, inPieces] = [await begin(), await begin()]
@@ -113,7 +113,7 @@ test('any key and query that the SDK signs are read and verified', async () => {
   )
 })
 
-test('any text that XML can have comes back from a document', async () => {
+test('any text that is valid in XML round-trips through a document', async () => {
   await fc.assert(
     fc.asyncProperty(anyText, async (text) => {
       const key = ` ${text.replace(/[\0-\x1f\ufffe\uffff]/g, '')}\r\n`

@@ -1,4 +1,4 @@
-// Signs requests with the signer of the AWS SDK, and puts frames around bodies.
+// Signs requests with the signer of the AWS SDK, and frames bodies.
 import { SignatureV4 } from '@smithy/signature-v4'
 import { createHash, createHmac, hash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
@@ -9,7 +9,7 @@ export interface Asked {
   readonly token?: string
   readonly region?: string
   readonly atMs?: number
-  /** Makes it a link. */
+  /** Makes it a presigned link. */
   readonly expiresIn?: number
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: Buffer | string

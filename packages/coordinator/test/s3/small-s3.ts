@@ -12,12 +12,12 @@ export interface S3Plan extends ClusterPlan {
   readonly fastLane?: boolean
   /** Opens the combined port instead of the S3 listener. Requests then have the Host `localhost`. */
   readonly combined?: boolean
-  /** Waits for the indexes of names. On a busy machine a store takes longer to start one than a coordinator waits. */
+  /** Waits for the name indexes. On a busy machine a store takes longer to start one than a coordinator waits. */
   readonly lists?: boolean
 }
 
 export interface Sent extends Asked {
-  /** Of another listener. */
+  /** The port of another listener. */
   readonly port?: number
   /** Changes the request after it was signed. */
   readonly tamper?: (request: Prepared) => unknown

@@ -1,4 +1,4 @@
-// No operation answers 2xx for a body that it does not read.
+// No operation responds with 2xx to a body that it does not read.
 import { describe, expect, test } from 'vitest'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 import { type Sent, smallS3 } from './small-s3.js'

@@ -1,4 +1,4 @@
-// Every form of a body is stored bare, and whatever is wrong with a request stores nothing.
+// Every form of a body is stored without its framing, and an invalid request stores nothing.
 import { allowUser } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
@@ -106,10 +106,10 @@ const faults: Record<string, [string, Sent]> = {
   append: ['501 NotImplemented', { headers: { 'x-amz-write-offset-bytes': '4' } }],
 }
 
-describe.each([true, false])('with fast lane: %s', (fastLane) => {
+describe.each([true, false])('with fast path: %s', (fastLane) => {
   const emptyS3 = sharedFixture(() => smallS3({ limits, fastLane }))
 
-  test('bodies are stored bare, from memory and from spool files', async () => {
+  test('bodies are stored without framing, from memory and from spool files', async () => {
     const { ask, outcome } = await smallS3({ limits, fastLane })
     for (const body of [0, 20_000, 80_000, 300_000].map((size) => patternBytes(size))) {
       for (const [at, form] of forms.entries()) {
@@ -123,7 +123,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
     }
   })
 
-  test.each([1, 50_000])('a wrong request with %i words stores nothing', async (words) => {
+  test.each([1, 50_000])('an invalid request with %i words stores nothing', async (words) => {
     const { outcome, storedNames, metrics } = await emptyS3()
     for (const [name, [expected, sent]] of Object.entries(faults))
       expect
@@ -134,7 +134,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
       await expect.poll(metrics).toContain(`_${name} 0\n`)
   })
 
-  test('a body that falls silent or breaks off stores nothing', async () => {
+  test('a body that stalls or is cut off stores nothing', async () => {
     const { s3, storedNames, metrics } = await smallS3({ fastLane, limits: { bodySilenceMs: 100 } })
     const half = `${headOf(await prepare('PUT', '/photos/cat', { user: 'wendy', headers: unsigned, body: 'meow' }))}me`
     expect((await requestOnce(s3.port, half)).body.toString()).toContain('<Code>RequestTimeout<')
@@ -149,7 +149,7 @@ describe.each([true, false])('with fast lane: %s', (fastLane) => {
   })
 })
 
-test('each algorithm is verified in a header and in a trailer, and unknown ones are taken', async () => {
+test('each algorithm is verified in a header and in a trailer, and unknown ones are accepted', async () => {
   const { ask, outcome } = await smallS3()
   const body = '123456789'
   const sums = {
@@ -177,14 +177,14 @@ test('each algorithm is verified in a header and in a trailer, and unknown ones 
   ).toBe('200')
 })
 
-test('a link has its metadata in the query, and the checksum of nothing', async () => {
+test('a link has its metadata in the query, and the checksum of an empty body', async () => {
   const { ask, outcome } = await smallS3()
   const headers = { 'x-amz-checksum-crc32': 'AAAAAA==', 'x-amz-meta-owner': 'a b' }
   expect(await outcome('PUT /photos/a?x-id=PutObject', { expiresIn: 60, headers, body: 'meow' })).toBe('200')
   expect((await ask('HEAD /photos/a')).headers['x-amz-meta-owner']).toBe('a b')
 })
 
-test('100 Continue comes after the signature was checked, and the right is checked again after the body', async () => {
+test('100 Continue is sent after the signature check, and access is checked again after the body', async () => {
   const { s3, tree, outcome, storedNames } = await smallS3()
   const sent = { user: 'wendy', headers: { expect: '100-continue' }, body: 'meow' }
   expect(await outcome('PUT /photos/a', { ...sent, token: 'wrong' })).toBe('403 SignatureDoesNotMatch')

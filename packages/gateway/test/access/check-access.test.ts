@@ -1,4 +1,4 @@
-// The rules of an ACL, one line each: who, with which flags, wants what.
+// The rules of an ACL, one row each: the user, the flags and the requested right.
 import { type AclEntry } from '@backpack/cluster-model'
 import { codeOf, Secret, signedText, signText } from '@backpack/protocol'
 import { describe, expect, it } from 'vitest'
@@ -85,7 +85,7 @@ describe('flags', () => {
   })
 })
 
-describe('who it is', () => {
+describe('identifying the user', () => {
   const acl = aclOf({ '*': 1, mary: 2, 'a:b': 2, Zoë: 2 })
 
   it.each([
@@ -97,7 +97,7 @@ describe('who it is', () => {
     ['no user', 'any :00'],
     ['nothing but spaces', `any${' '.repeat(1_000)}:00`],
     ['basic authentication', 'Basic bWFyeTpzZWNyZXQ='],
-  ])('%s is anybody', (_what, authorization) => {
+  ])('%s is anonymous', (_what, authorization) => {
     const asked = authorization === undefined ? {} : { authorization }
     expect(credentialsOf(asked).user).toBe('*')
     expect(may(acl, asked)).toBe(true)
@@ -149,7 +149,7 @@ describe('the signature', () => {
     ['query', { query: [['offset', '1']] }],
     ['query, empty', { query: [] }],
     ['header', { headers: ['X-Ell-Ttl', '1'] }],
-  ])('does not hold for another %s', (_what, other) => {
+  ])('is not valid for another %s', (_what, other) => {
     expect(may(acl, { authorization: signedGet, ...other })).toBe(false)
   })
 
@@ -161,7 +161,7 @@ describe('the signature', () => {
   })
 })
 
-describe('one signed text stands for one request', () => {
+describe('a signed text identifies exactly one request', () => {
   const acl = aclOf({ mary: 2 })
   const query: [string, string][] = [
     ['expires', '1'],
@@ -196,7 +196,7 @@ describe('one signed text stands for one request', () => {
   })
 })
 
-describe('the end of a request', () => {
+describe('the expiry of a request', () => {
   it.each([
     [String(nowSeconds), true],
     [String(nowSeconds - 1), false],
@@ -233,10 +233,10 @@ describe('without an ACL', () => {
   })
 })
 
-describe('a refusal', () => {
+describe('rejecting a request', () => {
   const listed = aclOf({ mary: 0 })
 
-  // Else the time would tell who is listed.
+  // Otherwise timing would reveal who is listed.
   it.each([
     ['a listed user without the right', listed, 'mary', 'write'],
     ['a listed user with a wrong signature', listed, 'mary', 'read'],

@@ -1,4 +1,4 @@
-// What the client is given is checked before anything is signed or sent: nothing listens where these clients look.
+// Client arguments are validated before anything is signed or sent: nothing listens at these clients' address.
 import { isSignatureOf, Secret, signedText } from '@backpack/protocol'
 import { Readable } from 'node:stream'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -13,7 +13,7 @@ function makeClient(options: { validSeconds?: number } = {}): GatewayClient {
   return client
 }
 
-/** As of JavaScript, where no compiler looks. */
+/** As called from JavaScript, without type checks. */
 const sign = (options: object) => makeClient().sign({ bucket: '1', key: 'a', validSeconds: 60, ...options })
 
 const impossibleBuckets = ['1/2', '', '.', '..', 'a b', '1?x=', '%31', 'x'.repeat(33), 1]
@@ -37,7 +37,7 @@ describe('a link', () => {
     },
   )
 
-  test('is made for one second, and for as long as the gateway can read', () => {
+  test('is made for one second, and for the longest time that the gateway can parse', () => {
     const most = 999_999_999_999 - Math.floor(Date.now() / 1000) - 10
     for (const validSeconds of [1, most]) expect(sign({ validSeconds })).toMatch(/\?expires=\d{10,12}&/)
   })
@@ -56,7 +56,7 @@ describe('a link', () => {
     }
   })
 
-  test('tells every problem at once, and a name that it does not know', () => {
+  test('reports every problem at once, including an unknown option', () => {
     expect(() => sign({ method: 'x', bucket: '1/2', validSeconds: 0.5, for: 1 })).toThrow(
       /method: .*bucket: .*validSeconds: .*for/,
     )
@@ -88,7 +88,7 @@ describe('a request', () => {
   })
 
   test.each(['text', 5, null, undefined, new ArrayBuffer(1), ['a'], {}])(
-    'of a body that is none, %s, says what one is',
+    'with the invalid body %s says what a valid one is',
     async (body) => {
       for (const options of [{}, { sizeBytes: 4 }]) {
         const upload = makeClient().upload('a', body as Buffer, options)
@@ -102,7 +102,7 @@ describe('a request', () => {
     await expect(upload).rejects.toThrow(/^sizeBytes: /)
   })
 
-  test('with a content type or range that is no header is a mistake, not a gateway that is away', async () => {
+  test('with an invalid content type or range is an argument error, not an unreachable gateway', async () => {
     const client = makeClient()
     await expect(client.upload('a', Buffer.from('a'), { contentType: 'a\nb' })).rejects.toThrow(TypeError)
     await expect(client.get('1', 'a', { range: 'a\nb' })).rejects.toThrow(TypeError)
@@ -117,7 +117,7 @@ describe('signLink()', () => {
   const common = { method: 'GET', path: '/get/1/a', user: 'u', expiresAtSeconds: 1_700_000_000, token }
 
   test.each([1.5, Number.NaN, -1, 1_000_000_000_000, Infinity])(
-    'refuses %s as an end',
+    'rejects %s as an expiry',
     (expiresAtSeconds) => {
       expect(() => signLink({ ...common, expiresAtSeconds })).toThrow(/^expiresAtSeconds: /)
     },
@@ -143,7 +143,7 @@ describe('signLink()', () => {
   })
 
   test.each(['/stats', '/stat/', '/proxy_stat/', '/get/1/a/stats', '/get/1/statsx', '/bulk_delete/1', '/'])(
-    "signs %s, where no name is the stores' own",
+    'signs %s, which has no name reserved by the stores',
     (path) => {
       const query = [...new URL(signLink({ ...common, path }), 'http://base').searchParams]
       const signature = query.find(([name]) => name === 'signature')?.[1] ?? ''

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { expect, onTestFinished, test } from 'vitest'
 import { GatewayClient } from '../../src/client/gateway-client.js'
 
-test('a stream with another size than was said is never a complete upload', async () => {
+test('a stream whose size differs from the declared one never completes an upload', async () => {
   const bodies: string[] = []
   const server = createServer((request, response) => {
     let text = ''

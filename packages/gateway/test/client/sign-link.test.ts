@@ -4,7 +4,7 @@ import { signLink } from '../../src/client/sign-link.js'
 
 const common = { method: 'GET', user: 'mary', expiresAtSeconds: 1_700_000_000, token: 's3cret' }
 
-/** As browsers and whoever follows the standard take it apart. */
+/** Parsed as browsers and other standard clients parse it. */
 function readLink(target: string, method = 'GET') {
   const url = new URL(target, 'http://base')
   const query = [...url.searchParams]
@@ -66,7 +66,7 @@ describe('a signed link', () => {
     },
   )
 
-  test('is for one method, path, user, time and token', () => {
+  test('is bound to one method, path, user, time and token', () => {
     const requests = [
       {},
       { method: 'PUT' },

@@ -1,4 +1,4 @@
-// Whoever mends a configuration is told everything at once: of its text, its names, the files it names, and its address.
+// All problems of a configuration are reported at once: in its syntax, its settings, the files it names, and its address.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -28,8 +28,8 @@ function written(text: string): string {
 
 const startProblems = (text: string) => problemsOf(() => LiveConfig.open(written(text), { log }))
 
-describe('at the start', () => {
-  test('names, files and the address are told in one round', async () => {
+describe('at startup', () => {
+  test('problems with settings, files and the address are reported together', async () => {
     const file = written(
       'proxy:\n  frob: 1\n  idle-timeout: soon\n  redirect-port: node\n  redirect-token-file: token\n' +
         '  cert_file: site.crt\n  key_file: /none\n',
@@ -43,7 +43,7 @@ describe('at the start', () => {
     ])
   })
 
-  test('of certificate and key each is told by its own name, also when https_address is none', async () => {
+  test('certificate and key are each reported by name, even when https_address is invalid', async () => {
     const problems = await startProblems(
       'proxy:\n  https_address: x\n  cert_file: /none\n  key_file: /nowhere\n',
     )
@@ -66,8 +66,8 @@ describe('at the start', () => {
   )
 })
 
-describe('of a text that is no YAML', () => {
-  test('every fault is told, with its place', async () => {
+describe('for invalid YAML', () => {
+  test('every error is reported with its position', async () => {
     const text = 'proxy:\n  root: "hush" hush\n  headers: {A: b\n  cert_file: [1\n'
     const problems = await startProblems(text)
     expect(problems.length).toBeGreaterThan(1)
@@ -77,7 +77,7 @@ describe('of a text that is no YAML', () => {
     expect(problems[0]).toContain('line 2, column 16')
   })
 
-  test('a name that is there twice is called so, beside the other problems', async () => {
+  test('a duplicate key is reported as such, along with the other problems', async () => {
     const text = 'proxy:\n  frob: hush\n  root: /hush\n  root: /a\n'
     expect(await startProblems(text)).toEqual([
       'line 4, column 3: this name is there twice',
@@ -89,7 +89,7 @@ describe('of a text that is no YAML', () => {
 })
 
 describe('over HTTP', () => {
-  test('paths of other files are told beside the other problems, and those files are not looked at', async () => {
+  test('paths of other files are reported along with the other problems, and those files are not read', async () => {
     const file = written(
       'proxy:\n  address: 127.0.0.1:0\n  redirect-token-file: token\n  redirect-port: node\n',
     )
@@ -114,7 +114,7 @@ describe('over HTTP', () => {
   })
 })
 
-test('a name with nothing behind it is as good as none', async () => {
+test('a key without a value counts as absent', async () => {
   const nothing = ['headers', 'content-types', 'root', 'idle-timeout', 'redirect-port', 'redirect-token']
   const lines = nothing.map((name) => `  ${name}:\n`).join('')
   const live = await LiveConfig.open(written(`elliptics:\nproxy:\n  address: 127.0.0.1:0\n${lines}`), { log })

@@ -1,4 +1,4 @@
-// What an operator gets to know of the file of a configuration that is in use.
+// What an operator learns about the configuration file in use.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
@@ -6,7 +6,7 @@ import { until } from '@backpack/test-cluster/until'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { LiveConfig } from '../../src/config/live-config.js'
 
-/** Long enough that no test sees the timer by chance. */
+/** Long enough that the timer never fires during a test. */
 const never = 3_600
 const base = { address: '127.0.0.1:0', 'bucket-update-interval': never }
 
@@ -37,7 +37,7 @@ async function opened(proxy: object): Promise<LiveConfig> {
 
 const clockGoesOn = (atMs: number) => until(() => Date.now() > atMs, 'the clock goes on')
 
-test('is known to be good or bad also while a configuration over HTTP holds it off', async () => {
+test('the file is validated even while a configuration sent over HTTP overrides it', async () => {
   const live = await opened({})
   await live.replace({ proxy: { ...base, 'disable-config-update-for-seconds': never } })
   const { checkedAtMs } = live
@@ -51,7 +51,7 @@ test('is known to be good or bad also while a configuration over HTTP holds it o
   expect(live.config.idleTimeoutMs).toBe(60_000)
 })
 
-test('is not known to be good because a configuration came over HTTP', async () => {
+test('a configuration sent over HTTP does not mark the file as valid', async () => {
   const live = await opened({})
   const { checkedAtMs } = live
   await clockGoesOn(checkedAtMs)
@@ -59,7 +59,7 @@ test('is not known to be good because a configuration came over HTTP', async () 
   expect(live.checkedAtMs).toBe(checkedAtMs)
 })
 
-test('is read again, after a configuration over HTTP, when that may be held off no longer, or by timer', async () => {
+test('after a configuration sent over HTTP, the file is reloaded when the override expires, or by timer', async () => {
   const live = await opened({})
   const held = { ...base, 'disable-config-update-for-seconds': 120 }
   expect(await live.replace({ proxy: held })).toEqual({ heldMs: 120_000, fileReadInMs: 120_000, ignored: [] })
@@ -67,7 +67,7 @@ test('is read again, after a configuration over HTTP, when that may be held off 
   expect(replaced).toEqual({ heldMs: 0, fileReadInMs: 600_000, ignored: [] })
 })
 
-test('is warned of when its root is no folder, at the start and after a change', async () => {
+test('a root that is not a folder causes a warning, at startup and after a change', async () => {
   const noFolder = 'the root of the static files is no folder: all of them are 404'
   const root = join(file, '..', 'public')
   const live = await opened({ root })

@@ -1,4 +1,4 @@
-// What a configuration may say, what each name means, and what is refused.
+// The allowed settings, what each means, and what is rejected.
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { describeConfig, parseGatewayConfig } from '../../src/config/gateway-config.js'
@@ -21,7 +21,7 @@ function problemsOf(proxy: unknown, others: object = {}): string[] {
 const configOf = (proxy: object) => parseGatewayConfig({ proxy }, '/etc/backpack').config
 
 describe("the sample of Backrunner's manual", () => {
-  test('is accepted whole, and what means nothing here is told', () => {
+  test('is accepted in full, and ignored settings are reported', () => {
     const { config, inert } = parseGatewayConfig(parseConfigText(manual), '/etc/backpack')
     expect(config).toMatchObject({
       address: undefined,
@@ -69,7 +69,7 @@ describe("the sample of Backrunner's manual", () => {
   })
 })
 
-describe('without a name its default holds', () => {
+describe('an omitted setting has its default', () => {
   test('for all of them', () => {
     expect(configOf({})).toMatchObject({
       idleTimeoutMs: 60_000,
@@ -92,7 +92,7 @@ describe('without a name its default holds', () => {
     [{ 'free-space-ratio-hard': 0.5 }, [0.5, 0.5]],
     [{ 'free-space-ratio-hard': 0.01 }, [0.2, 0.01]],
     [{ 'free-space-ratio-soft': 0, 'free-space-ratio-hard': 0 }, [0, 0]],
-  ])('of %j the other ratio never contradicts it', (proxy, [soft, hard]) => {
+  ])('with %j the other ratio never contradicts the given one', (proxy, [soft, hard]) => {
     expect(configOf(proxy)).toMatchObject({ freeSpaceRatioSoft: soft, freeSpaceRatioHard: hard })
   })
 })
@@ -104,7 +104,7 @@ describe('addresses', () => {
     [':0', '', 0],
     ['[::1]:443', '::1', 443],
     ['photos.example.com:65535', 'photos.example.com', 65_535],
-  ])('%s is one', (text, host, port) => {
+  ])('%s is valid', (text, host, port) => {
     expect(configOf({ address: text }).address).toEqual({ host, port, text })
   })
 
@@ -120,7 +120,7 @@ describe('addresses', () => {
     ':65536',
     'h:80/',
     '*:80',
-  ])('%s is none', (address) => {
+  ])('%s is invalid', (address) => {
     expect(problemsOf({ address })).toEqual(['proxy.address: must be host:port, [IPv6]:port or :port'])
   })
 
@@ -149,25 +149,25 @@ describe('addresses', () => {
     ['localhost:80', '10.0.0.1:80'],
     ['localhost:80', 'localhost:81'],
     ['photos.example.com:80', '127.0.0.1:80'],
-  ])('%s for HTTP and %s for HTTPS may be beside each other', (address, https) => {
+  ])('%s for HTTP and %s for HTTPS can be combined', (address, https) => {
     const files = { cert_file: 'c.pem', key_file: 'k.pem' }
     expect(problemsOf({ address, https_address: https, ...files })).toEqual([])
   })
 
-  test('port 0 is another one each time', () => {
+  test('port 0 counts as a different port each time', () => {
     const files = { cert_file: 'c.pem', key_file: 'k.pem' }
     expect(problemsOf({ address: ':0', https_address: ':0', ...files })).toEqual([])
     expect(configOf({ https_address: ':0', ...files }).certFile).toBe('/etc/backpack/c.pem')
   })
 })
 
-test('a redirect token has as many bytes as stores take, whatever its characters', () => {
+test('the length of a redirect token is limited in bytes, as at the stores, whatever its characters', () => {
   const problem = 'proxy.redirect-token: must have 16 to 4096 bytes'
   expect(problemsOf({ 'redirect-token': 'ü'.repeat(2_049) })).toEqual([problem])
   expect(problemsOf({ 'redirect-token': 'ü'.repeat(2_048) })).toEqual([])
 })
 
-test('suffixes are tried from the longest on, and a type may have parameters', () => {
+test('suffixes are tried longest first, and a type may have parameters', () => {
   const types = { gz: 'application/gzip', 'tar.gz': 'application/x-tar', html: 'text/html; charset=utf-8' }
   expect(configOf({ 'content-types': types }).contentTypes.map(({ suffix }) => suffix)).toEqual([
     'tar.gz',
@@ -176,7 +176,7 @@ test('suffixes are tried from the longest on, and a type may have parameters', (
   ])
 })
 
-test('what people write is understood: numbers in headers, and a star before a suffix', () => {
+test('common spellings are accepted: numbers in headers, and a star before a suffix', () => {
   const headers = { 'Access-Control-Max-Age': 600, 'Access-Control-Allow-Credentials': true }
   expect(configOf({ headers }).headers).toEqual([
     ['Access-Control-Max-Age', '600'],
@@ -186,12 +186,12 @@ test('what people write is understood: numbers in headers, and a star before a s
   expect(contentTypes).toEqual([{ suffix: '.mov', type: 'video/mp4' }])
 })
 
-test('a redirect port may be that of each node, and 0 is none', () => {
+test('a redirect port may be that of each node, and 0 means none', () => {
   expect(configOf({ 'redirect-port': 'node', 'redirect-token': token }).redirectPort).toBe('node')
   expect(configOf({ 'redirect-port': 0 }).redirectPort).toBeUndefined()
 })
 
-describe('what is refused', () => {
+describe('a rejected configuration', () => {
   test.each<[object, string]>([
     [{ frob: 1 }, 'proxy.frob: there is no such name'],
     [{ address: 80 }, 'proxy.address: must be a text'],
@@ -255,7 +255,7 @@ describe('what is refused', () => {
     expect(problems[0]).toContain(problem)
   })
 
-  test('everything at once, with its path', () => {
+  test('reports all problems at once, each with its path', () => {
     const problems = problemsOf(
       {
         frob: 1,
@@ -286,13 +286,13 @@ describe('what is refused', () => {
     ])
   })
 
-  test('something else than a map', () => {
+  test('anything other than a map', () => {
     for (const value of [undefined, null, 1, 'text', [], {}]) {
       expect(() => parseGatewayConfig(value, '/')).toThrow(/The configuration is not accepted/)
     }
   })
 
-  test('no message shows a value, and a name cannot control a terminal', () => {
+  test('no message shows a value, and a setting’s name cannot control a terminal', () => {
     const problems = problemsOf({
       'redirect-token': 'hush hush',
       ['\u001b[2J']: 'secret',

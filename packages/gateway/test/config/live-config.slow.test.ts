@@ -7,7 +7,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { LiveConfig } from '../../src/config/live-config.js'
 import { describeConfig } from '../../src/config/gateway-config.js'
 
-/** Long enough that no test sees the timer by chance. */
+/** Long enough that the timer never fires during a test. */
 const never = 3_600
 const token = 'a token of enough bytes'
 const base = { address: '127.0.0.1:0', 'bucket-update-interval': never, 'redirect-token': token }
@@ -29,7 +29,7 @@ beforeEach(() => {
 const write = (proxy: object, to = file) =>
   writeFileSync(to, JSON.stringify({ proxy: { ...base, ...proxy } }))
 
-/** In one step: a file that is being written must not be read, and refused, half way. */
+/** Atomically: a half-written file must not be read and rejected. */
 function replace(proxy: object): void {
   write(proxy, `${file}.new`)
   renameSync(`${file}.new`, file)
@@ -53,7 +53,7 @@ const seen = (live: LiveConfig, idleSeconds: number) =>
 const errors = () => logged.filter(({ level }) => level === 'error')
 
 describe('the file', () => {
-  test('is read again when it is written', async () => {
+  test('is reloaded when it is written', async () => {
     const live = await opened({ 'idle-timeout': 1 })
     const told = new Set<number>()
     const forget = live.onRead(() => Promise.resolve(void told.add(live.config.idleTimeoutMs)))
@@ -65,7 +65,7 @@ describe('the file', () => {
     expect([...told]).toEqual([2_000])
   })
 
-  test('is read again when an editor puts another one in its place, and that one is written', async () => {
+  test('is reloaded when an editor replaces it, and when the replacement is written', async () => {
     const live = await opened({ 'idle-timeout': 1 })
     write({ 'idle-timeout': 2 }, `${file}.new`)
     renameSync(`${file}.new`, file)
@@ -74,7 +74,7 @@ describe('the file', () => {
     await seen(live, 3)
   })
 
-  test('is read again when a link on its way turns around, as Kubernetes does', async () => {
+  test('is reloaded when a symlink in its path is swapped, as Kubernetes does', async () => {
     const directory = temporaryDirectory()
     for (const [name, seconds] of Object.entries({ old: 1, new: 2 })) {
       mkdirSync(join(directory, name))
@@ -90,7 +90,7 @@ describe('the file', () => {
     await seen(live, 2)
   })
 
-  test('is read again by timer when nothing tells of its change', async () => {
+  test('is reloaded by timer when no change event arrives', async () => {
     const directory = temporaryDirectory()
     const target = join(temporaryDirectory(), 'elsewhere.json')
     symlinkSync(target, join(directory, 'gateway.json'))
@@ -102,7 +102,7 @@ describe('the file', () => {
     await seen(live, 2)
   })
 
-  test('is read again when somebody says so', async () => {
+  test('is reloaded on request', async () => {
     const target = join(temporaryDirectory(), 'elsewhere.json')
     symlinkSync(target, file)
     const live = await opened({ 'idle-timeout': 1 })
@@ -111,7 +111,7 @@ describe('the file', () => {
     expect(has(live, 2)()).toBe(true)
   })
 
-  test('with another redirect token beside it brings that token', async () => {
+  test('loads a changed redirect token from the file next to it', async () => {
     const tokenFile = join(file, '..', 'token')
     writeFileSync(tokenFile, 'the first of two tokens')
     const live = await opened({ 'redirect-token': '', 'redirect-token-file': 'token' })
@@ -124,8 +124,8 @@ describe('the file', () => {
   })
 })
 
-describe('a file that is not accepted', () => {
-  test('changes nothing, its problems are logged once and together, and a good one counts again', async () => {
+describe('a rejected file', () => {
+  test('changes nothing, its problems are logged once and together, and a later valid one applies', async () => {
     const live = await opened({ 'idle-timeout': 1 })
     replace({ 'idle-timeout': 'x', frob: 1, root: '/new' })
     await until(() => errors().length > 0, 'the problems are logged')
@@ -144,7 +144,7 @@ describe('a file that is not accepted', () => {
     expect(errors()).toHaveLength(3)
   })
 
-  test('does not look checked', async () => {
+  test('does not update the time of the last check', async () => {
     const live = await opened()
     const { checkedAtMs } = live
     writeFileSync(file, 'proxy: {')
@@ -156,7 +156,7 @@ describe('a file that is not accepted', () => {
     expect(live.checkedAtMs).toBeGreaterThan(checkedAtMs)
   })
 
-  test('at the start is thrown', async () => {
+  test('throws at startup', async () => {
     writeFileSync(file, '{"proxy":{"address":":0","frob":1}}')
     await expect(LiveConfig.open(file, { log: { info() {}, warn() {}, error() {} } })).rejects.toMatchObject({
       code: 'INVALID_OPTIONS',
@@ -165,7 +165,7 @@ describe('a file that is not accepted', () => {
   })
 })
 
-test('a changed address is told and not used, everything beside it is', async () => {
+test('a changed address is reported and ignored, and all other changes apply', async () => {
   const live = await opened({ 'idle-timeout': 1 })
   write({ address: '127.0.0.1:9', 'idle-timeout': 2 })
   await seen(live, 2)
@@ -176,7 +176,7 @@ test('a changed address is told and not used, everything beside it is', async ()
 describe('over HTTP', () => {
   const send = (live: LiveConfig, proxy: object) => live.replace({ proxy: { ...base, ...proxy } })
 
-  test('a configuration takes the place of the file, until the file is read the next time', async () => {
+  test('a configuration replaces the file until the next reload', async () => {
     const live = await opened({ 'idle-timeout': 1 })
     expect(await send(live, { 'idle-timeout': 2 })).toEqual({
       heldMs: 0,
@@ -188,7 +188,7 @@ describe('over HTTP', () => {
     expect(has(live, 1)()).toBe(true)
   })
 
-  test('it holds off the file for as long as it says, whoever asks for it', async () => {
+  test('it overrides the file for the stated time, whatever triggers a reload', async () => {
     const live = await opened({ 'idle-timeout': 1 })
     await send(live, {
       'idle-timeout': 2,
@@ -206,7 +206,7 @@ describe('over HTTP', () => {
     expect(has(live, 3)()).toBe(true)
   })
 
-  test('the file has its say again as soon as the time is over', async () => {
+  test('the file applies again as soon as the override expires', async () => {
     const live = await opened({ 'idle-timeout': 1 })
     await send(live, { 'idle-timeout': 2, 'disable-config-update-for-seconds': 0.2 })
     await seen(live, 1)
@@ -234,32 +234,32 @@ describe('over HTTP', () => {
   test.each([
     ['without a token', {}],
     ['with an empty one', { 'redirect-token': '' }],
-  ])('%s the present one stays', async (_name, proxy) => {
+  ])('%s the current one stays', async (_name, proxy) => {
     const live = await opened()
     await live.replace({ proxy: { 'redirect-port': 1, ...proxy } })
     expect([live.config.redirectToken?.reveal(), live.config.address?.text]).toEqual([token, '127.0.0.1:0'])
   })
 
-  test('another token is taken', async () => {
+  test('a new token is applied', async () => {
     const live = await opened()
     await send(live, { 'redirect-token': 'another token of enough bytes' })
     expect(live.config.redirectToken?.reveal()).toBe('another token of enough bytes')
   })
 
-  test('a token from a file stays one', async () => {
+  test('a token from a file remains file-based', async () => {
     writeFileSync(join(file, '..', 'token'), 'the token in a file')
     const live = await opened({ 'redirect-token': '', 'redirect-token-file': 'token' })
     await live.replace(JSON.parse(JSON.stringify(describeConfig(live.config))))
     expect(live.config.redirectToken?.reveal()).toBe('the token in a file')
   })
 
-  test('an address is told and not used', async () => {
+  test('an address is reported and ignored', async () => {
     const live = await opened()
     expect((await send(live, { address: ':9' })).ignored).toEqual(['proxy.address'])
     expect(live.config.address?.text).toBe('127.0.0.1:0')
   })
 
-  test('paths cannot be changed, and nothing is told of other files', async () => {
+  test('paths cannot be changed, and nothing about other files is revealed', async () => {
     const live = await opened({ root: 'public', 'redirect-token': '' })
     const names = ['cert_file', 'key_file', 'redirect-token-file', 'root']
     const problems = names.map((name) => `proxy.${name}: can be changed in the file only`)

@@ -75,7 +75,7 @@ describe('the text', () => {
       `{"proxy":${'['.repeat(60)}1${']'.repeat(60)}}`,
       'more than 20 levels',
     ],
-  ])('with %s is refused, with the place and without the text', (_name, text, place) => {
+  ])('with %s is rejected, with the position and without the text', (_name, text, place) => {
     expect(() => parseConfigText(text)).toThrow(place)
     expect(() => parseConfigText(text)).toThrow(/^(?!.*hush)/s)
   })
@@ -101,7 +101,7 @@ describe('the file', () => {
 })
 
 describe('files it names', () => {
-  test('count from its own directory, and the token is read', async () => {
+  test('are relative to its directory, and the token is read', async () => {
     const file = written('proxy:\n  redirect-token-file: token\n  redirect-port: node\n  root: public\n')
     const directory = join(file, '..')
     writeFileSync(join(directory, 'token'), 'the token in a file\n')
@@ -113,7 +113,7 @@ describe('files it names', () => {
     expect(JSON.stringify(config)).not.toContain('the token')
   })
 
-  test('that cannot be used are told together, without what is in them', async () => {
+  test('that cannot be used are reported together, without their contents', async () => {
     const file = written(
       'proxy:\n  redirect-token-file: short\n  https_address: ":0"\n  cert_file: short\n  key_file: short\n',
     )
@@ -126,7 +126,7 @@ describe('files it names', () => {
     expect(problems.join()).not.toContain('hush')
   })
 
-  test('that are pipes are refused, and nobody waits for their writers', async () => {
+  test('that are pipes are rejected without waiting for a writer', async () => {
     const file = written(
       'proxy:\n  redirect-token-file: pipe\n  https_address: ":0"\n  cert_file: pipe\n  key_file: pipe\n',
     )

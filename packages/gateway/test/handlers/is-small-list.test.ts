@@ -1,4 +1,4 @@
-// What is parsed at all as a list of keys.
+// Which bodies are parsed at all as a list of keys.
 import { expect, it } from 'vitest'
 import { isSmallList } from '../../src/handlers/is-small-list.js'
 

@@ -37,7 +37,7 @@ describe('a Range header', () => {
     ['', 'malformed'],
     ['pages=1-2', undefined],
   ]
-  it.each(cases)('%j is understood', (header, asked) => {
+  it.each(cases)('%j is parsed', (header, asked) => {
     expect(parseRangeHeader(header)).toEqual(asked)
   })
 
@@ -128,14 +128,11 @@ describe('offset and size', () => {
     expect(sliceOfQuery([['size', '3']])).toEqual({ offset: 0, size: 3 })
     expect(sliceOfQuery([['size', '0']])).toEqual({ offset: 0, size: undefined })
   })
-  it.each(['', '-1', '1.5', '1e3', ' 1', '0x1', 'NaN', '9'.repeat(16)])(
-    '%j is no number of bytes',
-    (text) => {
-      const refusal = expect.objectContaining({ code: 'REQUEST_INVALID' }) as unknown
-      expect(() => sliceOfQuery([['offset', text]])).toThrow(refusal)
-      expect(() => sliceOfQuery([['size', text]])).toThrow(refusal)
-    },
-  )
+  it.each(['', '-1', '1.5', '1e3', ' 1', '0x1', 'NaN', '9'.repeat(16)])('%j is not a byte count', (text) => {
+    const refusal = expect.objectContaining({ code: 'REQUEST_INVALID' }) as unknown
+    expect(() => sliceOfQuery([['offset', text]])).toThrow(refusal)
+    expect(() => sliceOfQuery([['size', text]])).toThrow(refusal)
+  })
   it('must lie in the blob, all of it', () => {
     expect(placeSlice({ offset: 0, size: undefined }, 12)).toEqual({ start: 0, end: 11 })
     expect(placeSlice({ offset: 11, size: 1 }, 12)).toEqual({ start: 11, end: 11 })

@@ -50,7 +50,7 @@ describe('the first bytes', () => {
     ],
     ['application/pdf', text('%PDF-1.7\n%')],
     ['audio/mpeg', Buffer.concat([Buffer.from('fffb9064', 'hex'), Buffer.alloc(400)])],
-  ])('say %s', async (type, bytes) => {
+  ])('are detected as %s', async (type, bytes) => {
     expect(await sniffedType(bytes)).toBe(type)
   })
   it('of a png cut short still say what it is', async () => {
@@ -66,7 +66,7 @@ describe('the first bytes', () => {
     ['Flash', text('FWS\u0009')],
     ['text', text('hello, world')],
     ['nothing', Buffer.alloc(0)],
-  ])('never say %s', async (_title, bytes) => {
+  ])('are never detected as %s', async (_title, bytes) => {
     expect(await sniffedType(bytes)).toBe('application/octet-stream')
   })
 })
