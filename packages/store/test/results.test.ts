@@ -1,4 +1,4 @@
-// What the library returns, and what it says when it starts.
+// What the library returns, and what it logs at startup.
 import { expect, test } from 'vitest'
 import type { ScanEntry } from '../src/index.js'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
@@ -48,7 +48,7 @@ test.each(['os', 'sync'] as const)(
   },
 )
 
-test('a store says at its start that its disk is smaller than the reserve', async () => {
+test('a store reports at startup that its disk is smaller than the reserve', async () => {
   const warnings: object[] = []
   const log = { info() {}, warn: (details: object) => void warnings.push(details), error() {} }
   await openStore({ log })

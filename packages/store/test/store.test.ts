@@ -54,7 +54,7 @@ test('an overwrite wins, a delete hides, and both survive reopening', async () =
   expect(await again.openBlob('never')).toBeUndefined()
 })
 
-test('scan gives every live blob once, with and without data, and goes on behind a cursor', async () => {
+test('scan yields every live blob once, with and without data, and resumes after a cursor', async () => {
   const store = await openStore(temporaryDirectory(), { volumeBytesMax: 64 * 1024 })
   for (let blob = 0; blob < 300; blob++) await store.put(`n${blob}`, Buffer.alloc(1000, blob))
   await store.put('n7', Buffer.from('newer'))

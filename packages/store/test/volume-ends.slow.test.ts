@@ -24,7 +24,7 @@ skipDirectoryLocks()
 const random = new SeededRandom(11)
 const small = Buffer.from('a small one')
 
-/** An upload that has brought all but its last byte, and waits. */
+/** An upload that has sent all but its last byte, and waits. */
 class HalfDone {
   readonly name: string
   readonly data: Buffer
@@ -88,7 +88,7 @@ async function expectBlob(store: Store, name: string, data: Buffer): Promise<voi
   expect((await store.get(name))?.data.equals(data), name).toBe(true)
 }
 
-test('two bodies at a time go to the ends of volumes, and further ones wait in files', async () => {
+test('two bodies at a time go to the ends of volumes, and further ones are spooled to files', async () => {
   const { store, incoming, sizeOf } = await openWatched()
   const uploads: HalfDone[] = []
   for (const name of ['one', 'two', 'three', 'four']) uploads.push(await new HalfDone(store, name).arrived())
@@ -104,7 +104,7 @@ test('two bodies at a time go to the ends of volumes, and further ones wait in f
   expect([incoming(), (await store.stats()).bodyMemoryBytes]).toEqual([0, 0])
 })
 
-test('a body that comes slowly, or whose length is not known, waits in a file', async () => {
+test('a body that arrives slowly, or whose length is not known, is spooled to a file', async () => {
   const { store, incoming, sizeOf } = await openWatched()
   const slow = async function* () {
     yield Buffer.alloc(5_000)
@@ -166,7 +166,7 @@ test.each<[string, PutOptions, string]>([
   expect((await checkDirectory(path)).clean).toBe(true)
 })
 
-test('exactly the same blob once more is not stored again', async () => {
+test('an identical blob is not stored again', async () => {
   const { store, sizeOf } = await openWatched()
   const data = random.bytes(20_000)
   const { version } = await store.put('photo', data)
@@ -175,7 +175,7 @@ test('exactly the same blob once more is not stored again', async () => {
   expect(sizeOf(1)).toBe(before)
 })
 
-test('an upload that pauses holds neither its name nor a compaction', async () => {
+test('an upload that pauses blocks neither its name nor a compaction', async () => {
   const { store } = await openWatched()
   const garbage = random.bytes(20_000)
   await store.put('garbage', garbage)
@@ -206,13 +206,13 @@ test('a compaction that had to wait for an upload does not wait for the next one
   for (const { data, name } of [first, second]) await expectBlob(store, name, data)
 })
 
-test('a volume that fails under an upload is compacted, however long the upload pauses', async () => {
+test('a volume that fails during an upload is compacted, however long the upload pauses', async () => {
   const disk = new TroubledDisk()
   const { store, path } = await openWatched({ files: disk, durability: 'os', flushIntervalMs: 60_000 })
   for (const name of ['before', 'small']) await store.put(name, random.bytes(name === 'small' ? 100 : 20_000))
   const upload = await new HalfDone(store, 'photo').arrived()
   for (const name of ['before', 'small']) await store.delete(name)
-  // Before a volume goes, all others are synced.
+  // Before a volume is removed, all others are synced.
   disk.fails = (operation, file) => operation === 'dataSync' && file.endsWith('01.volume')
   expect(await thrownBy(store.compact())).toMatchObject({ code: 'SYNC_FAILED' })
   expect(readdirSync(join(path, 'volumes'))).toContain('00000001.sealed')
@@ -223,7 +223,7 @@ test('a volume that fails under an upload is compacted, however long the upload 
   expect((await store.put('photo', upload.data)).location.volumeId).toBeGreaterThan(1)
 })
 
-test('closing the store cuts off what is arriving', async () => {
+test('closing the store aborts uploads in flight', async () => {
   const { store, path } = await openWatched()
   await store.put('photo', small)
   const uploads = [await new HalfDone(store, 'photo').arrived(), await new HalfDone(store, 'other').arrived()]
@@ -235,7 +235,7 @@ test('closing the store cuts off what is arriving', async () => {
   await expectBlob(await openStore({ path }), 'photo', small)
 })
 
-test('after a start, the volumes that were being filled go on', async () => {
+test('after a start, the volumes that were being filled stay in use', async () => {
   const { store, path } = await openWatched()
   const uploads = [await new HalfDone(store, 'one').arrived(), await new HalfDone(store, 'two').arrived()]
   for (const upload of uploads) await upload.finish()

@@ -60,7 +60,7 @@ function flipByte(path: string, offsetBytes: number): void {
   writeFileSync(path, bytes)
 }
 
-test('a sound store is clean and its needles, tombstones and bytes are counted', async () => {
+test('an intact store is clean and its needles, tombstones and bytes are counted', async () => {
   const { path } = await smallStore()
   const { clean, volume } = await checkOne(path)
   expect(volume.problems).toEqual([])
@@ -69,7 +69,7 @@ test('a sound store is clean and its needles, tombstones and bytes are counted',
   expect(volume.index).toMatchObject({ state: 'sound', records: 12, unindexed: 0 })
 })
 
-test('a flipped byte in any needle is damage with its offset and the name it held', async () => {
+test('a flipped byte in any needle is reported as damage with its offset and the name it held', async () => {
   const { path, volume: file } = await smallStore()
   const sound = readFileSync(file)
   for (let blob = 0; blob < 10; blob++) {
@@ -86,7 +86,7 @@ test('a flipped byte in any needle is damage with its offset and the name it hel
   expect((await checkOne(path)).clean).toBe(true)
 })
 
-test('damage that recovery put into quarantine is still reported, as known', async () => {
+test('damage that recovery quarantined is still reported, as known', async () => {
   const { path, volume: file, index } = await smallStore()
   flipByte(file, readFileSync(file).indexOf('dddd') + 10)
   rmSync(index)
@@ -97,7 +97,7 @@ test('damage that recovery put into quarantine is still reported, as known', asy
   expect(volume.index).toMatchObject({ state: 'sound', missing: 0, extra: 0 })
 })
 
-test('a volume that lost its end is damaged, whether the cut is inside a needle or between two', async () => {
+test('a truncated volume is damaged, whether the cut is inside a needle or between two', async () => {
   const { path, volume: file } = await smallStore()
   const sound = readFileSync(file)
   const lastNeedle = sound.lastIndexOf('NEDL')
@@ -111,7 +111,7 @@ test('a volume that lost its end is damaged, whether the cut is inside a needle 
   }
 })
 
-test('a torn tail that no log knows is what a crash leaves: reported, but no damage', async () => {
+test('an unindexed torn tail, as a crash leaves it, is reported but not as damage', async () => {
   const { path, volume: file } = await smallStore()
   const bytes = readFileSync(file)
   appendFileSync(file, bytes.subarray(64, 64 + 400))
@@ -123,7 +123,7 @@ test('a torn tail that no log knows is what a crash leaves: reported, but no dam
   expect((await checkOne(path)).volume.tornBytes).toBe(0)
 })
 
-test('a missing, foreign, cut or broken index log is told apart', async () => {
+test('missing, foreign, truncated and corrupt index logs are distinguished', async () => {
   const { path, volume: file, index } = await smallStore()
   const sound = readFileSync(index)
   rmSync(index)
@@ -153,7 +153,7 @@ test('a missing, foreign, cut or broken index log is told apart', async () => {
   expect(standIn.volume.needles).toBe(11)
 })
 
-test('a volume that cannot be read at all, or is gone, is a problem of the directory', async () => {
+test('an unreadable or missing volume is reported as a problem of the directory', async () => {
   const { path, volume: file, index } = await smallStore()
   flipByte(file, 20)
   flipByte(index, 20)
@@ -169,7 +169,7 @@ test('a volume that cannot be read at all, or is gone, is a problem of the direc
   await expect(checkDirectory(temporaryDirectory())).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' })
 })
 
-test('bytes past a seal are not looked at, a volume shorter than its seal is damaged', async () => {
+test('bytes past a seal are ignored, and a volume shorter than its seal is damaged', async () => {
   const { path, volume: file } = await smallStore()
   const size = readFileSync(file).length
   writeFileSync(join(path, 'volumes', '00000001.sealed'), JSON.stringify({ sealedAtBytes: size }))
@@ -180,7 +180,7 @@ test('bytes past a seal are not looked at, a volume shorter than its seal is dam
   expect((await checkOne(path)).clean).toBe(false)
 })
 
-test('beside a running store that is written to, nothing is ever taken for damage', async () => {
+test('checking a running store that is being written to never reports damage', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, volumeBytesMax: 4 * 1024 * 1024, flushIntervalMs: 10 })
   let writing = true

@@ -1,4 +1,4 @@
-// When a store compacts by itself, and when it had better not.
+// When automatic compaction runs, and when it must not.
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -16,7 +16,7 @@ import { frozenDate } from '../helpers/test-time.js'
 
 const hourMs = 3_600_000
 
-test('a name that is overwritten all the time does not use up the ids of volumes', async () => {
+test('a constantly overwritten name does not exhaust the volume ids', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const runs = { whole: 0, other: 0 }
@@ -36,13 +36,13 @@ test('a name that is overwritten all the time does not use up the ids of volumes
   // A year has 8,760 hours, and a store has a million ids.
   expect(runs.whole + runs.other).toBeLessThan(250)
   expect(runs.whole).toBeGreaterThan(8)
-  // Somebody set the clock back.
+  // The clock was set back.
   vi.setSystemTime(0)
   await vi.advanceTimersByTimeAsync(2 * 24 * hourMs)
   expect(runs.whole).toBeGreaterThan(10)
 })
 
-test('a store that is held does not fill the rest of its disk with what it moves', async () => {
+test('a store under a hold does not fill its disk with compacted copies', async () => {
   const path = temporaryDirectory()
   const filled = await openStore({ path })
   for (const name of ['a', 'b', 'c']) await filled.put(name, Buffer.alloc(5_000, name))
@@ -59,7 +59,7 @@ test('a store that is held does not fill the rest of its disk with what it moves
   await until(() => !volumes().includes('00000001.volume'), 'the volume is gone')
 })
 
-test('photos whose time in the bin is over go soon after it', async () => {
+test('photos are removed soon after their time in the trash is over', async () => {
   const path = temporaryDirectory()
   frozenDate()
   const options = { path, keepDeletedMs: 400, compactGarbageRatio: 0.25, compactIntervalMs: 20 }

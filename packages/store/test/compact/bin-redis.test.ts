@@ -1,11 +1,11 @@
-// Redis must know how far the volumes of the bin are, though no name points there.
+// Redis must know the offsets of the trash volumes, although no name points to them.
 // @module-tag redis
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 
-test('a reader beside a store with a bin finds photos through Redis', async () => {
+test('a reader beside a store with a trash finds photos through Redis', async () => {
   const redis = await startRedis()
   const path = temporaryDirectory()
   const keyMap = { kind: 'redis' as const, redis: { port: redis.port, ...patientRedis } }

@@ -1,4 +1,4 @@
-// What belongs in the bin gets there once, and stays for as long as it was promised.
+// A photo enters the trash once, and stays for the promised retention time.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -13,7 +13,7 @@ const hourMs = 3_600_000
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
 const longAgo = () => ({ version: versionOfTime(Date.now() - 240 * hourMs) })
 
-/** The volumes that belong to the bin. */
+/** The trash volumes. */
 function binOf(path: string): Buffer[] {
   const folder = join(path, 'volumes')
   const volumes = readdirSync(folder).filter((name) => name.endsWith('.volume'))
@@ -22,12 +22,12 @@ function binOf(path: string): Buffer[] {
     .filter((bytes) => decodeSuperblock(bytes)?.writer === 'bin')
 }
 
-/** It leaves garbage that nobody wants back. */
+/** It leaves garbage that need not be recoverable. */
 async function putEnded(store: Store, name: string): Promise<void> {
   await store.put(name, bodyOf(name), { expiresAtMs: 1_000_000_000_000 })
 }
 
-/** Moves some volumes without a look at all others, as a store does by itself between its daily looks. */
+/** Compacts some volumes without surveying all others, as automatic compaction does between its daily surveys. */
 async function compactOnly(store: Store, ...ids: readonly number[]): Promise<void> {
   const options = {
     garbageRatioMin: 0.01,
@@ -37,7 +37,7 @@ async function compactOnly(store: Store, ...ids: readonly number[]): Promise<voi
   expect(volumes.map(({ volumeId }) => volumeId).sort()).toEqual(ids)
 }
 
-test('a photo that was only moved is not in the bin', async () => {
+test('a photo that was only moved is not in the trash', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, keepDeletedMs: hourMs })
   for (const name of ['a', 'b', 'c']) await store.put(name, bodyOf(name))
@@ -48,7 +48,7 @@ test('a photo that was only moved is not in the bin', async () => {
   expect(['a a', 'b b', 'newer', 'c c'].filter((text) => bin.includes(text))).toEqual(['c c'])
 })
 
-test('a photo stays for its time when its tombstone moves before it', async () => {
+test('a photo stays for its retention time when its tombstone is moved first', async () => {
   const store = await openStore({ keepDeletedMs: hourMs, volumeBytesMax: 20_000 })
   await store.put('old', bodyOf('old'), longAgo())
   for (const name of ['1', '2']) await putEnded(store, name)
@@ -62,13 +62,13 @@ test('a photo stays for its time when its tombstone moves before it', async () =
   expect((await store.get('old'))?.data.equals(bodyOf('old'))).toBe(true)
 })
 
-test('a long compaction begins new volumes for the bin, so that each photo has its whole time', async () => {
+test('a long compaction starts new trash volumes, so that each photo gets its full retention time', async () => {
   const path = temporaryDirectory()
   const advance = frozenDate()
   const store = await openStore({ path, keepDeletedMs: hourMs })
   for (let number = 0; number < 100; number++) await store.put('hot', bodyOf(`${number}`))
   await putEnded(store, 'ended')
-  // A volume takes photos for an eighth of their time in the bin.
+  // A volume accepts photos for an eighth of their time in the trash.
   await store.compact({ garbageRatioMin: 0.001, onProgress: () => advance(hourMs / 6) })
   expect(binOf(path).length).toBeGreaterThan(1)
 })

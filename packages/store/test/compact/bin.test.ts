@@ -1,4 +1,4 @@
-// While undelete() may bring deleted and overwritten photos back, compaction keeps them.
+// Compaction keeps deleted and overwritten photos as long as undelete() may restore them.
 // @module-tag redis
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -20,7 +20,7 @@ function bytesOnDisk(path: string): number {
   return volumes.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)
 }
 
-/** 1 to 5 are deleted, 6 to 10 overwritten, 11 to 20 as they were. */
+/** 1 to 5 are deleted, 6 to 10 overwritten, 11 to 20 unchanged. */
 async function changedStore(options: Partial<StoreOptions>): Promise<Store> {
   const store = await openStore({ volumeBytesMax: 2_000_000, ...options })
   for (let number = 1; number <= 20; number++) await store.put(`${number}`, bodyOf(`${number}`))
@@ -32,7 +32,7 @@ async function changedStore(options: Partial<StoreOptions>): Promise<Store> {
 }
 
 test.each(['table', 'redis'])(
-  'they come back after any number of compactions and a restart: %s',
+  'photos in the trash can be restored after any number of compactions and a restart: %s',
   async (kind) => {
     const path = temporaryDirectory()
     const redis = kind === 'redis' ? await startRedis() : undefined
@@ -58,7 +58,7 @@ test.each(['table', 'redis'])(
   },
 )
 
-test('when their time is over, their space comes back', async () => {
+test('the space of photos in the trash is reclaimed after their retention time', async () => {
   const path = temporaryDirectory()
   const advance = frozenDate()
   const store = await changedStore({ path, keepDeletedMs: 2_000 })
@@ -72,7 +72,7 @@ test('when their time is over, their space comes back', async () => {
   expect((await store.get('20'))?.data.equals(bodyOf('20'))).toBe(true)
 })
 
-test('a name that is always overwritten does not keep its old photos for ever', async () => {
+test('a name that is constantly overwritten does not keep its old photos forever', async () => {
   const path = temporaryDirectory()
   const advance = frozenDate()
   const store = await openStore({ path, keepDeletedMs: 300, volumeBytesMax: 60_000 })
@@ -83,11 +83,11 @@ test('a name that is always overwritten does not keep its old photos for ever', 
     sizes.push(bytesOnDisk(path))
     advance(200)
   }
-  // Without an end it would be 1,000,000 bytes.
+  // Without a retention limit it would be 1,000,000 bytes.
   expect(sizes.at(-1)).toBeLessThan(600_000)
 })
 
-test('without a bin, compaction keeps nothing', async () => {
+test('without a trash, compaction keeps nothing', async () => {
   const path = temporaryDirectory()
   const store = await changedStore({ path })
   await store.compact(all)

@@ -1,9 +1,9 @@
-// A compaction that is told to go slowly does not hold up the end of its store.
+// A throttled compaction does not delay closing the store.
 import { expect, test } from 'vitest'
 import { halfDeletedStore } from '../helpers/half-deleted-store.js'
 import { openStore } from '../helpers/open-store.js'
 
-test('closing the store ends a compaction that waits for its turn', async () => {
+test('closing the store stops a compaction that is waiting on the throttle', async () => {
   const store = await openStore({ path: await halfDeletedStore() })
   let hasMoved: () => void
   const moved = new Promise<void>((resolve) => (hasMoved = resolve))

@@ -1,4 +1,4 @@
-// What a compaction must not take for garbage, and what it must not do to those who read or write beside it.
+// What a compaction must not treat as garbage, and how it must not affect concurrent readers and writers.
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -39,7 +39,7 @@ describe.each([
   { part: 'header', at: 9 },
   { part: 'first block', at: 70 },
 ])('a bit of the $part of an index log that flips while the store runs', ({ at }) => {
-  test('costs no photo, and after a restart the volume is compacted', async () => {
+  test('loses no photo, and after a restart the volume is compacted', async () => {
     const path = temporaryDirectory()
     const options = { path, volumeBytesMax: 60_000 }
     const store = await openStore(options)
@@ -57,7 +57,7 @@ describe.each([
   })
 })
 
-test('a scan that has passed a volume still meets what moves meanwhile, also one that goes on after a cursor', async () => {
+test('a scan that has passed a volume still sees what is moved meanwhile, also when resumed from a cursor', async () => {
   const path = temporaryDirectory()
   const options = { path, volumeBytesMax: 60_000 }
   const store = await openStore(options)
@@ -83,7 +83,7 @@ test('a scan that has passed a volume still meets what moves meanwhile, also one
   expect(paged.size).toBeGreaterThanOrEqual(77)
 })
 
-test('a store that is closed during a compaction ends it first, and the next one finds everything', async () => {
+test('closing a store stops its compaction first, and everything is found after reopening', async () => {
   const path = temporaryDirectory()
   const options = { path, volumeBytesMax: 100_000 }
   const ends: string[] = []
@@ -116,7 +116,7 @@ test('a store that is closed during a compaction ends it first, and the next one
   expect(ends[0]).toBe('STORE_CLOSED')
 })
 
-test("with durability 'os' a power cut after a compaction does not take both a photo and its overwrite", async () => {
+test("with durability 'os' a power cut after a compaction does not lose both a photo and its overwrite", async () => {
   const root = temporaryDirectory()
   const after = join(temporaryDirectory(), 'after')
   const disk = new LosingDisk(root)
@@ -133,7 +133,7 @@ test("with durability 'os' a power cut after a compaction does not take both a p
   await expectBodies(again, { from: 3, to: 30 })
 })
 
-test("with durability 'os' a volume stays while what replaced its photos is in a sealed one, unsynced", async () => {
+test("with durability 'os' a volume stays while the replacements of its photos are unsynced in a sealed one", async () => {
   const disk = new TroubledDisk()
   const path = temporaryDirectory()
   const options = { durability: 'os', flushIntervalMs: 60_000, volumeBytesMax: 60_000 } as const
@@ -150,7 +150,7 @@ test("with durability 'os' a volume stays while what replaced its photos is in a
   expect(['1 1 1', 'newer']).toContain(data)
 })
 
-test('the highest id is not given again, though a higher one could not be made', async () => {
+test('the highest id is not reused, even if a higher one could not be created', async () => {
   const disk = new TroubledDisk()
   const path = temporaryDirectory()
   const store = await openStore({ path, files: disk })
@@ -168,7 +168,7 @@ test('the highest id is not given again, though a higher one could not be made',
   expect((await again.put('film', Buffer.alloc(1_100_000))).location.volumeId).toBeGreaterThan(2)
 })
 
-test('a store that is closed while a volume is removed waits for that', async () => {
+test('closing a store waits for a volume removal in progress', async () => {
   const path = temporaryDirectory()
   let closing: Promise<void> | undefined
   const remove = async (file: string) => {
@@ -189,7 +189,7 @@ test('a store that is closed while a volume is removed waits for that', async ()
   expect((await compacting).volumes).toMatchObject([{ outcome: 'removed' }])
 })
 
-test('needles that only a newer release can serve move as they are', async () => {
+test('needles that only a newer release can serve are moved unchanged', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   await first.put('a', bodyOf('a'))
@@ -225,7 +225,7 @@ test('a seal that outlived its volume does no harm', async () => {
   expect((await again.get('c'))?.data.equals(bodyOf('c'))).toBe(true)
 })
 
-test('what a sealed volume refused stays refused when its removal is interrupted', async () => {
+test('writes that a sealed volume rejected stay rejected when its removal is interrupted', async () => {
   for (let calls = 1, isDone = false; !isDone; calls++) {
     const path = temporaryDirectory()
     const killable = new KillableFiles(unsyncedFiles)
@@ -247,7 +247,7 @@ test('what a sealed volume refused stays refused when its removal is interrupted
   }
 })
 
-test('a volume that could not be made leaves no index log behind', async () => {
+test('a volume that could not be created leaves no index log behind', async () => {
   const disk = new TroubledDisk()
   const path = temporaryDirectory()
   const store = await openStore({ path, files: disk })

@@ -1,4 +1,4 @@
-// Compaction gives back the space of what was deleted and overwritten, and loses nothing else, whatever goes on meanwhile.
+// Compaction reclaims the space of deleted and overwritten blobs, and loses nothing else, whatever runs concurrently.
 // @module-tag redis
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -45,7 +45,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
     return { keyMap: { kind: 'redis', redis: { port: redis.port, ...patientRedis } } }
   }
 
-  test('half of the blobs deleted: half of the disk comes back, and nothing else changes, also after a restart', async () => {
+  test('half of the blobs deleted: half of the space is reclaimed, and nothing else changes, also after a restart', async () => {
     const path = temporaryDirectory()
     const options = { path, volumeBytesMax: 1_000_000, ...(await keyMapOptions()) }
     const store = await openStore(options)
@@ -81,7 +81,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
     await expectBlobs(await openStore(options), expected)
   })
 
-  test('what is written, overwritten and deleted meanwhile holds', async () => {
+  test('concurrent writes, overwrites and deletes are preserved', async () => {
     const path = temporaryDirectory()
     const options = { path, volumeBytesMax: 400_000, ...(await keyMapOptions()) }
     const store = await openStore(options)
@@ -108,7 +108,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
   })
 })
 
-test('a download and a scan that began before go on', async () => {
+test('a download and a scan that started earlier continue', async () => {
   const store = await openStore({ volumeBytesMax: 9_000_000 })
   const film = Buffer.alloc(3_000_000, 'film')
   await store.put('film.mp4', film)
@@ -149,7 +149,7 @@ test('a blob with a damaged header keeps its volume, and what it replaced does n
   expect((await reopened.get('a'))?.data.equals(bodyOf('healed'))).toBe(true)
 })
 
-test('a blob that has ended gives its space back and stays gone', async () => {
+test('the space of an expired blob is reclaimed, and the blob stays gone', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put('a', bodyOf('before'))
@@ -160,11 +160,11 @@ test('a blob that has ended gives its space back and stays gone', async () => {
   expect(await (await openStore({ path })).get('a')).toBeUndefined()
 })
 
-test('a store compacts by itself if it is told how much garbage is too much', async () => {
+test('a store compacts automatically if it has a garbage threshold', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, compactGarbageRatio: 0.5, compactIntervalMs: 20 })
   for (let number = 0; number < 20; number++) await store.put(`${number}`, bodyOf(`${number}`))
-  // Together, or a compaction may come between them and leave less garbage than it is told.
+  // In one batch, or a compaction may run between them and leave less garbage than the threshold.
   await Promise.all(Array.from({ length: 15 }, (_, number) => store.delete(`${number}`)))
   const garbage = async () => (await store.stats()).volumes.some(({ garbageBytes = 0 }) => garbageBytes > 0)
   await until(async () => bytesOnDisk(path) < 6 * blobBytes && !(await garbage()), 'the space is given back')
@@ -172,7 +172,7 @@ test('a store compacts by itself if it is told how much garbage is too much', as
     expect((await store.get(`${number}`))?.data.equals(bodyOf(`${number}`))).toBe(true)
 })
 
-test('the photos of a volume of format 1 go to one of format 2', async () => {
+test('the photos of a volume of format 1 are moved to one of format 2', async () => {
   const { path, contents } = storeOfFormat1()
   const store = await openStore({ path, compactGraceMs: 0 })
   await store.delete('posters/orange.bmp')

@@ -1,4 +1,4 @@
-// A copy of a data directory may name volumes as emptied whose photos are nowhere else in the copy.
+// A copy of a data directory may list volumes as emptied whose photos are nowhere else in the copy.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-// A photo with damaged data moves as it is. So it keeps no volume, is never served, and hides what it replaced.
+// A photo with damaged data is moved unchanged. So it pins no volume, is never served, and hides what it replaced.
 import { existsSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -10,7 +10,7 @@ import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
 
 skipDirectoryLocks()
 
-/** The first volume has the old photo and no other garbage. The second has the damaged one, and much. */
+/** The first volume has the old photo and no other garbage. The second has the damaged one, and much garbage. */
 async function storeWithDamage(sizeBytes: number) {
   const path = temporaryDirectory()
   const filler = Buffer.alloc(Math.min(1_000_000, 2 * sizeBytes))
@@ -33,7 +33,7 @@ async function expectDamaged(store: Store): Promise<void> {
 }
 
 test.each([20_000, 1_500_000])(
-  'of %i bytes: the space comes back, and a replica heals it',
+  'of %i bytes: the space is reclaimed, and a replica repairs it',
   async (sizeBytes) => {
     const { options, path, damagedPath, data, version } = await storeWithDamage(sizeBytes)
     const store = await openStore({ ...options, path })

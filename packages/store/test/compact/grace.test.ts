@@ -47,7 +47,7 @@ async function expectPhotos(store: Store): Promise<void> {
   for (const name of ['b', 'c']) expect((await store.get(name))?.data.equals(bodyOf(name)), name).toBe(true)
 }
 
-test('it stays for the grace time, is not compacted again, and goes after it, also after a restart', async () => {
+test('an emptied volume stays for the grace period, is not compacted again, and is then removed, also after a restart', async () => {
   const { path, store } = await emptiedStore()
   expect(existsSync(volumePath(path))).toBe(true)
   expect((await store.compact()).volumes).toEqual([])
@@ -67,7 +67,7 @@ test('it stays for the grace time, is not compacted again, and goes after it, al
   await untilRemoved(join(path, 'retired.json'))
 })
 
-test('a store that is opened to read removes nothing', async () => {
+test('a read-only store removes nothing', async () => {
   const { path, store } = await emptiedStore()
   await store.close()
   const files = readdirSync(join(path, 'volumes'))
@@ -80,7 +80,7 @@ test('a store that is opened to read removes nothing', async () => {
   expect(readdirSync(join(path, 'volumes'))).toEqual(files)
 })
 
-test('when the disk is nearly full, nothing waits', async () => {
+test('when the disk is nearly full, there is no grace period', async () => {
   const { path, store } = await emptiedStore()
   expect(existsSync(volumePath(path))).toBe(true)
   await store.close()
@@ -96,7 +96,7 @@ test('`backpack hold` keeps it longer, until the release', async () => {
   expect(held.stdout).toMatch(/^No volume is removed until \d{4}-.*Z\. When the copy is done: backpack hold /)
   for (const name of ['a', 'b', 'c']) await store.put(name, bodyOf(name))
   await store.delete('a')
-  // Without a grace time, the volume would be gone when this resolves.
+  // Without a grace period, the volume would be gone when this resolves.
   await store.compact()
   expect(existsSync(volumePath(path))).toBe(true)
   expect(await backpack(['hold', path, '--release', '--json'])).toMatchObject({
@@ -107,7 +107,7 @@ test('`backpack hold` keeps it longer, until the release', async () => {
   await expectPhotos(store)
 })
 
-test('`backpack hold` waits for a removal that has begun, so that no file goes after it', async () => {
+test('`backpack hold` waits for a removal that has begun, so that no file disappears after it', async () => {
   const path = temporaryDirectory()
   const removal = { hasBegun: false, mayGoOn: false }
   const remove = async (file: string) => {
@@ -140,7 +140,7 @@ test('`backpack hold` does not wait for the removal of a store that was killed',
   expect(await backpack(['hold', path])).toMatchObject({ code: 0 })
 })
 
-test('a hold does not outlast the time of eraseAfterMs', async () => {
+test('a hold does not outlast eraseAfterMs', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, eraseAfterMs: 200 })
   await backpack(['hold', path])
@@ -155,14 +155,14 @@ test.each([
   ['--for', '8d'],
   ['--for', '0'],
   ['--for', 'long'],
-])('it refuses %s %s', async (...args) => {
+])('it rejects %s %s', async (...args) => {
   const path = temporaryDirectory()
   await (await openStore({ path })).close()
   expect(await backpack(['hold', path, ...args])).toMatchObject({ code: 2 })
   expect(existsSync(join(path, 'hold.json'))).toBe(false)
 })
 
-test('it makes no store', async () => {
+test('it creates no store', async () => {
   const path = temporaryDirectory()
   expect(await backpack(['hold', path])).toMatchObject({ code: 1 })
   expect(readdirSync(path)).toEqual([])

@@ -1,4 +1,4 @@
-// However a hold began, it ends.
+// Every hold expires, however it began.
 import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -16,17 +16,17 @@ function heldBy(text: string, { beganAgoMs = 0 } = {}): boolean {
   return isHeld(path)
 }
 
-test('a hold lasts until its time', () => {
+test('a hold lasts until its expiry', () => {
   expect(isHeld(temporaryDirectory())).toBe(false)
   expect(heldBy(JSON.stringify({ untilMs: Date.now() + dayMs }))).toBe(true)
   expect(heldBy(JSON.stringify({ untilMs: Date.now() - 1 }))).toBe(false)
 })
 
-test('a hold from a clock that was years ahead is none', () => {
+test('a hold from a clock that was years ahead is ignored', () => {
   expect(heldBy(JSON.stringify({ untilMs: Date.now() + 900 * dayMs }))).toBe(false)
 })
 
-test('a file that the store cannot read holds it for a week at most', () => {
+test('an unreadable hold file holds the store for a week at most', () => {
   expect(heldBy('', { beganAgoMs: 6 * dayMs })).toBe(true)
   expect(heldBy('', { beganAgoMs: 8 * dayMs })).toBe(false)
 })

@@ -1,4 +1,4 @@
-// A volume may be removed while somebody is on the way to it.
+// A volume may be removed while a reader is about to access it.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
@@ -12,7 +12,7 @@ import { volumePath } from '../helpers/volume-on-disk.js'
 
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
 
-/** Real files. Whoever reads the index log of volume 1 waits for `gate.open`. */
+/** Real files. Any reader of the index log of volume 1 waits for `gate.open`. */
 function filesWithGate(gate: { open: Promise<void> }): DiskFiles {
   return {
     ...nodeDiskFiles,
@@ -35,7 +35,7 @@ function filesWithGate(gate: { open: Promise<void> }): DiskFiles {
   }
 }
 
-test('a compaction that comes late to a removed volume harms no other file', async () => {
+test('a compaction that reaches a volume after its removal harms no other file', async () => {
   const path = temporaryDirectory()
   const skip = skippableTime('clock', 'timers')
   const gate = { open: Promise.resolve() }

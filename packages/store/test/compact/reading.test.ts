@@ -1,4 +1,4 @@
-// How compaction reads what it moves: many needles at once, though each has its own fate.
+// How compaction reads what it moves: many needles at once, but each succeeds or fails independently.
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../src/index.js'
@@ -14,7 +14,7 @@ async function fill(store: Store): Promise<void> {
   for (let number = 0; number < blobs; number += 3) await store.delete(`${number}`)
 }
 
-test('needles that are close to each other are read together, and arrive whole', async () => {
+test('needles that are close to each other are read together, and arrive intact', async () => {
   const files = new WatchedDisk()
   const store = await openStore({ files })
   await fill(store)
@@ -27,7 +27,7 @@ test('needles that are close to each other are read together, and arrive whole',
   }
 })
 
-test('what the disk does not give back stays, and all others move', async () => {
+test('unreadable needles stay, and all others are moved', async () => {
   const files = new WatchedDisk()
   const store = await openStore({ files })
   await fill(store)

@@ -1,4 +1,4 @@
-// The tombstone of a deleted photo goes when nothing can need it any more, and not before.
+// The tombstone of a deleted photo is dropped when nothing can need it any more, and not before.
 // @module-tag redis
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -34,13 +34,13 @@ async function expectHalf(store: Store, { known }: { known: boolean }): Promise<
   }
 }
 
-test.each(['table', 'redis'])('with standalone they go, key map %s', async (kind) => {
+test.each(['table', 'redis'])('with standalone tombstones are dropped, key map %s', async (kind) => {
   const path = temporaryDirectory()
   const redis = kind === 'redis' ? await startRedis() : undefined
   const keyMap: StoreOptions['keyMap'] =
     redis === undefined ? undefined : { kind: 'redis', redis: { port: redis.port, ...patientRedis } }
   const store = await halfDeleted({ path, standalone: true, keyMap })
-  // The first one removes the photos, the second one what kept them deleted.
+  // The first one removes the photos, the second one their tombstones.
   await store.compact(all)
   await expectHalf(store, { known: true })
   await store.put('21', bodyOf('21'))
@@ -57,13 +57,13 @@ test.each(['table', 'redis'])('with standalone they go, key map %s', async (kind
   for (let number = 2; number <= 10; number++) expect(await isKnown(again, `${number}`)).toBe(false)
 })
 
-test('without it they stay until a replicator says that all nodes know of the deletions', async () => {
+test('without standalone tombstones stay until a replicator reports that all nodes know of the deletions', async () => {
   const store = await halfDeleted({})
   for (let round = 0; round < 3; round++) await store.compact({ garbageRatioMin: 0.000_1 })
   await expectHalf(store, { known: true })
 })
 
-test('they stay while a volume has an older needle of the name', async () => {
+test('tombstones stay while a volume has an older needle of the name', async () => {
   const path = temporaryDirectory()
   const options = { path, standalone: true, volumeBytesMax: 60_000 }
   const store = await openStore(options)

@@ -1,4 +1,4 @@
-// A power cut may leave a hole in the last upload of many photos. Nobody was told that these are stored.
+// A power cut may leave a hole in the last batch of photos. None of them was acknowledged.
 import { existsSync, statSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -7,7 +7,7 @@ import { appendNeedle, patch, volumePath } from '../helpers/volume-on-disk.js'
 
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
 
-test('a volume with such a hole goes when it is compacted, and the tombstones that it kept', async () => {
+test('compaction removes a volume with such a hole, and the tombstones that it pinned', async () => {
   const path = temporaryDirectory()
   const options = { path, standalone: true, volumeBytesMax: 60_000 }
   const store = await openStore(options)
@@ -29,7 +29,7 @@ test('a volume with such a hole goes when it is compacted, and the tombstones th
   expect(await again.openBlob('a')).toBeUndefined()
 })
 
-test('so does one with parts of a copy that an earlier compaction was making', async () => {
+test('compaction removes a volume with a partial copy from an earlier compaction', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, volumeBytesMax: 60_000 })
   const { version } = await store.put('a', bodyOf('a'))
@@ -39,7 +39,7 @@ test('so does one with parts of a copy that an earlier compaction was making', a
   const { size } = statSync(volumePath(path))
   appendNeedle(volumePath(path), bodyOf('a'), { name: Buffer.from('a'), version })
   appendNeedle(volumePath(path), bodyOf('whole'), { name: Buffer.from('whole'), version: 2n ** 60n })
-  // The header of the copy is whole, its data is not.
+  // The header of the copy is complete, its data is not.
   patch(volumePath(path), size + 1_024, Buffer.alloc(1_024))
   const again = await openStore({ path, volumeBytesMax: 60_000 })
   expect((await again.stats()).volumes[0]?.damagedRegions).toBe(1)

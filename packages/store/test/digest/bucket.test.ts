@@ -24,7 +24,7 @@ describe('bucket', () => {
     expect(names.map((name) => slotOf(hashOfName(Buffer.from(name))))).toEqual([3, 7, 14, 3])
   })
 
-  test('parts of a bucket are of about one size', () => {
+  test('parts of a bucket are of about equal size', () => {
     const counts = new Array<number>(10).fill(0)
     for (let number = 0; number < 160_000; number++) {
       const hash = hashOfName(Buffer.from(`photo-${number}.jpg`))
@@ -34,13 +34,13 @@ describe('bucket', () => {
     expect(Math.max(...counts)).toBeLessThan(1150)
   })
 
-  test('a bucket is written as hour and slot, and read again', () => {
+  test('a bucket is written as hour and slot, and parsed back', () => {
     expect(formatBucket(toBucket(485_000, 15))).toBe('485000-15')
     expect(parseBucket('485000-15')).toBe(toBucket(485_000, 15))
   })
 
   test.each(['', '1', '1-', '-1', '1-16', 'a-1', '1-1-1', '1.5-1', ' 1-1', '123456789-1'])(
-    '%j is none',
+    '%j is not a bucket',
     (text) => {
       expect(parseBucket(text)).toBeUndefined()
     },
@@ -48,7 +48,7 @@ describe('bucket', () => {
 })
 
 describe('digest sums', () => {
-  test.each([1, 2] as const)('of a live needle and a tombstone are these, in format %i', (format) => {
+  test.each([1, 2] as const)('of a live needle and a tombstone have these values, in format %i', (format) => {
     expect(digestOf([record, deleted], format)).toEqual([
       {
         bucket: '485498-7',
@@ -58,7 +58,7 @@ describe('digest sums', () => {
     ])
   })
 
-  test('do not depend on the order, and come by hour and slot', () => {
+  test('do not depend on the order, and are sorted by hour and slot', () => {
     const records = Array.from({ length: 200 }, (_, number) => ({
       ...record,
       name: Buffer.from(`name ${number}`),
@@ -78,7 +78,7 @@ describe('digest sums', () => {
     { what: 'checksum', other: { ...record, dataChecksum: 0 } },
     { what: 'kind', other: deleted },
     { what: 'details checksum', other: { ...record, detailsChecksum: 1 } },
-  ])('another $what gives another digest', ({ other }) => {
+  ])('a different $what gives a different digest', ({ other }) => {
     expect(digestOf([other])).not.toEqual(digestOf([record]))
   })
 })

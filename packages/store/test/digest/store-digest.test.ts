@@ -1,4 +1,4 @@
-// What a store says it holds: the same as any other store with the same blobs, however they came there.
+// A store's digest equals that of any other store with the same blobs, however they were written.
 // @module-tag redis
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -21,7 +21,7 @@ const hourMs = 3_600_000
 const firstHour = 450_000
 const always = Number.MAX_SAFE_INTEGER
 
-/** A version of so many hours and milliseconds after the first hour. */
+/** A version the given hours and milliseconds after the first hour. */
 function versionAt(hours: number, ms = 0): bigint {
   return (BigInt((firstHour + hours) * hourMs + ms) << 16n) | 7n
 }
@@ -42,7 +42,7 @@ async function listOf(store: Store, options: Partial<DigestListOptions> = {}): P
   return pages.flat().sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
-/** On a busy machine the digests before it may take longer than one waits for its turn. */
+/** On a busy machine the digests queued before it may take longer than its wait timeout. */
 async function whenFree<T>(ask: () => Promise<T>): Promise<T> {
   while (true) {
     try {
@@ -75,7 +75,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
     return openStore({ ...options, keyMap: { kind: 'redis', redis: { port: redis.port, ...patientRedis } } })
   }
 
-  test('a blob that has ended counts as the tombstone that a replica may have in its place', async () => {
+  test('an expired blob counts as the tombstone that a replica may have in its place', async () => {
     const [one, two] = [await open(), await open()]
     const version = versionAt(3)
     await one.put('a', Buffer.from('over'), { version, expiresAtMs: Date.now() - 1_000 })
@@ -87,7 +87,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
     expect(counts(await digestOf(one))).toEqual({ live: 1, tombstones: 1 })
   })
 
-  test('two stores that took the same blobs in another order give the same digest', async () => {
+  test('two stores that stored the same blobs in a different order give the same digest', async () => {
     const [one, two] = [await open(), await open({ volumeBytesMax: 4096 })]
     await fill(one, names)
     await fill(two, names)
@@ -98,7 +98,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
     expect(await listOf(two)).toEqual(await listOf(one))
   })
 
-  test('what was overwritten or deleted counts once, as what it is now', async () => {
+  test('an overwritten or deleted blob counts once, in its current state', async () => {
     const store = await open()
     await store.put('a', Buffer.from('old'), { version: versionAt(0) })
     await store.put('a', Buffer.from('new'), { version: versionAt(1) })
@@ -125,7 +125,7 @@ describe.each(['table', 'redis'])('with the key map %s', (kind) => {
   })
 })
 
-test('nothing stored: nothing in the digest', async () => {
+test('an empty store has an empty digest', async () => {
   const store = await openStore()
   expect(await digestOf(store)).toEqual([])
   expect(await listOf(store)).toEqual([])
@@ -153,7 +153,7 @@ test('a listing of each bucket gives what its digest counts', async () => {
   expect(listed).toBe(names.length)
 })
 
-test('a range of buckets is listed with both its ends', async () => {
+test('a range of buckets is listed including both bounds', async () => {
   const store = await openStore()
   await fill(store, names)
   const digest = await digestOf(store)
@@ -162,7 +162,7 @@ test('a range of buckets is listed with both its ends', async () => {
   expect((await listOf(store, { bucket: first?.bucket ?? '', to: third?.bucket })).length).toBe(expected)
 })
 
-test('the parts of a listing together are the whole', async () => {
+test('the parts of a listing add up to the full listing', async () => {
   const store = await openStore()
   await fill(store, names)
   const parts = await Promise.all([0, 1, 2].map((part) => whenFree(() => listOf(store, { part, parts: 3 }))))
@@ -179,7 +179,7 @@ test('what was stored since a volume was scanned is found', async () => {
   expect((await listOf(store, { bucket, to: `${firstHour + 5}-15` })).map(({ name }) => name)).toEqual(['b'])
 })
 
-test('a needle that was found damaged does not count until a replica healed it', async () => {
+test('a needle that was found damaged does not count until a replica has repaired it', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   const data = Buffer.alloc(100, 'x')
@@ -206,7 +206,7 @@ test('after reopening, the digest is the same', async () => {
   expect(await digestOf(await openStore({ path, readOnly: true }))).toEqual(digest)
 })
 
-test('a listing that is not read on does not keep others waiting, and is whole when it is', async () => {
+test('a paused listing does not block others, and is complete when resumed', async () => {
   const store = await openStore()
   await fill(store, names)
   const held = store.digestBucket({ beforeMs: always, bucket: '0-0', to: '99999999-15' })
@@ -216,7 +216,7 @@ test('a listing that is not read on does not keep others waiting, and is whole w
   expect([...(first.value as readonly unknown[]), ...rest.flat()]).toHaveLength(names.length)
 })
 
-test('a digest that nobody wants any more ends', async () => {
+test('a digest that is no longer wanted is cancelled', async () => {
   const store = await openStore()
   await fill(store, names)
   const reason = new Error('gone')
@@ -225,7 +225,7 @@ test('a digest that nobody wants any more ends', async () => {
   expect(counts(await digestOf(store)).live).toBe(names.length)
 })
 
-test('a closed store gives no digest, and one under way ends', async () => {
+test('a closed store gives no digest, and one in flight is stopped', async () => {
   const store = await openStore()
   await fill(store, [...names, ...names.map((name) => `more ${name}`)])
   const list = store.digestBucket({ beforeMs: always, bucket: '0-0', to: '99999999-15' })
@@ -235,7 +235,7 @@ test('a closed store gives no digest, and one under way ends', async () => {
   expect(() => store.digest({ beforeMs: always })).toThrow('closed')
 })
 
-test.each([{ bucket: '1-16' }, { bucket: '1-1', to: 'x' }])('%j is no bucket', async (options) => {
+test.each([{ bucket: '1-16' }, { bucket: '1-1', to: 'x' }])('%j is not a bucket', async (options) => {
   const store = await openStore()
   await expect(listOf(store, options)).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
 })

@@ -19,7 +19,7 @@ async function digestOf(store: Store, tombstonesFromMs?: number): Promise<Digest
   return buckets
 }
 
-test('a store alone keeps every tombstone, and remembers the time that it was given', async () => {
+test('a single store keeps every tombstone, and remembers the time that it was given', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   expect(store.tombstones.safeBeforeMs).toBe(0)
@@ -33,13 +33,13 @@ test('a store alone keeps every tombstone, and remembers the time that it was gi
   expect((await openStore({ path })).tombstones.safeBeforeMs).toBe(safeBeforeMs)
 })
 
-test.each([-1, 0.5, Number.NaN, Date.now() + dayMs])('%d is no time in the past', async (time) => {
+test.each([-1, 0.5, Number.NaN, Date.now() + dayMs])('%d is not a time in the past', async (time) => {
   const store = await openStore()
   await expect(store.tombstones.raise(time)).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
   expect(store.tombstones.safeBeforeMs).toBe(0)
 })
 
-test('a file that cannot be read keeps all tombstones', async () => {
+test('an unreadable file keeps all tombstones', async () => {
   const path = temporaryDirectory()
   await (await openStore({ path })).close()
   fs.writeFileSync(join(path, 'tombstones.json'), '{"safeBeforeMs":')
@@ -55,7 +55,7 @@ test('without other stores, every deletion so far is known to all', async () => 
   expect((await openStore({ standalone: true })).tombstones.safeBeforeMs).toBeGreaterThanOrEqual(startMs)
 })
 
-test('stores agree of which only one has dropped old tombstones', async () => {
+test('stores agree when only one has dropped old tombstones', async () => {
   const [one, two] = [await openStore(), await openStore()]
   const nowMs = Date.now()
   for (const store of [one, two]) {

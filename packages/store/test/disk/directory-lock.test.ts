@@ -11,7 +11,7 @@ interface Owner {
   startTicks: string
 }
 
-/** A directory with one lock file as earlier releases write it, made from our own by changing what it says. */
+/** A directory with one lock file as earlier releases write it, made from our own by changing its content. */
 function withLock(change: (own: Owner) => Owner | string, ageMs = 0): string {
   const path = temporaryDirectory()
   const lock = DirectoryLock.take(path)
@@ -30,7 +30,7 @@ function lockIn(path: string): string {
   return join(path, readdirSync(path)[0] as string)
 }
 
-/** Changes what a lock says, but not which file it is. It then looks as if another container of this machine had made it. */
+/** Changes the content of a lock, but not which file it is. It then looks as if another container of this machine had made it. */
 function moveToContainer(path: string): void {
   const owner = JSON.parse(readFileSync(lockIn(path), 'utf8')) as Owner
   const [, boot] = owner.place.split(' ')
@@ -42,19 +42,19 @@ function take(path: string): void {
   onTestFinished(() => lock.release())
 }
 
-test('the lock of a living process holds', () => {
+test('the lock of a live process is valid', () => {
   const path = withLock((own) => own)
   expect(() => take(path)).toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
   expect(DirectoryLock.ownerOf(path)).toBe(process.pid)
 })
 
-test('the lock of a process whose pid is another one now does not hold', () => {
+test('the lock of a process whose pid was reused is stale', () => {
   const path = withLock((own) => ({ ...own, startTicks: '1' }))
   take(path)
   expect(readdirSync(path)).toHaveLength(1)
 })
 
-test('the lock of a process that is gone does not hold', () => {
+test('the lock of a dead process is stale', () => {
   take(withLock((own) => ({ ...own, pid: 2 ** 22 + 1 })))
 })
 
@@ -65,14 +65,14 @@ test('a lock that is half-written counts as held', () => {
   )
 })
 
-test('a lock from another host holds while it is touched, and no longer', () => {
+test('a lock from another host is valid while it is touched, and no longer', () => {
   const elsewhere = (own: Owner) => ({ ...own, place: 'another-host boot pid:[1]' })
   const fresh = withLock(elsewhere, 20_000)
   expect(() => take(fresh)).toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
   take(withLock(elsewhere, 60_000))
 })
 
-test('a copy of a directory that is in use is free, and the original is not', () => {
+test('a copy of a directory that is in use is unlocked, and the original is not', () => {
   const path = temporaryDirectory()
   take(path)
   const copy = join(temporaryDirectory(), 'copy')
@@ -82,12 +82,12 @@ test('a copy of a directory that is in use is free, and the original is not', ()
   expect(() => take(path)).toThrow(expect.objectContaining({ code: 'DIRECTORY_LOCKED' }))
 })
 
-test('a lock that a power cut left empty does not hold', () => {
+test('a lock that a power cut left empty is stale', () => {
   take(withLock(() => ''))
   take(withLock(() => '\0'.repeat(100)))
 })
 
-test('the lock of another container holds as long as its process lives, and not a moment longer', async () => {
+test('the lock of another container is valid as long as its process lives, and not a moment longer', async () => {
   const path = temporaryDirectory()
   const holder = await startLockHolder(path)
   moveToContainer(path)

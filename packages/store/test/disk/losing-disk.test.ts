@@ -1,4 +1,4 @@
-// The disk that the power cut tests stand on has to forget what it should, and nothing else.
+// The simulated disk of the power cut tests must lose unsynced data, and nothing else.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -14,7 +14,7 @@ function makeDisk() {
   return { root, after, disk: new LosingDisk(root) }
 }
 
-test('only what was written before a sync is there after a power cut', async () => {
+test('only what was written before a sync survives a power cut', async () => {
   const { root, after, disk } = makeDisk()
   const file = await disk.open(join(root, 'a'), 'wx+')
   await disk.syncDirectory(root)
@@ -28,7 +28,7 @@ test('only what was written before a sync is there after a power cut', async () 
   await file.close()
 })
 
-test('what a failed sync should have covered can be read, and no later sync saves it', async () => {
+test('what a failed sync should have covered can be read, and no later sync persists it', async () => {
   const trouble = new TroubledDisk()
   const root = temporaryDirectory()
   const after = join(temporaryDirectory(), 'after')
@@ -62,7 +62,7 @@ test('a synced file whose folder was not synced is lost, and so is a new folder'
   expect(existsSync(join(after, 'folder'))).toBe(false)
 })
 
-test('a rename is there after the folder was synced, and either name before', async () => {
+test('a rename is durable after the folder was synced, and either name may survive before', async () => {
   for (const synced of [false, true]) {
     const { root, after, disk } = makeDisk()
     const file = await disk.open(join(root, 'a.tmp'), 'wx+')

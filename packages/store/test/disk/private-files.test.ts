@@ -6,7 +6,7 @@ import { openStore } from '../helpers/open-store.js'
 
 const closed = { directories: 0o700, files: 0o600 }
 
-test('only its own user can read a store, also one that was open to everybody', async () => {
+test('only the owner can read a store, also one that was world-readable', async () => {
   const path = join(temporaryDirectory(), 'photos')
   const first = await openStore({ path })
   await first.put('a', Buffer.from('meow'))
@@ -19,7 +19,7 @@ test('only its own user can read a store, also one that was open to everybody', 
   expect((await second.get('a'))?.data.toString()).toBe('meow')
 })
 
-test('a group that was let in stays in', async () => {
+test('a group that was granted access keeps it', async () => {
   const path = join(temporaryDirectory(), 'photos')
   const first = await openStore({ path })
   await first.put('a', Buffer.from('meow'))

@@ -13,12 +13,12 @@ async function lookedAt(
   return guard
 }
 
-test('without a number the reserve is one volume and 2 % of the disk', async () => {
+test('by default the reserve is one volume and 2 % of the disk', async () => {
   const guard = await lookedAt(2 ** 40, { reserveBytes: undefined, volumeBytesMax: 1_000_000 })
   expect(guard.availableBytes).toBeCloseTo(2 ** 40 - 1_000_000 - 0.02 * guard.totalBytes, 0)
 })
 
-test('bytes claimed are gone until the next look, and what does not fit is DISK_FULL', async () => {
+test('claimed bytes count as used until the next check, and what does not fit is DISK_FULL', async () => {
   const guard = await lookedAt(10_000, { reserveBytes: 4_000, volumeBytesMax: 1 })
   guard.claim(5_000)
   guard.check(1_000)
@@ -26,7 +26,7 @@ test('bytes claimed are gone until the next look, and what does not fit is DISK_
   expect(guard.availableBytes).toBe(1_000)
 })
 
-test('a second look within a second is not made', async () => {
+test('free space is not checked twice within a second', async () => {
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => {
     vi.useRealTimers()

@@ -13,7 +13,7 @@ async function openFile() {
   return { disk, file }
 }
 
-test('writes that are cut short anywhere end as the same bytes', async () => {
+test('short writes at any position produce the same bytes', async () => {
   const random = printedRandom('short writes')
   const { disk, file } = await openFile()
   for (const shorten of [() => 1, (length: number) => random.between(1, length)]) {
@@ -45,7 +45,7 @@ test('a write that writes nothing is a full disk, not an endless loop', async ()
   await writeFully(file, [Buffer.alloc(0)], 0)
 })
 
-test('reading past the end gives what there is', async () => {
+test('reading past the end gives the available bytes', async () => {
   const { file } = await openFile()
   await writeFully(file, [Buffer.from('abc')], 0)
   const buffer = Buffer.alloc(10)
@@ -82,7 +82,7 @@ test('a small read does not wait for large ones that began before it, of which o
   expect(started).toBe(reads.length)
 })
 
-test('large reads that end at the same time resolve one after the other, with a round of the event loop between them', async () => {
+test('large reads that finish at the same time resolve one after the other, with a turn of the event loop between them', async () => {
   const file = fileThatWaits(() => undefined)
   let round = 0
   let isOver = false

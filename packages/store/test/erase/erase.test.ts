@@ -1,4 +1,4 @@
-// What somebody deleted, overwrote or gave an end is gone from the disk in time, and everything else is as it was.
+// Deleted, overwritten and expired photos are erased from the disk in time, and everything else is unchanged.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -37,7 +37,7 @@ async function expectNeighbours(store: Store): Promise<void> {
 test.each([
   ['deleted', (store: Store, name: string) => store.delete(name)],
   ['overwritten', (store: Store, name: string) => store.put(name, Buffer.from('harmless'))],
-])('the bytes, the headers and the type of a photo that was %s are nowhere any more', async (_, forget) => {
+])('the bytes, the headers and the type of a photo that was %s are erased everywhere', async (_, forget) => {
   const { path, store } = await fill()
   expect(filesWith(path, traces).length).toBeGreaterThan(traces.length - 1)
   for (const name of ['small', 'large']) await forget(store, name)
@@ -51,7 +51,7 @@ test.each([
   expect((await again.openBlob('small'))?.deleted).toBe(_ === 'deleted')
 })
 
-test('a photo that has ended is gone, too, and the one before it does not come back', async () => {
+test('an expired photo is erased too, and its previous version does not come back', async () => {
   const skip = skippableTime('clock')
   const { path, store } = await fill()
   await store.put('small', secretOf(900), { contentType, headers, expiresAtMs: Date.now() + hourMs })
@@ -65,7 +65,7 @@ test('a photo that has ended is gone, too, and the one before it does not come b
   expect(readFileSync(volumePath(path)).includes('small')).toBe(true)
 })
 
-test('a photo whose end comes long after it was stored is gone, too', async () => {
+test('a photo that expires long after it was stored is erased too', async () => {
   const path = temporaryDirectory()
   const skip = skippableTime('clock')
   const store = await openStore({ path, ...soon })
@@ -78,7 +78,7 @@ test('a photo whose end comes long after it was stored is gone, too', async () =
   await until(() => filesWith(path, traces).length === 0, 'all is gone')
 })
 
-test('what compaction has put into the bin goes when its time is over', async () => {
+test('what compaction moved to the trash is erased after its retention time', async () => {
   const path = temporaryDirectory()
   const skip = skippableTime('clock')
   const store = await openStore({ path, ...soon, eraseAfterMs: hourMs + 200, keepDeletedMs: hourMs })

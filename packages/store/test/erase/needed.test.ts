@@ -34,7 +34,7 @@ test("with durability 'os', a photo is not erased before the one that replaced i
   expect((await again.get('a'))?.data.equals(first)).toBe(true)
 })
 
-test('of two equal needles both stay, because one may turn out to be damaged, and both go with the photo', async () => {
+test('of two equal needles both stay, because one may turn out to be damaged, and both are erased with the photo', async () => {
   const path = temporaryDirectory()
   await (await openStore({ path })).close()
   const store = await openStore({ path })
@@ -51,7 +51,7 @@ test('of two equal needles both stay, because one may turn out to be damaged, an
   await until(() => countTwins() === 0, 'both are gone')
 })
 
-test('a store that is closed while it erases goes on after the next start', async () => {
+test('a store that is closed while it erases resumes after the next start', async () => {
   const path = temporaryDirectory()
   const options = { path, ...soon }
   const filled = await openStore({ path })

@@ -31,7 +31,7 @@ test('a volume of format 1 with a deleted photo is moved and removed', async () 
 })
 
 test.each(['dataSync', 'write'] as const)(
-  'when a %s fails while it erases, no acknowledged photo is lost, and the old bytes go with their volume',
+  'when a %s fails during erasure, no acknowledged photo is lost, and the old bytes are removed with their volume',
   async (failing) => {
     const path = temporaryDirectory()
     const disk = new TroubledDisk()
@@ -53,7 +53,7 @@ test.each(['dataSync', 'write'] as const)(
   },
 )
 
-test('what a volume has after its seal goes with it', async () => {
+test('bytes after the seal of a volume are removed with the volume', async () => {
   const path = temporaryDirectory()
   const disk = new TroubledDisk()
   const store = await openStore({ path, files: disk, ...soon })
@@ -66,7 +66,7 @@ test('what a volume has after its seal goes with it', async () => {
   expect((await store.get('b'))?.data).toEqual(harmless)
 })
 
-/** A volume in which the index log knows nothing of a damaged needle. */
+/** A volume with a damaged needle that is not in the index log. */
 async function withDamage(at: 'magic' | 'data'): Promise<string> {
   const path = temporaryDirectory()
   const store = await openStore({ path })
@@ -79,7 +79,7 @@ async function withDamage(at: 'magic' | 'data'): Promise<string> {
   return path
 }
 
-test('a damaged part of a volume is overwritten, too', async () => {
+test('a damaged region of a volume is overwritten, too', async () => {
   const path = await withDamage('magic')
   const store = await openStore({ path, ...soon })
   expect(store.recovery[0]?.damagedRegions).toBe(1)
@@ -88,7 +88,7 @@ test('a damaged part of a volume is overwritten, too', async () => {
   expect((await store.get('b'))?.data).toEqual(harmless)
 })
 
-test('a damaged part with the only header of a photo stays until the photo is deleted', async () => {
+test('a damaged region with the only header of a photo stays until the photo is deleted', async () => {
   const path = await withDamage('data')
   const warnings: string[] = []
   const log = { info() {}, error() {}, warn: (_: object, message: string) => warnings.push(message) }
@@ -100,7 +100,7 @@ test('a damaged part with the only header of a photo stays until the photo is de
   await until(() => isGone(path), 'it is gone')
 })
 
-test('a needle that was half erased when the power went is garbage, and is finished after the next start', async () => {
+test('a needle that was half erased at a power cut is garbage, and is finished after the next start', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, ...soon })
   await store.put('a', secret)

@@ -1,4 +1,4 @@
-// Erasing waits for backups and for those who may want a photo back, and nobody gets zeros in the place of a photo.
+// Erasure waits for backups and for the undelete period, and no reader gets zeros instead of a photo.
 import { readFileSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
@@ -25,7 +25,7 @@ test.each([
   { eraseAfterMs: day, keepDeletedMs: day - 60_000 },
   { eraseAfterMs: 10_000, keepDeletedMs: 1_000 },
 ])(
-  'with %o there is time for three passes, and a backup has half of the time if nobody keeps more',
+  'with %o there is time for three passes, and a backup has half of the time unless retention is longer',
   (options) => {
     const { eraseAfterMs, keepDeletedMs = 0 } = options
     const { ageMs, heldAgeMs, moveAgeMs, emptiedMsMax, everyMs } = erasureTimes(options)
@@ -38,7 +38,7 @@ test.each([
   },
 )
 
-test('a photo died when it was replaced or ended, whatever came first; in the future means now', () => {
+test('the deletion time is that of replacement or expiry, whichever came first; a future time means now', () => {
   const at = (ms: number) => BigInt(ms) << 16n
   const nowMs = Date.now()
   const photo = { version: at(1_000), endSeconds: 0 }
@@ -50,14 +50,14 @@ test('a photo died when it was replaced or ended, whatever came first; in the fu
   expect(seenAtMs).toBeLessThanOrEqual(Date.now())
 })
 
-test('keeping deleted photos longer than they may be there is refused', async () => {
+test('a retention time beyond the erasure deadline is rejected', async () => {
   const path = temporaryDirectory()
   const error = await thrownBy(openStore({ path, eraseAfterMs: 1_000, keepDeletedMs: 1_000 }))
   expect(error).toMatchObject({ code: 'INVALID_OPTIONS' })
   expect(error.message).toContain('eraseAfterMs: must be longer than keepDeletedMs')
 })
 
-test('what can be brought back is not erased', async () => {
+test('what can be restored is not erased', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, eraseAfterMs: day, keepDeletedMs: day - 80 })
   await store.put('kept', secret)
@@ -71,7 +71,7 @@ test('what can be brought back is not erased', async () => {
 })
 
 test.each([true, false])(
-  'a backup holds the bytes, though not beyond the promised time (held: %s)',
+  'a backup delays erasure, though not beyond the deadline (held: %s)',
   async (isHeld) => {
     const path = temporaryDirectory()
     // With a stopped clock the photos do not age, so an hour can be scaled down to what makes passes frequent.
@@ -79,7 +79,7 @@ test.each([true, false])(
     const scaledHourMs = 10
     const store = await openStore({ path, eraseAfterMs: 24 * scaledHourMs })
     if (isHeld) await hold(path, { files: nodeDiskFiles, untilMs: Date.now() + day })
-    // The store looks at them in this order.
+    // The store visits them in this order.
     for (const [name, hoursAgo] of [
       ['SECRET 1', 1],
       ['SECRET 13', 13],
@@ -117,7 +117,7 @@ test('a download of a photo that is erased meanwhile ends with an error, and get
   expect((await store.stats()).damagedReads).toBe(0)
 })
 
-test('a needle that is erased while somebody reads the volume is no damage for him', async () => {
+test('a needle that is erased while the volume is being read is not reported as damage', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, eraseAfterMs: 100, flushIntervalMs: 10 })
   await store.put('a', secret)
@@ -125,7 +125,7 @@ test('a needle that is erased while somebody reads the volume is no damage for h
   await store.delete('a')
   const before = readFileSync(volumePath(path))
   await until(() => isGone(path), 'it is gone')
-  // The first read gets the old header with zeros behind it.
+  // The first read gets the old header with zeros after it.
   const torn = Buffer.from(before).fill(0, 200, 2_000)
   let reads = 0
   const files: DiskFiles = {

@@ -25,7 +25,7 @@ const change = fc.oneof(
   { weight: 3, arbitrary: fc.record({ kind: fc.constant('delete' as const), name }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('undelete' as const), name }) },
 )
-/** After so many calls of the disk. */
+/** After this many disk calls. */
 const after = fc.integer({ min: 1, max: 60 })
 const seed = fc.option(fc.nat(), { nil: undefined })
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -74,18 +74,18 @@ const upkeep: fc.Arbitrary<Upkeep> = fc.record({
   hashBits: fc.constantFrom(undefined, undefined, 2),
   /** Larger photos go straight to the end of a volume. */
   heldBytesMax: fc.constantFrom(undefined, 300),
-  /** Seldom, because its process takes longer to start than all else. */
+  /** Rare, because its process takes longer to start than everything else. */
   nameIndex: fc.constantFrom(undefined, undefined, true, undefined, undefined),
 })
 const steps = fc.array(step, { minLength: 10, maxLength: 100, size: 'max' })
 
-/** So long a smaller example of a failure is looked for, at most. The first one needs a minute on a busy machine. */
+/** The time limit for shrinking a failing example. The first one needs a minute on a busy machine. */
 const smallerExampleMs = 180_000
 /** A store waits for its disk most of the time. */
 const storesAtOnce = 4
 const base = commonTemporaryDirectory()
 
-test('after any sequence every name is what the last acknowledged step made of it', async () => {
+test('after any sequence every name reflects its last acknowledged step', async () => {
   const { seed: first } = printedRandom('any compaction')
   const stepsMin = faultCount('steps', { short: 600, full: 50_000 })
   const counts = new Map<string, number>()

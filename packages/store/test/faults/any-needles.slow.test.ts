@@ -16,7 +16,7 @@ import { appendNeedle } from '../helpers/volume-on-disk.js'
 
 skipDirectoryLocks()
 
-/** What the newest needle of a name is. */
+/** The state of the newest needle of a name. */
 interface Newest {
   readonly kind: 'photo' | 'ended' | 'deleted' | 'newer release'
   /** At least that of the needle. */
@@ -172,7 +172,7 @@ class Round {
   }
 }
 
-test('photos, deletions and needles of a newer release are after any restart what they were', async () => {
+test('photos, deletions and needles of a newer release are unchanged after any restart', async () => {
   const random = printedRandom('any needles')
   const rounds = faultCount('rounds', { short: 6, full: 200 })
   for (let round = 0; round < rounds; round++) await new Round(random).run(25)

@@ -1,4 +1,4 @@
-// One store that takes a sequence of steps, some of which end it or trouble its disk, and a model of what it must answer.
+// One store that runs a sequence of steps, some of which crash it or inject disk faults, and a model of its expected responses.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
@@ -17,13 +17,13 @@ export type Change =
       readonly kind: 'put'
       readonly name: string
       readonly sizeBytes: number
-      /** The photo has ended when it comes, and so counts as deleted. */
+      /** The photo has already expired on arrival, and so counts as deleted. */
       readonly ended: boolean
     }
   | { readonly kind: 'delete'; readonly name: string }
   | { readonly kind: 'undelete'; readonly name: string }
 
-/** `ends` says what ends the first attempt to open the store again. */
+/** `ends` says what interrupts the first attempt to open the store again. */
 interface Restart {
   readonly kind: 'restart'
   readonly ends: 'crash' | 'power cut' | 'EIO' | undefined
@@ -41,19 +41,19 @@ export type Step =
   | Change
   | Compact
   | Restart
-  /** The process dies after so many writes, syncs and removals. */
+  /** The process dies after this many writes, syncs and removals. */
   | { readonly kind: 'crash'; readonly after: number }
   /** The same for the machine. Without a seed, only what was synced is left. With one, also any part of the rest. */
   | { readonly kind: 'power cut'; readonly after: number; readonly seed: number | undefined }
   /** One call of the next step fails. */
   | { readonly kind: 'EIO'; readonly after: number }
   | { readonly kind: 'failed sync'; readonly after: number }
-  /** The disk has only so much room during the next step. */
+  /** The disk has only this much space during the next step. */
   | { readonly kind: 'ENOSPC'; readonly leftBytes: number }
-  /** The disk takes only a part of each write during the next step. */
+  /** The disk accepts only a part of each write during the next step. */
   | { readonly kind: 'short writes'; readonly seed: number }
 
-/** What a store does by itself, and what it may forget. */
+/** The store's maintenance, and what it may forget. */
 export interface Upkeep
   extends Pick<
     StoreOptions,
@@ -70,16 +70,16 @@ export interface Upkeep
   readonly standalone: boolean
 }
 
-/** Of the event loop. Enough for an upload to overtake. */
+/** Turns of the event loop. Enough for an upload to overtake. */
 const slowWriteTurns = 40
 
 export class AnySteps {
   readonly #base: string
   readonly #upkeep: Upkeep
   readonly #expected: ExpectedBlobs
-  /** All that every name ever had. */
+  /** The full history of every name. */
   readonly #photos = new Map<string, readonly Buffer[]>()
-  /** From the top: the process, what the system remembers and syncs, the disk. */
+  /** From the top: the process, the page cache, the disk. */
   #process: KillableFiles
   #system: LosingDisk
   readonly #disk = new TroubledDisk(threadlessFiles(new SeededRandom(1)))
@@ -90,7 +90,7 @@ export class AnySteps {
   #wasChanging = false
   /** Whether a power cut has left any part of such a change. */
   #mayBeTorn = false
-  /** Volumes that stay because of that: an upload with a whole header and torn data looks like a photo that has decayed. */
+  /** Volumes that stay because of that: an upload with a complete header and torn data looks like a photo with bit rot. */
   readonly #torn = new Set<number>()
   #troubled = false
   #failed = false
@@ -106,7 +106,7 @@ export class AnySteps {
     this.#process = new KillableFiles(this.#system)
   }
 
-  /** Throws if the store has lost something, brought something back or made something up. */
+  /** Throws if the store has lost, resurrected or invented data. */
   async run(steps: readonly Step[]): Promise<void> {
     try {
       await this.#restart()
@@ -189,7 +189,7 @@ export class AnySteps {
 
   /**
    * Half of the changes begin at once. The others come at the worst moment: when their photo is being written, and that write is slow.
-   * Returns a function that begins the rest and waits for all.
+   * Returns a function that starts the rest and waits for all.
    */
   #changeMeanwhile(changes: readonly Change[]): () => Promise<void> {
     const waiting = new Set(changes)
@@ -232,17 +232,17 @@ export class AnySteps {
       const isGone = error instanceof StoreError && error.code === 'VERSION_GONE'
       if (!this.#troubled && !isGone) throw error
     }
-    // A store that goes on has stored nothing of what it refused.
+    // A store that keeps running has stored nothing that it rejected.
     for (const attempt of attempts) if (attempt !== done) expected.drop(name, attempt)
   }
 
-  /** Another upload of this moment may have brought it. */
+  /** A concurrent upload may have stored it. */
   #photoOf(name: string, checksum: number | undefined): Attempt | undefined {
     const data = this.#photos.get(name)?.find((photo) => crc32(photo) === checksum)
     return data === undefined ? undefined : { data }
   }
 
-  /** What a change may make of its name. An undelete brings back any photo that was there. */
+  /** The states in which a change may leave its name. An undelete restores any earlier photo. */
   #outcomesOf(change: Change): readonly (Buffer | undefined)[] {
     const photos = this.#photos.get(change.name) ?? []
     if (change.kind === 'undelete') return photos
@@ -297,7 +297,7 @@ export class AnySteps {
     await this.#restart()
   }
 
-  /** Ends the process. If a power cut has come, the next one finds what that has left. */
+  /** Ends the process. After a power cut, the next process finds only what survived it. */
   async #end(): Promise<void> {
     await this.#store?.close()
     if (this.#process.killed && this.#cut !== undefined) {

@@ -1,4 +1,4 @@
-// With 8 bits of hash a thousand names share 256 places of the table: none may ever answer for another.
+// With 8 bits of hash a thousand names share 256 table positions: none may ever be mistaken for another.
 import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { faultCount } from '@backpack/test-cluster/fault-count'
@@ -30,7 +30,7 @@ async function expectTombstones(store: Store, contents: Contents) {
   expect((await store.stats()).keyMap.tombstones).toBe(deleted)
 }
 
-test('1,000 names on 256 hash values live through put, overwrite, delete, put again and rebuild', async () => {
+test('1,000 names on 256 hash values survive put, overwrite, delete, put again and rebuild', async () => {
   const random = printedRandom('collisions')
   const rounds = faultCount('collision rounds', { short: 1, full: 10 })
   const path = temporaryDirectory()

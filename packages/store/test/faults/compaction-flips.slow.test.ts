@@ -1,5 +1,5 @@
 // Bits flip in volumes or index logs while a store runs, and then it compacts. It must serve no wrong byte, and nothing older.
-// What is damaged must say so until it is sent again.
+// A damaged photo must be reported as damaged until it is sent again.
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -24,7 +24,7 @@ interface Stored {
 }
 type Contents = ReadonlyMap<string, Stored>
 
-/** Compacts now and then, so that some needles stand in later volumes than newer ones. */
+/** Compacts now and then, so that some needles are in later volumes than newer ones. */
 async function fill(store: Store, random: SeededRandom): Promise<Contents> {
   const contents = new Map<string, Stored>()
   for (let step = 0; step < 120; step++) {
@@ -39,7 +39,7 @@ async function fill(store: Store, random: SeededRandom): Promise<Contents> {
   return contents
 }
 
-/** Returns the names of damaged photos. Everything else must be as it was. */
+/** Returns the names of damaged photos. Everything else must be unchanged. */
 async function damagedOf(store: Store, contents: Contents): Promise<string[]> {
   const isDamaged = async (name: string, { data }: Stored) => {
     try {
@@ -98,10 +98,10 @@ async function flipAndCompact(kind: string, random: SeededRandom) {
       expect(await damagedOf(store, contents)).toEqual(expected)
     }
   }
-  // Without a compaction, a sound copy may come to an earlier volume than the damaged one.
+  // Without a compaction, an intact copy may land in an earlier volume than the damaged one.
   if (random.chance(0.5)) await compactAndReopen(damaged)
   await sendAgain(store, damaged, contents)
-  // The next start must tell the sound copies from the damaged ones.
+  // The next start must distinguish the intact copies from the damaged ones.
   await store.close()
   store = await Store.open(options)
   expect(await damagedOf(store, contents)).toEqual([])

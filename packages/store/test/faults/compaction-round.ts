@@ -1,4 +1,4 @@
-// One compaction that meets trouble at a given system call, perhaps beside uploads and deletes, and what the store says after it.
+// One compaction with a fault injected at a given system call, optionally during uploads and deletes, and the checks after it.
 import { cpSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
@@ -14,7 +14,7 @@ export type Trouble = (typeof troubles)[number]
 
 type Operation = Parameters<TroubledDisk['fails']>[0]
 
-/** The system calls at which a trouble can make a difference. */
+/** The system calls at which a fault can make a difference. */
 const meets: Readonly<Record<Trouble, (operation: Operation) => boolean>> = {
   EIO: () => true,
   ENOSPC: (operation) => operation === 'write',
@@ -37,9 +37,9 @@ export class CompactionRounds {
   readonly #filled: string
   #observed: ReadonlyMap<string, Observed> = new Map()
   #rounds = 0
-  /** Compactions that the trouble has ended, and those that ended well in spite of it. */
+  /** Compactions that the fault aborted, and those that succeeded despite it. */
   readonly ends = { failed: 0, done: 0 }
-  /** Uploads and deletes beside the compactions. */
+  /** Uploads and deletes concurrent with the compactions. */
   acknowledgements = 0
 
   constructor(options: CompactionRoundsOptions) {
@@ -47,7 +47,7 @@ export class CompactionRounds {
     this.#filled = join(options.base, 'filled')
   }
 
-  /** Fills the store with which every round begins. Returns at how many system calls of its compaction each trouble can come. */
+  /** Fills the store with which every round begins. Returns at how many system calls of its compaction each fault can occur. */
   async fill(): Promise<Readonly<Record<Trouble, number>>> {
     const { random } = this.#options
     const store = await this.#open(this.#filled)

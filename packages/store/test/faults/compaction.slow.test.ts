@@ -1,4 +1,4 @@
-// A compaction that fails or dies at any system call loses nothing and brings nothing back, and the next one does its work.
+// A compaction that fails or dies at any system call loses nothing and resurrects nothing, and the next one succeeds.
 // @module-tag redis
 import { expect, test } from 'vitest'
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
@@ -35,7 +35,7 @@ async function expectNoProblems(
   await Promise.all(Array.from({ length: roundsAtOnce }, goOn))
 }
 
-/** So many calls from the first to the last one. A single one is in the middle. */
+/** This many calls, spread from the first to the last. A single one is in the middle. */
 function spread(calls: number, count: number): number[] {
   if (count === 1) return [Math.ceil(calls / 2)]
   return Array.from({ length: count }, (_, at) => 1 + Math.round((at * (calls - 1)) / (count - 1)))
@@ -68,7 +68,7 @@ test.each([
   console.log(`compactions that failed: ${rounds.ends.failed}, that ended well: ${rounds.ends.done}`)
 })
 
-test('a power cut during a compaction takes nothing that was acknowledged', async () => {
+test('a power cut during a compaction loses nothing that was acknowledged', async () => {
   const random = printedRandom('power cuts during compactions')
   const rounds = new CompactionRounds({ base: temporaryDirectory(), random })
   const cuts = faultCount('power cuts during a compaction', { short: 1, full: 200 })

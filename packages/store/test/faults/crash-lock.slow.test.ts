@@ -8,7 +8,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { DaemonProcess } from '../helpers/daemon-process.js'
 import { openStore } from '../helpers/open-store.js'
 
-test('a directory whose opening was killed at any moment opens at once', async () => {
+test('a directory opens at once after a process was killed at any moment of opening it', async () => {
   const kills = faultCount('SIGKILLs while opening', { short: 3, full: 200 })
   const random = printedRandom('killed openings')
   const path = temporaryDirectory()
@@ -16,7 +16,7 @@ test('a directory whose opening was killed at any moment opens at once', async (
     const early = new DaemonProcess({ store: { path, reserveBytes: 0 } })
     onTestFinished(() => early.kill())
     await early.opening()
-    // Microseconds matter here: the lock is taken right behind this line.
+    // Microseconds matter here: the lock is taken right after this line.
     const untilMs = performance.now() + 4 * random.next()
     while (performance.now() < untilMs);
     await early.kill()
@@ -25,7 +25,7 @@ test('a directory whose opening was killed at any moment opens at once', async (
   }
 })
 
-test('a lock that was never finished is no lock, and does not stay for ever', async () => {
+test('an unfinished lock does not count, and does not stay forever', async () => {
   const path = temporaryDirectory()
   const young = join(path, 'lock-1-00000001.tmp')
   writeFileSync(young, '{"pid":')

@@ -22,9 +22,9 @@ interface Plan {
   readonly title: string
   readonly options: Partial<StoreOptions>
   readonly kills: { readonly short: number; readonly full: number }
-  /** Kills the recovery too, now and then. */
+  /** Kills the recovery too, occasionally. */
   readonly killsOpening: boolean
-  /** Removes, cuts or garbles index logs before a restart, now and then. */
+  /** Occasionally removes, truncates or corrupts index logs before a restart. */
   readonly harmsIndex: boolean
 }
 

@@ -1,4 +1,4 @@
-// A full disk stops puts and nothing else: what is there is served, and puts work again once there is space.
+// A full disk stops puts and nothing else: stored blobs are served, and puts work again once there is space.
 // @module-tag linux
 import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -24,7 +24,7 @@ async function expectServed(store: Store, blobs: ReadonlyMap<string, Buffer>): P
   for (const [name, data] of blobs) expect((await store.get(name))?.data.equals(data), name).toBe(true)
 }
 
-/** Puts blobs at once; returns how many the full disk refused. The others are added to `stored`. */
+/** Puts blobs concurrently; returns how many the full disk rejected. The others are added to `stored`. */
 async function putMany(store: Store, stored: Map<string, Buffer>, random: SeededRandom): Promise<number> {
   const base = stored.size
   const blobs = Array.from({ length: 20 }, (_, at) => {
@@ -59,7 +59,7 @@ test.each([
   { bodies: 'in memory', heldBytesMax: undefined },
   { bodies: 'at the ends of volumes', heldBytesMax: 500 },
 ])(
-  'a disk that fills up after any number of bytes, with short writes before, refuses and recovers ($bodies)',
+  'a disk that fills up after any number of bytes, with short writes before, rejects puts and recovers ($bodies)',
   async ({ heldBytesMax }) => {
     const random = printedRandom('full disks')
     const rounds = faultCount('full disks', { short: 6, full: 200 })
@@ -95,7 +95,7 @@ test.each([
   },
 )
 
-test('a disk that is full when a volume has to be made refuses, and leaves no files behind', async () => {
+test('a disk that is full when a volume is created rejects the put, and no files are left behind', async () => {
   const { disk, path, store } = await openTroubled()
   const openFiles = openFilesBelow(path)
   for (const spaceLeftBytes of [0, 30, 64, 80, 103]) {
@@ -109,7 +109,7 @@ test('a disk that is full when a volume has to be made refuses, and leaves no fi
   expect((await store.get('x'))?.data.toString()).toBe('stored')
 })
 
-test('blobs that a full disk refused do not come back after a power cut', async () => {
+test('blobs that a full disk rejected do not come back after a power cut', async () => {
   const random = printedRandom('power cut behind a full disk')
   const rounds = faultCount('power cuts behind a full disk', { short: 6, full: 150 })
   for (let round = 0; round < rounds; round++) {
@@ -133,7 +133,7 @@ test('blobs that a full disk refused do not come back after a power cut', async 
   }
 })
 
-test('an upload that meets the full disk half-way leaves nothing behind', async () => {
+test('an upload that runs out of space halfway leaves nothing behind', async () => {
   const { disk, path, store } = await openTroubled()
   disk.spaceLeftBytes = 700_000
   expect((await thrownBy(store.put('large', Buffer.alloc(3_000_000)))).code).toBe('DISK_FULL')
@@ -142,7 +142,7 @@ test('an upload that meets the full disk half-way leaves nothing behind', async 
   expect(await store.openBlob('large')).toBeUndefined()
 })
 
-test('the reserve is kept free: puts are refused before the disk is full, deletes and gets are not', async () => {
+test('the reserve is kept free: puts are rejected before the disk is full, deletes and gets are not', async () => {
   const { disk, store } = await openTroubled({ reserveBytes: 1_000_000 })
   const data = Buffer.alloc(100_000, 'x')
   await store.put('before', data)
@@ -179,7 +179,7 @@ test('the reserve is kept free: puts are refused before the disk is full, delete
 })
 
 test.skipIf(!canMount())(
-  'on a real file system of 32 MiB puts are refused when it is full and work once a file is removed',
+  'on a real file system of 32 MiB puts are rejected when it is full and work once a file is removed',
   async () => {
     const { path } = mountSmallDisk('32m')
     const random = printedRandom('a real full disk')
@@ -196,7 +196,7 @@ test.skipIf(!canMount())(
     const first = Buffer.alloc(1_000_000)
     await until(async () => (await store.put('first', first)).created, 'a put is accepted')
     stored.set('first', first)
-    // That one may have fitted into what was left: the store looks at the disk again a second after its last look.
+    // That one may have fitted into what was left: the store checks free space again a second after the last check.
     await until(async () => (await store.stats()).availableBytes > 10_000_000, 'the store sees the space')
     expect(await putMany(store, stored, random)).toBe(0)
     expect(stored.size).toBe(whenFull + 21)
@@ -207,7 +207,7 @@ test.skipIf(!canMount())(
   },
 )
 
-test('large uploads that fit one by one, but not together, leave the reserve alone while they arrive', async () => {
+test('large uploads that fit one by one, but not together, do not use the reserve while they arrive', async () => {
   const mebibyte = 1024 * 1024
   const path = temporaryDirectory()
   const incoming = join(path, 'incoming')

@@ -1,4 +1,4 @@
-// One store that erases and meets trouble at a given system call, beside uploads and deletes, and what the store and its disk say after it.
+// One store with a fault injected at a given system call of an erasure, during uploads and deletes, and the checks after it.
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -38,7 +38,7 @@ export class ErasureRounds {
     this.#filled = join(options.base, 'filled')
   }
 
-  /** Fills the store with which every round begins. Returns how many system calls it takes to erase what is dead in it. */
+  /** Fills the store with which every round begins. Returns how many system calls it takes to erase its garbage. */
   async fill(): Promise<number> {
     const { random } = this.#options
     const store = await this.#open(this.#filled)
@@ -159,7 +159,7 @@ export class ErasureRounds {
     return problems
   }
 
-  /** A power cut may damage what was being written. What stood there before must be sound, or erased. */
+  /** A power cut may damage what was being written. What was there before must be intact, or erased. */
   async #newDamageIn(path: string): Promise<string[]> {
     const { volumes } = await checkDirectory(path)
     return volumes.flatMap(({ volumeId, damage }) => {
@@ -226,7 +226,7 @@ async function oldBytesOf(store: Store, path: string, when: string): Promise<str
   )
 }
 
-/** What the store answers wrongly. From then on, what it says must stay. */
+/** The store's wrong responses. From then on, its responses must not change. */
 async function problemsOf(store: Store, expected: ExpectedBlobs, when: string): Promise<string[]> {
   const observed = await observe(store, names)
   const problems = [...observed].flatMap(([name, seen]) => expected.problemWith(name, seen) ?? [])

@@ -1,4 +1,4 @@
-// A store that fails or dies at any system call while it erases loses nothing and brings nothing back, and erases the rest later.
+// A store that fails or dies at any system call while it erases loses nothing and resurrects nothing, and erases the rest later.
 // @module-tag redis
 import { expect, test } from 'vitest'
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'

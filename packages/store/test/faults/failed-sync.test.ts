@@ -1,4 +1,4 @@
-// A failed sync is never tried again: what it covered may be lost though the next one succeeds.
+// A failed sync is never retried: what it covered may be lost though the next one succeeds.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
@@ -54,19 +54,16 @@ test('a failed sync rejects every blob of its batch and seals the volume where i
   expect((await again.put('later', Buffer.from('x'))).location.volumeId).toBe(2)
 })
 
-test.each(['overwrite', 'delete'])(
-  'an %s whose sync failed leaves the blob that was there',
-  async (change) => {
-    const { disk, path, store } = await openWithBlob()
-    disk.fails = (operation, file) => operation === 'dataSync' && file.endsWith('01.volume')
-    const changing = change === 'delete' ? store.delete('before') : store.put('before', Buffer.from('newer'))
-    expect((await thrownBy(changing)).code).toBe('SYNC_FAILED')
-    expect((await store.get('before'))?.data.toString()).toBe('synced')
-    await store.close()
-    const again = await openStore({ path })
-    expect((await again.get('before'))?.data.toString()).toBe('synced')
-  },
-)
+test.each(['overwrite', 'delete'])('an %s whose sync failed leaves the previous blob', async (change) => {
+  const { disk, path, store } = await openWithBlob()
+  disk.fails = (operation, file) => operation === 'dataSync' && file.endsWith('01.volume')
+  const changing = change === 'delete' ? store.delete('before') : store.put('before', Buffer.from('newer'))
+  expect((await thrownBy(changing)).code).toBe('SYNC_FAILED')
+  expect((await store.get('before'))?.data.toString()).toBe('synced')
+  await store.close()
+  const again = await openStore({ path })
+  expect((await again.get('before'))?.data.toString()).toBe('synced')
+})
 
 test('a large blob whose sync failed is not stored and leaves no incoming file', async () => {
   const { disk, path, store } = await openWithBlob()
@@ -88,7 +85,7 @@ test('a write that fails for another reason than space seals the volume as well'
   expect((await store.put('one', Buffer.from('x'))).location.volumeId).toBe(2)
 })
 
-test('a seal that cannot be recorded is fatal: the store says so once and refuses to write', async () => {
+test('a seal that cannot be recorded is fatal: the store reports it once and refuses to write', async () => {
   const { disk, path, store, onFatal } = await openWithBlob()
   disk.fails = (operation, file) =>
     (operation === 'dataSync' && file.endsWith('.volume')) ||
@@ -103,7 +100,7 @@ test('a seal that cannot be recorded is fatal: the store says so once and refuse
   expect(existsSync(sealPath(path))).toBe(false)
 })
 
-test('a seal that a crash left half-made does not stand in the way of the next', async () => {
+test('a seal that a crash left incomplete does not block the next one', async () => {
   const { disk, path, store, onFatal } = await openWithBlob()
   const leftover = await disk.open(`${sealPath(path)}.tmp`, 'wx+')
   await leftover.close()
@@ -113,7 +110,7 @@ test('a seal that a crash left half-made does not stand in the way of the next',
   expect(onFatal).not.toHaveBeenCalled()
 })
 
-test('a seal outlives a power cut right behind the refusal, and nothing refused comes back', async () => {
+test('a seal survives a power cut right after the rejection, and nothing rejected comes back', async () => {
   const random = printedRandom('power cut behind a failed sync')
   const rounds = faultCount('power cuts behind a failed sync', { short: 5, full: 100 })
   for (let round = 0; round < rounds; round++) {
@@ -132,7 +129,7 @@ test('a seal outlives a power cut right behind the refusal, and nothing refused 
   }
 })
 
-test('what a process left that died behind a failed sync survives a power cut, once it was served', async () => {
+test('data from a process that died after a failed sync survives a power cut once it was served', async () => {
   const [root, after] = [temporaryDirectory(), join(temporaryDirectory(), 'after')]
   const disk = new TroubledDisk(unsyncedFiles)
   const plug = new LosingDisk(root, 'none', disk)

@@ -1,4 +1,4 @@
-// A bad disk flips a bit while the store is open: no bit of a needle, flipped, is ever served as a good answer.
+// A bad disk flips a bit while the store is open: no bit of a needle, flipped, is ever served as a successful response.
 import { expect, onTestFinished, test } from 'vitest'
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
@@ -69,7 +69,7 @@ test('no flipped bit of a small needle is served, by any way of reading it, also
   console.log(`bits flipped: ${Math.ceil((needleBytes * 8) / step)}`)
 })
 
-test('what a flipped bit makes of a needle is an error, not a missing blob', async () => {
+test('a needle with a flipped bit gives an error, not a missing blob', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put(name, Buffer.from('a photo of a cat'))
@@ -134,7 +134,7 @@ test('a flipped bit in a chunk spares the ranges that do not touch it, and no ot
   }
 })
 
-test('a stream of a chunked blob gives the sound chunks and then fails, never a wrong byte', async () => {
+test('a stream of a chunked blob gives the intact chunks and then fails, never a wrong byte', async () => {
   const { store, data, prefixBytes, flip } = await openLarge()
   flip(prefixBytes + 3 * chunkBytes + 77, 5)
   const found = await store.getStream(name)
@@ -151,7 +151,7 @@ test('a stream of a chunked blob gives the sound chunks and then fails, never a 
   expect(received.equals(data.subarray(0, received.length))).toBe(true)
 })
 
-test('a copy that is sent again heals a damaged blob', async () => {
+test('a copy that is sent again repairs a damaged blob', async () => {
   for (const lengthBytes of [100, 1_400_000]) {
     const path = temporaryDirectory()
     const store = await openStore({ path })

@@ -1,4 +1,4 @@
-// A sender that goes away in the middle of an upload leaves nothing: no name, no file, no memory taken.
+// A client that disconnects in the middle of an upload leaves nothing: no name, no file, no memory in use.
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -29,7 +29,7 @@ async function expectNothingLeft(store: Store, path: string): Promise<void> {
   expect((await store.get('upload'))?.data.toString()).toBe('the next one')
 }
 
-/** Gives parts of 100 KB up to a length, then does what the test wants. */
+/** Yields chunks of 100 KB up to a length, then does what the test wants. */
 async function* parts(lengthBytes: number, then: () => void): AsyncGenerator<Buffer> {
   for (let sent = 0; sent < lengthBytes; sent += 100_000) yield Buffer.alloc(100_000, 'x')
   then()
@@ -77,7 +77,7 @@ test.each(misfits)('an upload that is %s is %s', async (_, code, lengthBytes, op
   await expectNothingLeft(store, path)
 })
 
-test('an upload larger than allowed is BLOB_TOO_LARGE, announced or not', async () => {
+test('an upload larger than allowed is BLOB_TOO_LARGE, with or without a declared length', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, blobBytesMax: 2_000_000 })
   const source = () => parts(3_000_000, () => undefined)
@@ -89,7 +89,7 @@ test('an upload larger than allowed is BLOB_TOO_LARGE, announced or not', async 
   await expectNothingLeft(store, path)
 })
 
-test('many uploads that fail at once give all their memory back', async () => {
+test('many uploads that fail at once release all their memory', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, memoryBytesMax: 4 * 1024 * 1024 })
   const uploads = Array.from({ length: 60 }, (_, at) =>
@@ -105,7 +105,7 @@ test('many uploads that fail at once give all their memory back', async () => {
   await expectNothingLeft(store, path)
 })
 
-test('a reader that goes away in the middle of a large blob gives its memory back', async () => {
+test('a reader that disconnects in the middle of a large blob releases its memory', async () => {
   const { store } = await open()
   await store.put('large', Buffer.alloc(3_000_000, 'y'))
   const found = await store.getStream('large')

@@ -1,4 +1,4 @@
-// A store whose photos are half deleted gets back to the size of the others, and ten times the photos take ten times as much.
+// A store with half of its photos deleted shrinks to the size of the rest, and the cost grows linearly with the photos.
 import { execFile } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -38,7 +38,7 @@ test('half of the photos deleted and compacted leave the size of the other half'
     expect(diskBytes.compacted).toBeLessThanOrEqual((diskBytes.full / 2) * overLiveSizeMax)
   }
   expect(many.names).toBe(photos / 2)
-  // The time of the processor would depend on who else uses it. The calls of the disk do not.
+  // CPU time would depend on other processes. The number of disk calls does not.
   expect(many.diskCalls).toBeLessThanOrEqual(few.diskCalls * 10 * 1.05)
   expect(many.peakBytes).toBeLessThanOrEqual(few.peakBytes * 10)
 })

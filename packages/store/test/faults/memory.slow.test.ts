@@ -1,4 +1,4 @@
-// What the daemon and the table take, measured from outside of their processes.
+// The memory use of the daemon and the table, measured from outside of their processes.
 // @module-tag linux
 import { forgetPeak, residentBytes } from '@backpack/test-cluster/resident-bytes'
 import { bundleSource } from '@backpack/test-cluster/bundle-source'
@@ -18,7 +18,7 @@ const mebibyte = 1024 * 1024
 const sizeBytes = 20_000_000
 const aboveIdleBytesMax = 300 * mebibyte
 const bytesPerNameMax = 18
-/** A young generation that neither grows nor shrinks, so that resident bytes tell of the table. */
+/** A young generation that neither grows nor shrinks, so that resident bytes reflect the table. */
 const steadyHeap = ['--expose-gc', '--min-semi-space-size=2', '--max-semi-space-size=2']
 /** By how much two runs of one program differ. */
 const processNoiseBytes = 16 * mebibyte
@@ -27,14 +27,14 @@ const waitMs = 600_000
 test('parallel uploads and downloads of 20 MB stay within 300 MB above idle', async () => {
   const count = faultCount('parallel transfers of 20 MB', { short: 4, full: 200 })
   const loadBundle = bundleSource(join(helpers, 'daemon-load.ts'))
-  // On a busy machine a transfer may wait long for its turn. That is no fault here.
+  // On a busy machine a transfer may wait long to be scheduled. That is not a failure here.
   const daemon = new DaemonProcess({
     store: { path: temporaryDirectory(), reserveBytes: 0, waitMsMax: waitMs },
   })
   onTestFinished(() => daemon.kill())
   await daemon.opening()
   const port = await daemon.listening()
-  // One of each first, so that idle means a process that has seen work.
+  // One of each first, so that idle means a process that has warmed up.
   for (const action of ['upload', 'download'] as const)
     await load({ port, action, count: 1, sizeBytes, slowEvery: 0 })
   const idleBytes = residentBytes(daemon.pid).now

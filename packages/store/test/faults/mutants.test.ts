@@ -3,6 +3,6 @@ import { requireFitting } from '@backpack/test-cluster/mutants'
 import { test } from 'vitest'
 import { mutants } from './mutants.js'
 
-test('every mutant fits the source', () => {
+test('every mutant applies to the source', () => {
   for (const mutant of mutants) requireFitting(mutant)
 })

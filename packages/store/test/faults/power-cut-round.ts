@@ -1,4 +1,4 @@
-// One life of a store that ends without warning, and what the next ones find. A round goes on with the directory that
+// One run of a store that ends abruptly, and what the next runs find. A round continues with the directory that
 // the last one left; after some rounds a new one is begun, since many volumes make a round slow.
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ export class PowerCutRounds {
   #directories = 0
   #rounds = 0
   #root: string
-  /** Operations that a store acknowledged before its end came. */
+  /** Operations that a store acknowledged before it crashed. */
   acknowledgements = 0
 
   constructor(cuts: PowerCuts) {
@@ -34,7 +34,7 @@ export class PowerCutRounds {
     mkdirSync(this.#root)
   }
 
-  /** Load, plug, reopen, plug at once, reopen. Returns what was lost or came back; nothing when all is well. */
+  /** Load, power cut, reopen, immediate power cut, reopen. Returns what was lost or came back; nothing when all is well. */
   async powerCut(): Promise<string[]> {
     const { random } = this.#cuts
     this.#beginRound()
@@ -47,7 +47,7 @@ export class PowerCutRounds {
     return this.#reopenTwice(reopened, found)
   }
 
-  /** The same for a process that is killed: the page cache survives it, until the plug is pulled right after. */
+  /** The same for a process that is killed: the page cache survives it, until the power is cut right after. */
   async killThenPowerCut(): Promise<string[]> {
     const { random } = this.#cuts
     this.#beginRound()
@@ -97,7 +97,7 @@ export class PowerCutRounds {
     return problems
   }
 
-  /** Opens the store, asks it for every name, and does one thing more before it is closed. */
+  /** Opens the store, reads every name, and does one thing more before it is closed. */
   async #look(
     files: DiskFiles,
     root: string,
@@ -170,12 +170,12 @@ export class PowerCutRounds {
   }
 }
 
-/** After how many operations of the disk the end comes: often early, when volumes are made. */
+/** After how many disk operations the crash comes: often early, when volumes are created. */
 function pickMoment(random: SeededRandom): number {
   return random.between(1, random.chance(0.4) ? 15 : 300)
 }
 
-/** No two alike; now and then one that comes in through a file. */
+/** All distinct; occasionally one that is spooled through a file. */
 function makeData(random: SeededRandom, label: string): Buffer {
   const lengthBytes = random.chance(0.005) ? random.between(1_048_577, 1_200_000) : random.between(20, 8_000)
   const data = Buffer.alloc(lengthBytes, random.bytes(64))
@@ -183,7 +183,7 @@ function makeData(random: SeededRandom, label: string): Buffer {
   return data
 }
 
-/** Names that scan() gives though they are not there, or does not give though they are. */
+/** Names that scan() lists although they do not exist, or omits although they do. */
 async function unlisted(store: Store, observed: ReadonlyMap<string, Observed>): Promise<string[]> {
   const listed = new Set<string>()
   for await (const { info } of store.scan()) listed.add(info.name)

@@ -20,7 +20,7 @@ function makeRounds(purpose: string, forgets: PowerCuts['forgets'] = 'none'): Po
   return new PowerCutRounds({ base: temporaryDirectory(), random: printedRandom(purpose), forgets })
 }
 
-test('after a power cut at any moment every acknowledged put and delete is there, and nothing half-written', async () => {
+test('after a power cut at any moment every acknowledged put and delete survives, and nothing half-written', async () => {
   const cuts = faultCount('power cuts', { short: 5, full: 300 })
   const rounds = makeRounds('power cuts')
   for (let cut = 1; needsMore(rounds, cut, cuts); cut++)

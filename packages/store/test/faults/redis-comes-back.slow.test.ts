@@ -1,4 +1,4 @@
-// Redis is emptied, restarted older, killed, frozen: what the store answers meanwhile and afterwards.
+// Redis is emptied, restarted older, killed, frozen: how the store responds during that and afterwards.
 // @module-tag redis
 import { expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -36,14 +36,14 @@ async function fill(store: Store, listing: Listing): Promise<void> {
   await forEach(20, 60, (at) => remove(store, listing, `n${at}`))
 }
 
-/** What happened since the snapshot that Redis goes back to. */
+/** What happened since the snapshot that Redis is restored from. */
 async function change(store: Store, listing: Listing): Promise<void> {
   await forEach(50, 80, (at) => put(store, listing, `n${at}`, `changed ${at}`))
   await forEach(80, 110, (at) => remove(store, listing, `n${at}`))
   await forEach(300, 330, (at) => put(store, listing, `n${at}`, `new ${at}`))
 }
 
-/** Nothing but the truth or KEY_MAP_AWAY, however soon one asks. */
+/** Only a correct result or KEY_MAP_AWAY, however early the request. */
 async function expectNoLie(store: Store, listing: Listing): Promise<void> {
   await Promise.all(
     [...listing].map(async ([name, text]) => {
@@ -57,7 +57,7 @@ async function expectNoLie(store: Store, listing: Listing): Promise<void> {
   )
 }
 
-test('a Redis emptied under an open store is noticed by the first lookup and filled again', async () => {
+test('a Redis emptied under an open store is noticed by the first lookup and refilled', async () => {
   const { redis, store, listing } = await begin()
   await fill(store, listing)
   await redis.client.flushall()
@@ -72,7 +72,7 @@ test('a Redis emptied under an open store is noticed by the first lookup and fil
   await expectListing(store, listing)
 })
 
-test('a Redis restarted from an old snapshot under an open store hides nothing and brings nothing back', async () => {
+test('a Redis restarted from an old snapshot under an open store hides nothing and resurrects nothing', async () => {
   const { redis, store, listing } = await begin()
   await fill(store, listing)
   const snapshot = redis.snapshot()
@@ -96,7 +96,7 @@ test('a Redis restarted from an old snapshot while the store was closed is repla
   expect(await opened.openBlob('never')).toBeUndefined()
 })
 
-test('an old snapshot that looks current in the connection, put back without a restart, is found out', async () => {
+test('an old snapshot that looks current on the connection, restored without a restart, is detected', async () => {
   const { redis, store, listing } = await begin()
   await put(store, listing, 'a', 'one')
   const marker = (await redis.client.keys('*backpack:*')).find((key) => !key.endsWith(':token')) ?? ''
@@ -112,7 +112,7 @@ test('an old snapshot that looks current in the connection, put back without a r
   expect(await redis.client.get(token)).not.toBe(tokenNow)
 })
 
-test('a put whose publication Redis never got is refused, and found once Redis is back', async () => {
+test('a put whose publication Redis never got is rejected, and found once Redis is back', async () => {
   const gate = new SyncGate()
   const { redis, store, listing } = await begin({ files: gate.files })
   await fill(store, listing)
@@ -127,7 +127,7 @@ test('a put whose publication Redis never got is refused, and found once Redis i
   await expectListing(store, listing)
 })
 
-test('a Redis emptied between the lookup and the publication of a put does not take it for the whole truth', async () => {
+test('a Redis emptied between the lookup and the publication of a put is not treated as complete', async () => {
   const gate = new SyncGate()
   const { redis, store, listing } = await begin({ files: gate.files })
   await fill(store, listing)
@@ -167,7 +167,7 @@ test('a needle that is committed while Redis is being filled is not left out', a
   expect((await whenBack(() => store.get('n3999')))?.data.toString()).toBe('text 3999')
 })
 
-test('a publication that a frozen Redis takes too late does no harm', async () => {
+test('a publication that a frozen Redis applies too late does no harm', async () => {
   const skip = skippableTime('timers')
   const gate = new SyncGate()
   const { redis, store, listing, open } = await begin({ files: gate.files })
@@ -197,7 +197,7 @@ test('a publication that a frozen Redis takes too late does no harm', async () =
   await expectListing(await open(), listing)
 })
 
-test('puts and deletes while Redis is killed and comes back empty, old or as it was lose nothing acknowledged', async () => {
+test('puts and deletes while Redis is killed and comes back empty, old or unchanged lose nothing acknowledged', async () => {
   const rounds = faultCount('Redis killed while blobs are put and deleted', { short: 3, full: 100 })
   const random = printedRandom('Redis killed')
   const { redis, store, path } = await begin({ volumeBytesMax: 64 * 1024, durability: 'os' })
@@ -228,7 +228,7 @@ async function expectAll(store: Store, expected: ExpectedBlobs): Promise<void> {
   expect(problems).toEqual([])
 }
 
-/** Eight clients that put and delete names of a small set; refusals for want of Redis are part of the game. */
+/** Eight clients that put and delete names of a small set; errors while Redis is unreachable are expected. */
 class Load {
   acknowledged = 0
   #stopped = false

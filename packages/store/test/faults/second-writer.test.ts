@@ -13,7 +13,7 @@ function locksIn(path: string): string[] {
   return readdirSync(path).filter((name) => name.startsWith('lock-'))
 }
 
-test('a second store in the same process is refused with its pid, until the first is closed', async () => {
+test('a second store in the same process is rejected with its pid, until the first is closed', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   const error = await thrownBy(Store.open({ path }))
@@ -24,7 +24,7 @@ test('a second store in the same process is refused with its pid, until the firs
   await (await Store.open({ path })).close()
 })
 
-test('a writer beside another process is refused with the pid of its owner, a reader is not', async () => {
+test('a writer beside another process is rejected with the pid of its owner, a reader is not', async () => {
   const { path, contents } = await fillStore()
   const holder = await startLockHolder(path)
   const error = await thrownBy(Store.open({ path }))
@@ -44,7 +44,7 @@ test('the lock of a process that was killed is taken over at once', async () => 
   await expectContents(store, contents)
 })
 
-test('of many that open at once at most one gets the directory, and none is left with a lock', async () => {
+test('of many concurrent opens at most one gets the directory, and none leaves a lock behind', async () => {
   const path = temporaryDirectory()
   const results = await Promise.allSettled(Array.from({ length: 8 }, () => Store.open({ path })))
   const opened = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))

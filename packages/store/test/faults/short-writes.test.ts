@@ -1,4 +1,4 @@
-// The kernel may write less than it was asked to, without an error: blobs must come out whole.
+// The kernel may write less than it was asked to, without an error: blobs must come out intact.
 import { expect, test } from 'vitest'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
@@ -17,7 +17,7 @@ async function expectIntactBlobs(disk: TroubledDisk, blobs: ReadonlyMap<string, 
   for (const [name, data] of blobs) expect((await again.get(name))?.data.equals(data), name).toBe(true)
 }
 
-test('writes of one byte at a time give whole blobs', async () => {
+test('writes of one byte at a time give intact blobs', async () => {
   const disk = new TroubledDisk()
   disk.shorten = () => 1
   const random = new SeededRandom(1)
@@ -27,7 +27,7 @@ test('writes of one byte at a time give whole blobs', async () => {
   await expectIntactBlobs(disk, blobs)
 })
 
-test('writes cut short at random give whole blobs, small and large', async () => {
+test('random short writes give intact blobs, small and large', async () => {
   const random = printedRandom('short writes')
   const rounds = faultCount('stores written short', { short: 1, full: 30 })
   for (let round = 0; round < rounds; round++) {

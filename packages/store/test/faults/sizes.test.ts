@@ -1,4 +1,4 @@
-// Whatever happens to a store while it writes, drops, compacts and erases sizes: each is whole or missing, and no photo is harmed.
+// Whatever happens to a store while it writes, drops, compacts and erases variants: each is intact or missing, and no photo is harmed.
 import { cpSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { faultCount } from '@backpack/test-cluster/fault-count'
@@ -24,10 +24,10 @@ import {
 
 skipDirectoryLocks()
 
-/** Three sizes fill a volume. */
+/** Three variants fill a volume. */
 const sizesBytesMax = 32 * 12_000
 
-/** A stopped store with sizes, of which every third has lost its photo. */
+/** A stopped store with variants, of which every third has lost its original. */
 async function prepared(bytes: number) {
   const base = temporaryDirectory()
   const store = await openStore({ path: base, sizesBytesMax })
@@ -43,7 +43,7 @@ async function prepared(bytes: number) {
   return { copy, dead, live: sizes.filter((size) => !dead.includes(size)) }
 }
 
-/** Returns the names of the sizes that are served after a start. */
+/** Returns the names of the variants that are served after a start. */
 async function startAgain(path: string, { live, dead }: { live: MadeSize[]; dead: MadeSize[] }) {
   const store = await openStore({ path, sizesBytesMax, eraseAfterMs: 80 })
   expect(await served(store, dead)).toEqual([])
@@ -58,7 +58,7 @@ async function startAgain(path: string, { live, dead }: { live: MadeSize[]; dead
 test.each(['kill', 'power cut'])('a %s at any system call', async (trouble) => {
   const random = printedRandom(`sizes and a ${trouble}`)
   const { copy, live, dead } = await prepared(5_000)
-  // The last one makes old volumes go.
+  // The last one evicts old volumes.
   const more = live.map((size, at) => ({
     ...size,
     key: 'more',
@@ -95,7 +95,7 @@ test.each(['kill', 'power cut'])('a %s at any system call', async (trouble) => {
     await run(random.between(1, calls))
 })
 
-test('a flipped bit anywhere in the folder costs at most one size', async () => {
+test('a flipped bit anywhere in the folder costs at most one variant', async () => {
   const random = printedRandom('flipped bits in sizes')
   const { copy, live, dead } = await prepared(100)
   for (let left = faultCount('flipped bits', { short: 5, full: 100 }); left > 0; left--) {
@@ -106,18 +106,21 @@ test('a flipped bit anywhere in the folder costs at most one size', async () => 
   }
 })
 
-test.each(['open', 'write', 'dataSync'])('if %s fails for sizes, the store goes on', async (failing) => {
-  const path = temporaryDirectory()
-  const files = new TroubledDisk()
-  const store = await openStore({ path, files, sizesBytesMax })
-  const sizes = await addSizes(store, failing === 'open' ? 3 : 5)
-  files.fails = (operation, file) => operation === failing && file.startsWith(join(path, 'sizes'))
-  await expect(addSize(store, 'failed')).rejects.toMatchObject({ code: 'WRITE_FAILED' })
-  files.fails = () => false
-  expect(await served(store, [...sizes, await addSize(store, 'new')])).toEqual([
-    '0.jpg',
-    '1.jpg',
-    '2.jpg',
-    'new',
-  ])
-})
+test.each(['open', 'write', 'dataSync'])(
+  'if %s fails for variants, the store keeps running',
+  async (failing) => {
+    const path = temporaryDirectory()
+    const files = new TroubledDisk()
+    const store = await openStore({ path, files, sizesBytesMax })
+    const sizes = await addSizes(store, failing === 'open' ? 3 : 5)
+    files.fails = (operation, file) => operation === failing && file.startsWith(join(path, 'sizes'))
+    await expect(addSize(store, 'failed')).rejects.toMatchObject({ code: 'WRITE_FAILED' })
+    files.fails = () => false
+    expect(await served(store, [...sizes, await addSize(store, 'new')])).toEqual([
+      '0.jpg',
+      '1.jpg',
+      '2.jpg',
+      'new',
+    ])
+  },
+)

@@ -3,7 +3,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'
 import { TroubledDisk } from '../helpers/troubled-disk.js'
 
-test('a blob that the disk does not give back can be overwritten, healed and deleted', async () => {
+test('an unreadable blob can be overwritten, repaired and deleted', async () => {
   const path = temporaryDirectory()
   const files = new TroubledDisk()
   const store = await openStore({ path, files })

@@ -1,4 +1,4 @@
-// Loads a daemon with parallel PUTs, overwrites and DELETEs until it dies, and looks at everything once it is back.
+// Loads a daemon with parallel PUTs, overwrites and DELETEs until it dies, and verifies everything once it is back.
 import { Pool } from 'undici'
 import type { CrashJournal } from './crash-journal.js'
 
@@ -14,7 +14,7 @@ export class CrashClient {
     this.#journal = journal
   }
 
-  /** Resolves when the daemon has died, or at most `operationsMax` were done. Throws on any wrong answer. */
+  /** Resolves when the daemon has died, or at most `operationsMax` were done. Throws on any wrong response. */
   async load(operationsMax: number): Promise<void> {
     let left = operationsMax
     const work = async () => {
@@ -26,7 +26,7 @@ export class CrashClient {
     await Promise.all(Array.from({ length: parallel }, work))
   }
 
-  /** False when the connection broke, which leaves the operation under way. */
+  /** False when the connection broke, which leaves the operation in flight. */
   async #perform({ index, next }: NonNullable<ReturnType<CrashJournal['begin']>>): Promise<boolean> {
     const present = this.#journal.acknowledged(index)
     const puts = next.kind === 'blob'

@@ -1,4 +1,4 @@
-// What a client knows of a store that may die at any moment: per name what was acknowledged and what was under way.
+// What a client knows of a store that may die at any moment: per name what was acknowledged and what was in flight.
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 
 const poolBytes = 4 * 1024 * 1024
@@ -22,7 +22,7 @@ export class CrashJournal {
   #generation = 0
   acknowledgedPuts = 0
   acknowledgedDeletes = 0
-  /** Operations that a crash cut off, and how many of them turned out to have happened. */
+  /** Operations that a crash interrupted, and how many of them turned out to have happened. */
   cutOff = 0
   cutOffDone = 0
 
@@ -43,7 +43,7 @@ export class CrashJournal {
     return `crash/é ${index}.jpg`
   }
 
-  /** The bytes of a blob: other ones for each name and generation. */
+  /** The bytes of a blob: different for each name and generation. */
   dataOf(index: number, { generation, sizeBytes }: NameState & { kind: 'blob' }): Buffer {
     const start = (index * 7919 + generation * 104_729) % (poolBytes - largeBytes)
     const data = Buffer.from(this.#pool.subarray(start, start + sizeBytes))
@@ -55,7 +55,7 @@ export class CrashJournal {
     return this.#entry(index).acknowledged
   }
 
-  /** Chooses what to do next to a name that nothing is under way for; undefined when there is none. */
+  /** Chooses what to do next to a name with no operation in flight; undefined when there is none. */
   begin(): { index: number; next: NameState } | undefined {
     const index = this.#random.between(0, this.names - 1)
     const entry = this.#entry(index)

@@ -1,5 +1,5 @@
 // A process of clients: uploads and downloads large blobs in parallel, making and checking the bytes as they flow, so
-// that neither side holds a whole one. Told what to do on the command line; ends with 0 when every byte was right.
+// that neither side holds a whole one. Configured on the command line; exits with 0 when every byte was right.
 import { Agent, type ClientRequest, type IncomingMessage, request } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 
@@ -8,7 +8,7 @@ export interface LoadOrders {
   readonly action: 'upload' | 'download'
   readonly count: number
   readonly sizeBytes: number
-  /** Every so many-th client takes its time. With 0, none does. */
+  /** Every nth client is slow. With 0, none is. */
   readonly slowEvery: number
 }
 
@@ -18,7 +18,7 @@ const period = Buffer.alloc(partBytes)
 for (let at = 0; at < partBytes; at += 4) period.writeUInt32LE(Math.imul(at, 0x9e3779b1) >>> 0, at)
 const pattern = Buffer.concat([period, period])
 
-/** The bytes of a blob from `start` on: a pattern that a part put in another place or blob does not fit. */
+/** The bytes of a blob from `start` on: a pattern that reveals a chunk from another offset or blob. */
 function part(blob: number, start: number, lengthBytes: number): Buffer {
   const shift = (start + blob * 509) % partBytes
   return pattern.subarray(shift, shift + lengthBytes)

@@ -1,4 +1,4 @@
-// The process behind DaemonProcess: opens a store, serves it, says where.
+// The process behind DaemonProcess: opens a store, serves it, reports its port.
 import { pino } from 'pino'
 import { startDaemon, Store } from '../../src/index.js'
 import type { DaemonOrders } from './daemon-process.js'

@@ -1,10 +1,10 @@
-// A daemon in a process of its own, made from the source, so that it can be killed and measured.
+// A daemon in a process of its own, run from source, so that it can be killed and measured.
 import { bundleSource } from '@backpack/test-cluster/bundle-source'
 import { LineProcess } from '@backpack/test-cluster/line-process'
 import { join } from 'node:path'
 import type { StoreOptions } from '../../src/index.js'
 
-/** What helpers/daemon-main.ts is told. */
+/** The options for helpers/daemon-main.ts. */
 export interface DaemonOrders {
   readonly store: StoreOptions
 }
@@ -31,12 +31,12 @@ export class DaemonProcess {
     return Number((await this.#process.next('listening ')).split(' ')[1])
   }
 
-  /** Ends the process at once, as the kernel does, and waits until it is gone. */
+  /** Kills the process at once, as the kernel does, and waits until it is gone. */
   async kill(): Promise<void> {
     await this.#process.end('SIGKILL')
   }
 
-  /** Ends the process as an operator does; gives its exit code. */
+  /** Stops the process as an operator does; returns its exit code. */
   stop(): Promise<number | null> {
     return this.#process.end('SIGTERM')
   }

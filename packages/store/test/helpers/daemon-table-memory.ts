@@ -1,18 +1,18 @@
-// A process that fills a table key map and says what it takes: run with --expose-gc, and with the number of names.
+// A process that fills a table key map and reports its resource use: run with --expose-gc, and with the number of names.
 import type { Publication } from '../../src/engine/key-map/key-map.js'
 import { NameHash } from '../../src/engine/key-map/name-hash.js'
 import { TableKeyMap } from '../../src/engine/key-map/table-key-map.js'
 
 export interface TableMemory {
   readonly names: number
-  /** Of the table's own arrays, as its stats say. */
+  /** Of the table's own arrays, according to its stats. */
   readonly tableBytes: number
-  /** What the process holds in ArrayBuffers, and in all, more than before. */
+  /** The growth of the process's memory, in ArrayBuffers and in total. */
   readonly arrayBufferBytes: number
   readonly residentBytes: number
-  /** By the clock, which also counts what other processes took. */
+  /** Wall-clock time, which includes time taken by other processes. */
   readonly longestPublishMs: number
-  /** Of this process's processors, garbage collection included. */
+  /** CPU time of this process, garbage collection included. */
   readonly longestPublishCpuMs: number
 }
 
@@ -65,7 +65,7 @@ function fill(filled: TableKeyMap, count: number) {
   return { longestPublishMs, longestPublishCpuMs }
 }
 
-/** Freed ArrayBuffers are swept in the background: looks again until nothing more is given back. */
+/** Freed ArrayBuffers are swept in the background: polls until nothing more is released. */
 async function settledMemory(): Promise<NodeJS.MemoryUsage> {
   let last = process.memoryUsage()
   for (let round = 0; round < 50; round++) {

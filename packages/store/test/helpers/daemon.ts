@@ -23,7 +23,7 @@ export function memoryLog(level: string) {
   return { log, written }
 }
 
-/** Both lanes, for tests that must hold in each. */
+/** The fast path and node:http, for tests that must pass on both. */
 export const lanes = [
   { lane: 'fast lane', fastLane: true },
   { lane: 'node:http', fastLane: false },

@@ -1,4 +1,4 @@
-// What a store may answer after a crash: for each name the newest acknowledged operation, or one that was under way
+// What a store may return after a crash: for each name the newest acknowledged operation, or one that was in flight
 // when the crash came and whose version is higher. Nothing else.
 import type { Store } from '../../src/index.js'
 
@@ -9,7 +9,7 @@ export interface Attempt {
   version?: bigint
 }
 
-/** What a store says of a name: a blob, a tombstone, or that it never heard of it. */
+/** What a store returns for a name: a blob, a tombstone, or not found. */
 export interface Observed {
   readonly state: 'blob' | 'deleted' | 'missing'
   readonly version: bigint | undefined
@@ -23,7 +23,7 @@ export class ExpectedBlobs {
   readonly #underWay = new Map<string, Set<Attempt>>()
   readonly #forgetsDeletions: boolean
 
-  /** With `forgetsDeletions`, a deleted name may be as one that never was. */
+  /** With `forgetsDeletions`, a deleted name may look like one that never existed. */
   constructor({ forgetsDeletions = false }: { readonly forgetsDeletions?: boolean } = {}) {
     this.#forgetsDeletions = forgetsDeletions
   }
@@ -52,7 +52,7 @@ export class ExpectedBlobs {
     return [...new Set([...this.#acknowledged.keys(), ...this.#underWay.keys()])]
   }
 
-  /** What is wrong with an answer; undefined when it is allowed. */
+  /** What is wrong with a response; undefined when it is allowed. */
   problemWith(name: string, observed: Observed): string | undefined {
     const newest = this.#acknowledged.get(name)
     const underWay = [...(this.#underWay.get(name) ?? [])]
@@ -72,7 +72,7 @@ export class ExpectedBlobs {
     return allowed ? undefined : `${name}: ${observed.state} with bytes that nobody put`
   }
 
-  /** From now on what was observed is what is expected: a crash decided about everything that was under way. */
+  /** From now on what was observed is what is expected: a crash decided about everything that was in flight. */
   settle(observed: ReadonlyMap<string, Observed>): void {
     this.#underWay.clear()
     this.#acknowledged.clear()
@@ -87,7 +87,7 @@ function isResultOf(attempt: Attempt, { state, data }: Observed): boolean {
   return state === 'blob' && data !== undefined && data.equals(attempt.data)
 }
 
-/** Asks the store for every name, data included. A damaged blob throws. */
+/** Reads every name from the store, data included. A damaged blob throws. */
 export async function observe(store: Store, names: readonly string[]): Promise<Map<string, Observed>> {
   const observed = await Promise.all(
     names.map(async (name) => [name, await observeOne(store, name)] as const),
@@ -106,11 +106,11 @@ async function observeOne(store: Store, name: string): Promise<Observed> {
 }
 
 /**
- * What the store answers wrongly, or lists though it is not there; nothing when all is well. From then on, what it says must stay.
+ * Wrong responses, and listed names that do not exist; empty when all is well. From then on, the responses must not change.
  */
 export async function problemsOf(store: Store, expected: ExpectedBlobs, when: string): Promise<string[]> {
   const observed = await observe(store, expected.names())
-  // What a compaction moves meanwhile may come twice.
+  // What a compaction moves meanwhile may be listed twice.
   const listed = new Set<string>()
   for await (const { info } of store.scan({ withData: false })) listed.add(info.name)
   const problems = [...observed].flatMap(([name, seen]) => expected.problemWith(name, seen) ?? [])

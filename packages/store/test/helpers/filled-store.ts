@@ -43,7 +43,7 @@ export function copyStore(path: string): string {
   return copy
 }
 
-/** Every name answers as expected, and scan() lists exactly the live ones. */
+/** Every name reads as expected, and scan() lists exactly the live ones. */
 export async function expectContents(store: Store, contents: Contents): Promise<void> {
   for (const [name, data] of contents) {
     const blob = await store.openBlob(name)

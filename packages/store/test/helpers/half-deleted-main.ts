@@ -1,4 +1,4 @@
-// Fills a store with small photos, deletes every second one and compacts. Says what that took, as JSON. It runs in a process of its own,
+// Fills a store with small photos, deletes every second one and compacts. Reports the cost, as JSON. It runs in a process of its own,
 // so that its memory can be measured.
 import { statSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
@@ -16,7 +16,7 @@ export interface HalfDeleted {
   /** Of the compaction. */
   readonly diskCalls: number
   readonly ms: { readonly fill: number; readonly delete: number; readonly compact: number }
-  /** The time of the processor for all of it. */
+  /** The total CPU time. */
   readonly cpuMs: number
   readonly peakBytes: number
   /** After a restart. */
@@ -26,7 +26,7 @@ export interface HalfDeleted {
 
 const atOnce = 1_000
 const photoBytes = 400
-/** Of so many, one is read again. */
+/** One in this many is read back. */
 const sampleEvery = 50
 
 let diskCalls = 0
@@ -75,7 +75,7 @@ async function run({ path, photos }: HalfDeletedOrders): Promise<HalfDeleted> {
   const deleted = await each(photos, 2, (name) => store.delete(name))
   const callsBefore = diskCalls
   const startedAtMs = performance.now()
-  // The first one removes the photos, the second one what kept them deleted.
+  // The first one removes the photos, the second one their tombstones.
   for (let time = 0; time < 2; time++) await store.compact({ garbageRatioMin: 0.01 })
   const compact = performance.now() - startedAtMs
   const calls = diskCalls - callsBefore

@@ -10,7 +10,7 @@ export class KillableFiles implements DiskFiles {
     this.#files = files
   }
 
-  /** The process dies when it has begun so many more writes, syncs and so on. */
+  /** The process dies when it has begun this many more writes, syncs and so on. */
   killAfter(operations: number): void {
     this.#left = operations
   }

@@ -1,5 +1,5 @@
-// A disk whose plug can be pulled: real files underneath, and beside them a record of what was synced. A file is
-// durable up to its last dataSync; its name, a rename, a removal or a new folder only once the folder it stands in was
+// A disk that simulates power cuts: real files underneath, plus a record of what was synced. A file is
+// durable up to its last dataSync; its name, a rename, a removal or a new folder only once the parent folder was
 // synced. What a failed dataSync should have covered can still be read, and no later one makes it durable. powerCut()
 // writes to another directory what a machine would find when it starts again.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -10,7 +10,7 @@ import type { DiskFile, DiskFiles } from '../../src/engine/disk/disk-files.js'
 import { type FileChange, FileImage } from './file-image.js'
 import { unsyncedFiles } from './unsynced-files.js'
 
-/** A name put at, or taken away from, an image; a rename is both at once. */
+/** A name linked to, or unlinked from, a file image; a rename is both at once. */
 interface EntryChange {
   readonly remove: string | undefined
   readonly add: string | undefined
@@ -21,13 +21,13 @@ interface EntryChange {
 interface Folder {
   /** As the running system sees it. */
   readonly live: Map<string, FileImage>
-  /** As the disk has it for certain. */
+  /** As it is durably on disk. */
   readonly synced: Map<string, FileImage>
   readonly syncedFolders: Set<string>
   changes: EntryChange[]
 }
 
-/** Syncs that this disk pretends to do, to see whether anybody would notice. */
+/** Syncs that this disk pretends to do, to see whether the tests would notice. */
 export type ForgottenSyncs = 'none' | 'files' | 'folders'
 
 export class LosingDisk implements DiskFiles {
@@ -38,7 +38,7 @@ export class LosingDisk implements DiskFiles {
   #unplugAt = Number.POSITIVE_INFINITY
   forgets: ForgottenSyncs
 
-  /** What stands below `root` now counts as synced. `files` may be a disk that makes trouble. */
+  /** Everything below `root` now counts as synced. `files` may be a disk that injects faults. */
   constructor(root: string, forgets: ForgottenSyncs = 'none', files: DiskFiles = unsyncedFiles) {
     this.#root = root
     this.#files = files
@@ -75,7 +75,7 @@ export class LosingDisk implements DiskFiles {
     this.#unplugAt = this.#operations + operations
   }
 
-  /** Fails when the plug is out. Called when an operation begins, and again before it is said to be done. */
+  /** Fails after the power cut. Called when an operation begins, and again before it completes. */
   powered(): void {
     if (this.unplugged) throw Object.assign(new Error('The plug was pulled'), { code: 'EIO' })
   }

@@ -29,7 +29,7 @@ export function needleFields(data: Buffer, more: Partial<NeedleFields> = {}): Ne
   }
 }
 
-/** The whole needle, valid only at its place. */
+/** The whole needle, valid only at its location. */
 export function encodeNeedle(
   fields: NeedleFields,
   data: Buffer,

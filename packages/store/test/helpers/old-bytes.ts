@@ -1,4 +1,4 @@
-// Looks for bytes in every file of a directory, as somebody does who gets hold of the disk.
+// Searches every file of a directory for bytes, as someone with access to the disk could.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 

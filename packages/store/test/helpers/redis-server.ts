@@ -3,7 +3,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { Redis } from 'ioredis'
 import { onTestFinished } from 'vitest'
 
-/** For stores that no test keeps waiting: what a busy machine does late must not count as Redis being away. */
+/** For stores that no test keeps waiting: delays on a busy machine must not count as Redis being unreachable. */
 export const patientRedis = { commandTimeoutMs: 20_000 }
 
 export type RedisServer = RedisProcess & { readonly client: Redis }

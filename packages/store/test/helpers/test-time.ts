@@ -7,7 +7,7 @@ const faked = {
   timers: ['setTimeout', 'clearTimeout'],
 } as const
 
-/** The given parts run as usual, and the returned function fast-forwards them. Call it before a store is opened. */
+/** The given clocks and timers run as usual, and the returned function fast-forwards them. Call it before a store is opened. */
 export function skippableTime(...parts: readonly (keyof typeof faked)[]): (ms: number) => Promise<void> {
   const toFake = parts.flatMap((part) => [...faked[part]])
   vi.useFakeTimers({ toFake, shouldAdvanceTime: true, advanceTimeDelta: 5 })

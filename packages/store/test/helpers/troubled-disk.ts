@@ -1,4 +1,4 @@
-// A disk that does not do what it is asked: writes short, runs out of space, fails a sync. Real files underneath,
+// A disk that injects faults: writes short, runs out of space, fails a sync. Real files underneath,
 // or another disk of the tests.
 import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 
@@ -6,11 +6,11 @@ const wholeBytes = 8
 
 export class TroubledDisk implements DiskFiles {
   readonly #files: DiskFiles
-  /** Bytes that may still be written before ENOSPC; a truncate or removal does not give any back. */
+  /** Bytes that may still be written before ENOSPC; a truncate or removal does not free any. */
   spaceLeftBytes = Number.POSITIVE_INFINITY
-  /** What space() reports; undefined: the truth. */
+  /** What space() reports; undefined: the real value. */
   freeBytes: number | undefined
-  /** How many of so many bytes one write call takes. */
+  /** How many of the given bytes one write call accepts. */
   shorten: (lengthBytes: number) => number = (lengthBytes) => lengthBytes
   /** A write waits for it. */
   beforeWrite: ((bytes: Buffer) => Promise<void>) | undefined
@@ -81,7 +81,7 @@ class TroubledFile implements DiskFile {
     this.#disk.check('write', this.#path)
     const bytes = Buffer.concat(buffers)
     if (this.#disk.beforeWrite !== undefined) await this.#disk.beforeWrite(bytes)
-    // No system tears so few bytes, which are in one sector.
+    // No system tears such a small write within one sector.
     const isWhole = bytes.length <= wholeBytes
     const wanted = isWhole ? bytes.length : Math.min(this.#disk.shorten(bytes.length), bytes.length)
     const fitting = Math.min(wanted, this.#disk.spaceLeftBytes)

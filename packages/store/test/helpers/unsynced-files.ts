@@ -1,6 +1,6 @@
 import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 
-/** Real files whose syncs return at once, for tests that open a store hundreds of times and pull no plug. */
+/** Real files whose syncs return at once, for tests that open a store hundreds of times and simulate no power cut. */
 export const unsyncedFiles: DiskFiles = {
   ...nodeDiskFiles,
   async open(path, flags) {

@@ -1,4 +1,4 @@
-// Looks at and damages the files of a store from outside, as a bad disk would.
+// Inspects and damages the files of a store from outside, as a bad disk would.
 import { appendFileSync, closeSync, openSync, readFileSync, readSync, statSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
@@ -55,7 +55,7 @@ export function patch(path: string, position: number, bytes: Uint8Array): void {
   }
 }
 
-/** Turns one bit over; the same call again turns it back. */
+/** Flips one bit; a second call restores it. */
 export function flipBit(path: string, position: number, bit: number): void {
   const fd = openSync(path, 'r+')
   try {

@@ -43,7 +43,7 @@ export class WatchedDisk implements DiskFiles {
     }
   }
 
-  /** The places in volumes that were read since the last call. */
+  /** The locations in volumes that were read since the last call. */
   takePositions(): number[] {
     const reads = this.reads.splice(0).filter(({ path }) => path.endsWith('.volume'))
     return reads.map(({ position }) => position)

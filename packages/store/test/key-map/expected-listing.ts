@@ -1,4 +1,4 @@
-// What a store should hold, name by name, and a check of everything one can ask it.
+// What a store should hold, name by name, and a check of every way to read it.
 import { expect } from 'vitest'
 import { StoreError, type Store } from '../../src/index.js'
 
@@ -8,7 +8,7 @@ const askedAtOnce = 50
 /** Name → text of its blob; 'deleted' names map to undefined. */
 export type Listing = Map<string, string | undefined>
 
-/** The store answers exactly this, by name and in a scan. */
+/** The store returns exactly this, by name and in a scan. */
 export async function expectListing(store: Store, listing: Listing): Promise<void> {
   const answers: Listing = new Map()
   const names = [...listing.keys()]
@@ -30,7 +30,7 @@ async function responseOf(store: Store, name: string): Promise<string | undefine
   return blob.deleted ? undefined : (await whenBack(() => store.get(name)))?.data.toString()
 }
 
-/** The answer, as soon as the key map is there; any other rejection fails the test. */
+/** The result, as soon as the key map is reachable; any other rejection fails the test. */
 export async function whenBack<T>(ask: () => Promise<T>): Promise<T> {
   const deadlineMs = Date.now() + patienceMs
   while (true) {

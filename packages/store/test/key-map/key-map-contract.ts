@@ -43,7 +43,7 @@ export async function storeOn(keyMap: KeyMapUnderTest, more: Partial<StoreOption
   return { path, open, reopen, store: await open(), listing: new Map() as Listing }
 }
 
-/** Registers the tests; `make` gives a map that nobody has used. */
+/** Registers the tests; `make` returns an unused map. */
 export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): void {
   const begin = async (more?: Partial<StoreOptions>) => storeOn(await make(), more)
 
@@ -69,7 +69,7 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
       })
     })
 
-    test('any valid name is told apart from any other, after a rebuild too', async () => {
+    test('any valid name is distinguished from any other, after a rebuild too', async () => {
       const { store, listing, reopen } = await begin()
       const names = [
         'x',
@@ -102,7 +102,7 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
       await expectListing(await reopen(store, { lost: true }), listing)
     })
 
-    test('the newest needle of a name wins wherever it stands: in an earlier volume too', async () => {
+    test('the newest needle of a name wins wherever it is, in an earlier volume too', async () => {
       const { store, reopen } = await begin()
       await store.put('first', Buffer.from('makes volume 1 the one for small blobs'))
       await store.put('a', Buffer.alloc(2 * mebibyte, 1))
@@ -120,7 +120,7 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
       await check(await reopen(await check(await reopen(await check(store))), { lost: true }))
     })
 
-    test('a copy with a lower version is refused, one that heals a damaged needle is found after a rebuild', async () => {
+    test('a copy with a lower version is rejected, one that repairs a damaged needle is found after a rebuild', async () => {
       const { store, path, reopen } = await begin()
       const { version } = await store.put('a', Buffer.from('precious'))
       await expect(store.put('a', Buffer.from('older'), { version: version - 1n })).rejects.toMatchObject({
@@ -141,7 +141,7 @@ export function testKeyMap(kind: string, make: () => Promise<KeyMapUnderTest>): 
       for (const name of ['a', 'b']) expect((await healed.get(name))?.data.toString()).toBe('precious')
     })
 
-    test('a tail that a power cut took is forgotten: older needles come back, newer names do not exist', async () => {
+    test('a tail lost in a power cut is forgotten: older needles come back, newer names do not exist', async () => {
       const { store, path, listing, reopen, open } = await begin()
       for (let at = 0; at < 30; at++) await put(store, listing, `old/${at}`, `old ${at}`)
       const before: Listing = new Map(listing)

@@ -30,7 +30,7 @@ async function filledDirectory(): Promise<string> {
   return path
 }
 
-test('pages hold the records of a range, in order and not more than asked for', async () => {
+test('pages hold the records of a range, in order and not more than requested', async () => {
   const path = await filledDirectory()
   const locations = await openLocations(path)
   const needles = await needlesOf(path)
@@ -47,7 +47,7 @@ test('pages hold the records of a range, in order and not more than asked for', 
     expect(page).toEqual([])
 })
 
-test('an entry tells whose needle stands there; where the header is damaged the log still does', async () => {
+test('an entry identifies the needle at its location; if the header is damaged, the log still does', async () => {
   const path = await filledDirectory()
   const [first, second] = await needlesOf(path)
   if (first === undefined || second === undefined) throw new Error('The directory is empty')

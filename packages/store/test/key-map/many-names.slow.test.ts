@@ -10,7 +10,7 @@ describe.each([
   { kind: 'table', make: tableKeyMap },
   { kind: 'redis', make: redisKeyMap },
 ])('key map: $kind', ({ kind, make }) => {
-  test('a batch of more names than one command takes is published whole', async () => {
+  test('a batch of more names than one command takes is published completely', async () => {
     const { store, listing, reopen } = await storeOn(await make())
     const names = Array.from({ length: 2_300 }, (_, at) => `batch/${at}`)
     await Promise.all(names.map((name) => put(store, listing, name, name)))
@@ -20,7 +20,7 @@ describe.each([
     await expectListing(await reopen(store), listing)
   })
 
-  test('random operations over small volumes, reopened now and then, leave what they should', async () => {
+  test('random operations over small volumes, with occasional reopening, leave the expected state', async () => {
     const operations = faultCount(`operations on the ${kind} key map`, { short: 400, full: 20_000 })
     const random = printedRandom(`${kind} key map`)
     const { store, listing, reopen } = await storeOn(await make(), { volumeBytesMax: 16 * 1024 })

@@ -79,7 +79,7 @@ test("the reference gives the authors' own vectors for HalfSipHash-2-4", () => {
   }
 })
 
-test('a name hashes as HalfSipHash-1-3 does, at every length, wherever it stands in a buffer', () => {
+test('a name hashes as HalfSipHash-1-3 does, at every length, wherever it is in a buffer', () => {
   const random = printedRandom('name hash')
   for (let length = 0; length <= 300; length++) {
     const [key, name] = [random.bytes(8), random.bytes(length)]
@@ -108,7 +108,7 @@ test('fewer bits keep the lower ones, and all of them are used', () => {
   expect(seen.size).toBe(256)
 })
 
-test('another key gives other hashes, so that collisions cannot be prepared', () => {
+test('a different key gives different hashes, so that collisions cannot be prepared', () => {
   const names = Array.from({ length: 200 }, (_, at) => Buffer.from(`photos/${at}.jpg`))
   const other = Buffer.from([1, 1, 2, 3, 4, 5, 6, 7])
   const equal = names.filter((name) => hashOf(officialKey, name).low === hashOf(other, name).low)

@@ -1,4 +1,4 @@
-// A key map in a Redis that asks for a password or speaks TLS.
+// A key map in a Redis that requires a password or uses TLS.
 // @module-tag openssl
 // @module-tag redis
 import { type GuardedRedis, startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
@@ -42,7 +42,7 @@ test.each<[string, (redis: GuardedRedis) => RedisSettings, RegExp]>([
     ({ tlsPort: port, password }) => ({ port, tls: true, password }),
     /unknown authority .*--redis-ca-file/,
   ],
-])('%s is refused at once, and it is said what to do', async (_, settingsOf, message) => {
+])('%s is rejected at once, and the error says what to do', async (_, settingsOf, message) => {
   const error = await thrownBy(open(settingsOf(await startGuardedRedis())))
   expect(error).toMatchObject({
     code: 'KEY_MAP_REFUSED',
@@ -51,7 +51,7 @@ test.each<[string, (redis: GuardedRedis) => RedisSettings, RegExp]>([
   expect(JSON.stringify([error, error.cause])).not.toContain('a-wrong-password')
 })
 
-test('TLS against a Redis that speaks none is explained', async () => {
+test('TLS against a Redis without TLS gives an explanatory error', async () => {
   const { port } = await startGuardedRedis()
   const error = await thrownBy(open({ port, tls: true, commandTimeoutMs: 1_000 }))
   expect(error).toMatchObject({
@@ -76,7 +76,7 @@ test('a password that is changed while the store runs is logged once, and never 
   expect(JSON.stringify(shown)).not.toContain(password)
 })
 
-test('a user without a password is no login', async () => {
+test('a user without a password is not a valid login', async () => {
   expect(await thrownBy(open({ user: 'backpack' }))).toMatchObject({
     code: 'INVALID_OPTIONS',
     message: expect.stringContaining('a user needs a password') as string,

@@ -13,7 +13,7 @@ test('a location reads back as written', () => {
   expect(codec.isSound()).toBe(true)
 })
 
-test('what is no location is not taken for one', () => {
+test('an invalid location is not parsed as one', () => {
   const texts = [
     '',
     ':',
@@ -49,7 +49,7 @@ test('what is no location is not taken for one', () => {
   expect(throwing.decode(Buffer.from('1:64:8'))).toBeUndefined()
 })
 
-test('the prefix stands before every key, bookkeeping is told from blobs, and no glob sign is left alive', () => {
+test('every key is prefixed, bookkeeping keys are distinct from blobs, and glob characters are escaped', () => {
   expect(codec.keyOf(Buffer.from('a')).toString()).toBe('p*[x]:a')
   expect(codec.markerKey).toBe('p*[x]:\0backpack:f00')
   expect(codec.isOwn(Buffer.from(codec.markerKey))).toBe(true)
@@ -58,7 +58,7 @@ test('the prefix stands before every key, bookkeeping is told from blobs, and no
   expect(codec.pattern).toBe('p\\*\\[x\\]:*')
 })
 
-test('codecs that would not read each other differ in their samples', () => {
+test('incompatible codecs differ in their samples', () => {
   const others = [
     new RedisCodec({ prefix: '', encodeKey: (name) => name.subarray(1) }, 'f00'),
     new RedisCodec({ prefix: '', encodeValue: ({ volumeId }) => String(volumeId) }, 'f00'),

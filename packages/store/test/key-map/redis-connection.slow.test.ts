@@ -1,4 +1,4 @@
-// Connections that die without a word, and publications that overtake each other's refusals.
+// Connections that die silently, and publications that are rejected out of order.
 // @module-tag redis
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
@@ -9,10 +9,10 @@ import { startRedis } from '../helpers/redis-server.js'
 import { whenBack } from './expected-listing.js'
 import { SyncGate } from './sync-gate.js'
 
-/** Waited out by what is lost on purpose; long enough for what is answered by a busy machine. */
+/** The timeout for responses that are dropped on purpose; long enough for real responses on a busy machine. */
 const commandTimeoutMs = 4_000
 
-test('a connection on which nothing comes back any more is given up for a new one', async () => {
+test('a connection that no longer responds is replaced with a new one', async () => {
   const redis = await startRedis()
   const links: Socket[] = []
   const proxy = await TcpProxy.start(
@@ -26,13 +26,13 @@ test('a connection on which nothing comes back any more is given up for a new on
   const clock = new DeadlineClock()
   const store = await openStore({ keyMap })
   await whenBack(() => store.put('a', Buffer.from('a')))
-  // The connections of now stay open and carry nothing any more; new ones work.
+  // The existing connections stay open and carry nothing any more; new ones work.
   for (const link of links) link.unpipe().pause()
   await expect(clock.expire(store.openBlob('a'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   expect((await whenBack(() => store.get('a')))?.data.toString()).toBe('a')
 })
 
-test('a publication refused while an older one is still under way rejects its put and nothing else', async () => {
+test('a publication rejected while an older one is still in flight fails its put and nothing else', async () => {
   const redis = await startRedis()
   const gate = new SyncGate()
   const keyMap = { kind: 'redis', redis: { port: redis.port, commandTimeoutMs } } as const
@@ -43,7 +43,7 @@ test('a publication refused while an older one is still under way rejects its pu
   let syncs = 0
   gate.beforeSync = async () => {
     if (++syncs === 1) {
-      // Redis answers in order. So the put of this name has its answer, too, and goes on.
+      // Redis responds in order. So the put of this name has its response too, and continues.
       await store.openBlob('second')
       redis.freeze()
       lookup = expect(store.openBlob('makes')).rejects.toEqual(isAway)

@@ -1,4 +1,4 @@
-// The marker says how far Redis is. Here it is ahead, gone, garbage or of another history.
+// The marker records how far Redis is up to date. Here it is ahead, gone, garbage or from another history.
 // @module-tag redis
 import { cpSync, rmSync, truncateSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -23,7 +23,7 @@ async function begin() {
   return { redis, path, open, store: await open(), listing: new Map() as Listing }
 }
 
-/** Keys that look like anybody's, and what they are worth: none of them is a location of ours. */
+/** Keys that could be anybody's, with their values: none of them is one of our locations. */
 const foreign = {
   'session:1': 'hello',
   time: '12:30:45',
@@ -42,7 +42,7 @@ test('keys are the plain names, values are volume:offset:length, tombstones are 
   expect(await redis.client.get('dogs/1.jpg')).toBe(`1:${tombstone?.offsetBytes}:${tombstone?.lengthBytes}:t`)
 })
 
-test('a directory restored from a backup is replayed, keys that dangle are removed and no others', async () => {
+test('a directory restored from a backup is replayed, and only dangling keys are removed', async () => {
   const { redis, path, open, store, listing } = await begin()
   for (let at = 0; at < 50; at++) await put(store, listing, `old/${at}`, `old ${at}`)
   await store.close()
@@ -68,7 +68,7 @@ test('a directory restored from a backup is replayed, keys that dangle are remov
   await expectListing(restored, listing)
 })
 
-test('a volume that was cut and written on with another key map is not taken for the one that Redis knows', async () => {
+test('a volume that was truncated and appended to with another key map is not mistaken for the one that Redis knows', async () => {
   const { path, open, store, listing } = await begin()
   for (let at = 0; at < 20; at++) await put(store, listing, `n${String(at).padStart(2, '0')}`, 'same size')
   await store.close()
@@ -93,7 +93,7 @@ test('what was put with another key map meanwhile is replayed', async () => {
   await expectListing(await open(), listing)
 })
 
-test('a marker that is gone or garbage, and keys that point anywhere, are put right', async () => {
+test('a missing or corrupt marker, and keys with arbitrary locations, are repaired', async () => {
   const { redis, open, store, listing } = await begin()
   for (let at = 0; at < 30; at++) await put(store, listing, `n${at}`, `text ${at}`)
   await remove(store, listing, 'n7')
@@ -137,7 +137,7 @@ test('volume markers read back as written, anything else does not', () => {
   expect(parseMarker(['1', 'x']).sound).toBe(false)
 })
 
-test('gaps are replayed volume by volume; doubt about one volume means everything', () => {
+test('gaps are replayed volume by volume; one suspect volume means a full replay', () => {
   const volume = (endBytes: number) => ({ endBytes, lastOffsetBytes: 64, lastVersion: 1n })
   const marker: Marker = {
     codec: 'c',

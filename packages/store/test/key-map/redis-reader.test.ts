@@ -1,4 +1,4 @@
-// A store opened to read only, on a Redis that it must leave as it is.
+// A read-only store, on a Redis that it must not modify.
 // @module-tag redis
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -26,7 +26,7 @@ async function commandsOf({ client }: RedisServer): Promise<string[]> {
   return [...new Set(names)].filter((name) => name !== 'config' && name !== 'dbsize').sort()
 }
 
-test('a reader beside the daemon gives every blob and sends Redis nothing that writes', async () => {
+test('a reader beside the daemon serves every blob and sends Redis no writes', async () => {
   const { redis, open, store, listing } = await begin()
   for (let at = 0; at < 100; at++) await put(store, listing, `n${at}`, `text ${at}`)
   await remove(store, listing, 'n5')
@@ -43,7 +43,7 @@ test('a reader beside the daemon gives every blob and sends Redis nothing that w
   await expectListing(store, listing)
 })
 
-test('a reader never calls a blob missing because Redis lags behind, and says what to do', async () => {
+test('a reader never reports a blob missing because Redis lags behind, and says what to do', async () => {
   const { redis, open, store, listing } = await begin()
   for (let at = 0; at < 10; at++) await put(store, listing, `n${at}`, `text ${at}`)
   const snapshot = redis.snapshot()
@@ -65,7 +65,7 @@ test('a reader never calls a blob missing because Redis lags behind, and says wh
   await writer.close()
 })
 
-test('a reader that the daemon has overtaken does not call a rewritten name missing', async () => {
+test('a reader that the daemon has overtaken does not report a rewritten name missing', async () => {
   const { open, store, listing } = await begin()
   await put(store, listing, 'a', 'one')
   await put(store, listing, 'b', 'one')

@@ -1,4 +1,4 @@
-// What a store says of a Redis that it cannot use, at open and beside others.
+// What a store reports about a Redis that it cannot use, at open and alongside other stores.
 // @module-tag redis
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { cpSync } from 'node:fs'
@@ -15,7 +15,7 @@ function open(redis: RedisSettings, more: Partial<StoreOptions> = {}): Promise<S
   return openStore({ keyMap: { kind: 'redis', redis: { ...patientRedis, ...redis } }, ...more })
 }
 
-test('a Redis that may drop keys is refused with what to set, whether or not CONFIG is allowed', async () => {
+test('a Redis that may evict keys is rejected with the setting to change, whether or not CONFIG is allowed', async () => {
   const settings = ['--maxmemory', '100mb', '--maxmemory-policy', 'allkeys-lru']
   for (const more of [[], ['--rename-command', 'CONFIG', '']]) {
     const { port } = await startRedis(...settings, ...more)
@@ -47,7 +47,7 @@ test('a full Redis makes puts wait, and loses none', async () => {
   await expect.poll(async () => (await store.get('b'))?.data.toString()).toBe('b')
 })
 
-test('a replica is refused to a writer', async () => {
+test('a writer rejects a Redis replica', async () => {
   const primary = await startRedis()
   const replica = await startRedis('--replicaof', '127.0.0.1', String(primary.port))
   const error = await thrownBy(open({ port: replica.port }))
@@ -57,7 +57,7 @@ test('a replica is refused to a writer', async () => {
   })
 })
 
-test('without a Redis to talk to, opening fails and lets the directory go', async () => {
+test('with Redis unreachable, opening fails and releases the directory', async () => {
   const path = temporaryDirectory()
   const frozen = await startRedis()
   frozen.freeze()
@@ -67,7 +67,7 @@ test('without a Redis to talk to, opening fails and lets the directory go', asyn
   await openStore({ path })
 })
 
-test('a Redis that wants a password is refused', async () => {
+test('a Redis that requires a password is rejected', async () => {
   const { port } = await startRedis()
   const locked = await startRedis()
   await locked.client.config('SET', 'requirepass', 'secret')
@@ -75,7 +75,7 @@ test('a Redis that wants a password is refused', async () => {
   await open({ port })
 })
 
-test('two stores share a Redis only under prefixes of which none begins another', async () => {
+test('two stores share a Redis only if neither prefix begins with the other', async () => {
   const { port } = await startRedis()
   const first = await open({ port, prefix: 'a:' })
   await first.put('x', Buffer.from('first'))
@@ -93,7 +93,7 @@ test('two stores share a Redis only under prefixes of which none begins another'
   expect((await second.get('x'))?.data.toString()).toBe('second')
 })
 
-test('two processes on copies of one directory take Redis from each other but never mix it up', async () => {
+test('two processes on copies of one directory take over Redis from each other but never mix their keys', async () => {
   const { port } = await startRedis()
   const path = temporaryDirectory()
   const origin = await open({ port }, { path })
@@ -120,7 +120,7 @@ test('the Redis of a 2013 store is left alone', async () => {
   await open({ port, prefix: 'new:' })
 })
 
-test('keys written with other serialisers are refused, and served with the right ones', async () => {
+test('keys written with other serialisers are rejected, and served with the right ones', async () => {
   const { port, client } = await startRedis()
   const path = temporaryDirectory()
   const short = { encodeKey: (name: Buffer) => Buffer.from(name.toString('hex')), ...binaryValues }
@@ -137,7 +137,7 @@ test('keys written with other serialisers are refused, and served with the right
   expect((await again.openBlob('a'))?.deleted).toBe(true)
 })
 
-test('serialisers that do not give back what they were given are refused', async () => {
+test('serialisers that do not round-trip are rejected', async () => {
   const { port } = await startRedis()
   const forgetful = {
     ...binaryValues,

@@ -1,5 +1,5 @@
-// A Redis that can be read and takes no writes: blobs are served, puts and deletes are refused with the reason, and all by itself
-// it is as before once Redis takes writes.
+// A Redis that serves reads but rejects writes: blobs are served, puts and deletes fail with the reason, and the store
+// recovers automatically once Redis accepts writes.
 // @module-tag redis
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -27,7 +27,7 @@ async function expectRefused(store: Store, reason: RegExp): Promise<void> {
 
 const openOn = (port: number) => openStore({ keyMap: { kind: 'redis', redis: { port, ...patientRedis } } })
 
-/** Each makes Redis refuse writes, and gives back what ends that. */
+/** Each makes Redis reject writes, and returns a function that undoes that. */
 const causes: [string, RegExp, (redis: RedisServer) => Promise<() => Promise<unknown>>][] = [
   [
     'full',
@@ -89,7 +89,7 @@ test('a store that has all its keys in a full Redis can be restarted, also after
 })
 
 test.each(causes)(
-  'a store whose last puts were refused can be restarted on a Redis that is %s',
+  'a store whose last puts were rejected can be restarted on a Redis that is %s',
   async (_, reason, refuse) => {
     const redis = await startRedis()
     const path = temporaryDirectory()
@@ -115,7 +115,7 @@ test.each(causes)(
   },
 )
 
-test('of a full Redis that was restored from a backup, what it lacks is served from the volumes', async () => {
+test('what a full Redis lacks after a restore from backup is served from the volumes', async () => {
   const redis = await startRedis()
   const path = temporaryDirectory()
   const keyMap = { kind: 'redis', redis: { port: redis.port, ...patientRedis } } as const

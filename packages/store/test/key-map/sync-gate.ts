@@ -1,6 +1,6 @@
 import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 
-/** Real files, with a hook before each sync: after the key map was asked, before it is told. */
+/** Real files, with a hook before each sync: after the key map was queried, before it is updated. */
 export class SyncGate {
   beforeSync: (() => Promise<void>) | undefined
   readonly files: DiskFiles = {

@@ -21,7 +21,7 @@ function publish(table: TableKeyMap, name: Buffer, entry: ReturnType<typeof entr
   table.publish([{ name, entry, version: 1n, replaces: table.find(name) }])
 }
 
-test(`${names} names published one by one are all found where they are, at 18 bytes each or less`, () => {
+test(`${names} names published one by one are all found at their locations, at 18 bytes each or less`, () => {
   const table = new TableKeyMap(new NameHash(key))
   const bytesPerName: number[] = []
   for (let at = 0; at < names; at++) {
@@ -44,7 +44,7 @@ test(`${names} names published one by one are all found where they are, at 18 by
   expect(wrong).toEqual([])
 })
 
-test('the largest place a slot can hold comes back whole', () => {
+test('the largest location that a slot can hold reads back unchanged', () => {
   const table = new TableKeyMap(new NameHash(key))
   const largest = {
     volumeId: 2 ** 20 - 1,
@@ -56,7 +56,7 @@ test('the largest place a slot can hold comes back whole', () => {
   expect(table.find(Buffer.from('a'))).toEqual({ ...largest, recent: false })
 })
 
-test('what was read lately is remembered through overwrites of others and growth, until it is forgotten', () => {
+test('recently read entries stay marked through other overwrites and table growth, until they are forgotten', () => {
   const table = new TableKeyMap(new NameHash(key))
   const read = Buffer.from('read')
   publish(table, read, entryOf(1))

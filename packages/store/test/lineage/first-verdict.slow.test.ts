@@ -1,4 +1,4 @@
-// A store cannot see that its disk went back to a snapshot. So a node of a cluster shows nothing before a replicator has looked at it.
+// A store cannot detect that its disk was restored from a snapshot. So a cluster node serves nothing until a replicator has checked it.
 import { batchHeadTarget, encodeBatch, readBatch } from '@backpack/protocol'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -24,7 +24,7 @@ async function restarted({ compared = true, storeOptions, ...options }: RunOptio
   return { url, tell }
 }
 
-/** The statuses of all ways to learn of the photo. */
+/** The statuses of all requests that could reveal the photo. */
 function readAll(url: string): Promise<number | undefined>[] {
   const headInBatch = async () => {
     const body = encodeBatch([{ name: 'cat' }]).bytes
@@ -63,7 +63,7 @@ test.each([
   expect(await Promise.all(readAll(url))).toEqual([200, 200, 200, 200])
 })
 
-test('to be known lifts no doubt', async () => {
+test("the verdict 'known' leaves an unverified store unverified", async () => {
   const { url, tell } = await restarted({})
   await tell('doubt')
   await tell('known')

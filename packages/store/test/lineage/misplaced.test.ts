@@ -3,7 +3,7 @@ import { batchReadTarget, batchTarget } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { memoryLog, runDaemon } from '../helpers/daemon.js'
 
-test('a store with the disk of another shard gives and takes no photos until that is mended', async () => {
+test('a store with the disk of another shard serves and accepts no photos until that is fixed', async () => {
   const { log, written } = memoryLog('info')
   const { store, url } = await runDaemon({ log })
   await store.put('cat', Buffer.from('of shard 2'))
@@ -28,7 +28,7 @@ test('a store with the disk of another shard gives and takes no photos until tha
   expect((await fetch(`${url}cat`, { method: 'HEAD' })).status).toBe(502)
   expect((await fetch(`${url}-/stats`)).status).toBe(200)
 
-  // Not a line for each request.
+  // It does not log a line per request.
   expect(written.map((line) => (JSON.parse(line) as { msg: string }).msg)).toEqual([
     expect.stringMatching('the disk of another shard'),
   ])

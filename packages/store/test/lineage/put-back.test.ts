@@ -1,4 +1,4 @@
-// A store whose directory was put back from a backup must not serve what its cluster has deleted since.
+// A store whose directory was restored from a backup must not serve what its cluster has deleted since.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { until } from '@backpack/test-cluster/until'
@@ -15,7 +15,7 @@ import { TroubledDisk } from '../helpers/troubled-disk.js'
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 5_000
 
-/** Times of creation count as known only if one of them differs from the time of the last change, and the kernel's clock is coarse. */
+/** Creation times count as known only if one of them differs from the last change time, and the kernel's clock is coarse. */
 function untilChangedAfterCreation(folder: string): Promise<void> {
   return until(async () => {
     await chmod(folder, 0o700)
@@ -24,7 +24,7 @@ function untilChangedAfterCreation(folder: string): Promise<void> {
   }, 'the clock of the file system has ticked')
 }
 
-/** A store that a replicator has compared, and that was then put back from a backup without the last delete. */
+/** A store that a replicator has compared, and that was then restored from a backup without the last delete. */
 async function putBack({ compared = true, ...options }: Partial<StoreOptions> & { compared?: boolean } = {}) {
   const [path, backup] = [temporaryDirectory(), temporaryDirectory()]
   frozenDate()(-copyAgeMs)
@@ -48,7 +48,7 @@ async function openPlain(options: Partial<StoreOptions> = {}) {
   return { store, path, lineage: store.lineage, close: () => store.close() }
 }
 
-/** The clock, which the test has set back, catches up while a volume is made. */
+/** The clock, which the test has set back, catches up while a volume is created. */
 class SlowDisk extends TroubledDisk {
   override async open(...[path, flags]: Parameters<TroubledDisk['open']>) {
     if (flags === 'wx+' && path.endsWith('.volume')) vi.useRealTimers()
@@ -56,7 +56,7 @@ class SlowDisk extends TroubledDisk {
   }
 }
 
-test('what a backup brought back is not served until a replicator has compared it', async () => {
+test('data restored from a backup is not served until a replicator has compared it', async () => {
   const { store, url, path } = await putBack()
   const refused = await fetch(`${url}deleted`)
   expect(refused.status).toBe(502)
@@ -64,10 +64,10 @@ test('what a backup brought back is not served until a replicator has compared i
   expect((await fetch(`${url}kept`, { method: 'HEAD' })).status).toBe(502)
   expect((await fetch(`${url}unknown`)).status).toBe(404)
 
-  // What comes now is as new as on any other node.
+  // New writes are as current as on any other node.
   expect((await fetch(`${url}new`, { method: 'PUT', body: 'new' })).status).toBe(201)
   expect(await (await fetch(`${url}new`)).text()).toBe('new')
-  // A replicator must see what is there.
+  // A replicator must see what is stored.
   const seen = await fetch(`${url}deleted`, { headers: { 'X-Backpack-In-Doubt': 'show' } })
   expect(await seen.text()).toBe('secret')
 
@@ -83,7 +83,7 @@ test('what a backup brought back is not served until a replicator has compared i
   expect(again.lineage.inDoubt).toBe(false)
 })
 
-test('a store in doubt answers if it is alone, and remembers the doubt', async () => {
+test('an unverified store responds if it is alone, and stays unverified', async () => {
   const { store, url, path } = await putBack()
   await fetch(`${url}-/lineage?node=4&verdict=alone`, { method: 'POST' })
   expect(await (await fetch(`${url}kept`)).text()).toBe('kept')
@@ -101,7 +101,7 @@ test.each([
   expect(await (await fetch(`${url}kept`)).text()).toBe('kept')
 })
 
-test('a doubt that comes while a comparison is being noted stays', async () => {
+test('a store that is marked unverified while a comparison is being recorded stays unverified', async () => {
   const { lineage, path, close } = await openPlain()
   await Promise.all([lineage.settle('4'), lineage.doubt('4', { answering: false })])
   expect(lineage.isSilent).toBe(true)
@@ -109,7 +109,7 @@ test('a doubt that comes while a comparison is being noted stays', async () => {
   expect((await openStore({ path })).lineage.isSilent).toBe(true)
 })
 
-test('a doubt that could not be written is written when the store hears of it again', async () => {
+test('an unverified state that could not be written is written when it is reported again', async () => {
   const disk = new TroubledDisk()
   const { lineage, path, close } = await openPlain({ files: disk })
   await lineage.settle('4')
@@ -122,7 +122,7 @@ test('a doubt that could not be written is written when the store hears of it ag
   expect((await openStore({ path })).lineage.isSilent).toBe(true)
 })
 
-test('a volume that a busy disk made late is no copy', async () => {
+test('a volume that a busy disk created late does not count as a copy', async () => {
   frozenDate()(-copyAgeMs)
   const files = new SlowDisk()
   const { store, lineage, path, close } = await openPlain({ files })
@@ -133,7 +133,7 @@ test('a volume that a busy disk made late is no copy', async () => {
   expect((await openStore({ path })).lineage.inDoubt).toBe(false)
 })
 
-test('a restart continues the runs before it', async () => {
+test('a restart continues the epoch history', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   await first.lineage.settle('4')
@@ -149,7 +149,7 @@ test('a restart continues the runs before it', async () => {
   expect(report.openedWithChangeMs).toBeGreaterThanOrEqual(changedAtMs - 1_000)
 })
 
-test('a restart after compaction has removed the newest volume continues as well', async () => {
+test('a restart after compaction has removed the newest volume continues the epoch history too', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path, volumeBytesMax: 4_096 })
   await first.lineage.settle('4')
@@ -166,7 +166,7 @@ test('a restart after compaction has removed the newest volume continues as well
   expect(report.openedWithChangeMs).toBeGreaterThanOrEqual(changedAtMs)
 })
 
-test('a file that was copied within one tick of the clock has its time of creation, too', async () => {
+test('a file that was copied within one tick of the clock has a known creation time, too', async () => {
   const folder = temporaryDirectory()
   await untilChangedAfterCreation(folder)
   await writeFile(join(folder, '00000001.volume'), '', { flag: 'wx' })

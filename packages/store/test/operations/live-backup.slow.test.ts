@@ -1,5 +1,5 @@
 // docs/operations.md says that a store may run while rsync or restic copies its directory. Here it writes, deletes and compacts all the time,
-// and its sizes come and go.
+// and creates and removes variants.
 // @module-tag restic
 // @module-tag rsync
 import { renameSync, rmSync } from 'node:fs'
@@ -17,7 +17,7 @@ const photosPerRound = 40
 const photo = (name: string) => Buffer.alloc(3_000, name)
 const [hold = '', rsync = '', release = '', check = ''] = (sections.get('Back up') ?? []).slice(2)
 
-/** Without those of needles behind `storedBytes`, where the volume ended when the copy began. */
+/** Without those of needles after `storedBytes`, where the volume ended when the copy began. */
 function problemsBefore(
   { problems, sizeBytes, damage, index }: VolumeReport,
   storedBytes = 0,
@@ -26,7 +26,7 @@ function problemsBefore(
   return Math.min(...places) < storedBytes ? problems : problems.filter((problem) => !ofNeedles.test(problem))
 }
 
-/** What `check` says of the copy, without what the page calls harmless. */
+/** What `check` reports for the copy, without what the page calls harmless. */
 async function problemsOf(machine: Machine, storedBytes: ReadonlyMap<number, number>): Promise<string[]> {
   const printed = await machine
     .runCommand(`${check} --json`)
@@ -39,7 +39,7 @@ async function problemsOf(machine: Machine, storedBytes: ReadonlyMap<number, num
   return problems.filter((problem) => !harmless.test(problem))
 }
 
-/** Leaves out what the page has rsync leave out, and restores the copy where rsync puts it. */
+/** Excludes what the page has rsync exclude, and restores the copy where rsync puts it. */
 async function copyWithRestic(machine: Machine, isFirst: boolean): Promise<void> {
   const restic = 'RESTIC_PASSWORD=test restic --no-cache --repo /backup/restic'
   const excluded = rsync

@@ -13,7 +13,7 @@ async function put(machine: Machine, name: string, body = `the photo ${name}`): 
   return (await fetch(machine.url + name, { method: 'PUT', body })).status
 }
 
-/** The photos that the store has of these names, or the status instead. */
+/** The photos that the store returns for these names, or the status instead. */
 async function contents(machine: Machine, names: readonly string[] = photos): Promise<(string | number)[]> {
   return Promise.all(
     names.map(async (name) => {
@@ -23,7 +23,7 @@ async function contents(machine: Machine, names: readonly string[] = photos): Pr
   )
 }
 
-/** With a store that runs and has the photos. */
+/** With a running store that has the photos. */
 async function startMachine(): Promise<Machine> {
   const machine = new Machine()
   await machine.start()
@@ -41,7 +41,7 @@ test('each section with commands is tested here, or with the S3 clients', () => 
   for (const [heading] of withCommands) expect(tested).toContain(`'${heading}'`)
 })
 
-test('the doctor looks at the machine', async () => {
+test('the doctor checks the machine', async () => {
   const machine = await startMachine()
   // Whether something failed depends on this machine.
   const printed = await machine
@@ -50,7 +50,7 @@ test('the doctor looks at the machine', async () => {
   expect(printed).toMatch(/^ok +permissions/m)
 })
 
-test('a backup of a store that runs can be restored, as a directory and as files', async () => {
+test('a backup of a running store can be restored, as a directory and as files', async () => {
   const machine = await startMachine()
   expect(await machine.run('Back up')).toContain('no problems')
   expect(readdirSync(machine.path('/backup/photos')).filter((name) => name.startsWith('lock'))).toEqual([])
@@ -61,7 +61,7 @@ test('a backup of a store that runs can be restored, as a directory and as files
   expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 404])
 })
 
-test('a full disk serves and deletes', async () => {
+test('a store with a full disk still serves and deletes', async () => {
   const machine = await startMachine()
   await machine.stop()
   const full = new Machine({ reserveBytes: 2 ** 50 })
@@ -72,7 +72,7 @@ test('a full disk serves and deletes', async () => {
   expect(await contents(full)).toEqual(['the photo cat.jpg', 410, 'the photo pets/dog.jpg'])
 })
 
-test('a damaged photo is named, and stored again from a backup', async () => {
+test('a damaged photo is reported, and restored from a backup', async () => {
   const machine = await startMachine()
   const directory = machine.path('/var/lib/backpack')
   const commands = sections.get('A damaged volume') ?? []
@@ -106,7 +106,7 @@ test('a store moves to a larger disk', async () => {
   expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 'the photo later.jpg'])
 })
 
-test('the way back to an earlier release keeps the photos', async () => {
+test('a downgrade to an earlier release keeps the photos', async () => {
   const machine = await startMachine()
   await machine.run('Upgrading')
   await machine.stop()

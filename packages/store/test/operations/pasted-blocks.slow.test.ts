@@ -12,7 +12,7 @@ const [store, backup] = ['/var/lib/backpack', '/backup/photos']
 const [node1, node4] = ['/var/lib/backpack-store/10001', '/var/lib/backpack-store/10004']
 
 interface Failure {
-  /** Empty, and no mount point. */
+  /** Empty, and not a mount point. */
   readonly unmounted?: string
   /** Has another store, as after a start without its disk. */
   readonly replaced?: string

@@ -1,4 +1,4 @@
-// A volume that ends anywhere inside its last three needles opens again to exactly the needles that are whole.
+// A volume that ends anywhere inside its last three needles reopens with exactly the needles that are complete.
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { fullFaults } from '@backpack/test-cluster/fault-count'

@@ -1,4 +1,4 @@
-// Damage in the middle of a volume: quarantined and counted, its neighbours served, never skipped in silence.
+// Damage in the middle of a volume: quarantined and counted, its neighbours served, never skipped silently.
 import { appendFileSync, rmSync, statSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
@@ -87,7 +87,7 @@ test('a damaged blob can be put again and deleted', async () => {
   expect((await store.delete(name)).outcome).toBe('deleted')
 })
 
-test('two damaged stretches are counted as two', async () => {
+test('two damaged regions are counted as two', async () => {
   const { path, contents } = await fillStore()
   const needles = await needlesOf(path)
   for (const at of [1, 3]) flipBit(volumePath(path), (needles[at]?.offsetBytes ?? 0) + 40, 2)
@@ -112,7 +112,7 @@ test('a torn tail is cut off only where no valid needle follows it', async () =>
   }
 })
 
-test('damage at the end that a needle follows is kept in quarantine, not cut off', async () => {
+test('damage at the end that is followed by a needle is kept in quarantine, not cut off', async () => {
   const { path, contents } = await fillStore()
   const needles = await needlesOf(path)
   const beforeLast = needles.at(-2) as IndexRecord
@@ -125,7 +125,7 @@ test('damage at the end that a needle follows is kept in quarantine, not cut off
   expect((await store.get('last'))?.data.equals(contents.get('last') as Buffer)).toBe(true)
 })
 
-test('a superblock that is damaged is taken from the index', async () => {
+test('a damaged superblock is recovered from the index', async () => {
   const { path, contents } = await fillStore()
   patch(volumePath(path), 0, Buffer.alloc(64, 0xff))
   const store = await openStore({ path })

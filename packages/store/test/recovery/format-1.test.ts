@@ -1,4 +1,4 @@
-// Volumes of format 1 are read for ever, and new photos go to volumes of format 2 beside them.
+// Volumes of format 1 stay readable forever, and new photos go to volumes of format 2 beside them.
 import { createHash } from 'node:crypto'
 import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -75,7 +75,7 @@ test('a store of an earlier release is served, is clean, and keeps its format un
   expect(magicsIn(path)).toEqual(oldMagics)
 })
 
-test('uploads go to new volumes of format 2, and the old ones stay as they are', async () => {
+test('uploads go to new volumes of format 2, and the old ones stay unchanged', async () => {
   const { path, contents } = storeOfFormat1()
   const before = oldVolumes(path)
   await withStore(path, (store) => writeOn(store, contents))

@@ -28,7 +28,7 @@ async function flipData(path: string, { volumeId = 1, at = 0 } = {}): Promise<vo
   flipBit(volumePath(path, volumeId), needle.offsetBytes + needle.lengthBytes - 8, 3)
 }
 
-test('a healed blob stays healed after restarts', async () => {
+test('a repaired blob stays repaired after restarts', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put('film', film)
@@ -47,7 +47,7 @@ test('a healed blob stays healed after restarts', async () => {
   }
 })
 
-test('of two equal needles the sound one wins, also if it stands first', async () => {
+test('of two equal needles the intact one wins, even if it comes first', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   const { version, location } = await store.put('a', precious)
@@ -55,7 +55,7 @@ test('of two equal needles the sound one wins, also if it stands first', async (
   const again = await store.put('a', precious, { version })
   expect(again.created).toBe(true)
   await store.close()
-  // Now the first needle is sound again, and the second one is damaged.
+  // Now the first needle is intact again, and the second one is damaged.
   flipBit(volumePath(path), location.offsetBytes + location.lengthBytes - 8, 3)
   flipBit(volumePath(path), again.location.offsetBytes + again.location.lengthBytes - 8, 3)
   writeFileSync(join(path, 'damaged.json'), `{"damaged":["1:${again.location.offsetBytes}"]}`)
@@ -63,7 +63,7 @@ test('of two equal needles the sound one wins, also if it stands first', async (
   expect((await reopened.get('a'))?.data.toString()).toBe('precious')
 })
 
-test('a digest leaves known damage out after a restart, until the bytes are sound again', async () => {
+test('a digest excludes known damage after a restart, until the bytes are intact again', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   const { version } = await store.put('a', precious)
@@ -82,7 +82,7 @@ test('a digest leaves known damage out after a restart, until the bytes are soun
   expect(await liveCount(reopened)).toBe(1)
 })
 
-test('after a restart each writer goes on with its last volume, and all others stay as they are', async () => {
+test('after a restart each writer continues with its last volume, and all others stay unchanged', async () => {
   const path = temporaryDirectory()
   const options = { path, volumeBytesMax: 5 * mebibyte }
   const first = await openStore(options)
@@ -99,7 +99,7 @@ test('after a restart each writer goes on with its last volume, and all others s
   expect(readFileSync(volumePath(path, 2)).equals(closed)).toBe(true)
 })
 
-test('a store whose volumes name no writer goes on with the last one only', async () => {
+test('a store whose volumes name no writer continues with the last one only', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   await first.put('small', precious)

@@ -1,4 +1,4 @@
-// Uploads may hold anything, also needles: bytes inside a blob are never taken for a needle of the volume.
+// Uploads may hold anything, also needles: bytes inside a blob are never mistaken for a needle of the volume.
 import { readFileSync, rmSync } from 'node:fs'
 import { test } from 'vitest'
 import { needleHeaderBytes, volumeSeed } from '../../src/engine/volume/needle-format.js'
@@ -18,7 +18,7 @@ function forgeNeedle(path: string, offsetBytes: number, name: string): Buffer {
   return encodeNeedle(fields, data, { seed: volumeSeed(saltOf(path)), offsetBytes })
 }
 
-/** Puts the blob between two others, opens the store without its index, sound and with the blob damaged. */
+/** Puts the blob between two others, opens the store without its index, intact and with the blob damaged. */
 async function expectNeverAdopted({ path, contents }: { path: string; contents: Contents }, data: Buffer) {
   let store = await Store.open({ path, reserveBytes: 0 })
   await store.put('outer', data)
@@ -78,7 +78,7 @@ test('a large upload that holds a whole volume many times over is not adopted', 
   await again.close()
 })
 
-test('a needle image that is cut off by the end of the volume leaves the names as they were', async () => {
+test('a needle image that is cut off by the end of the volume leaves the names unchanged', async () => {
   const filled = await fillStore()
   const sizeBytes = readFileSync(volumePath(filled.path)).length
   await expectNeverAdopted(filled, forgeNeedle(filled.path, sizeBytes, 'forged').subarray(0, 60))

@@ -1,4 +1,4 @@
-// The volume is the truth: whatever happened to the index log beside it, the store opens with the same listing.
+// The volume is the source of truth: whatever happened to the index log beside it, the store opens with the same listing.
 import { appendFileSync, copyFileSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { fullFaults } from '@backpack/test-cluster/fault-count'
@@ -27,7 +27,7 @@ async function reopen<T>(
   }
 }
 
-test('an index that is lost is written anew, and is the same as before', async () => {
+test('a lost index is rebuilt, and is the same as before', async () => {
   const { path, contents } = await fillStore()
   const index = indexPath(path)
   const before = readFileSync(index)
@@ -43,7 +43,7 @@ test('an index that is lost is written anew, and is the same as before', async (
   })
 })
 
-test('an index of random bytes is written anew', async () => {
+test('an index of random bytes is rebuilt', async () => {
   const { path, contents } = await fillStore()
   const random = printedRandom('random index')
   for (const length of [1, 39, 40, 41, 64, 1_000, 100_000]) {
@@ -52,7 +52,7 @@ test('an index of random bytes is written anew', async () => {
   }
 })
 
-test('an index cut at every byte is completed from the volume', async () => {
+test('an index truncated at every byte is completed from the volume', async () => {
   const { path, contents } = await fillStore()
   const index = readFileSync(indexPath(path))
   for (let size = 0; size < index.length; size += fullFaults ? 1 : 7) {
@@ -77,7 +77,7 @@ test('an index with any bit flipped gives the same listing', async () => {
   console.log(`index bits flipped: ${Math.floor(index.length / step) * bits.length}`)
 })
 
-test("another store's index of the same number is not believed", async () => {
+test("another store's index of the same number is not trusted", async () => {
   const { path, contents } = await fillStore()
   const other = await fillStore()
   copyFileSync(indexPath(other.path), indexPath(path))
@@ -87,7 +87,7 @@ test("another store's index of the same number is not believed", async () => {
   })
 })
 
-test('an index of another volume of the same store is not believed', async () => {
+test('an index of another volume of the same store is not trusted', async () => {
   const { path, contents } = await fillStore({ volumeBytesMax: 4096 })
   await reopen(
     path,
@@ -109,7 +109,7 @@ test('an index of another volume of the same store is not believed', async () =>
   })
 })
 
-test('an index that says more than the volume holds is written anew', async () => {
+test('an index that lists more than the volume holds is rebuilt', async () => {
   const { path, contents } = await fillStore()
   const last = (await needlesOf(path)).at(-1)
   const endBytes = (last?.offsetBytes ?? 0) + (last?.lengthBytes ?? 0)
@@ -123,7 +123,7 @@ test('an index that says more than the volume holds is written anew', async () =
   })
 })
 
-test('needles that the index has not heard of yet are adopted', async () => {
+test('needles that are not yet in the index are adopted', async () => {
   const { path, contents } = await fillStore()
   truncateSync(indexPath(path), 40)
   await reopen(path, async (store) => {
@@ -132,7 +132,7 @@ test('needles that the index has not heard of yet are adopted', async () => {
   })
 })
 
-test('a store opened to read only serves all of it without an index, and changes nothing', async () => {
+test('a read-only store serves everything without an index, and changes nothing', async () => {
   const { path, contents } = await fillStore()
   rmSync(indexPath(path))
   appendFileSync(volumePath(path), 'a torn tail')

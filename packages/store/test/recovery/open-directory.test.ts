@@ -9,14 +9,14 @@ import { expectContents, fillStore } from '../helpers/filled-store.js'
 import { openStore } from '../helpers/open-store.js'
 import { indexPath, sealPath, volumePath } from '../helpers/volume-on-disk.js'
 
-test('a directory several levels down is made and is a store', async () => {
+test('a deeply nested directory is created as a store', async () => {
   const path = join(temporaryDirectory(), 'a/b/c')
   const store = await openStore({ path })
   await store.put('x', Buffer.from('1'))
   expect((await store.get('x'))?.data.toString()).toBe('1')
 })
 
-test('a directory that cannot be made is refused at once', async () => {
+test('a directory that cannot be created is rejected at once', async () => {
   await expect(Store.open({ path: '/proc/x' })).rejects.toMatchObject({ code: 'ENOENT' })
   const file = join(temporaryDirectory(), 'file')
   writeFileSync(file, '')
@@ -58,7 +58,7 @@ test.each([0, 1, 63])('a volume whose creation was cut short at %i bytes is remo
   expect(readdirSync(join(path, 'volumes'))).not.toContain('00000002.volume')
 })
 
-test('a volume renamed to another number is refused, for its name is part of it', async () => {
+test('a volume renamed to another number is rejected, because the number is part of the volume', async () => {
   const { path } = await fillStore()
   writeFileSync(volumePath(path, 5), readFileSync(volumePath(path)))
   expect((await thrownBy(Store.open({ path }))).code).toBe('VOLUME_UNREADABLE')

@@ -10,7 +10,7 @@ const sound: FoundVolume = {
   indexBelongs: true,
 }
 
-test('a sound index is kept and the volume is read behind it', () => {
+test('an intact index is kept and the volume is read from where the index ends', () => {
   expect(planRecovery(sound)).toEqual({ limitBytes: 10_000, index: 'keep', scanFromBytes: 8_000 })
 })
 
@@ -19,7 +19,7 @@ test('an empty index is kept and the volume is read from its first needle', () =
   expect(planRecovery(empty)).toEqual({ limitBytes: 10_000, index: 'keep', scanFromBytes: 64 })
 })
 
-test('an index torn at its end is cut there', () => {
+test('an index torn at its end is truncated there', () => {
   expect(planRecovery({ ...sound, indexBytes: 600 })).toEqual({
     limitBytes: 10_000,
     index: 'cut',
@@ -32,11 +32,11 @@ test.each([
   ['is of another volume', { indexBelongs: false }],
   ['reaches past the end of the volume', { indexCoversToBytes: 10_008 }],
   ['reaches past the seal', { sealedAtBytes: 7_992 }],
-])('an index that %s is written anew from the whole volume', (_, found) => {
+])('an index that %s is rebuilt from the whole volume', (_, found) => {
   expect(planRecovery({ ...sound, ...found })).toMatchObject({ index: 'rewrite', scanFromBytes: 64 })
 })
 
-test('nothing past the seal is looked at', () => {
+test('nothing past the seal is read', () => {
   expect(planRecovery({ ...sound, sealedAtBytes: 9_000 }).limitBytes).toBe(9_000)
   expect(planRecovery({ ...sound, sealedAtBytes: Number.POSITIVE_INFINITY }).limitBytes).toBe(10_000)
 })

@@ -11,22 +11,22 @@ function slice(reads: number, bytes: number) {
   return { read, isFull }
 }
 
-test('a pass takes the time that it has', () => {
+test('a pass is spread over the time available', () => {
   const { read, isFull } = slice(1, mebibyte)
   expect(isFull).toBe(true)
   expect(pauseMs(read, 0, { bytes: 9 * mebibyte, ms: 10 * dayMs })).toBeCloseTo(dayMs)
   expect(pauseMs(read, dayMs, { bytes: 9 * mebibyte, ms: 9 * dayMs })).toBeCloseTo(0)
-  // More came meanwhile.
+  // More was written meanwhile.
   expect(pauseMs(read, dayMs / 2, { bytes: 19 * mebibyte, ms: 9.5 * dayMs })).toBeCloseTo(0)
 })
 
-test('it never reads more than 32 MiB in a second, however late it is', () => {
+test('the scrub never reads more than 32 MiB in a second, however far behind it is', () => {
   const { read } = slice(1, mebibyte)
   expect(pauseMs(read, 0, { bytes: 1e15, ms: 0 })).toBeCloseTo(1000 / 32)
   expect(pauseMs(read, 100, { bytes: 1e15, ms: 0 })).toBeLessThan(0)
 })
 
-test('many small blobs are a slice, too', () => {
+test('many small blobs fill a slice, too', () => {
   expect(slice(63, 100).isFull).toBe(false)
   expect(slice(64, 100).isFull).toBe(true)
 })

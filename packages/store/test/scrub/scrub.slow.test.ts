@@ -14,7 +14,7 @@ import { WatchedDisk } from '../helpers/watched-disk.js'
 
 skipDirectoryLocks()
 
-/** As fast as the limit of the scrub lets it. */
+/** As fast as the scrub's throttle allows. */
 const always = 0.000_001
 const never = 3650
 
@@ -35,14 +35,14 @@ async function untilScrubbed(store: Store): Promise<void> {
   }, 'the scrub has read every blob')
 }
 
-/** Flips a bit in the newest needle of a name, so many bytes after its beginning. */
+/** Flips a bit in the newest needle of a name, this many bytes after its beginning. */
 async function damage(path: string, name: string, atBytes: number): Promise<void> {
   const needle = (await needlesOf(path)).findLast((one) => one.name.toString() === name)
   if (needle === undefined) throw new Error(`${name} is not in the volume`)
   flipBit(volumePath(path), needle.offsetBytes + atBytes, 3)
 }
 
-test('a pass finds flipped bits in photos and in tombstones, and names them', async () => {
+test('a pass finds flipped bits in photos and in tombstones, and reports them', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   for (const name of ['sound', 'data', 'name', 'deleted', 'also sound'])
@@ -72,7 +72,7 @@ test('every chunk of a large blob is read', async () => {
   await until(async () => (await store.stats()).damagedBlobs.names.includes('film'), 'the damage is found')
 })
 
-test('damage in what nobody needs any more is not reported', async () => {
+test('damage in garbage is not reported', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   for (const name of ['replaced', 'deleted']) await first.put(name, Buffer.alloc(5_000, 'old'))
@@ -89,7 +89,7 @@ test('damage in what nobody needs any more is not reported', async () => {
   expect(await scrubOf(store)).toMatchObject({ damagedNeedles: 0 })
 })
 
-test('what was replaced and overwritten before its turn came is no damage', async () => {
+test('what was replaced and overwritten before the scrub reached it is not reported as damage', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   for (const name of ['a', 'b', 'c']) await first.put(name, Buffer.alloc(5_000, name))
@@ -107,7 +107,7 @@ test('what was replaced and overwritten before its turn came is no damage', asyn
   expect(await scrubOf(store)).toMatchObject({ damagedNeedles: 0 })
 })
 
-test('a blob that the disk does not give back is damaged, until it does', async () => {
+test('an unreadable blob counts as damaged until it is readable again', async () => {
   const files = new TroubledDisk()
   const store = await openStore({ files, scrubDays: always })
   await store.put('a', Buffer.from('a'))
@@ -120,7 +120,7 @@ test('a blob that the disk does not give back is damaged, until it does', async 
   await until(async () => (await store.stats()).damagedBlobs.count === 0, 'the blob is sound again')
 })
 
-test('a restart goes on where the pass was, or anew if nobody knows where', async () => {
+test('a pass resumes after a restart, or starts over if its position is unknown', async () => {
   const path = temporaryDirectory()
   const files = new WatchedDisk()
   const options = { path, files, scrubDays: never }
@@ -151,13 +151,13 @@ test('nothing is read after the store was closed', async () => {
   await until(async () => (await scrubOf(store)).readBytes > 0, 'it reads')
   await store.close()
   const { length } = files.reads
-  // Another store finds the time for a whole pass meanwhile.
+  // Another store completes a whole pass meanwhile.
   const other = await openStore({ path: await halfDeletedStore(), scrubDays: always })
   await untilScrubbed(other)
   expect(files.reads).toHaveLength(length)
 })
 
-test('a volume that compaction removes is left, and what it had is read in its new place', async () => {
+test('a volume that compaction removes is skipped, and its blobs are read at their new locations', async () => {
   const path = await halfDeletedStore()
   const store = await openStore({ path, scrubDays: always })
   for (let round = 0; round < 3; round++) {

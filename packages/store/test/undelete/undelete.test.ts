@@ -1,4 +1,4 @@
-// store.undelete(): which blob comes back, and with what.
+// store.undelete(): which blob is restored, and with what metadata.
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { describe, expect, test, vi } from 'vitest'
@@ -18,7 +18,7 @@ async function textOf(store: Store, name: string): Promise<string | undefined> {
   return (await store.get(name))?.data.toString()
 }
 
-test('a deleted blob comes back with its type, headers and end, and a new version', async () => {
+test('a deleted blob is restored with its type, headers and expiry, and a new version', async () => {
   const store = await openStore()
   const expiresAtMs = Math.ceil(Date.now() / 1000) * 1000 + 3_600_000
   const headers = { 'cache-control': 'max-age=60' }
@@ -42,7 +42,7 @@ test('a deleted blob comes back with its type, headers and end, and a new versio
   })
 })
 
-test('an overwritten blob comes back, and a second call undoes that', async () => {
+test('an overwritten blob is restored, and a second call undoes that', async () => {
   const store = await openStore()
   await store.put('a', bytes('first'))
   await store.put('a', bytes('second'))
@@ -75,7 +75,7 @@ test('the versions are listed, and each can be chosen', async () => {
   expect(JSON.parse(JSON.stringify(now))).toMatchObject({ present: now.versions[0]?.etag.slice(1, 17) })
 })
 
-test('a large blob comes back over a restart, from another volume', async () => {
+test('a large blob is restored after a restart, from another volume', async () => {
   const data = patternBytes(3_000_000)
   const path = temporaryDirectory()
   const store = await openStore({ path, volumeBytesMax: 4_000_000 })
@@ -87,7 +87,7 @@ test('a large blob comes back over a restart, from another volume', async () => 
   expect((await again.get('large'))?.data.equals(data)).toBe(true)
 })
 
-describe('what cannot come back is passed over:', () => {
+describe('what cannot be restored is skipped:', () => {
   /** A store in which `a` had the text 'good', then what `spoil` does, and was deleted last. */
   async function spoiled(spoil: (path: string) => Promise<void> | void): Promise<Store> {
     const path = temporaryDirectory()
@@ -138,11 +138,11 @@ describe('what cannot come back is passed over:', () => {
   })
 })
 
-describe('when there is nothing', () => {
+describe('when there is nothing to restore', () => {
   test.each([
     { keepDeletedMs: undefined, says: 'Without keepDeletedMs (--keep-deleted)' },
     { keepDeletedMs: 7 * 24 * 3_600_000, says: 'for 168 h (--keep-deleted)' },
-  ])('it says what $keepDeletedMs ms of keeping mean', async ({ keepDeletedMs, says }) => {
+  ])('the error explains a retention of $keepDeletedMs ms', async ({ keepDeletedMs, says }) => {
     const store = await openStore({ keepDeletedMs })
     await store.put('only', bytes('one'))
     for (const name of ['only', 'never there']) {
@@ -161,7 +161,7 @@ describe('when there is nothing', () => {
     expect(await textOf(store, 'only')).toBe('one')
   })
 
-  test('because compaction gave the space back, the deleted blob stays deleted', async () => {
+  test('because compaction reclaimed the space, the deleted blob stays deleted', async () => {
     const store = await openStore()
     await store.put('a', Buffer.alloc(10_000))
     await store.delete('a')
@@ -171,7 +171,7 @@ describe('when there is nothing', () => {
   })
 })
 
-test('conditions hold as for a put', async () => {
+test('conditions apply as for a put', async () => {
   const store = await openStore()
   await store.put('a', bytes('first'))
   const { etag } = await store.put('a', bytes('second'))
@@ -182,7 +182,7 @@ test('conditions hold as for a put', async () => {
   expect(await textOf(store, 'a')).toBe('first')
 })
 
-test('with a version from outside, the same call again changes nothing, and an old one is refused', async () => {
+test('with a caller-supplied version, the same call again changes nothing, and an old one is rejected', async () => {
   const store = await openStore()
   const { version } = await store.put('a', bytes('first'))
   await store.put('a', bytes('second'))
@@ -196,7 +196,7 @@ test('with a version from outside, the same call again changes nothing, and an o
   await expect(store.undelete('a', { newVersion })).rejects.toMatchObject({ code: 'VERSION_CONFLICT' })
 })
 
-test('many at once share the reading of the index logs, and later ones read only those that matter', async () => {
+test('concurrent calls share the reading of the index logs, and later ones read only those that matter', async () => {
   const store = await openStore({ volumeBytesMax: 20_000 })
   const names = Array.from({ length: 60 }, (_, at) => `photo ${at}`)
   const versions: bigint[] = []
@@ -222,7 +222,7 @@ test('many at once share the reading of the index logs, and later ones read only
   for (const name of names) expect(await textOf(store, name)).toBe(Buffer.alloc(2_000, name).toString())
 })
 
-test('a write during the search counts: what it replaced comes back', async () => {
+test('a write during the search counts: what it replaced is restored', async () => {
   const store = await openStore()
   await store.put('a', bytes('first'))
   await store.put('a', bytes('second'))
@@ -241,7 +241,7 @@ test('a write during the search counts: what it replaced comes back', async () =
   expect((await store.deletedVersions('a')).versions).toHaveLength(4)
 })
 
-test('a compaction during the search hides nothing, whenever it comes', async () => {
+test('a compaction during the search hides nothing, whenever it runs', async () => {
   const pieces = IndexLog.prototype.pieces
   for (let duringLog = 1; duringLog <= 5; duringLog++) {
     const store = await openStore({ keepDeletedMs: 3_600_000, volumeBytesMax: 6_000 })
@@ -251,7 +251,7 @@ test('a compaction during the search hides nothing, whenever it comes', async ()
       await store.delete(name)
       await store.put(name, bytes(name))
     }
-    // The first compaction makes the volume to which the next one moves what was deleted.
+    // The first compaction creates the volume to which the next one moves what was deleted.
     await change('one')
     await store.compact({ garbageRatioMin: 0 })
     await store.put('photo', Buffer.alloc(4_000, 'photo'))
@@ -275,7 +275,7 @@ test('a compaction during the search hides nothing, whenever it comes', async ()
   }
 })
 
-test('a store that closes ends a search', async () => {
+test('closing the store stops a search', async () => {
   const store = await openStore()
   await store.put('a', bytes('first'))
   const late = store.undelete('a', { version: 1n })
@@ -285,7 +285,7 @@ test('a store that closes ends a search', async () => {
   await expect(store.undelete('a')).rejects.toMatchObject({ code: 'STORE_CLOSED' })
 })
 
-test('a store that closes after the search brings nothing back', async () => {
+test('a store that closes after the search restores nothing', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put('a', bytes('first'))
@@ -304,7 +304,7 @@ test('a store that closes after the search brings nothing back', async () => {
   expect((await again.openBlob('a'))?.deleted).toBe(true)
 })
 
-test('a store that is only read lists what there is, and brings nothing back', async () => {
+test('a read-only store lists the versions, and restores nothing', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put('a', bytes('first'))

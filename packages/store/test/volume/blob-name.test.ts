@@ -28,7 +28,7 @@ test.each([
   ['a line feed', 'a\nb', 'NAME_INVALID'],
   ['DEL', 'a\u007f', 'NAME_INVALID'],
   ['1,025 bytes', 'n'.repeat(1025), 'NAME_TOO_LONG'],
-])('a name that is %s is refused', (_, name, code) => {
+])('a name that is %s is rejected', (_, name, code) => {
   expect(codeOf(() => encodeName(name))).toBe(code)
 })
 

@@ -15,7 +15,7 @@ test('a first version is the time in the upper bits and the store in the lower',
   expect(versionMs(version)).toBe(1_700_000_000_000)
 })
 
-test('a version is above the present one even when the clock went back', () => {
+test('a version is above the current one even when the clock went back', () => {
   const present = nextVersion({ nowMs: 2_000, present: undefined, storeId: 0xffff })
   const next = nextVersion({ nowMs: 1_000, present, storeId: 0 })
   expect(next > present).toBe(true)
@@ -35,13 +35,13 @@ test('any version reads back from its text, and texts sort like versions', () =>
 })
 
 test.each(['', '018bcfe56800abc', '018BCFE56800ABCD', '0x8bcfe56800abcd', '018bcfe56800abcd0'])(
-  'the text %j is no version',
+  'the text %j is not a version',
   (text) => {
     expect(parseVersion(text)).toBeUndefined()
   },
 )
 
-test('rank goes by version, then tombstone, then the checksums of the data and of the details', () => {
+test('rank goes by version, then tombstone, then the checksums of the data and of the metadata', () => {
   const rank = (
     version: bigint,
     tombstone: boolean,

@@ -1,4 +1,4 @@
-// What a store holds open, and how it lets go of it.
+// What a store holds open, and how it releases it.
 // @module-tag linux
 import { rmSync } from 'node:fs'
 import { finished } from 'node:stream/promises'
@@ -28,7 +28,7 @@ test('a store closes although nobody reads a stream and a scan to their end', as
   expect((await thrownBy(finished(stream.resume()))).code).toBe('STORE_CLOSED')
 })
 
-test('a stream that is read goes on to its end while the store closes', async () => {
+test('a stream that is being read continues to its end while the store closes', async () => {
   const store = await openStore()
   await store.put('film', film)
   const { stream } = (await store.getStream('film'))!

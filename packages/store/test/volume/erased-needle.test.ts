@@ -40,7 +40,7 @@ test('the first 8 bytes make it an erased one, and any part of the rest may foll
   expect(await holdsOld(erased)).toBe(false)
 })
 
-test('no flipped bit of what counts is accepted, and no byte of the old needle is overlooked', async () => {
+test('no flipped bit of the significant bytes is accepted, and no byte of the old needle is overlooked', async () => {
   const counts = [...erased.keys()].filter(
     (at) => at < 16 || [24, 25, 32, 33, 34, 35].includes(at) || (at >= 40 && at < prefix.length),
   )
@@ -56,7 +56,7 @@ test('no flipped bit of what counts is accepted, and no byte of the old needle i
   }
 })
 
-test('it is valid at its own offset of its own volume only, and not when it is cut', () => {
+test('it is valid at its own offset of its own volume only, and not when it is truncated', () => {
   expect(readAnyHeader(erased, 0, { ...place, offsetBytes: 488 })).toBe('checksum')
   expect(readAnyHeader(erased, 0, { ...place, seed: place.seed + 1 })).toBe('checksum')
   for (let length = 0; length < prefix.length; length++)

@@ -28,7 +28,7 @@ const damage = indexRecord({
   contentTypeLength: 0,
   name: Buffer.alloc(0),
 })
-/** A photo and a damaged part. */
+/** A photo and a damaged region. */
 const records = {
   1: [indexRecord({ lengthBytes: 64 }), { ...damage, offsetBytes: 128 }],
   2: [indexRecord({ endSeconds: 1_800_000_000, detailsChecksum: 0x1234_5678 }), damage],
@@ -74,7 +74,7 @@ test.each(formats)('a block of format %i has exactly these bytes and reads back'
   })
 })
 
-test('an earlier release does not take a log of format 2 for one of its own', () => {
+test('an earlier release does not mistake a log of format 2 for one of its own', () => {
   expect(Buffer.from(goldenHeader[2], 'hex').toString('latin1', 0, 8)).not.toBe('BPINDEX1')
 })
 

@@ -105,7 +105,7 @@ test('a log of many blocks, longer than the window it is read through, reads bac
   expect(reader.validBytes).toBe(readFileSync(path).length)
 })
 
-test('reading stops at the first block that is cut, and says where it was', async () => {
+test('reading stops at the first truncated block, and reports its position', async () => {
   const { log, path } = await createLog()
   const records = makeRecords(10)
   for (const record of records.slice(0, 5)) log.append(record)
@@ -139,7 +139,7 @@ function kindsOf(records: readonly (IndexRecord | undefined | void)[]): string {
   return records.map((record) => `${record?.offsetBytes}:${record?.kind}`).join()
 }
 
-test('a log that is written anew has the changes in its old and its pending records, and its readers end with the old one', async () => {
+test('a rewritten log has the changes in its old and its pending records, and its readers end with the old one', async () => {
   const { files, path, log } = await createLog()
   const records = makeRecords(5_000, 1_000)
   for (const record of records.slice(0, 4_990)) log.append(record)
@@ -161,7 +161,7 @@ test('a log that is written anew has the changes in its old and its pending reco
   expect(await log.rewrite(files, path, change)).toBe(false)
 })
 
-test('a log that cannot be written anew stays as it is', async () => {
+test('a log that cannot be rewritten stays unchanged', async () => {
   const { files, path, log } = await createLog()
   const records = makeRecords(50)
   for (const record of records) log.append(record)
@@ -176,7 +176,7 @@ test('a log that cannot be written anew stays as it is', async () => {
   expect((await readLog(path)).records).toEqual(records)
 })
 
-test('whoever comes to the log of a removed volume finds nothing, and closes no file of others', async () => {
+test('a late reader of the log of a removed volume finds nothing, and closes no other file', async () => {
   const { log, path } = await createLog()
   for (const record of makeRecords(3)) log.append(record)
   await log.flush(Number.POSITIVE_INFINITY)
@@ -192,7 +192,7 @@ test('whoever comes to the log of a removed volume finds nothing, and closes no 
   await other.close()
 })
 
-test('a reader who looks for a few places passes over the other blocks', async () => {
+test('a reader that wants only a few offsets skips the other blocks', async () => {
   const { log } = await createLog()
   const records = makeRecords(3_000, 900)
   for (const [at, record] of records.entries()) {

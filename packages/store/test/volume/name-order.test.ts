@@ -11,7 +11,7 @@ skipDirectoryLocks()
 
 const recent = () => BigInt(Date.now()) << 16n
 
-test('a lock is handed on in the order of asking, and idle() waits for the last', async () => {
+test('a lock is granted in request order, and idle() waits for the last', async () => {
   const locks = new NameLocks()
   const order: string[] = []
   expect(locks.acquire('a')).toBeUndefined()
@@ -31,7 +31,7 @@ test('a lock is handed on in the order of asking, and idle() waits for the last'
   expect(locks.acquire('a')).toBeUndefined()
 })
 
-test('of puts on one name at once, the highest version is the one that stays', async () => {
+test('of concurrent puts on one name, the highest version is the one that stays', async () => {
   const path = temporaryDirectory()
   let store = await openStore({ path })
   const puts = await Promise.all(
@@ -61,7 +61,7 @@ test('copies that arrive in any order end as the highest version', async () => {
   expect((await store.get('copied'))?.data.toString()).toBe('version 4')
 })
 
-test('a lower version is VERSION_CONFLICT with the present one, for put and delete', async () => {
+test('a lower version is VERSION_CONFLICT with the current one, for put and delete', async () => {
   const store = await openStore()
   const version = recent()
   await store.put('x', Buffer.from('present'), { version })
@@ -101,7 +101,7 @@ test('of two blobs of one version the one with the higher checksum wins, whichev
   expect(winners[0]).toBe(winners[1])
 })
 
-test('a version far ahead is taken and can be replaced, one near the end of its 64 bits is refused', async () => {
+test('a version far ahead is accepted and can be replaced, one near the end of its 64 bits is rejected', async () => {
   const store = await openStore()
   for (const version of [(2n ** 48n - 2n ** 40n + 1n) << 16n, 2n ** 64n - 1n, -1n, 2n ** 64n]) {
     expect((await thrownBy(store.put('x', Buffer.from('1'), { version }))).code).toBe('VERSION_INVALID')
@@ -131,7 +131,7 @@ test('a delete is idempotent, and a put after it brings the name back', async ()
   expect((await store.get('x'))?.data.toString()).toBe('2')
 })
 
-test('a delete that is copied hides blobs that arrive after it with lower versions', async () => {
+test('a replicated delete hides blobs that arrive after it with lower versions', async () => {
   const store = await openStore()
   const version = recent()
   expect(await store.delete('x', { version })).toEqual({ outcome: 'deleted', version })
@@ -142,7 +142,7 @@ test('a delete that is copied hides blobs that arrive after it with lower versio
   expect((await thrownBy(same)).code).toBe('VERSION_CONFLICT')
 })
 
-test('preconditions are checked against the present blob', async () => {
+test('preconditions are checked against the current blob', async () => {
   const store = await openStore()
   const failed = async (work: Promise<unknown>) =>
     expect((await thrownBy(work)).code).toBe('PRECONDITION_FAILED')
@@ -159,7 +159,7 @@ test('preconditions are checked against the present blob', async () => {
   await store.put('x', Buffer.from('4'), { ifNoneMatch: '*' })
 })
 
-test('of many puts that want to be the first exactly one is', async () => {
+test('of many create-only puts exactly one succeeds', async () => {
   const store = await openStore()
   const results = await Promise.allSettled(
     Array.from({ length: 20 }, (_, at) => store.put('x', Buffer.from(`${at}`), { ifNoneMatch: '*' })),

@@ -1,5 +1,5 @@
 // The bytes of a needle, against records written down here: a change of the layout shows up as a failing test. Needles of format 1
-// are only read, and that for ever.
+// are never written, but must stay readable forever.
 import { crc32 } from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -90,7 +90,7 @@ function isAccepted(bytes: Buffer): boolean {
   return typeof header !== 'string' && dataMatches(bytes, 0, header)
 }
 
-test('a photo of format 1 is read for ever', () => {
+test('a photo of format 1 stays readable', () => {
   const bytes = Buffer.from(golden1.photo, 'hex')
   expect(readNeedleHeader(bytes, 0, place)).toEqual({
     ...version,
@@ -109,7 +109,7 @@ test('a photo of format 1 is read for ever', () => {
   expect(isAccepted(bytes)).toBe(true)
 })
 
-test('a tombstone of format 1 is read for ever', () => {
+test('a tombstone of format 1 stays readable', () => {
   const bytes = Buffer.from(golden1.tombstone, 'hex')
   expect(readNeedleHeader(bytes, 0, place)).toMatchObject({
     ...version,
@@ -149,7 +149,7 @@ test.each(Object.entries(golden2))(
 test.each([
   ['cache-control: max-age=60\r\n', needleKinds.blob],
   ['!encrypted: yes\r\ncache-control: max-age=60\r\n', needleKinds.marked],
-])('with the details %j the index names the kind %i', (text, kind) => {
+])('with the metadata %j the index names the kind %i', (text, kind) => {
   const bytes = encodeNeedle(needleFields(meow, { details: Buffer.from(text) }), meow, place)
   const header = readNeedleHeader(bytes, 0, place)
   if (typeof header === 'string') throw new Error(header)
@@ -157,7 +157,7 @@ test.each([
   expect(isServable(bytes, 0, header)).toBe(kind === needleKinds.blob)
 })
 
-test('any needle reads back as it was written, at any place of any volume', () => {
+test('any needle reads back as it was written, at any offset of any volume', () => {
   const result = fc.check(
     fc.property(
       fc.record({
@@ -196,7 +196,7 @@ test('any needle reads back as it was written, at any place of any volume', () =
   expect(result.failed, fc.defaultReportMessage(result) ?? '').toBe(false)
 })
 
-test('data above 1 MiB carries a checksum per 256 KiB, after the details', () => {
+test('data above 1 MiB carries a checksum per 256 KiB, after the metadata', () => {
   const data = Buffer.alloc(wholeChecksumBytesMax + 1, 'kitten')
   const prefix = encodeNeedlePrefix(needleFields(data, { details }), place)
   const header = readNeedleHeader(prefix, 0, place)
@@ -254,14 +254,14 @@ test.each([golden1.photo, golden2['a photo']?.hex ?? ''])(
   },
 )
 
-/** What is said of a needle of which one u32 was changed. */
+/** The fault reported for a needle in which one u32 was changed. */
 function faultAfter(hex: string, at: number, value: number) {
   const bytes = Buffer.from(hex, 'hex')
   bytes.writeUInt32LE(value, at)
   return readNeedleHeader(bytes, 0, place)
 }
 
-test('faults of format 1 are named in the order in which they are validated', () => {
+test('faults of format 1 are reported in the order in which they are validated', () => {
   const { photo } = golden1
   expect(readNeedleHeader(Buffer.from(photo, 'hex').subarray(0, 31), 0, place)).toBe('truncated')
   expect(faultAfter(photo, 0, 0)).toBe('magic')
@@ -274,7 +274,7 @@ test('faults of format 1 are named in the order in which they are validated', ()
   expect(faultAfter(photo, 8, 1)).toBe('checksum')
 })
 
-test('faults of format 2 are named in the order in which they are validated', () => {
+test('faults of format 2 are reported in the order in which they are validated', () => {
   const photo = golden2['a photo']?.hex ?? ''
   expect(readNeedleHeader(Buffer.from(photo, 'hex').subarray(0, 39), 0, place)).toBe('truncated')
   expect(faultAfter(photo, 28, 3)).toBe('format')
@@ -285,7 +285,7 @@ test('faults of format 2 are named in the order in which they are validated', ()
   expect(faultAfter(photo, 32, 10)).toBe('checksum')
 })
 
-test('details have a checksum that is 0 only without them, and includes the end', () => {
+test('the metadata checksum is 0 only without metadata, and covers the expiry', () => {
   expect(detailsChecksum(none, 0)).toBe(0)
   const checksums = [
     detailsChecksum(details, 0),

@@ -48,7 +48,7 @@ async function openFilled(path = temporaryDirectory()) {
 }
 
 test.each([false, true])(
-  'every live blob is given once, over several volumes (withData: %s)',
+  'every live blob is yielded once, over several volumes (withData: %s)',
   async (withData) => {
     const { store, live, path } = await openFilled()
     expect((await store.stats()).volumes.length).toBeGreaterThan(3)
@@ -66,7 +66,7 @@ test.each([false, true])(
   },
 )
 
-test('entries come in the order of volumes and offsets, with what is known of the blob', async () => {
+test("entries come in the order of volumes and offsets, with the blob's attributes", async () => {
   const { store, live } = await openFilled()
   let before = -1
   for await (const { info } of store.scan({ withData: true })) {
@@ -79,7 +79,7 @@ test('entries come in the order of volumes and offsets, with what is known of th
 })
 
 test.each([false, true])(
-  'the cursor of every entry continues right behind it (withData: %s)',
+  'the cursor of every entry resumes right after it (withData: %s)',
   async (withData) => {
     const { store } = await openFilled()
     const all = await scanAll(store, { withData })
@@ -90,7 +90,7 @@ test.each([false, true])(
   },
 )
 
-test('a cursor is good in another process too', async () => {
+test('a cursor is valid in another process too', async () => {
   const { store, path } = await openFilled()
   const all = await scanAll(store)
   await store.close()
@@ -98,12 +98,12 @@ test('a cursor is good in another process too', async () => {
   expect(await scanAll(again, { after: all[9]?.cursor })).toEqual(all.slice(10))
 })
 
-test.each(['', 'x', '1', '1:2:3', '-1:5', '1:99999999999'])('the cursor %j is refused', async (after) => {
+test.each(['', 'x', '1', '1:2:3', '-1:5', '1:99999999999'])('the cursor %j is rejected', async (after) => {
   const store = await openStore()
   expect((await thrownBy(scanAll(store, { after }))).code).toBe('INVALID_OPTIONS')
 })
 
-test('the data of an entry stays what it was while the scan goes on', async () => {
+test('the data of an entry stays unchanged while the scan continues', async () => {
   const store = await openStore()
   const random = new SeededRandom(11)
   const blobs = Array.from({ length: 12 }, () => Buffer.alloc(900_000, random.bytes(4_093)))

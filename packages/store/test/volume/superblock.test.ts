@@ -21,7 +21,7 @@ const golden = {
 }
 const formats: VolumeFormat[] = [1, 2]
 
-test('a superblock of format 1 reads back, for ever', () => {
+test('a superblock of format 1 stays readable', () => {
   expect(decodeSuperblock(Buffer.from(golden[1], 'hex'))).toEqual({ ...common, format: 1 })
 })
 
@@ -39,7 +39,7 @@ test.each(formats)('no truncation and no flipped bit of a superblock of format %
   flipEachBit(bytes, (flipped, bit) => expect(decodeSuperblock(flipped), `bit ${bit}`).toBeUndefined())
 })
 
-test('a sound superblock of a later format is FORMAT_UNKNOWN, not damage', () => {
+test('an intact superblock of a later format is FORMAT_UNKNOWN, not damage', () => {
   const bytes = Buffer.from(golden[2], 'hex')
   bytes.writeUInt32LE(3, 8)
   bytes.writeUInt32LE(crc32(bytes.subarray(0, 60)), 60)
@@ -47,9 +47,9 @@ test('a sound superblock of a later format is FORMAT_UNKNOWN, not damage', () =>
   expect(() => decodeSuperblock(bytes)).toThrow(/format version 3.*newer release/)
 })
 
-test('an earlier release takes the superblock for one of a later format, which it refuses', () => {
+test('an earlier release sees the superblock as a later format, and rejects it', () => {
   const bytes = encodeSuperblock({ ...common, format: 2 })
-  // What the first releases looked at, in this order: the magic, the checksum, and the format, of which they knew only 1.
+  // What the first releases checked, in this order: the magic, the checksum, and the format, of which they knew only 1.
   expect(bytes.toString('latin1', 0, 8)).toBe('BPVOLUM1')
   expect(bytes.readUInt32LE(60)).toBe(crc32(bytes.subarray(0, 60)))
   expect(bytes.readUInt32LE(8)).toBe(2)
