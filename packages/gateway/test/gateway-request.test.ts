@@ -37,7 +37,7 @@ describe('a target', () => {
     expect(error.code).toBe('REQUEST_INVALID')
   })
 
-  it('has a query that is read as URLSearchParams reads it', () => {
+  it('has a query that is parsed like URLSearchParams', () => {
     const text = fc.string({ unit: fc.constantFrom('a', '=', '&', '%', '+', '?', '4', '1', '/', '~') })
     fc.assert(
       fc.property(text, (query) => {
@@ -46,7 +46,7 @@ describe('a target', () => {
     )
   })
 
-  it('has none without a question mark', () => {
+  it('has no query without a question mark', () => {
     expect(parseGatewayTarget('/get/1/a').query).toBeUndefined()
     expect(parseGatewayTarget('/get/1/a?').query).toEqual([])
   })

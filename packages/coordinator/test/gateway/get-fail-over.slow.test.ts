@@ -80,14 +80,14 @@ function cutAfter(version: Version, sentBytes: number): RequestListener {
 }
 
 describe('several ranges of a blob', () => {
-  it('begin again when it is overwritten before the first of them', async () => {
+  it('restart when it is overwritten before the first range', async () => {
     const { status, headers, body } = await read(await nodeOf(answerAs(old), answerAs(fresh)), several)
     expect(status).toBe(206)
     expect(headers['etag']).toBe(fresh.etag)
     expect(body.includes(fresh.data.subarray(50_000, 90_000))).toBe(true)
   })
 
-  it('are 503 when it is another blob each time', async () => {
+  it('get 503 when the blob changes on every attempt', async () => {
     const versions = Array.from({ length: 20 }, (_, at) => ({
       ...old,
       etag: `"018bcfe5680100${10 + at}-00000001"`,
@@ -96,12 +96,12 @@ describe('several ranges of a blob', () => {
     expect(status).toBe(503)
   })
 
-  it('end with the connection when it is overwritten behind the first of them', async () => {
+  it('close the connection when it is overwritten after the first range', async () => {
     const address = await nodeOf(answerAs(old), answerAs(old), answerAs(fresh))
     await expectOnlyFirstPart(address)
   })
 
-  it('end with the connection when the node ends in the middle of one', async () => {
+  it('close the connection when the node disconnects in the middle of a range', async () => {
     const address = await nodeOf(answerAs(old), answerAs(old), cutAfter(old, 10))
     const { gatewayPort } = await smallGateway({ nodesPerShard: [1], otherNodes: { 11: address } })
     const connection = await RawConnection.open(gatewayPort)
@@ -111,7 +111,7 @@ describe('several ranges of a blob', () => {
     expect(received).not.toContain('--\r\n')
   })
 
-  it('end with the connection when a part is of another version, whatever was asked', async () => {
+  it('close the connection when a part has another version, whatever was requested', async () => {
     const liar: RequestListener = (request, response) => {
       delete request.headers['if-match']
       answerAs(fresh)(request, response)
@@ -119,7 +119,7 @@ describe('several ranges of a blob', () => {
     await expectOnlyFirstPart(await nodeOf(answerAs(old), answerAs(old), liar))
   })
 
-  it('end with the connection when a part is not the one that was asked for', async () => {
+  it('close the connection when a part is not the requested one', async () => {
     const liar: RequestListener = (request, response) => {
       request.headers.range = 'bytes=50001-90000'
       answerAs(old)(request, response)
@@ -144,7 +144,7 @@ describe('several ranges of a blob', () => {
 })
 
 describe('several ranges of a blob, whose client disconnects before a part arrives,', () => {
-  it('leave no connection to the node behind', async () => {
+  it('leak no connection to the node', async () => {
     const large = { ...old, data: Buffer.alloc(64 * 2 ** 20) }
     let asked = false
     let closed = false
@@ -172,7 +172,7 @@ describe('several ranges of a blob, whose client disconnects before a part arriv
 })
 
 describe('a read', () => {
-  it('of an unknown type ends with the connection when the node ends in the middle', async () => {
+  it('of an unknown type closes the connection when the node disconnects midway', async () => {
     let cutNode = () => undefined as void
     const address = await nodeOf((request, response) => {
       response.writeHead(200, { 'Content-Length': 100_000, ETag: old.etag })
@@ -186,7 +186,7 @@ describe('a read', () => {
     await expect(response.arrayBuffer()).rejects.toMatchObject({ cause: { code: 'UND_ERR_SOCKET' } })
   })
 
-  it('is 503 when the node ends before enough has come to detect the type', async () => {
+  it('is 503 when the node disconnects before enough has arrived to detect the type', async () => {
     const address = await nodeOf((request, response) => {
       response.writeHead(200, { 'Content-Length': 100_000, ETag: old.etag })
       response.write(Buffer.alloc(100), () => request.socket.destroy())
@@ -213,7 +213,7 @@ describe('a read', () => {
     expect(await statusWith(damaged, answerAs(old))).toBe(200)
   })
 
-  it('that a node refuses for a reason of its own is 503, and its reason is not shown', async () => {
+  it('that a node rejects for an internal reason is 503, and the reason is not shown', async () => {
     const refusing: RequestListener = (_request, response) =>
       void response.writeHead(403).end('{"error":"inside"}')
     const { status, body } = await read(await nodeOf(refusing))
@@ -221,7 +221,7 @@ describe('a read', () => {
     expect(body.toString()).not.toContain('inside')
   })
 
-  it('of more than there is does not fetch the rest', async () => {
+  it('with size beyond the end of the blob does not fetch the rest', async () => {
     let sentBytes = 0
     let closed = false
     const endless: RequestListener = (request, response) => {

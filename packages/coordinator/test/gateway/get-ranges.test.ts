@@ -11,7 +11,7 @@ const gatewayWithBlob = sharedFixture(async () => {
 })
 
 describe('ranges', () => {
-  it('of which one lies in the blob are one part', async () => {
+  it('give a single part when only one is within the blob', async () => {
     const gateway = await gatewayWithBlob()
     const cases: [string, string][] = [
       ['bytes=0-0', 'bytes 0-0/1000'],
@@ -30,7 +30,7 @@ describe('ranges', () => {
     }
   })
 
-  it('that are several are parts of one answer, in the order in which they were asked for', async () => {
+  it('give a multipart response in request order when there are several', async () => {
     const gateway = await smallGateway()
     const data = patternBytes(3_000_000)
     await withBlob(gateway, { data })
@@ -54,7 +54,7 @@ describe('ranges', () => {
     expect(again.headers['content-type']).not.toBe(answer.headers['content-type'])
   })
 
-  it('that overlap, are more than 16 or of another unit are the whole blob', async () => {
+  it('that overlap, number more than 16 or use another unit give the whole blob', async () => {
     const gateway = await gatewayWithBlob()
     const many = Array.from({ length: 17 }, (_, at) => `${at * 2}-${at * 2}`).join(',')
     for (const range of ['bytes=0-5,5-6', 'bytes=0-,-1', `bytes=${many}`, 'pages=1-2']) {
@@ -63,7 +63,7 @@ describe('ranges', () => {
     }
   })
 
-  it('that are none, or of which none lies in the blob, are 416', async () => {
+  it('that are invalid, or all outside the blob, get 416', async () => {
     const gateway = await gatewayWithBlob()
     for (const range of [
       'bytes=1000-',
@@ -80,7 +80,7 @@ describe('ranges', () => {
     }
   })
 
-  it('only count while If-Range holds', async () => {
+  it('apply only if If-Range matches', async () => {
     const gateway = await gatewayWithBlob()
     const { etag = '', 'last-modified': modified = '' } = (await head(gateway, target)).headers
     for (const range of ['bytes=0-1', 'bytes=0-1,5-6']) {
@@ -113,7 +113,7 @@ describe('offset and size', () => {
       expect(answer.body.equals(slice(range))).toBe(true)
     }
   })
-  it('out of the blob are 416, and what is no number 400', async () => {
+  it('outside the blob get 416, and non-numeric values 400', async () => {
     const gateway = await gatewayWithBlob()
     for (const query of ['?offset=1000', '?offset=999&size=2', '?size=1001', '?offset=2000&size=1']) {
       const answer = await get(gateway, target + query)

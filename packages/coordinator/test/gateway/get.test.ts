@@ -6,7 +6,7 @@ import { bytes, get, head, name, partsOf, target, withBlob } from './blob-reads.
 import { type SmallGateway, smallGateway } from './small-gateway.js'
 
 describe('GET of a blob', () => {
-  it('gives it with the headers of its store and those configured, and HEAD the same without a body', async () => {
+  it('returns it with the store’s headers and the configured ones, and HEAD the same without a body', async () => {
     const gateway = await smallGateway({ proxy: { headers: { 'X-Ours': 'yes' } } })
     await withBlob(gateway)
     const whole = await get(gateway, target)
@@ -27,7 +27,7 @@ describe('GET of a blob', () => {
     expect(asked.headers).toMatchObject(headers)
   })
 
-  it('as a page runs no script, by the type that is sent and beside a configured policy', async () => {
+  it('that is a page runs no script, based on the type sent and in addition to a configured policy', async () => {
     const configured = "frame-ancestors 'none'"
     const gateway = await smallGateway({
       proxy: { headers: { 'Content-Security-Policy': configured }, 'content-types': { '.jpg': 'text/html' } },
@@ -53,7 +53,7 @@ describe('GET of a blob', () => {
     connection.close()
   })
 
-  it('of what is not there, deleted or no name is refused in plain text', async () => {
+  it('that is missing, deleted or has an invalid name gets a plain-text error', async () => {
     const gateway = await smallGateway()
     await withBlob(gateway)
     await gateway.node('11').store.delete(name)
@@ -76,7 +76,7 @@ describe('GET of a blob', () => {
     }
   })
 
-  it('goes to the next node when one is away, and is 503 when all are', async () => {
+  it('fails over to the next node when one is unreachable, and is 503 when all are', async () => {
     const gateway = await smallGateway()
     await withBlob(gateway)
     const [first, second] = orderNodes(
@@ -100,7 +100,7 @@ describe('GET of a blob', () => {
 })
 
 describe('stores that refuse unsigned reads', () => {
-  it('serve the gateway that has the secret of the cluster', async () => {
+  it('serve a gateway that has the cluster secret', async () => {
     const clusterSecret = 'the secret of the daemons'
     const gateway = await smallGateway({
       options: { clusterSecret },
@@ -116,7 +116,7 @@ describe('stores that refuse unsigned reads', () => {
 })
 
 describe('conditions', () => {
-  it('are those of RFC 9110, for one range, several and none', async () => {
+  it('follow RFC 9110, for one range, several and none', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     await withBlob(gateway)
     const { etag = '', 'last-modified': modified = '' } = (await head(gateway, target)).headers
@@ -172,7 +172,7 @@ describe('the content type', () => {
     return [...new Set([...answers.map(({ headers }) => headers['content-type']), ...several])]
   }
 
-  it('is the configured, the stored, the extension’s or that of the first bytes, for every kind of read', async () => {
+  it('comes from the configuration, the stored type, the extension or the first bytes, for every kind of read', async () => {
     const gateway = await smallGateway({
       nodesPerShard: [1],
       proxy: { 'content-types': { mp3: 'audio/configured' } },

@@ -12,7 +12,7 @@ const target = '/lookup/1/a%20b/c'
 const name = 'a b/c'
 
 describe('a lookup', () => {
-  it('asks every node of the bucket, really', async () => {
+  it('actually queries every node of the bucket', async () => {
     const { gatewayPort, node } = await smallGateway({ nodesPerShard: [3] })
     await node('11').store.put(name, data, { version: older })
     await node('13').store.put(name, data, { version: newer })
@@ -45,7 +45,7 @@ describe('a lookup', () => {
     ])
   })
 
-  it('of what no node has is 404, also when one knows of its end', async () => {
+  it('of a blob that no node has is 404, also when a node has its tombstone', async () => {
     const { gatewayPort, node } = await smallGateway()
     expect((await send(gatewayPort, 'GET', target)).status).toBe(404)
     await node('11').store.put(name, data, { version: older })
@@ -55,7 +55,7 @@ describe('a lookup', () => {
     expect(jsonOf<LookupResult>(await send(gatewayPort, 'GET', target))['success-groups']).toEqual([11, 12])
   })
 
-  it('says which nodes are away, and is 503 when the others do not have it', async () => {
+  it('reports unreachable nodes, and is 503 when the others lack the blob', async () => {
     const sick = await falseNode((_request, response) => void response.writeHead(503).end())
     const { gatewayPort, node } = await smallGateway({ otherNodes: { 12: sick } })
     expect((await send(gatewayPort, 'GET', target)).status).toBe(503)

@@ -17,7 +17,7 @@ function gatewayWith(headers: Readonly<Record<string, string>>) {
 const openGateway = sharedFixture(() => gatewayWith({ 'Access-Control-Allow-Origin': '*' }))
 
 describe('a CORS preflight', () => {
-  it('is answered without a signature where other origins are let in', async () => {
+  it('needs no signature when other origins are allowed', async () => {
     const { gatewayPort } = await gatewayWith({ 'Access-Control-Allow-Origin': '*', 'X-Ours': 'yes' })
     const answer = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: asked })
     expect([answer.status, answer.body.length]).toEqual([204, 0])
@@ -37,7 +37,7 @@ describe('a CORS preflight', () => {
     })
   })
 
-  it('says what the configuration says, where that says something', async () => {
+  it('returns the configured values, where there are any', async () => {
     const { gatewayPort } = await gatewayWith({
       'access-control-allow-origin': 'https://photos.example.com',
       'access-control-allow-methods': 'PUT',
@@ -54,14 +54,14 @@ describe('a CORS preflight', () => {
     })
   })
 
-  it('is a wrong method where no other origin is let in', async () => {
+  it('is rejected as a wrong method when no other origin is allowed', async () => {
     const { gatewayPort } = await gatewayWith({ 'X-Ours': 'yes' })
     const answer = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: asked })
     expect(answer.status).toBe(400)
     expect(answer.headers).not.toHaveProperty('access-control-allow-methods')
   })
 
-  it('needs an origin and a method: else OPTIONS is a wrong method', async () => {
+  it('needs an origin and a method, or OPTIONS is rejected as a wrong method', async () => {
     const { gatewayPort } = await openGateway()
     const { Origin, 'Access-Control-Request-Method': method } = asked
     for (const headers of [{}, { Origin }, { 'Access-Control-Request-Method': method }]) {
@@ -70,7 +70,7 @@ describe('a CORS preflight', () => {
     }
   })
 
-  it('lets nobody write', async () => {
+  it('grants no write access', async () => {
     const { gatewayPort } = await openGateway()
     const put = await send(gatewayPort, 'PUT', '/upload/1/a', { headers: asked, body: Buffer.from('x') })
     // A page can read the reason: error responses have the configured headers too.

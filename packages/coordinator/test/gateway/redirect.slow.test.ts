@@ -26,7 +26,7 @@ const gatewayWithBlob = sharedFixture(async () => {
 })
 
 describe('the link of a redirect', () => {
-  it('is good at a store that serves nothing else, and so are its headers', async () => {
+  it('is accepted by a store that requires signatures, and so are its headers', async () => {
     const gateway = await smallGateway({ proxy, ...closedStores })
     await put(gateway, '11', '12')
     const { headers } = await send(gateway.gatewayPort, 'GET', target)
@@ -92,7 +92,7 @@ describe('a redirect', () => {
     }
   })
 
-  it('goes to each holder at some time', async () => {
+  it('eventually goes to each node that has the blob', async () => {
     const gateway = await smallGateway({ nodesPerShard: [3], proxy })
     await put(gateway, '11', '12')
     const origins = new Set<string>()
@@ -113,7 +113,7 @@ describe('a redirect', () => {
     )
   })
 
-  it('is 404 for what is not there, also when a node knows of its end, and 503 when nobody can say', async () => {
+  it('is 404 for a missing blob, also when a node has its tombstone, and 503 when no node can tell', async () => {
     const gateway = await smallGateway({ proxy })
     expect((await send(gateway.gatewayPort, 'GET', target)).status).toBe(404)
     await put(gateway, '11', '12')
@@ -149,7 +149,7 @@ describe('a redirect', () => {
     expect((await send(gateway.gatewayPort, 'GET', target)).status).toBe(status)
   })
 
-  it('is 400 with a bad range, or one out of the blob', async () => {
+  it('is 400 with a bad range, or one outside the blob', async () => {
     const gateway = await gatewayWithBlob()
     const statusWith = async (query: string, headers: Record<string, string> = {}) =>
       (await send(gateway.gatewayPort, 'GET', target + query, { headers })).status
@@ -165,7 +165,7 @@ describe('a redirect', () => {
     }
   })
 
-  it('is 503 without a port or a token, also for what is not there', async () => {
+  it('is 503 without a port or a token, even for a missing blob', async () => {
     for (const missing of [{}, { 'redirect-token': token }, { ...proxy, 'redirect-port': 0 }]) {
       const gateway = await smallGateway({ nodesPerShard: [1], proxy: missing })
       const { status, headers } = await send(gateway.gatewayPort, 'GET', target)

@@ -45,7 +45,7 @@ async function told(port: number, target: string, headers: Record<string, string
 describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', ({ proxy }) => {
   const guardedGateway = sharedFixture(() => guarded(proxy))
 
-  it('lets no cache keep what only a signature opens', async () => {
+  it('forbids caching of content that requires a signature', async () => {
     const gateway = await guardedGateway()
     const link = linkOf(mary)
     const ask = (target: string, headers?: Record<string, string>, method?: string) =>
@@ -62,7 +62,7 @@ describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', (
     expect(await ask(linkOf({ ...mary, path: `/lookup/1/${key}` }))).toEqual([200, personal])
   })
 
-  it('lets no cache keep it for a link that is spelled otherwise', async () => {
+  it('also forbids it for a link that is spelled differently', async () => {
     const { gatewayPort } = await guardedGateway()
     const link = linkOf(mary)
     for (const other of [
@@ -77,7 +77,7 @@ describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', (
     expect(await told(gatewayPort, link.replace('signature', 'Signature'))).toEqual([403, personal])
   })
 
-  it('lets no cache keep a refusal, which others would get too', async () => {
+  it('forbids caching of an error response, which others would get too', async () => {
     const { gatewayPort } = await guardedGateway()
     expect(await told(gatewayPort, path)).toEqual([403, personal])
     expect(await told(gatewayPort, linkOf({ ...mary, expires: inSeconds(-9) }))).toEqual([403, personal])
@@ -90,7 +90,7 @@ describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', (
     expect(await told(port, path)).toEqual([503, personal])
   })
 
-  it('leaves open photos to caches, as configured', async () => {
+  it('allows caching of open photos, as configured', async () => {
     const { gatewayPort } = await open(proxy)
     const control = proxy === configured ? configured.headers['Cache-Control'] : 'max-age=300'
     expect(await told(gatewayPort, path)).toEqual([200, control])
@@ -103,7 +103,7 @@ describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', (
   })
 })
 
-it('no cache keeps a redirect, whose link ends soon', async () => {
+it('a redirect is not cacheable, because its link expires soon', async () => {
   const redirects = { 'redirect-port': 'node', 'redirect-token': 'a redirect token of many letters' }
   const { gatewayPort } = await guarded({ ...configured, ...redirects })
   const link = linkOf({ ...mary, path: `/redirect/1/${key}` })
@@ -113,7 +113,7 @@ it('no cache keeps a redirect, whose link ends soon', async () => {
   expect(await told(opened.gatewayPort, `/redirect/1/${key}`)).toEqual([302, 'no-store'])
 })
 
-it('a gateway refuses what is no request without the configured Cache-Control', async () => {
+it('a gateway rejects a malformed request without the configured Cache-Control', async () => {
   const { gatewayPort } = await open(configured)
   const headers = Object.fromEntries(Array.from({ length: 2_100 }, (_, index) => [`X-${index}`, '1']))
   expect(await told(gatewayPort, path, headers)).toEqual([431, 'no-store'])
@@ -121,7 +121,7 @@ it('a gateway refuses what is no request without the configured Cache-Control', 
   expect([answer.status, headerOf(answer, 'Cache-Control')]).toEqual([400, 'no-store'])
 })
 
-it('the plain API says the same of its shards', async () => {
+it('the plain API has the same cache rules for its shards', async () => {
   const { port, setAcl } = await guarded()
   const plain = { user: 'mary', method: 'GET', path: `/1:${key}` }
   const signed = { Authorization: authorizationOf(plain) }
@@ -147,7 +147,7 @@ describe('an open photo', () => {
       [gatewayPort, path, {}],
     ] as const
 
-  it('is kept for a limited time, and so is the news that there is none', async () => {
+  it('is cached for a limited time, and so is a 404', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     await withBlob(gateway, { key })
     for (const [port, target, odd] of doors(gateway)) {
@@ -166,7 +166,7 @@ describe('an open photo', () => {
     expect(await told(proxy, path)).toEqual([404, 'max-age=5'])
   })
 
-  it('is kept as long as its own Expires says', async () => {
+  it('is cached as long as its own Expires says', async () => {
     const gateway = await sharedGateway()
     const expires = 'Sun, 06 Nov 2044 08:49:37 GMT'
     await send(gateway.port, 'PUT', `/${key}`, { body: 'x', headers: { Expires: expires } })
@@ -178,7 +178,7 @@ describe('an open photo', () => {
     }
   })
 
-  it('is kept as long as its shard says, but never what only a signature opens', async () => {
+  it('is cached as long as its shard says, but never if it requires a signature', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1], acls: { 1: [aclLine('*', 'unsigned')] } })
     const { port, gatewayPort, tree, coordinator } = gateway
     await withBlob(gateway, { key })
@@ -201,7 +201,7 @@ describe('an open photo', () => {
     expect(await told(gatewayPort, linkOf(mary))).toEqual([200, personal])
   })
 
-  it('is kept for long under an address with its version, and for a limited time under another', async () => {
+  it('is cached for long under a URL with its version, and for a limited time under another', async () => {
     const gateway = await sharedGateway()
     const { port, gatewayPort } = gateway
     const put = await send(port, 'PUT', '/a', { body: 'x' })
@@ -216,7 +216,7 @@ describe('an open photo', () => {
     }
   })
 
-  it('is found with a query that others have added, but first by its whole name', async () => {
+  it('is found with a query appended by others, but its full name takes precedence', async () => {
     const { port } = await smallGateway({ nodesPerShard: [2] })
     await send(port, 'PUT', '/a%3Fw=1', { body: 'with a query in its name' })
     await send(port, 'PUT', '/a', { body: 'plain' })

@@ -124,7 +124,7 @@ describe('static files', () => {
     }
   })
 
-  it('are 503 with no root configured, and 404 with a root that is not there', async () => {
+  it('are 503 with no root configured, and 404 with a missing root', async () => {
     const without = await smallGateway({ nodesPerShard: [1] })
     expect((await send(without.gatewayPort, 'GET', '/crossdomain.xml')).status).toBe(503)
     const gone = await smallGateway({
@@ -134,7 +134,7 @@ describe('static files', () => {
     expect((await send(gone.gatewayPort, 'GET', '/crossdomain.xml')).status).toBe(404)
   })
 
-  it('are only read', async () => {
+  it('are read-only', async () => {
     const { root } = makeRoot()
     const { gatewayPort } = await smallGateway({ nodesPerShard: [1], proxy: { root } })
     for (const method of ['PUT', 'POST', 'DELETE']) {

@@ -54,7 +54,7 @@ describe('a protected bucket', () => {
 describe('the address of a store', () => {
   const serversIn = ({ info }: LookupResult) => info.map(({ server }) => server)
 
-  it('is told to users who signed, not to everybody who may upload and read', async () => {
+  it('is shown to users who signed, not to everybody who may upload and read', async () => {
     const everybody = aclLine('*', 'unsigned', 'write')
     const gateway = await smallGateway({ nodesPerShard: [1, 1], acls: { 1: [everybody, ...acls[1]] } })
     const address = gateway.node('11').url.replace('http://', '')
@@ -72,7 +72,7 @@ describe('the address of a store', () => {
     }
   })
 
-  it('is not told to the holder of a link', async () => {
+  it('is not shown to the holder of a link', async () => {
     const { gatewayPort } = await guardedGateway()
     const follow = (method: string, path: string) =>
       send(
@@ -87,7 +87,7 @@ describe('the address of a store', () => {
     expect(serversIn(jsonOf<LookupResult>(await follow('GET', '/lookup/1/linked')))).toEqual([''])
   })
 
-  it('is in no refusal', async () => {
+  it('is in no error response', async () => {
     const sick = await falseNode((_request, response) => void response.writeHead(503).end())
     const gateway = await smallGateway({ otherNodes: { 12: sick } })
     await gateway.node('11').store.put('a', Buffer.from('x'))

@@ -75,7 +75,7 @@ describe('a write', () => {
     }
   })
 
-  it('of a page whose origin the gateway allows is taken there, and nowhere else', async () => {
+  it('from an origin that the gateway allows is accepted there, and nowhere else', async () => {
     const origin = 'https://www.example'
     const gateway = await smallGateway({
       nodesPerShard: [1],

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 
-it('`backpack import` says that it needs a store, and what the coordinator answered', async () => {
+it('`backpack import` reports that it needs a store, and the coordinator’s response', async () => {
   const { url } = await smallCluster({ nodesPerShard: [1] })
   const folder = temporaryDirectory()
   for (const name of ['cat.jpg', 'dog.jpg', 'empty.txt']) writeFileSync(join(folder, name), '')

@@ -86,7 +86,7 @@ const kept: readonly Headers[] = [
 ]
 
 describe.each(Object.entries(ways))('a write by %s', (way, wayOf) => {
-  it('is refused with what is not understood, and changes nothing', async () => {
+  it('with an unsupported header is rejected, and changes nothing', async () => {
     const gateway = await sharedGateway()
     const [port, target, odd] = wayOf(gateway)
     expect((await send(port, 'PUT', target, { body: 'the old photo' })).status).toBeLessThan(300)
@@ -100,7 +100,7 @@ describe.each(Object.entries(ways))('a write by %s', (way, wayOf) => {
     expect((await gateway.node('11').read('a'))?.toString()).toBe('the old photo')
   })
 
-  it('stores the body with everything else', async () => {
+  it('with any other header stores the body', async () => {
     const gateway = await sharedGateway()
     const [port, target, odd] = wayOf(gateway)
     for (const [at, headers] of taken.entries()) {
@@ -119,7 +119,7 @@ describe.each(Object.entries(ways))('a write by %s', (way, wayOf) => {
     }
   })
 
-  it('keeps what belongs to the photo', async () => {
+  it('stores the photo’s metadata', async () => {
     const gateway = await sharedGateway()
     const [port, target, odd] = wayOf(gateway)
     for (const headers of kept) {
@@ -199,7 +199,7 @@ it('a deletion with a condition that cannot be checked deletes nothing', async (
   expect((await store.read('a'))?.toString()).toBe(body)
 })
 
-it('a request may name the whole address, as a proxy gets it', async () => {
+it('a request may use an absolute URL, as sent to a proxy', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1] })
   const absolute = (target: string) => `http://photos.example:80${target}`
   expect((await send(gateway.port, 'PUT', absolute('/a'), { body })).status).toBe(200)

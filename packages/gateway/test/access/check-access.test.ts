@@ -104,11 +104,11 @@ describe('identifying the user', () => {
     expect(may(acl, asked, 'write')).toBe(false)
   })
 
-  it('a user who is not listed is refused where anybody may', () => {
+  it('an unlisted user is rejected even where anonymous access is allowed', () => {
     expect(may(acl, { authorization: `any eve:${signature('GET\n/get/1/a b\n')}` })).toBe(false)
   })
 
-  it('a user may have a colon or letters beyond ASCII', () => {
+  it('a user name may contain a colon or non-ASCII letters', () => {
     const text = 'GET\n/get/1/a b\n'
     expect(may(acl, { authorization: `any a:b:${signature(text, 'the token of a:b')}` }, 'write')).toBe(true)
     const zoe = Buffer.from('Zoë').toString('latin1')
@@ -117,7 +117,7 @@ describe('identifying the user', () => {
     )
   })
 
-  it('a link says it in the query; a header that is there decides alone', () => {
+  it('a link names the user in the query; a header, if present, takes precedence', () => {
     const query: [string, string][] = [
       ['expires', String(nowSeconds + 60)],
       ['user', 'mary'],
@@ -136,7 +136,7 @@ describe('identifying the user', () => {
 describe('the signature', () => {
   const acl = aclOf({ mary: 2 })
 
-  it('of a GET is good for a HEAD, and not the other way round', () => {
+  it('of a GET is valid for a HEAD, and not the other way round', () => {
     expect(may(acl, { method: 'HEAD', authorization: signedGet })).toBe(true)
     const signedHead = `any mary:${signature('HEAD\n/get/1/a b\n')}`
     expect(may(acl, { method: 'HEAD', authorization: signedHead })).toBe(true)
@@ -170,20 +170,20 @@ describe('a signed text identifies exactly one request', () => {
   const linked = signature(signedText({ method: 'GET', path: '/get/1/a', query }))
   const authorization = `any mary:${linked}`
 
-  it('a query does not become a part of the path, which would take its end off', () => {
+  it('a query cannot be moved into the path, which would remove its expiry', () => {
     expect(may(acl, { query, path: '/get/1/a', authorization })).toBe(false)
     expect(may(acl, { path: '/get/1/a?expires=1&user=mary', authorization })).toBe(false)
     expect(may(acl, { path: '/get/1/a?expires=1&user=mary', opaque: true, authorization })).toBe(false)
   })
 
-  it('nor does a header', () => {
+  it('a header cannot be moved into the path either', () => {
     const headers = ['X-Ell-Expires', '1']
     const signed = `any mary:${signature('GET\n/get/1/a\nx-ell-expires:1\n')}`
     expect(may(acl, { path: '/get/1/a', headers, authorization: signed })).toBe(false)
     expect(may(acl, { path: '/get/1/a\nx-ell-expires:1', authorization: signed })).toBe(false)
   })
 
-  it('a path with a question mark is signed with a query behind it, an opaque one with an end in a header', () => {
+  it('a path with a question mark is signed with a query after it, an opaque one with an expiry header', () => {
     const later = String(nowSeconds + 60)
     const end: [string, string][] = [['expires', later]]
     const text = signedText({ method: 'GET', path: '/get/1/a?b', query: end })
@@ -210,12 +210,12 @@ describe('the expiry of a request', () => {
 })
 
 describe('without an ACL', () => {
-  it('everybody may everything; where it could not be read, nobody anything', () => {
+  it('everything is allowed; with an unreadable ACL, nothing is', () => {
     expect(may('open', {}, 'write')).toBe(true)
     expect(may('closed', { authorization: signedGet })).toBe(false)
   })
 
-  it('a refusal does not say what would be right', () => {
+  it('an error response does not reveal what would be accepted', () => {
     const refused = () =>
       checkAccess(aclOf({ mary: 2 }), {
         credentials: credentialsOf({ authorization: 'a mary:00' }),

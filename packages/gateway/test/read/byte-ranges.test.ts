@@ -41,11 +41,11 @@ describe('a Range header', () => {
     expect(parseRangeHeader(header)).toEqual(asked)
   })
 
-  it('that is absent asks for nothing', () => {
+  it('that is absent requests no range', () => {
     expect(parseRangeHeader(undefined)).toBeUndefined()
   })
 
-  it('is said again as it was understood', () => {
+  it('is serialized as it was parsed', () => {
     for (const header of ['bytes=0-0', 'bytes=5-', 'bytes=-5', 'bytes=0-9007199254740991']) {
       const [range] = parseRangeHeader(header) as readonly RequestedRange[]
       expect(rangeHeaderOf(range!)).toBe(header)
@@ -57,7 +57,7 @@ describe('ranges of a blob', () => {
   const place = (header: string, sizeBytes = 12) =>
     placeRanges(parseRangeHeader(header) as readonly RequestedRange[], sizeBytes)
 
-  it('are cut at its end, and keep the order in which they were asked for', () => {
+  it('are clamped to its end, and keep the request order', () => {
     expect(place('bytes=8-20,0-1,-2')).toBe('whole')
     expect(place('bytes=8-9,0-1,-2')).toEqual([
       { start: 8, end: 9 },
@@ -69,7 +69,7 @@ describe('ranges of a blob', () => {
     expect(place('bytes=12-,0-1')).toEqual([{ start: 0, end: 1 }])
     expect(place('bytes=12-,-0,99-100')).toBe('unsatisfiable')
   })
-  it('that overlap are the whole blob, those that touch are not', () => {
+  it('that overlap give the whole blob, adjacent ones do not', () => {
     expect(place('bytes=0-5,5-6')).toBe('whole')
     expect(place('bytes=5-6,0-5')).toBe('whole')
     expect(place('bytes=0-4,5-6')).toEqual([
@@ -77,7 +77,7 @@ describe('ranges of a blob', () => {
       { start: 5, end: 6 },
     ])
   })
-  it('are the whole blob when there are more than the limit', () => {
+  it('give the whole blob when there are more than the limit', () => {
     const many = (count: number) =>
       `bytes=${Array.from({ length: count }, (_, at) => `${at * 2}-${at * 2}`).join(',')}`
     expect(place(many(rangesMax), 100)).toHaveLength(rangesMax)
@@ -97,7 +97,7 @@ describe('ranges of a blob', () => {
       maxLength: rangesMax + 2,
     }).map((ranges) => `bytes=${ranges.map(([first, last]) => `${first}-${last}`).join(',')}`),
   )
-  it('never overlap and never leave the blob, whatever the header says', () => {
+  it('never overlap and stay within the blob, whatever the header says', () => {
     check(
       property(header, integer({ min: 1, max: 40 }), (text, sizeBytes) => {
         const asked = parseRangeHeader(text)
@@ -133,7 +133,7 @@ describe('offset and size', () => {
     expect(() => sliceOfQuery([['offset', text]])).toThrow(refusal)
     expect(() => sliceOfQuery([['size', text]])).toThrow(refusal)
   })
-  it('must lie in the blob, all of it', () => {
+  it('must be entirely within the blob', () => {
     expect(placeSlice({ offset: 0, size: undefined }, 12)).toEqual({ start: 0, end: 11 })
     expect(placeSlice({ offset: 11, size: 1 }, 12)).toEqual({ start: 11, end: 11 })
     expect(placeSlice({ offset: 11, size: 2 }, 12)).toBeUndefined()

@@ -14,17 +14,17 @@ describe('the type of a name', () => {
     expect(namedType('a.jpg', 'image/png', suffixes)).toBe('image/x-configured')
     expect(namedType('film/flv', undefined, suffixes)).toBe('video/x-flv')
   })
-  it('is the configured one also for the capitals that cameras write', () => {
+  it('is the configured one also for upper-case suffixes, as cameras write them', () => {
     expect(namedType('IMG.FLV', 'video/quicktime', suffixes)).toBe('video/x-flv')
   })
   it('is the stored one before that of the extension', () => {
     expect(namedType('a.gif', 'image/png', suffixes)).toBe('image/png')
   })
-  it('is that of the extension when the stored one says nothing', () => {
+  it('is that of the extension when the stored one is generic', () => {
     expect(namedType('a.gif', 'application/octet-stream', suffixes)).toBe('image/gif')
     expect(namedType('a.gif', undefined, suffixes)).toBe('image/gif')
   })
-  it('is open when nothing says it', () => {
+  it('is undefined when nothing determines it', () => {
     expect(namedType('a', 'application/octet-stream', suffixes)).toBeUndefined()
     expect(namedType('a.gif/b', undefined, suffixes)).toBeUndefined()
     expect(namedType('a.bin', undefined, suffixes)).toBeUndefined()
@@ -53,7 +53,7 @@ describe('the first bytes', () => {
   ])('are detected as %s', async (type, bytes) => {
     expect(await sniffedType(bytes)).toBe(type)
   })
-  it('of a png cut short still say what it is', async () => {
+  it('of a truncated png still identify it', async () => {
     expect(await sniffedType(png)).toBe('image/png')
   })
   it.each([

@@ -39,7 +39,7 @@ describe('a redirect', () => {
     expect(signedText({ method: 'GET', path: '/a b/c?d=ü', headers: Object.entries(headers) })).toBe(text)
     expect(Authorization).toBe(signText(token, text))
   })
-  it('signs the X-Ell- headers that are on every reply, and its own where both have a name', () => {
+  it('signs the X-Ell- headers of every response, and its own where the names collide', () => {
     const replyHeaders = [
       ['X-Other', 'no'],
       ['x-ELL-b', 'ours'],
@@ -51,12 +51,12 @@ describe('a redirect', () => {
       'x-ell-signature-timeout:60\nx-ell-signtime:1700000100\nx-ell-total-size:42\n'
     expect([mtime, Authorization]).toEqual(['1700000000', signText(token, text)])
   })
-  it('goes to the port of the node when it is told to', () => {
+  it('goes to the port of the node when so configured', () => {
     const node = { host: '2001:db8::1', port: 10_004 }
     const { Location } = redirectHeaders({ ...order, node, redirectPort: 'node' })
     expect(Location).toMatch(/^http:\/\/\[2001:db8::1\]:10004\/a%20b\//)
   })
-  it('shows the token nowhere', () => {
+  it('never reveals the token', () => {
     expect(JSON.stringify(redirectHeaders(order))).not.toContain(token.reveal())
   })
 })

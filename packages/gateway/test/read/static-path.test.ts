@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { staticPathOf } from '../../src/read/static-path.js'
 
 describe('the path of a static file', () => {
-  it('is taken apart at its slashes', () => {
+  it('is split at its slashes', () => {
     expect(staticPathOf('/crossdomain.xml')).toEqual(['crossdomain.xml'])
     expect(staticPathOf('/a b/ü/%2e%2e')).toEqual(['a b', 'ü', '%2e%2e'])
   })
