@@ -5,8 +5,8 @@ export interface FrozenClock {
 }
 
 /**
- * Stops performance.now() until the test ends. Timers go on. So no deadline of a tree passes because the machine is busy, and a
- * test can let one pass at once.
+ * Stops performance.now() until the test ends. Timers still run, so no deadline of a tree expires because the machine is busy, and a
+ * test can expire one immediately.
  */
 export function freezeClock(): FrozenClock {
   let nowMs = Math.ceil(performance.now())

@@ -7,7 +7,7 @@ import { FileTree, LocalQueue } from '../src/index.js'
 
 const closed = { directories: 0o700, files: 0o600 }
 
-test('only their own user can read the model and the queue, also if they were open to everybody', async () => {
+test('the model and the queue are readable only by their owner, even if they were world-readable', async () => {
   const directory = join(temporaryDirectory(), 'data')
   const open = async () => {
     const tree = await FileTree.open({ path: join(directory, 'cluster.json') })
@@ -19,7 +19,7 @@ test('only their own user can read the model and the queue, also if they were op
     return { tree, queue }
   }
   const { tree, queue } = await open()
-  // Makes a file of its owner beside the tree.
+  // Creates an owner file next to the tree.
   await tree.create('/here', Buffer.from('x'), { ephemeral: true })
   await queue.push([{ op: 'copy', shard: '1', path: '/a', version: undefined, from: ['1'], to: '2' }])
   expect(otherModes(directory, closed)).toEqual([])

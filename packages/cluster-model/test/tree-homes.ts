@@ -1,4 +1,4 @@
-// Where tests find fresh trees of each kind: any number of them on one place, as daemons and admins have.
+// Provides tests with fresh trees of each kind: any number of them at one location, as daemons and admins have.
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
 import { join } from 'node:path'
@@ -10,12 +10,12 @@ export const treeKinds = ['file', 'zookeeper'] as const
 
 export type TreeKind = (typeof treeKinds)[number]
 
-/** The longest that the servers allow: on a busy machine none is to end by itself. */
+/** The maximum that the servers allow, so that no session expires on a busy machine. */
 const sessionTimeoutMs = 10_000
 
 export interface TreeHome {
   readonly kind: TreeKind
-  /** Of the present test: another place for each. */
+  /** A separate location for each test. */
   readonly address: TreeAddress
   readonly zooKeeper: ZooKeeperEnsemble
   /** Closed after the test, if it is still open. */
@@ -58,7 +58,7 @@ export function useTreeHome(kind: TreeKind): TreeHome {
   return home
 }
 
-/** What stands in the tree, as text, but for ephemeral nodes. */
+/** The contents of the tree as text, without ephemeral nodes. */
 export async function dumpTree(tree: ClusterTree): Promise<Record<string, string>> {
   const names = ((await tree.children('/')) ?? []).filter((name) => name !== 'edit-lock')
   const nodes = await Promise.all(names.map((name) => tree.get(`/${name}`)))

@@ -1,4 +1,4 @@
-// A target that cannot take its copies: its tasks wait, those of others do not, and it catches up at once.
+// A target that cannot accept its copies: its tasks wait, those of others do not, and it catches up immediately.
 import { StoreError } from '@backpack/store'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -10,7 +10,7 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 const threeNodes = { shards: { '1': ['1', '2', '3'] } }
 const quickLooks = { probeEveryMs: 50, pauseMsMin: 50, pollMsMax: 50 }
 
-test('while one target is away the others get their copies, and when it is back it catches up', async () => {
+test('while one target is unreachable the others get their copies, and when it is back it catches up', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   await cluster.store('2').stop()
   const replicator = await cluster.replicate({ limits: quickLooks })
@@ -19,7 +19,7 @@ test('while one target is away the others get their copies, and when it is back 
     await cluster.upload(`blob-${at}`, patternBytes(500, at), { to: ['2', '3'] })
   await until(async () => (await cluster.queue.figures()).total === count, 'only those of 2 are left')
   await expect.poll(() => replicator.stats()).toMatchObject({ copied: count, parked: 0, awayNodes: ['2'] })
-  // Nothing was tried again and again meanwhile.
+  // There were no repeated retries meanwhile.
   expect((await replicator.stats()).failed).toBe(0)
   await cluster.store('2').restart()
   await cluster.drained()
@@ -60,7 +60,7 @@ test('a target that comes back with the disk of another shard gets its copies wh
   expect((await two.store.get('cat'))?.data.toString()).toBe('of shard 1')
 })
 
-test('a target that takes connections and says nothing does not hold up the others', async () => {
+test('a target that accepts connections and never responds does not block the others', async () => {
   const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['2'] })
   cluster.proxy('2').weather = { silent: true }
   const replicator = await cluster.replicate({ concurrency: 4, limits: { ...quickLooks, compareMs: 20 } })
@@ -76,7 +76,7 @@ test('a target that takes connections and says nothing does not hold up the othe
   expect(await replicator.stats()).toMatchObject({ copied: 18, parked: 0 })
 })
 
-test('a target that drops a single connection is not taken for away', async () => {
+test('a target that drops a single connection is not considered unreachable', async () => {
   const cluster = await LocalCluster.start({ proxied: ['2'] })
   let cuts = 1
   cluster.proxy('2').weather = { cutAfterBytes: () => (cuts-- > 0 ? 10 : undefined) }
@@ -88,7 +88,7 @@ test('a target that drops a single connection is not taken for away', async () =
   expect(stats.failed).toBeGreaterThan(0)
 })
 
-test('a failing target is noted in the queue, and its tasks are kept as long as the queue keeps them', async () => {
+test('a failing target is recorded in the queue, and its tasks stay for the queue’s retention period', async () => {
   const cluster = await LocalCluster.start()
   await cluster.store('2').stop()
   const replicator = await cluster.replicate({ limits: { pauseMsMin: 3_600_000, pauseMsMax: 3_600_000 } })
@@ -100,7 +100,7 @@ test('a failing target is noted in the queue, and its tasks are kept as long as 
 test('a target whose disk is full gets its copies once it has room, and no task is parked', async () => {
   const cluster = await LocalCluster.start()
   const { store } = cluster.store('2')
-  // Photos come alone and in batches.
+  // Photos are sent singly and in batches.
   const { writes } = store.batches
   const [put, putInBatch] = [store.put.bind(store), writes.put.bind(writes)]
   const full = new StoreError('DISK_FULL', 'The disk is full up to its reserve')
@@ -118,7 +118,7 @@ test('a target whose disk is full gets its copies once it has room, and no task 
   expect(await replicator.stats()).toMatchObject({ copied: 20, failed: 0, parked: 0 })
 })
 
-test('a target that refuses a blob for its size has that task parked, and gets the others', async () => {
+test('a target that refuses a blob as too large has that task parked, and gets the others', async () => {
   const cluster = await LocalCluster.start({ store: { blobBytesMax: 10_000 } })
   const { store } = cluster.store('2')
   const put = store.put.bind(store)

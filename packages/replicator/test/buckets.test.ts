@@ -1,4 +1,4 @@
-// Photos of a bucket that were replaced or deleted in another shard while theirs was away.
+// Photos of a bucket that were replaced or deleted in another shard while theirs was unreachable.
 import { addBucket, type Task } from '@backpack/cluster-model'
 import { pathOfName } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
@@ -15,7 +15,7 @@ const often = {
 const inBucket = (name: string) => `-/b/photos/${name}`
 const at = (version: string) => ({ version: BigInt(`0x${version}`) })
 
-/** Shard 3 is not of the bucket. */
+/** Shard 3 does not belong to the bucket. */
 async function afterAbsence() {
   const cluster = await LocalCluster.start({
     shards: { '1': ['1'], '2': ['2'], '3': ['3'] },
@@ -62,7 +62,7 @@ test('a task deletes only what another shard of the bucket has replaced', async 
   )
 })
 
-test('without tasks, tombstones stay until all shards of the bucket have compared', async () => {
+test('without tasks, tombstones stay until all shards of the bucket have been compared', async () => {
   const { cluster, left } = await afterAbsence()
   await cluster.store('1').stop()
   const replicator = await cluster.replicate(often)

@@ -1,4 +1,4 @@
-// What becomes of tasks when a replicator ends or is slow, and what it says of itself.
+// What happens to tasks when a replicator stops or is slow, and how it reports its status.
 import { readCluster } from '@backpack/cluster-model'
 import { HttpNodeClient } from '@backpack/store-client'
 import { until } from '@backpack/test-cluster/until'
@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { Replicator } from '../src/index.js'
 
-test('close finishes the tasks under way and takes no more', async () => {
+test('close finishes the tasks in flight and claims no more', async () => {
   const cluster = await LocalCluster.start()
   const numbers = Array.from({ length: 60 }, (_, at) => at)
   await Promise.all(numbers.map((at) => cluster.upload(`blob-${at}`, patternBytes(2_000, at))))
@@ -21,7 +21,7 @@ test('close finishes the tasks under way and takes no more', async () => {
   await cluster.drained()
 })
 
-test('close gives back what does not end in time, uncounted, and another replicator does it', async () => {
+test('close releases tasks that do not finish in time without counting an attempt, and another replicator does them', async () => {
   const cluster = await LocalCluster.start({ proxied: ['2'] })
   cluster.proxy('2').weather = { silent: true }
   await cluster.upload('blob', patternBytes(100))
@@ -37,7 +37,7 @@ test('close gives back what does not end in time, uncounted, and another replica
   expect(await other.stats()).toMatchObject({ copied: 1, parked: 0 })
 })
 
-test('a task that takes longer than its lease stays in the hands of its replicator', async () => {
+test('a task that takes longer than its lease stays leased to its replicator', async () => {
   const cluster = await LocalCluster.start()
   await cluster.upload('slow', patternBytes(100))
   onTestFinished(() => void vi.restoreAllMocks())
@@ -80,7 +80,7 @@ test('a task that is claimed again while its failure is still being logged does 
   await expect.poll(() => replicator.stats()).toMatchObject({ failed: 1, copied: 1 })
 })
 
-test('a replicator shows itself in the tree as long as it runs', async () => {
+test('a replicator is registered in the tree as long as it runs', async () => {
   const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate({ port: 0 })
   expect((await readCluster(cluster.tree)).daemons).toMatchObject([

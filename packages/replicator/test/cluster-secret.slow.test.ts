@@ -1,4 +1,4 @@
-// A replicator before stores that ask for the cluster secret.
+// A replicator with stores that require the cluster secret.
 import { requestRepair, setStoreUuid } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
@@ -10,7 +10,7 @@ const streamedBytes = replicatorLimits.memoryBodyBytesMax + 1
 const clusterSecret = 'the secret of this cluster'
 const daemon = { clusterSecret, refuseUnsignedReads: true }
 
-/** As a coordinator gives it: without one stores refuse what is signed. */
+/** Set as a coordinator sets it: without one, stores refuse signed requests. */
 function versionOfNow(): string {
   return (BigInt(Date.now()) << 16n).toString(16).padStart(16, '0')
 }
@@ -67,7 +67,7 @@ describe('a store with a new disk, while the model has the UUID of the old one',
     await setStoreUuid(cluster.tree, '1', cluster.store('1').store.uuid ?? '')
     await setStoreUuid(cluster.tree, '2', '00000000-0000-4000-8000-000000000000')
     await cluster.put('1', 'missed', patternBytes(1_000, 1), { version: '0196f0a1b2c30001' })
-    // Regular repairs come too late for this test, and so does the second try of one that failed.
+    // Scheduled repairs come too late for this test, and so does the retry of a failed one.
     const options = { repairEveryMs: 2 ** 40, repairLimits: { lookEveryMs: 20 } }
     const limits = { pauseMsMin: 3_600_000, pauseMsMax: 3_600_000 }
     const replicator = await cluster.replicate({ clusterSecret, limits, ...options })
@@ -82,7 +82,7 @@ describe('a store with a new disk, while the model has the UUID of the old one',
     return { cluster, isRepaired }
   }
 
-  test('is repaired when somebody asks for it', async () => {
+  test('is repaired on request', async () => {
     const { cluster, isRepaired } = await startWithOldUuid()
     await requestRepair(cluster.tree, { shard: '1', node: '2', dryRun: false })
     await isRepaired()
@@ -101,7 +101,7 @@ describe('a store with a new disk, while the model has the UUID of the old one',
 test.each([
   ['no secret', {}],
   ['another secret', { clusterSecret: 'the secret of another' }],
-])('with %s nothing is written, and the task waits for better times', async (_, options) => {
+])('with %s nothing is written, and the task stays queued', async (_, options) => {
   const cluster = await LocalCluster.start({ daemon: { clusterSecret }, clusterSecret })
   const wrong = await cluster.replicate({
     ...options,

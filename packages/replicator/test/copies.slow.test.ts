@@ -18,7 +18,7 @@ const names = [
   '#hash;semi',
 ]
 
-test('a copy has the bytes, ETag and content type of its source, for every odd name', async () => {
+test('a copy has the bytes, ETag and content type of its source, for every unusual name', async () => {
   const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate()
   for (const [index, name] of names.entries()) {
@@ -50,7 +50,7 @@ test.each([1, 1024 * 1024, 1024 * 1024 + 1, replicatorLimits.memoryBodyBytesMax 
   },
 )
 
-test('a task that was done before makes no new needle', async () => {
+test('a task that was already done writes no new needle', async () => {
   const cluster = await LocalCluster.start()
   const replicator = await cluster.replicate()
   const version = await cluster.upload('done.jpg', patternBytes(5_000))
@@ -66,7 +66,7 @@ test('a task that was done before makes no new needle', async () => {
   expect(await replicator.stats()).toMatchObject({ copied: 1, closed: 3, failed: 0 })
 })
 
-test('a task of 2013, which names neither shard nor version, copies what its source has', async () => {
+test('a 2013-format task, which names neither shard nor version, copies what its source has', async () => {
   const cluster = await LocalCluster.start()
   await cluster.replicate()
   await cluster.put('1', 'old.jpg', patternBytes(100, 1))
@@ -76,7 +76,7 @@ test('a task of 2013, which names neither shard nor version, copies what its sou
   expect(await cluster.read('2', 'old.jpg')).toMatchObject({ hash: hashOf(patternBytes(100, 2)) })
 })
 
-test('overwrites while copies are under way end as the newest one on every node', async () => {
+test('overwrites while copies are in flight converge on the newest version on every node', async () => {
   const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] } })
   await cluster.replicate()
   for (let round = 0; round < 20; round++) {
@@ -113,7 +113,7 @@ test('a delete is not undone by a copy that was queued before it', async () => {
   expect(await replicator.stats()).toMatchObject({ copied: 0, deleted: 1 })
 })
 
-test('a queued delete leaves the tombstone of another node, also where the blob never was', async () => {
+test('a queued delete writes the tombstone of another node, even where the blob never existed', async () => {
   const cluster = await LocalCluster.start()
   await cluster.replicate()
   await cluster.put('2', 'both.jpg', patternBytes(100), { version: versionOf(2_000) })
@@ -156,7 +156,7 @@ test.each([
   expect(answers).toBe(requests)
 })
 
-test('a copy is there soon after it was queued to an idle replicator', async () => {
+test('a copy is made soon after it was queued to an idle replicator', async () => {
   const cluster = await LocalCluster.start()
   await cluster.replicate()
   for (let round = 0; round < 3; round++) {

@@ -1,4 +1,4 @@
-// Copies keep the headers and the end of a photo, also while some daemons are of an earlier release.
+// Copies keep the headers and the expiry of a photo, even while some daemons are of an earlier release.
 import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
@@ -34,7 +34,7 @@ async function keptAt(cluster: LocalCluster, id: string, name: string) {
   return info && { headers: info.headers, expiresAtMs: info.expiresAtMs }
 }
 
-test.each([100, 5_000_000])('a copy of %i bytes has the headers and the end', async (sizeBytes) => {
+test.each([100, 5_000_000])('a copy of %i bytes has the headers and the expiry', async (sizeBytes) => {
   const cluster = await LocalCluster.start()
   await cluster.replicate()
   const expiresAtMs = inAnHour()
@@ -65,7 +65,7 @@ test('an empty photo is copied', async () => {
   expect(await replicator.stats()).toMatchObject({ copied: 1, parked: 0 })
 })
 
-test('a photo that has ended is not copied, and that is no error', async () => {
+test('an expired photo is not copied, and that is not an error', async () => {
   const cluster = await LocalCluster.start()
   const version = await putAt1(cluster, 'a', patternBytes(100), { expiresAtMs: Date.now() + 1 })
   await until(async () => (await cluster.read('1', 'a')) === 'deleted', 'it has ended')
@@ -97,9 +97,9 @@ describe('a copy that lost its headers', () => {
     expect((await keptAt(cluster, '2', 'a'))?.headers).toEqual(headers)
   })
 
-  // Only a photo that ended before the settling time counts as a tombstone in the digests.
+  // Only a photo that expired before the settling time counts as a tombstone in the digests.
   test.each([0, hourMs / 2])(
-    'is deleted by a repair when the photo has ended, %i ms settling',
+    'is deleted by a repair when the photo has expired, %i ms settling',
     async (settleMs) => {
       const cluster = await LocalCluster.start()
       const version = versionOf(hourMs)

@@ -1,4 +1,4 @@
-// Whoever can write to the queue's Redis can make up tasks. They may cost requests, but no store changes for them.
+// Whoever can write to the queue's Redis can forge tasks. They may cost requests, but they change no store.
 // @module-tag redis
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
@@ -23,7 +23,7 @@ const old = versionOf(60_000)
 const present = versionOf(30_000)
 const later = versionOf(1_000)
 
-/** What a forger writes, in the order and with the fields that he likes. */
+/** A forged member, with arbitrary fields in any order. */
 type Forged = Readonly<Record<string, unknown>>
 
 /** `run` resolves when its task is closed or parked, with the reason if it is parked. */
@@ -53,7 +53,7 @@ const cat = { op: 'copy', shard: '1', path: '/cat.jpg', version: present, from: 
 const secret = { ...cat, path: '/secret.jpg', from: ['4'] }
 const stray = { ...cat, path: '/stray.jpg', from: ['6'], version: undefined }
 
-test('no forged task changes a store, or makes the replicator ask a node outside of the shard', async () => {
+test('no forged task changes a store, or makes the replicator contact a node outside the shard', async () => {
   const { cluster, run } = await startForgery({ shards, spare: ['6'], proxied: ['4', '5', '6'] })
   for (const id of shards['1']) await cluster.put(id, 'cat.jpg', patternBytes(100), { version: present })
   for (const id of shards['2']) await cluster.put(id, 'secret.jpg', patternBytes(200), { version: present })
@@ -109,7 +109,7 @@ test('a deleted photo does not come back from a node that missed the delete, wha
   })
 })
 
-test('a delete brings a photo that was uploaded after it', async () => {
+test('a delete task copies a photo that was uploaded after the delete', async () => {
   const { cluster, run } = await startForgery()
   await cluster.nodes.delete(cluster.store('1'), '/again.jpg', old)
   await cluster.put('3', 'again.jpg', patternBytes(100, 7), { version: present })

@@ -1,4 +1,4 @@
-// Where a copy comes from when the first choice does not give it, and what becomes of tasks whose blob is nowhere.
+// Where a copy comes from when the first choice fails, and what happens to tasks whose blob no node has.
 import { until } from '@backpack/test-cluster/until'
 import { hashOf, LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { expect, test } from 'vitest'
@@ -24,7 +24,7 @@ function queueNowhere(cluster: LocalCluster, count: number): Promise<void> {
   )
 }
 
-test('a source that lost its copy is passed over for another node of the shard', async () => {
+test('a source that lost its copy is skipped for another node of the shard', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   await cluster.replicate()
   const version = await cluster.put('3', 'lost.jpg', patternBytes(100))
@@ -33,7 +33,7 @@ test('a source that lost its copy is passed over for another node of the shard',
   expect(await cluster.read('2', 'lost.jpg')).toMatchObject({ hash: hashOf(patternBytes(100)) })
 })
 
-test('a source with an older version than the task wants is passed over', async () => {
+test('a source with an older version than the task requires is skipped', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   await cluster.replicate()
   await cluster.put('1', 'old.jpg', patternBytes(100, 1), { version: versionOf(2_000) })
@@ -43,7 +43,7 @@ test('a source with an older version than the task wants is passed over', async 
   expect(await cluster.read('2', 'old.jpg')).toMatchObject({ hash: hashOf(patternBytes(100, 3)) })
 })
 
-test('an older tombstone at a source does not keep a blob of after it from its copies', async () => {
+test('an older tombstone at a source does not prevent copies of a newer blob', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   await cluster.replicate()
   await cluster.nodes.delete(cluster.store('1'), '/back.jpg', versionOf(2_000))
@@ -53,7 +53,7 @@ test('an older tombstone at a source does not keep a blob of after it from its c
   expect(await cluster.read('2', 'back.jpg')).toMatchObject({ hash: hashOf(patternBytes(100)) })
 })
 
-test('a source that is away is passed over, and its node is noticed as away', async () => {
+test('an unreachable source is skipped, and its node is marked unreachable', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   const version = await cluster.put('1', 'away.jpg', patternBytes(100))
   await cluster.put('3', 'away.jpg', patternBytes(100), { version })
@@ -65,7 +65,7 @@ test('a source that is away is passed over, and its node is noticed as away', as
   await expect.poll(async () => (await replicator.stats()).awayNodes).toEqual(['1'])
 })
 
-test('a task whose only source is away is never parked, and done soon after that is back', async () => {
+test('a task whose only source is unreachable is never parked, and done soon after it is back', async () => {
   const cluster = await LocalCluster.start()
   await cluster.upload('waits.jpg', patternBytes(100))
   await cluster.store('1').stop()
@@ -80,7 +80,7 @@ test('a task whose only source is away is never parked, and done soon after that
 })
 
 test.each([30_000, 3_000_000])(
-  'what a source sends damaged reaches no target; another source is asked, %i bytes',
+  'damaged data from a source reaches no target; another source is tried, %i bytes',
   async (sizeBytes) => {
     const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['1'] })
     const data = Buffer.concat([patternBytes(sizeBytes - marker.length), marker])
@@ -119,7 +119,7 @@ test('a blob that is damaged at its only source is not copied, and its task is p
   expect(parked?.reason).toMatch(/^No source gives the blob: 1: .*checksum/)
 })
 
-test('tasks whose blob is nowhere are parked with the nodes that were asked', async () => {
+test('tasks whose blob no node has are parked with the list of nodes tried', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   const [count, attempts] = [5, 4]
   await queueNowhere(cluster, count)
@@ -141,7 +141,7 @@ test('tasks that wait for their next attempt do not delay others', async () => {
   expect(await cluster.read('2', 'other.jpg')).toBeDefined()
 })
 
-test('a parked task is done after a retry once its blob is there', async () => {
+test('a parked task is done after a retry once its blob exists', async () => {
   const cluster = await LocalCluster.start()
   await cluster.replicate({ limits: { attemptsWithoutSource: 1 } })
   await cluster.queue.push([cluster.copyTask('late.jpg')])
@@ -155,7 +155,7 @@ test('a parked task is done after a retry once its blob is there', async () => {
 test.each([
   ['a name that no store takes', '/%FF', /400|UTF-8/],
   ['a reserved name', '/-/stats', /./],
-])('a task for %s is parked, not tried for ever', async (_, path, reason) => {
+])('a task for %s is parked, not retried forever', async (_, path, reason) => {
   const cluster = await LocalCluster.start()
   await cluster.replicate({ limits: { attemptsMax: 1 } })
   await cluster.queue.push([{ op: 'copy', shard: '1', path, version: undefined, from: ['1'], to: '2' }])

@@ -31,7 +31,7 @@ async function compareSome(replicator: Replicator): Promise<void> {
   await until(async () => (await replicator.stats()).repairs >= repairs + 4, 'the nodes were compared')
 }
 
-test('when all nodes are equal, they are told a time before which tombstones may go', async () => {
+test('when all nodes are equal, they are told a time before which tombstones may be dropped', async () => {
   const clusterSecret = 'the secret of this cluster'
   const cluster = await LocalCluster.start({ daemon: { clusterSecret }, clusterSecret })
   await cluster.store('1').store.put('missed', photo, { version: versionDaysAgo(9) })
@@ -53,7 +53,7 @@ test('the only node of a shard is told, too', async () => {
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'it knows a time')
 })
 
-test('while a node is away, the time stands still, and the replicator says why', async () => {
+test('while a node is unreachable, the cutoff time does not advance, and the replicator reports why', async () => {
   const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '3'] } })
   await cluster.store('3').stop()
   const replicator = await cluster.replicate(often)
@@ -89,7 +89,7 @@ test('a tombstone that only one node has dropped makes no difference, and is not
   expect((await replicator.stats()).repaired).toBe(0)
   expect(await cluster.read('1', '0')).toBe('deleted')
   expect(await cluster.read('2', '0')).toBeUndefined()
-  // An empty node gets what there is, and the others stay as they are.
+  // An empty node gets the existing data, and the others stay as they are.
   await cluster.store('3').restartEmpty()
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'the new node knows the time, too')
   for (const id of ['2', '3']) expect(await cluster.store(id).read('1')).toEqual(patternBytes(5_000, 1))
@@ -120,7 +120,7 @@ test('a photo that only an outdated node has comes back, with a warning', async 
   expect(warnings).toEqual([{ shard: '1', stores: ['2'], photos: 1 }])
 })
 
-test('beside a store of an earlier release nothing may go, and tombstones are copied as before', async () => {
+test('with a store of an earlier release no tombstone may be dropped, and they are copied as before', async () => {
   const cluster = await LocalCluster.start({ earlier: ['2'] })
   await cluster.store('1').store.delete('deleted', { version: versionDaysAgo(9) })
   const replicator = await cluster.replicate(often)
@@ -146,7 +146,7 @@ test('a store of an earlier release may join when others have dropped tombstones
     .toBe('store 2 is of an earlier release')
 })
 
-test('a task from before the time is closed if no node has anything of its photo', async () => {
+test('a task from before the cutoff time is closed if no node has any record of its photo', async () => {
   const cluster = await LocalCluster.start()
   await giveTime(cluster, 2)
   const task = cluster.copyTask('deleted long ago', { version: versionOf(9 * dayMs) })

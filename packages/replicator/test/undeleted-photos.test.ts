@@ -1,4 +1,4 @@
-// Photos that a coordinator brings back, on nodes that have lost them: they get them like the copies of an upload.
+// Photos that a coordinator undeletes, on nodes that have lost them: they are replicated like an upload.
 import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { coordinate } from '@backpack/test-cluster/small-cluster'

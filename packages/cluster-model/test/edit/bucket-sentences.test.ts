@@ -1,15 +1,15 @@
-// What edits say about ACLs: flags mean other things in the admin list than in a bucket's.
+// How edits describe ACLs: flags have different meanings in the admin list and in a bucket's list.
 import { Secret } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
 import { describeAdmin, describeRules, warnOfAdmin, warnOfRules } from '../../src/edit/bucket-sentences.js'
 
-/** One user for each of the flags, named by them. */
+/** One user per flags value, named after it. */
 const listOf = (...flags: number[]) => ({
   acl: flags.map((each) => ({ user: `u${each}`, token: new Secret('token'), flags: each })),
 })
 
 describe('the admin list', () => {
-  test('is told by flag 4, and by flag 1 beside it', () => {
+  test('is described by flag 4, and by flag 1 in combination with it', () => {
     expect(describeAdmin(listOf(4, 5, 6, 7))).toBe(
       'users u4 (admin), u5 (admin, unsigned), u6 (admin), u7 (admin, unsigned)',
     )
@@ -18,7 +18,7 @@ describe('the admin list', () => {
     )
   })
 
-  test('is warned of where somebody administers without a signature, and where nobody may', () => {
+  test('causes a warning if somebody can administer without a signature, or nobody can', () => {
     expect(warnOfAdmin(listOf(4, 6, 3))).toEqual([])
     expect(warnOfAdmin(listOf(4, 5, 7))).toEqual([
       'Whoever calls himself u5 may administer without a signature',
@@ -32,13 +32,13 @@ describe('the admin list', () => {
 })
 
 describe("a bucket's list", () => {
-  test('is told by flags 1 and 2', () => {
+  test('is described by flags 1 and 2', () => {
     expect(describeRules(listOf(0, 1, 2, 3, 4, 5))).toBe(
       'users u0 (read), u1 (read, unsigned), u2 (read, write), u3 (read, write, unsigned), u4 (read), u5 (read, unsigned)',
     )
   })
 
-  test('is warned of where somebody writes without a signature, and where flag 4 was meant to help', () => {
+  test('causes a warning if somebody can write without a signature, or flag 4 is set to no effect', () => {
     expect(warnOfRules('bucket 1', listOf(0, 1, 2))).toEqual([])
     expect(warnOfRules('bucket 1', listOf(3, 4, 5))).toEqual([
       'Whoever calls himself u3 may read, write in bucket 1 without a signature',

@@ -28,7 +28,7 @@ export function describeEdits(home: TreeHome): void {
       await addShard(tree, { id: '1', nodes: ['1', '4'], capacityBytes: 100 * gb, ...refuse })
     })
 
-    test('make what the tools of 2013 read', async () => {
+    test('write what the 2013 tools read', async () => {
       await setShardWritable(tree, { id: '1', writable: true })
       await addServer(tree, { id: '7', url: 'http://three:1', ...refuse })
       await removeServer(tree, { id: '7' })
@@ -49,7 +49,7 @@ export function describeEdits(home: TreeHome): void {
       expect(await dumpTree(tree)).toEqual(before)
     })
 
-    test('that are dry runs report the same and write nothing, also while another admin edits', async () => {
+    test('in a dry run report the same and write nothing, even while another admin edits', async () => {
       const before = await dumpTree(tree)
       await tree.create('/edit-lock', Buffer.from('{}'), { ephemeral: true })
       const dry = { dryRun: true }
@@ -75,7 +75,7 @@ export function describeEdits(home: TreeHome): void {
       expect(await tree.get('/edit-lock')).toBeUndefined()
     })
 
-    test('never overwrite a znode that cannot be understood', async () => {
+    test('never overwrite a znode that cannot be parsed', async () => {
       const node = await tree.get('/servers-map')
       await tree.set('/servers-map', Buffer.from('{"1":'), node?.version ?? 0)
       const request = { id: '9', url: 'http://nine:1', ...refuse }
@@ -83,7 +83,7 @@ export function describeEdits(home: TreeHome): void {
       expect((await tree.get('/servers-map'))?.data.toString()).toBe('{"1":')
     })
 
-    test('keep a write that somebody makes without the lock in the same moment', async () => {
+    test('preserve a concurrent write made without the lock', async () => {
       let interfered = 0
       const slow = interceptTree(tree, {
         beforeWrite: async (path) => {
@@ -100,7 +100,7 @@ export function describeEdits(home: TreeHome): void {
       })
     })
 
-    test('that lose every race are given up with VERSION_MISMATCH', async () => {
+    test('that lose every race fail with VERSION_MISMATCH', async () => {
       const unlucky = interceptTree(tree, {
         beforeWrite: async (path) => {
           const node = await tree.get(path)
@@ -114,7 +114,7 @@ export function describeEdits(home: TreeHome): void {
     })
 
     test.each([0, 1])(
-      'ended after %i of their writes leave a valid model, and can be made again',
+      'interrupted after %i writes leave a valid model and can be repeated',
       async (writes) => {
         for (const [id, host] of ['2', '5'].entries()) {
           await addServer(tree, { id: host, url: `http://host-${id}:1`, ...refuse })
@@ -137,21 +137,21 @@ export function describeEdits(home: TreeHome): void {
       },
     )
 
-    test('wait for the one before them', async () => {
+    test('wait for the previous edit', async () => {
       const other = await home.open()
       await other.create('/edit-lock', Buffer.from('{}'), { ephemeral: true })
       let done = false
       const waiting = resizeShard(tree, { id: '1', capacityBytes: gb }).then(() => {
         done = true
       })
-      // Many round trips, so that an edit that does not wait would be through.
+      // Many round trips, so that an edit that does not wait would have finished.
       for (let reads = 0; reads < 20; reads++) await tree.get('/shard-size-1')
       expect(done).toBe(false)
       await other.remove('/edit-lock')
       await waiting
     })
 
-    test('go on when the process before them ends without releasing its lock', async () => {
+    test('proceed when the previous process exits without releasing its lock', async () => {
       const other = await home.open()
       await other.create('/edit-lock', Buffer.from('{}'), { ephemeral: true })
       const waiting = resizeShard(tree, { id: '1', capacityBytes: gb })
@@ -159,7 +159,7 @@ export function describeEdits(home: TreeHome): void {
       expect((await waiting).changed).toBe(true)
     })
 
-    test('name who holds the lock when it takes too long, and change nothing', async () => {
+    test('name the lock holder on timeout, and change nothing', async () => {
       const before = await dumpTree(tree)
       const holder = { user: 'mary', hostname: 'two', pid: 77, sinceMs: Date.UTC(2026, 0, 2) }
       const other = await home.open()
@@ -189,7 +189,7 @@ export function describeEdits(home: TreeHome): void {
     })
 
     if (home.kind === 'zookeeper') {
-      test('are refused while ZooKeeper is away, and say that nothing was changed', async () => {
+      test('are refused while ZooKeeper is unreachable, and report that nothing was changed', async () => {
         await home.zooKeeper.killAll()
         try {
           await expect(resizeShard(tree, { id: '1', capacityBytes: gb })).rejects.toMatchObject({

@@ -32,7 +32,7 @@ export function describeBucketImports(home: TreeHome): void {
       return JSON.parse((await tree.get(path))?.data.toString() ?? 'null')
     }
 
-    test("makes every shard of the manual's file, read-only, each with its own ACL", async () => {
+    test("creates every shard of the manual's file, read-only, each with its own ACL", async () => {
       const report = await importBuckets(tree, { file: manualFile, capacityBytes: gb })
       expect(report).toMatchObject({ changed: true, warnings: [] })
       expect(report.done.slice(0, 2)).toEqual([
@@ -56,7 +56,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(await tree.get('/admin-acl')).toBeUndefined()
     })
 
-    test('again changes nothing, also with another size, and with nodes in another order', async () => {
+    test('a second time changes nothing, even with a different size or node order', async () => {
       await importBuckets(tree, { file: manualFile, capacityBytes: gb })
       const before = await dumpTree(tree)
       const buckets = { ...manualFile.buckets, b1: { groups: ['2', 1] } }
@@ -65,7 +65,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(await dumpTree(tree)).toEqual(before)
     })
 
-    test('gives a shard that exists its users and limits, and leaves the other shards', async () => {
+    test('sets the users and limits of an existing shard, and leaves other shards alone', async () => {
       await makeShard('1', ['1', '2'])
       await makeShard('2', ['3', '4'])
       const buckets = { 1: { groups: [1, 2], acl: [mary], 'max-size': gb, 'max-key-num': 1000 } }
@@ -79,7 +79,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(await tree.get('/shard-acl-2')).toBeUndefined()
     })
 
-    test('notices a token that is another, and keeps fields of other tools', async () => {
+    test('detects a changed token, and preserves fields of other tools', async () => {
       await makeShard('1', ['1'])
       await write('/shard-acl-1', JSON.stringify({ acl: [mary], owner: 'photos' }))
       const file = (token: string) => ({ buckets: { 1: { groups: [1], acl: [{ ...mary, token }] } } })
@@ -91,7 +91,7 @@ export function describeBucketImports(home: TreeHome): void {
       })
     })
 
-    test('opens a shard by an empty list, which is written', async () => {
+    test('opens a shard by writing an empty list', async () => {
       await makeShard('1', ['1'])
       const file = { buckets: { 1: { groups: [1], acl: [mary] } } }
       await importBuckets(tree, { file })
@@ -102,7 +102,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect((await readCluster(tree)).shards.get('1')?.access).toBe('open')
     })
 
-    test('writes who may administer, only when the file says it', async () => {
+    test('writes the admin list only if the file has one', async () => {
       const root = { user: 'root', token: 'token of root', flags: 4 }
       const report = await importBuckets(tree, { file: { admin: { acl: [root] } } })
       expect(report).toMatchObject({ done: ['Administration: users root (admin)'], warnings: [] })
@@ -113,7 +113,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(await read('/admin-acl')).toEqual({ acl: [root] })
     })
 
-    test('warns of who may change things without a signature, of no admin, and of risky shards', async () => {
+    test('warns about unsigned write access, a missing admin and risky shards', async () => {
       const file = {
         buckets: {
           1: {
@@ -135,7 +135,7 @@ export function describeBucketImports(home: TreeHome): void {
       ])
     })
 
-    test('refuses a shard that is missing, other nodes, unknown and taken ones, all at once, and changes nothing', async () => {
+    test('reports a missing shard and different, unknown or used nodes together, and changes nothing', async () => {
       await makeShard('1', ['1', '2'])
       await makeShard('2', ['3', '4'])
       const before = await dumpTree(tree)
@@ -169,7 +169,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(await dumpTree(tree)).toEqual(before)
     })
 
-    test('with update gives shards the nodes of the file, which two may exchange', async () => {
+    test('with update assigns the file’s nodes to shards, even if two shards swap them', async () => {
       await makeShard('1', ['1', '2'])
       await makeShard('2', ['3', '4'])
       const file = { buckets: { 1: { groups: [3, 4] }, 2: { groups: [1, 2] } } }
@@ -180,7 +180,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(problems).toEqual([])
     })
 
-    test('replaces an ACL that cannot be understood with update only', async () => {
+    test('replaces an unparsable ACL only with update', async () => {
       await makeShard('1', ['1'])
       await write('/shard-acl-1', '{"acl":[{"token":"garbled')
       await write('/admin-acl', '[]')
@@ -209,7 +209,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(await importBuckets(tree, request)).toEqual(dry)
     })
 
-    test('ended after any of its writes leaves no new shard without its ACL, and can be made again', async () => {
+    test('interrupted after any of its writes leaves no new shard without its ACL, and can be repeated', async () => {
       const file = { generic: { acl: manualAcl }, buckets: { 8: { groups: [1] }, 9: { groups: [2] } } }
       const request = { file, capacityBytes: gb }
       let rounds = 0
@@ -234,7 +234,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(rounds).toBe(5)
     })
 
-    test('plans anew when somebody writes an ACL in the same moment', async () => {
+    test('replans after a concurrent ACL write', async () => {
       await makeShard('1', ['1'])
       await write('/shard-acl-1', '{"acl":[]}')
       let interfered = 0
@@ -248,7 +248,7 @@ export function describeBucketImports(home: TreeHome): void {
       expect(await read('/shard-acl-1')).toMatchObject({ acl: [mary], owner: 'photos' })
     })
 
-    test('says no token in any report or refusal', async () => {
+    test('reveals no token in any report or error', async () => {
       const file = { ...manualFile, admin: { acl: manualAcl } }
       const reports = [
         await importBuckets(tree, { file, capacityBytes: gb }, { dryRun: true }),

@@ -1,4 +1,4 @@
-// A bucket file with mistakes of several kinds: what is wrong in itself and what does not fit the model are said together.
+// A bucket file with several kinds of mistakes: errors in the file and conflicts with the model are reported together.
 import { beforeEach, describe, expect, test } from 'vitest'
 import { addServer, addShard, importBuckets, initCluster } from '../../src/edit/edit-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
@@ -16,7 +16,7 @@ describe('a bucket file with mistakes', () => {
     await addShard(tree, { id: 'a', nodes: ['1'], capacityBytes: 1, ifExists: 'refuse' })
   })
 
-  test('is refused with what the model has against the buckets that have none', async () => {
+  test('is refused, also listing the model conflicts of its well-formed buckets', async () => {
     const before = await dumpTree(tree)
     const file = {
       generic: { acl: [{ user: 'u', token: 'hush hush', flags: 9 }] },

@@ -1,4 +1,4 @@
-// A real tree with something that happens before each of its reads or writes.
+// A real tree with a hook that runs before each read or write.
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 
 export function interceptTree(

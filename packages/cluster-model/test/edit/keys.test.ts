@@ -75,7 +75,7 @@ beforeEach(async () => {
   await addShard(tree, { id: '1', nodes: ['1'], capacityBytes: 9, ifExists: 'refuse', writable: true })
 })
 
-describe('a start', () => {
+describe('startup', () => {
   const closed = {
     admin: { [own]: 6, app: 4 },
     1: { [own]: 2 },
@@ -115,7 +115,7 @@ describe('a start', () => {
     expect(writes).toBe(3)
   })
 
-  test('with a new secret replaces the old one everywhere and for good, even if it is killed', async () => {
+  test('with a new secret replaces the old one everywhere and permanently, even if it is killed', async () => {
     await start()
     await addBucket(tree, { name: 'second' })
     const key = keyOf('app', 'second secret')
@@ -136,23 +136,26 @@ describe('a start', () => {
   test.each([
     ['a start', () => start()],
     ['key create', () => createKey(tree, { ...app, buckets: [], admin: true }).then(() => start())],
-  ])('does not revive a revoked key that %s made, even if the revocation was killed', async (_, create) => {
-    await create()
-    await killRepeatedly(
-      (dying) => revokeKey(dying, app),
-      async () => {
-        await revokeKey(tree, app)
-        expect(await start()).toMatchObject({
-          changed: false,
-          warnings: [expect.stringContaining('was revoked')],
-        })
-        expect(await lists()).toEqual({ admin: { [own]: 6 }, 1: { [own]: 2 }, photos: { [own]: 2 } })
-        expect(await modelText()).not.toContain('first secret')
-      },
-    )
-    await start({ key: keyOf('app', 'second secret') })
-    expect((await lists())['photos']).toEqual(closed.photos)
-  })
+  ])(
+    'does not revive a revoked key that %s created, even if the revocation was killed',
+    async (_, create) => {
+      await create()
+      await killRepeatedly(
+        (dying) => revokeKey(dying, app),
+        async () => {
+          await revokeKey(tree, app)
+          expect(await start()).toMatchObject({
+            changed: false,
+            warnings: [expect.stringContaining('was revoked')],
+          })
+          expect(await lists()).toEqual({ admin: { [own]: 6 }, 1: { [own]: 2 }, photos: { [own]: 2 } })
+          expect(await modelText()).not.toContain('first secret')
+        },
+      )
+      await start({ key: keyOf('app', 'second secret') })
+      expect((await lists())['photos']).toEqual(closed.photos)
+    },
+  )
 
   test.each([
     () => denyUser(tree, { name: 'photos', user: 'app' }),
@@ -194,7 +197,7 @@ describe('keys', () => {
     for (const name of ['photos', 'other']) await addBucket(tree, { name })
   })
 
-  test('the first one of a one-process server closes the shards, and names the buckets that stay open', async () => {
+  test('the first one of a single-process server closes the shards, and names the buckets that stay open', async () => {
     const { warnings } = await createKey(tree, { ...app, buckets: ['photos'], readOnly: true })
     expect(warnings.at(-1)).toContain('Everybody may still read and write bucket other')
     expect(await lists()).toEqual({

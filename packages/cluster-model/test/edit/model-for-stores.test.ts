@@ -34,7 +34,7 @@ async function original() {
   return { tree, source, target: join(directory, 'new.json'), store }
 }
 
-test('the new model has the given store, the buckets and the keys, and nothing else of the original', async () => {
+test('the new model has the given store, the buckets and the keys, and nothing else from the original', async () => {
   const { tree, source, target, store } = await original()
   await model.writeModelForStores({ source, target, stores: [store] })
   const written = await openTree(target)

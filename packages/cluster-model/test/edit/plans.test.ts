@@ -31,7 +31,7 @@ function writesOf({ writes }: EditPlan): Record<string, unknown> {
 describe('init', () => {
   const request = { queueKey: 'q', queueServers: [{ host: 'one', port: 13_001 }] }
 
-  test('makes the two maps and the queue', () => {
+  test('creates the two maps and the queue', () => {
     const plan = planInit(empty, request)
     expect(writesOf(plan)).toEqual({
       '/servers-map': {},
@@ -41,7 +41,7 @@ describe('init', () => {
     expect(plan.done).toEqual(['Servers map initialized', 'Shards map initialized', 'Queue initialized'])
   })
 
-  test('leaves what is there, and says so', () => {
+  test('leaves existing znodes alone, and reports that', () => {
     const plan = planInit({ ...model, shards: undefined }, { ...request, queueKey: 'other' })
     expect(Object.keys(writesOf(plan))).toEqual(['/shards-map'])
     expect(plan.done).toEqual([
@@ -61,7 +61,7 @@ describe('init', () => {
 })
 
 describe('adding a server', () => {
-  test('writes it beside the others, which keep fields of other tools', () => {
+  test('adds it to the others, preserving fields of other tools', () => {
     const servers = new Map([['1', { host: 'one', port: 1, rack: 'r' }]])
     const plan = planAddServer(
       { ...model, servers },
@@ -88,7 +88,7 @@ describe('adding a server', () => {
     ])
   })
 
-  test('again with the same address changes nothing', () => {
+  test('a second time with the same address changes nothing', () => {
     const plan = planAddServer(model, { id: '1', url: 'http://ONE:10001', ifExists: 'update' })
     expect(plan.writes).toEqual([])
     expect(plan.warnings).toEqual(['Server 1 was there already, with this address'])
@@ -116,7 +116,7 @@ describe('adding a server', () => {
 })
 
 describe('removing a server', () => {
-  test('that is in no shard writes the others', () => {
+  test('that is in no shard writes the remaining servers', () => {
     const plan = planRemoveServer(model, { id: '6' })
     const written = writesOf(plan)['/servers-map'] as Record<string, unknown>
     expect(Object.keys(written)).toEqual(['1', '2', '3', '4', '5'])
@@ -132,7 +132,7 @@ describe('removing a server', () => {
 describe('adding a shard', () => {
   const request = { id: '2', nodes: ['2', '5'], capacityBytes: 100 * gb, ifExists: 'refuse' } as const
 
-  test('writes its size before the map that makes it true; it is read-only', () => {
+  test('writes its size before the map that commits it; it is read-only', () => {
     const plan = planAddShard(model, request)
     expect(plan.writes.map(({ path }) => path)).toEqual(['/shard-size-2', '/shards-map'])
     expect(writesOf(plan)).toEqual({
@@ -163,7 +163,7 @@ describe('adding a shard', () => {
     ])
   })
 
-  test('that exists with these nodes changes nothing', () => {
+  test('that exists with the same nodes changes nothing', () => {
     const plan = planAddShard(model, { ...request, id: '1', nodes: ['1', '4'], ifExists: 'update' })
     expect(plan.writes).toEqual([])
   })
@@ -193,7 +193,7 @@ describe('adding a shard', () => {
     )
   })
 
-  test('says every reason at once', () => {
+  test('reports all errors at once', () => {
     expect(() => planAddShard(model, { ...request, nodes: ['1', '9'], capacityBytes: 0 })).toThrow(
       expect.objectContaining({
         details: {
@@ -221,11 +221,11 @@ describe('enabling and disabling a shard', () => {
     expect(disabled.done).toEqual(['Shard 1 is read-only now'])
   })
 
-  test('changes nothing when it is so already', () => {
+  test('changes nothing if it is already in that state', () => {
     expect(planSetShardWritable(model, { id: '1', writable: false }).writes).toEqual([])
   })
 
-  test('of an unknown shard is refused, of one without nodes too', () => {
+  test('is refused for an unknown shard, and for one without nodes', () => {
     expect(() => planSetShardWritable(model, { id: '9', writable: true })).toThrow(
       'There is no shard 9; there are 1',
     )
@@ -242,7 +242,7 @@ describe('enabling and disabling a shard', () => {
   })
 })
 
-test('how long photos of a shard are kept can be changed', () => {
+test('the photo retention period of a shard can be changed', () => {
   const plan = planSetMaxAge(model, { id: '1', maxAgeSeconds: 60 })
   expect(writesOf(plan)).toMatchObject({ '/shards-map': { 1: { max_age: 60 } } })
   expect(() => planSetMaxAge(model, { id: '1', maxAgeSeconds: -1 })).toThrow('0 seconds to 365 days')
@@ -260,18 +260,18 @@ describe('resizing a shard', () => {
     expect(plan).toMatchObject({ done: ['Shard 1 has size 150gb now, it was 100gb'], warnings: [] })
   })
 
-  test('below what is used is allowed with a warning', () => {
+  test('below its usage is allowed with a warning', () => {
     expect(planResizeShard(sized, { id: '1', capacityBytes: 40 * gb }).warnings).toEqual([
       'Shard 1 holds 40gb already: nothing more is written to it',
     ])
   })
 
-  test('to nothing, or of an unknown shard, is refused', () => {
+  test('to zero, or of an unknown shard, is refused', () => {
     expect(() => planResizeShard(sized, { id: '1', capacityBytes: 0 })).toThrow('must be above 0')
     expect(() => planResizeShard(sized, { id: '2', capacityBytes: 1 })).toThrow('There is no shard 2')
   })
 
-  test('gives a size to a shard that has lost its own', () => {
+  test('sets the size of a shard whose size is missing', () => {
     const plan = planResizeShard(model, { id: '1', capacityBytes: gb })
     expect(writesOf(plan)).toEqual({ '/shard-size-1': { capacity: gb, current: 0 } })
   })
@@ -297,19 +297,19 @@ describe('setting the queue', () => {
     expect(plan).toMatchObject({ done: ['Queue info updated!'], warnings: [] })
   })
 
-  test('to what it is changes nothing', () => {
+  test('to its current value changes nothing', () => {
     const queue = { key: 'q', servers }
     expect(planSetQueue({ ...model, queue }, { key: 'q', servers }).writes).toEqual([])
   })
 
-  test('warns of tasks under the key before, and of a single server', () => {
+  test('warns about tasks under the previous key, and about a single server', () => {
     expect(planSetQueue(model, { key: 'other', servers: servers.slice(1) }).warnings).toEqual([
       'Tasks that still wait under the key q are moved by the daemons that run now',
       'With a single Redis server no upload can be queued while that one is away',
     ])
   })
 
-  test('without servers, without a key, or with a server twice is refused', () => {
+  test('without servers, without a key, or with a duplicate server is refused', () => {
     expect(() => planSetQueue(model, { key: 'q', servers: [] })).toThrow('at least one Redis server')
     expect(() => planSetQueue(model, { key: '', servers })).toThrow('Queue key')
     expect(() => planSetQueue(model, { key: 'q', servers: [...servers, ...servers] })).toThrow(
@@ -325,6 +325,6 @@ test.each([
   ['enable-shard', () => planSetShardWritable(empty, { id: '1', writable: true })],
   ['resize-shard', () => planResizeShard(empty, { id: '1', capacityBytes: 1 })],
   ['set-queue', () => planSetQueue(empty, { key: 'q', servers: [{ host: 'one', port: 1 }] })],
-])('before init %s says that the cluster is not initialised', (_name, plan) => {
+])('before init %s reports that the cluster is not initialised', (_name, plan) => {
   expect(plan).toThrow(expect.objectContaining({ code: 'MODEL_MISSING' }))
 })

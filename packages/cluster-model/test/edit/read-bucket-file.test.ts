@@ -5,7 +5,7 @@ import { manualAcl, manualFile, readerToken, writerToken } from './bucket-files.
 const reasonsOf = (file: unknown): readonly string[] => readBucketFile(file).faults
 
 describe("Backrunner's bucket file", () => {
-  test('of its manual is understood whole', () => {
+  test('from its manual is parsed completely', () => {
     const { buckets, admin } = readBucketFile(manualFile)
     expect(buckets.map(({ id, nodes }) => [id, nodes.join()])).toEqual([
       ['b1', '1,2'],
@@ -24,7 +24,7 @@ describe("Backrunner's bucket file", () => {
     expect(admin).toBeUndefined()
   })
 
-  test('gives each bucket what is generic by itself: what becomes of one list does not touch another', () => {
+  test('gives each bucket its own copy of the generic settings: changing one list does not affect another', () => {
     const { buckets } = readBucketFile(manualFile)
     const [one, two] = buckets
     one?.rules.acl.pop()
@@ -35,7 +35,7 @@ describe("Backrunner's bucket file", () => {
     ])
   })
 
-  test('lets what a bucket says itself stand in the place of what is generic, users as a whole', () => {
+  test('lets bucket settings override generic ones, replacing the users as a whole', () => {
     const mary = { user: 'mary', token: 't', flags: 3 }
     const { buckets } = readBucketFile({
       generic: { ...manualFile.generic, 'max-size': 5, 'max-key-num': 6 },
@@ -57,7 +57,7 @@ describe("Backrunner's bucket file", () => {
     ])
   })
 
-  test('may have an admin ACL, nothing generic, no buckets', () => {
+  test('may have an admin ACL, no generic section, no buckets', () => {
     expect(readBucketFile({ admin: { acl: [] } })).toEqual({
       buckets: [],
       admin: { acl: [] },

@@ -1,4 +1,4 @@
-// SIGKILL at any moment: every task that was acknowledged is there, none that was completed comes again.
+// SIGKILL at any moment: every acknowledged task survives, and no completed task is redelivered.
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -7,12 +7,12 @@ import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { LocalQueue } from '../../src/queue/local-queue.js'
 import { QueueProcess } from '../queue/queue-process.js'
 
-/** More than a child can have queued without having said so. */
+/** More than a child can have queued without reporting it. */
 const numbersPerKill = 1_000
 const tasksKept = 2_000
 const linesPerLife = { least: 1, most: 6_000 }
 
-test('a local queue has after each SIGKILL what it acknowledged', async () => {
+test('a local queue retains acknowledged tasks after each SIGKILL', async () => {
   const kills = faultCount('SIGKILLs of a local queue', { short: 3, full: 100 })
   const random = printedRandom('killed local queue')
   const home = temporaryDirectory()
@@ -34,7 +34,7 @@ test('a local queue has after each SIGKILL what it acknowledged', async () => {
       if (what === 'done') done.add(number)
       from = Math.max(from, number + numbersPerKill)
     }
-    // From the moment it is worked on until it is done it may be there or not; that may be before its push resolves.
+    // While it is being processed it may or may not be present; processing may start before its push resolves.
     for (const number of touched) queued.delete(number)
 
     const queue = await LocalQueue.open({ directory: home })
@@ -45,7 +45,7 @@ test('a local queue has after each SIGKILL what it acknowledged', async () => {
     expect([...done].filter((number) => found.has(number))).toEqual([])
     await queue.complete(claims.slice(tasksKept).map(({ id }) => id))
     await queue.close()
-    // What was on its way when it was killed is known now.
+    // The outcome of whatever was in flight at the kill is known now.
     queued.clear()
     for (const { task } of claims.slice(0, tasksKept)) queued.add(Number(task.path.slice(1)))
   }

@@ -13,10 +13,10 @@ const editsPerRound = 5
 const rounds = edits / admins / editsPerRound
 const options = { waitMs: 600_000 }
 
-describe.each(treeKinds)('in a tree of the kind %s', (kind) => {
+describe.each(treeKinds)('in a %s tree', (kind) => {
   const home = useTreeHome(kind)
 
-  test(`${edits} racing edits by ${admins} admins are all there in the end`, async () => {
+  test(`${edits} racing edits by ${admins} admins are all applied`, async () => {
     const trees = await Promise.all(Array.from({ length: admins }, () => home.open()))
     await initCluster(trees[0] as ClusterTree, { queueKey: 'q', queueServers: [] })
     await Promise.all(trees.map((tree, admin) => editInRounds(tree, admin)))

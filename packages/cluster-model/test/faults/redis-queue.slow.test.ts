@@ -1,4 +1,4 @@
-// The queue on Redis while its servers are killed, emptied, restored, frozen, or all away.
+// The queue on Redis while its servers are killed, wiped, restored, frozen, or all unreachable.
 // @module-tag redis
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
@@ -45,7 +45,7 @@ async function reset(server: RedisProcess): Promise<void> {
 }
 
 /**
- * Call it before a queue is opened. Timers go on as usual. The returned function waits until only the frozen servers owe a
+ * Call it before a queue is opened. Timers run as usual. The returned function waits until only the frozen servers owe a
  * response, and then lets one command timeout pass at once.
  */
 function controlTimeouts(): (frozen: readonly (RedisProcess | undefined)[]) => Promise<void> {
@@ -77,7 +77,7 @@ function open(options: Partial<RedisQueueOptions> = {}): RedisQueue {
   return queue
 }
 
-/** Claims, without completing, until all of these came; anything else fails. */
+/** Claims, without completing, until all of these have arrived; any other task fails the test. */
 async function expectAll(queue: RedisQueue, tasks: readonly Task[]): Promise<Claim[]> {
   const left = new Set(tasks.map(encodeTask))
   const found: Claim[] = []
@@ -90,7 +90,7 @@ async function expectAll(queue: RedisQueue, tasks: readonly Task[]): Promise<Cla
   return found
 }
 
-test('tasks of a server that was killed are claimed from the others, and those pushed after at once', async () => {
+test('tasks of a killed server are claimed from the others, and later pushes immediately', async () => {
   const queue = open()
   await queue.push(copyTasks(60))
   await servers[0]?.kill()
@@ -102,7 +102,7 @@ test('tasks of a server that was killed are claimed from the others, and those p
   expect(figures).toMatchObject({ due: 30, serversUp: 2, servers: 3 })
 })
 
-test('tasks whose first server does not take them are due at once on another', async () => {
+test('tasks that their first server does not accept are due immediately on another', async () => {
   const passTimeout = controlTimeouts()
   const queue = open({ limits: {} })
   await queue.push(copyTasks(1, '3'))
@@ -116,7 +116,7 @@ test('tasks whose first server does not take them are due at once on another', a
   )
 })
 
-test('a server that was killed takes part again once it is back', async () => {
+test('a killed server is used again once it is back', async () => {
   const queue = open()
   await servers[1]?.kill()
   await queue.push(copyTasks(10))
@@ -126,7 +126,7 @@ test('a server that was killed takes part again once it is back', async () => {
   await expectAll(queue, [...copyTasks(10), ...copyTasks(40, '3')])
 })
 
-test('a server that was emptied costs no task', async () => {
+test('a wiped server loses no task', async () => {
   const queue = open()
   await queue.push(copyTasks(60))
   await servers[2]?.restartEmpty()
@@ -135,7 +135,7 @@ test('a server that was emptied costs no task', async () => {
   await expectAll(queue, copyTasks(60))
 })
 
-test('a server that is back with old data brings back finished tasks at most, each once', async () => {
+test('a server restored with old data at most redelivers finished tasks, each once', async () => {
   const queue = open()
   await queue.push(copyTasks(60))
   const snapshot = servers[0]?.snapshot() ?? ''
@@ -165,7 +165,7 @@ test.each([
   await queue.push(copyTasks(90))
   for (const server of killed) await servers[server]?.kill()
   const claimed = await expectAll(queue, copyTasks(90))
-  // Each is due again and again on the servers that did not give it, which ask each time.
+  // Each task repeatedly becomes due on the servers that did not deliver it, which check every time.
   const alive = servers.filter((_, at) => !killed.some((server) => server === at))
   const clients = alive.map(({ port }) => new Redis({ host: '127.0.0.1', port }))
   try {
@@ -191,7 +191,7 @@ test.each([
   expect((await queue.figures()).total).toBe(0)
 })
 
-test('a frozen server delays a call by its timeout at most, and is passed over from then on', async () => {
+test('a frozen server delays a call by its timeout at most, and is skipped from then on', async () => {
   const passTimeout = controlTimeouts()
   const queue = open()
   await queue.push(copyTasks(60))
@@ -227,7 +227,7 @@ test.each(['claim', 'complete', 'renew', 'figures'] as const)(
   },
 )
 
-test.each(['killed', 'frozen'] as const)('with all servers %s every call says so soon', async (how) => {
+test.each(['killed', 'frozen'] as const)('with all servers %s every call fails fast', async (how) => {
   const passTimeout = controlTimeouts()
   const queue = open()
   await queue.push([copyTask(1)])
@@ -272,7 +272,7 @@ test('a queue opened before its servers are up finds them later', async () => {
   await expectAll(queue, [copyTask(1)])
 })
 
-test('whatever happens to one server after the other, every task that was pushed is done', async () => {
+test('every pushed task is completed while the servers fail one after another', async () => {
   const rounds = fullFaults ? 60 : 4
   const random = printedRandom(`${rounds} mishaps of a server`)
   const passTimeout = controlTimeouts()
@@ -330,7 +330,7 @@ test('whatever happens to one server after the other, every task that was pushed
       for (const each of [queue, worker]) {
         await until(async () => (await each.figures()).serversUp === 3, 'three servers answer')
       }
-      // What was queued while one was away is on two: the next mishap must not take the last copy.
+      // Tasks queued while one server was down are on two: the next fault must not destroy the last copy.
       const before = [...pushed]
       await until(() => before.every((id) => done.has(id)), 'tasks before are done')
     }
@@ -345,7 +345,7 @@ test('whatever happens to one server after the other, every task that was pushed
   }, 'what came back is worked off')
 })
 
-test('a node that is away for ever costs no more memory than its bound', async () => {
+test('memory use for a permanently unreachable node stays within its limit', async () => {
   const tasksPerTargetMax = fullFaults ? 1_000_000 : 10_000
   const [server] = servers as [RedisProcess]
   const queue = RedisQueue.open({

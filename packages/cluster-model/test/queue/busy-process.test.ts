@@ -8,7 +8,7 @@ import { patientMs, TestServers } from './test-servers.js'
 
 const servers = new TestServers(1)
 
-test('a process that was busy for longer than the timeout takes the answers that came meanwhile', async () => {
+test('a process blocked for longer than the timeout accepts the responses that arrived meanwhile', async () => {
   const queue = servers.open()
   await queue.push([copyTask(1)])
   // Continues in the timers phase of the event loop, where a real timeout fires.
@@ -17,10 +17,10 @@ test('a process that was busy for longer than the timeout takes the answers that
   let pushed: Promise<void>
   try {
     pushed = queue.push([copyTask(2)])
-    // The command leaves within this turn of the event loop. Nothing is read before the next one.
+    // The command is sent within this turn of the event loop. Nothing is read before the next one.
     for (let step = 0; step < 20; step++) await Promise.resolve()
     expect(vi.getTimerCount()).toBeGreaterThan(0)
-    // Blocks until Redis has answered a later command, and so the push.
+    // Blocks until Redis has responded to a later command, and therefore to the push.
     execFileSync('redis-cli', ['-h', '127.0.0.1', '-p', String(servers.addresses[0]?.port), 'PING'])
     vi.advanceTimersByTime(patientMs)
   } finally {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { DueHeap } from '../../src/queue/due-heap.js'
 
-test('the first of a heap is always the one that is due first, whatever was added and removed', () => {
+test('the top of the heap is always due first, after any additions and removals', () => {
   const random = printedRandom('heap')
   const heap = new DueHeap<{ dueMs: number; heapAt: number }>()
   const inside = new Set<{ dueMs: number; heapAt: number }>()
@@ -25,7 +25,7 @@ test('the first of a heap is always the one that is due first, whatever was adde
   }
 })
 
-test('what is in no heap can be removed, and nothing happens', () => {
+test('removing an item that is in no heap does nothing', () => {
   const heap = new DueHeap<{ dueMs: number; heapAt: number }>()
   heap.add({ dueMs: 1, heapAt: -1 })
   heap.remove({ dueMs: 1, heapAt: -1 })

@@ -1,5 +1,5 @@
-// A Redis server of the queue that has reached its `maxmemory` takes no new tasks. It goes on with those that it has, because only
-// that makes room.
+// A queue Redis server that has reached `maxmemory` accepts no new tasks. It keeps serving its existing tasks, because only
+// that frees memory.
 // @module-tag redis
 import { beforeEach, expect, test } from 'vitest'
 import type { RedisQueue } from '../../src/queue/redis-queue.js'
@@ -26,7 +26,7 @@ function openOnFirst(key = servers.newKey()): RedisQueue {
   return servers.open({ key, servers: servers.addresses.slice(0, 1), log, silentMs: 60_000 })
 }
 
-test('a full server refuses new tasks, hands out what it has, and takes tasks when there is room', async () => {
+test('a full server refuses new tasks, delivers existing ones, and accepts tasks once there is room', async () => {
   const queue = openOnFirst()
   await queue.push(copyTasks(4))
   await setLimit(0, 1)
@@ -57,14 +57,14 @@ test('a full server refuses new tasks, hands out what it has, and takes tasks wh
   ])
 })
 
-test('the other server takes the tasks and hands them out at once', async () => {
+test('the other server accepts the tasks and delivers them immediately', async () => {
   const queue = servers.open()
   await setLimit(0, 1)
   await queue.push(copyTasks(20))
   expect(pathsOf(await claimAll(queue))).toHaveLength(20)
 })
 
-test('tasks of 2013 leave a full server, too', async () => {
+test('2013-format tasks are drained from a full server, too', async () => {
   const key = servers.newKey()
   await servers
     .client(0)

@@ -1,4 +1,4 @@
-// What of a local queue outlives its process, whole or in pieces.
+// Which state of a local queue survives its process, with an intact or a damaged log.
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -37,7 +37,7 @@ async function open(options: { log?: QueueLog; limits?: object } = {}): Promise<
   return queue
 }
 
-test('after a restart every task is due, with the failures it had', async () => {
+test('after a restart every task is due, with its failure count', async () => {
   const before = await open({ limits: { backoffFirstMs: 100_000 } })
   await before.push(copyTasks(6))
   const ids = (await claimAll(before, { limit: 4 })).map(({ id }) => id)
@@ -52,7 +52,7 @@ test('after a restart every task is due, with the failures it had', async () => 
   expect(claims.filter(({ attempts }) => attempts === 3).map(({ id }) => id)).toEqual([ids[0]])
 })
 
-test('after a restart parked tasks are parked, and nodes in need of a repair still are', async () => {
+test('after a restart parked tasks stay parked, and needs-repair nodes stay marked', async () => {
   const before = await open({ limits: { tasksPerTargetMax: 2 } })
   await before.push(copyTasks(1, '2'))
   await before.park(encodeTask(copyTask(0, '2')), 'why')
@@ -72,7 +72,7 @@ test('after a restart parked tasks are parked, and nodes in need of a repair sti
   expect(Object.keys((await after.figures()).needsRepair)).toEqual(['3'])
 })
 
-test('a log that was cut off at any byte gives every task up to there, and takes new ones', async () => {
+test('a log truncated at any byte yields every task before the cut, and accepts new ones', async () => {
   const { bytes, ends } = await smallLog()
   for (const length of offsetsToTry(ends)) {
     writeFileSync(logPath(), bytes.subarray(0, length))
@@ -87,7 +87,7 @@ test('a log that was cut off at any byte gives every task up to there, and takes
   }
 })
 
-test('what a power cut left behind the last record is cut off', async () => {
+test('a torn tail after a power cut is truncated', async () => {
   const { bytes, ends } = await smallLog()
   for (const rest of [Buffer.alloc(5_000), Buffer.from('\n\n{"x":1}\n00000000 ["add",1,1,"x"]\n')]) {
     writeFileSync(logPath(), Buffer.concat([bytes, rest]))
@@ -98,7 +98,7 @@ test('what a power cut left behind the last record is cut off', async () => {
   }
 })
 
-test('a byte that flipped costs the record it is in, never another, and is told', async () => {
+test('a flipped byte loses only its own record, and is reported', async () => {
   const { bytes, ends } = await smallLog()
   for (const at of offsetsToTry(ends).filter((offset) => offset >= logHeading.length)) {
     const flipped = Buffer.from(bytes)
@@ -107,7 +107,7 @@ test('a byte that flipped costs the record it is in, never another, and is told'
     const warnings: object[] = []
     const queue = await open({ log: { info() {}, warn: (details) => warnings.push(details) } })
     const line = ends.findIndex((end) => at < end)
-    // A line feed that is none any more joins two records.
+    // A corrupted line feed joins two records.
     const lost = ends.includes(at + 1) && line < ends.length - 1 ? [line, line + 1] : [line]
     const expected = ends.map((_, each) => each).filter((each) => !lost.includes(each))
     expect(pathsOf(await claimAll(queue)), `byte ${at}`).toEqual(
@@ -118,7 +118,7 @@ test('a byte that flipped costs the record it is in, never another, and is told'
   }
 })
 
-test('a file that is no log of this version is left as it is', async () => {
+test('a file that is not a log of this version is left unchanged', async () => {
   const { bytes } = await smallLog()
   for (let at = 0; at < 17; at++) {
     const flipped = Buffer.from(bytes)
@@ -132,7 +132,7 @@ test('a file that is no log of this version is left as it is', async () => {
 })
 
 /**
- * The full count takes every offset in the log. The short one takes some, and always the edges of the heading and of each
+ * The full count tests every offset in the log. The short one tests some, and always the edges of the header and of each
  * record's checksum, separator, JSON and line feed.
  */
 function offsetsToTry(ends: readonly number[]): number[] {

@@ -1,4 +1,4 @@
-// A local queue and other processes: one at a time, and what is left of one that was killed or whose disk refused.
+// A local queue and other processes: exclusive access, and the state after a kill or a failed disk write.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ beforeEach(() => {
   home = temporaryDirectory()
 })
 
-test('a directory belongs to one process at a time, until it ends however it may', async () => {
+test('a directory is locked by one process at a time, until it exits in any way', async () => {
   const child = await QueueProcess.start(home)
   expect(await child.ask({ what: 'push', tasks: [copyTask(1)] })).toBeUndefined()
   const error = await thrownBy(LocalQueue.open({ directory: home }))
@@ -50,7 +50,7 @@ test('a queue that another container has open is refused, until that process end
   await (await LocalQueue.open({ directory: home })).close()
 })
 
-test('a queue of the first release and a present one exclude each other', async () => {
+test('a queue of the first release and a current one exclude each other', async () => {
   const queue = await LocalQueue.open({ directory: home })
   const former = readdirSync(home).find((name) => name.startsWith('lock-'))!
   const text = readFileSync(join(home, former), 'utf8')
@@ -63,7 +63,7 @@ test('a queue of the first release and a present one exclude each other', async 
   await (await LocalQueue.open({ directory: home })).close()
 })
 
-test('a queue whose disk refuses says so, and takes tasks again once there is room', async () => {
+test('a queue reports failed disk writes, and accepts tasks again once there is room', async () => {
   const child = await QueueProcess.start(home, { fileBytesMax: 100 * 1024 })
   expect(await child.ask({ what: 'push', tasks: copyTasks(400) })).toBeUndefined()
   expect(await child.ask({ what: 'push', tasks: copyTasks(1_000) })).toBe('QUEUE_AWAY')

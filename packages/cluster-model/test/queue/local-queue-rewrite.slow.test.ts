@@ -22,7 +22,7 @@ async function open(): Promise<LocalQueue> {
   return queue
 }
 
-test('a log that is mostly about closed tasks is written anew, and nothing else is lost', async () => {
+test('a log of mostly closed tasks is rewritten without losing anything else', async () => {
   const queue = await open()
   await queue.push(copyTasks(100, '3'))
   await queue.park(encodeTask(copyTask(0, '3')), 'why')
@@ -47,12 +47,12 @@ test('a log that is mostly about closed tasks is written anew, and nothing else 
   expect(claims.filter(({ attempts }) => attempts === 5).map(({ task }) => task)).toEqual([copyTask(1, '3')])
 })
 
-test('what was pushed while the log was written anew is in the new one', async () => {
+test('tasks pushed during a log rewrite are in the new log', async () => {
   const queue = await open()
   const all = copyTasks(12_000)
   await queue.push(all)
   const { ino: firstInode } = statSync(logPath())
-  // Each completion is a record: it is written anew somewhere between them.
+  // Each completion is a record: the log is rewritten somewhere between them.
   const calls: Promise<void>[] = []
   for (let at = 0; at < all.length; at += 10) {
     calls.push(queue.complete(all.slice(at, at + 10).map(encodeTask)))

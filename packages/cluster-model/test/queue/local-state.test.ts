@@ -7,7 +7,7 @@ import { copyTask } from './some-tasks.js'
 
 const nodes = ['2', '3']
 
-/** Something that may happen to a queue in this state. */
+/** An event that is possible for a queue in this state. */
 function happening(state: LocalState, random: SeededRandom): LogRecord | undefined {
   const node = nodes[random.between(0, 1)] as string
   const live = [...state.tasks.all()]
@@ -49,7 +49,7 @@ function describe(state: LocalState): object {
   }
 }
 
-test('a state is made again by a copy read while it changed, and records that begin before the copy', () => {
+test('a state is rebuilt from a copy read while it changed, plus records that start before the copy', () => {
   const random = printedRandom('copies of a changing state')
   for (let round = 0; round < 2_000; round++) {
     const state = new LocalState()

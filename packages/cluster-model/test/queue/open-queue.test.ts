@@ -46,7 +46,7 @@ function on(key: string, ...numbers: number[]): QueueAddresses {
   }
 }
 
-test('without a queue in the model every call says so, until there is one', async () => {
+test('without a queue in the model every call reports that, until one is set', async () => {
   const model = new ChangingModel(undefined)
   const queue = follow(model)
   const error = await thrownBy(queue.push([copyTask(1)]))
@@ -62,7 +62,7 @@ test('without a queue in the model every call says so, until there is one', asyn
   expect((await queue.figures()).total).toBe(1)
 })
 
-test('a server that is added takes the tasks that come, and those before stay where they are', async () => {
+test('an added server receives new tasks, and older tasks stay where they are', async () => {
   const key = servers.newKey()
   const model = new ChangingModel(on(key, 0))
   const queue = follow(model)
@@ -76,7 +76,7 @@ test('a server that is added takes the tasks that come, and those before stay wh
   expect(await claimAll(queue)).toHaveLength(35)
 })
 
-test('tasks in hand while servers are removed are closed for good, the others are handed out', async () => {
+test('tasks leased while servers are removed are closed permanently, and the others are delivered', async () => {
   const key = servers.newKey()
   const model = new ChangingModel(on(key, 0, 1, 2))
   const queue = follow(model)
@@ -95,22 +95,25 @@ test('tasks in hand while servers are removed are closed for good, the others ar
 test.each([
   ['other servers', (key: string) => on(key, 1, 2)],
   ['another key', (key: string) => on(`${key}-new`, 0)],
-])('after a move to %s what was queued before is found again, and parked tasks are due', async (_, place) => {
-  const key = servers.newKey()
-  const model = new ChangingModel(on(key, 0))
-  const queue = follow(model)
-  await queue.push(copyTasks(1_300))
-  const [parked, closed] = await claimAll(queue, { limit: 2 })
-  await queue.park(parked?.id ?? '', 'x')
-  model.change(place(key))
-  await queue.complete([closed?.id ?? ''])
-  await until(async () => (await queue.figures()).total === 1_299, 'all tasks are moved')
-  const claims = await queue.claim({ limit: 2_000, leaseMs: 60_000 })
-  expect(new Set(pathsOf(claims)).size).toBe(1_299)
-  await until(async () => (await servers.client(0).exists(`${key}:tasks:2`)) === 0, 'the server is left')
-})
+])(
+  'after a move to %s previously queued tasks are found again, and parked tasks are due',
+  async (_, place) => {
+    const key = servers.newKey()
+    const model = new ChangingModel(on(key, 0))
+    const queue = follow(model)
+    await queue.push(copyTasks(1_300))
+    const [parked, closed] = await claimAll(queue, { limit: 2 })
+    await queue.park(parked?.id ?? '', 'x')
+    model.change(place(key))
+    await queue.complete([closed?.id ?? ''])
+    await until(async () => (await queue.figures()).total === 1_299, 'all tasks are moved')
+    const claims = await queue.claim({ limit: 2_000, leaseMs: 60_000 })
+    expect(new Set(pathsOf(claims)).size).toBe(1_299)
+    await until(async () => (await servers.client(0).exists(`${key}:tasks:2`)) === 0, 'the server is left')
+  },
+)
 
-test('a queue that came back to a server keeps what is there', async () => {
+test('a queue that moves back to a server keeps the tasks there', async () => {
   const key = servers.newKey()
   const model = new ChangingModel(on(key, 0))
   const queue = follow(model)
@@ -122,7 +125,7 @@ test('a queue that came back to a server keeps what is there', async () => {
   await until(async () => (await queue.figures()).total === 2_000, 'all tasks are there')
 })
 
-test('a queue that was closed follows no more', async () => {
+test('a closed queue stops following the model', async () => {
   const model = new ChangingModel(on(servers.newKey(), 0))
   const queue = follow(model)
   await queue.close()
@@ -131,7 +134,7 @@ test('a queue that was closed follows no more', async () => {
   expect((await thrownBy(queue.push([copyTask(1)]))).code).toBe('QUEUE_CLOSED')
 })
 
-test('a server that gets another name in the model keeps its tasks', async () => {
+test('a server renamed in the model keeps its tasks', async () => {
   const key = servers.newKey()
   const model = new ChangingModel(on(key, 0))
   const ended: unknown[] = []

@@ -1,4 +1,4 @@
-// Another process with a local queue open: takes orders as lines of JSON, answers each with a line.
+// A child process with a local queue open: reads commands as JSON lines and responds to each with a line.
 import { writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { LocalQueue } from '../../src/queue/local-queue.js'
@@ -8,7 +8,7 @@ import { encodeTask } from '../../src/queue/task-codec.js'
 export type Order =
   | { readonly what: 'open'; readonly directory: string }
   | { readonly what: 'push'; readonly tasks: readonly Task[] }
-  /** Goes on until the process is killed, and prints `queued`, `doing` or `done` and each task's number. */
+  /** Runs until the process is killed, and prints `queued`, `doing` or `done` and each task's number. */
   | { readonly what: 'work'; readonly from: number; readonly seed: number }
   | { readonly what: 'complete'; readonly tasks: readonly Task[] }
 
@@ -31,7 +31,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   const reply: Reply = { pid: process.pid, ...(error === undefined ? {} : { error }) }
   print(JSON.stringify(reply))
 }
-// The one who started it has ended.
+// The parent has exited.
 process.exit()
 
 async function follow(order: Order): Promise<void> {
@@ -79,7 +79,7 @@ function taskOf(number: number): Task {
   }
 }
 
-/** At once: what a stream holds back a SIGKILL would take along. */
+/** Unbuffered: a SIGKILL would lose output buffered in a stream. */
 function print(line: string): void {
   writeSync(1, `${line}\n`)
 }

@@ -1,4 +1,4 @@
-// What every queue promises. Run over LocalQueue, and over RedisQueue with one and with three servers.
+// The contract of every queue. Runs against LocalQueue, and against RedisQueue with one and with three servers.
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { until } from '@backpack/test-cluster/until'
 import { afterEach, describe, expect, test } from 'vitest'
@@ -10,14 +10,14 @@ import { encodeTask } from '../../src/queue/task-codec.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 
 export interface QueueHome {
-  /** A queue with nothing in it, as two processes see it that share it; closed by the contract. */
+  /** An empty queue, as seen by two processes that share it; closed by the contract. */
   open(limits: QueueLimitOptions): Promise<readonly [ReplicationQueue, ReplicationQueue]>
 }
 
 const longMs = 600_000
-/** Copies that are due on later servers use up the rounds of a small claim, so a test asks for them where they matter. */
+/** Copies that are due on later servers use up the rounds of a small claim, so a test requests them where they matter. */
 const defaultLimits = { laterServerMs: longMs, backoffFirstMs: 40, backoffMostMs: 80 }
-/** To be waited for. It may end before the next call comes: what is to be seen while it lasts takes longMs. */
+/** Short enough to wait for. It may expire before the next call: use longMs to observe the state while it lasts. */
 const shortMs = 40
 /** All three servers have had their turn within 2 * shortMs. */
 const quickTurns = { laterServerMs: shortMs / 4 }
@@ -38,7 +38,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
   })
 
   describe(name, () => {
-    test('a task that was pushed is claimed once, as it was', async () => {
+    test('a pushed task is claimed once, unchanged', async () => {
       const [queue, other] = await open()
       const task: Task = { ...copyTask(1), path: '/%20?x=%2F&y#:1%F0%9F%93%B7', from: ['3', '1'] }
       await queue.push([task])
@@ -49,7 +49,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(await claimAll(queue)).toEqual([])
     })
 
-    test('who listens is told of each task that comes', async () => {
+    test('listeners are notified of each new task', async () => {
       const [queue, other] = await open()
       let told = 0
       const end = queue.onTask?.(() => told++)
@@ -62,21 +62,21 @@ export function testQueueContract(name: string, home: QueueHome): void {
       end?.()
     })
 
-    test('nothing is claimed from a queue with nothing in it, and no task can be pushed', async () => {
+    test('an empty queue yields no claims, and an empty push is accepted', async () => {
       const [queue] = await open()
       await queue.push([])
       expect(await claimAll(queue)).toEqual([])
       expect((await queue.figures()).total).toBe(0)
     })
 
-    test('what is no task is refused, and none of those pushed with it is kept', async () => {
+    test('an invalid task is refused, and no task of its batch is stored', async () => {
       const [queue] = await open()
       const error = await thrownBy(queue.push([copyTask(1), { ...copyTask(2), path: 'x' }]))
       expect(error.code).toBe('TASK_INVALID')
       expect((await queue.figures()).total).toBe(0)
     })
 
-    test('a task that was completed never comes again', async () => {
+    test('a completed task is never redelivered', async () => {
       const [queue, other] = await open(quickTurns)
       await queue.push([copyTask(1)])
       const [claim] = await claimAll(queue, { leaseMs: shortMs })
@@ -87,7 +87,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(pathsOf(await claimAll(queue))).toEqual(['/photos/2.jpg'])
     })
 
-    test('a task that is pushed again while it is there is one task, and keeps its lease', async () => {
+    test('a task pushed again while queued is deduplicated, and keeps its lease', async () => {
       const [queue, other] = await open()
       await queue.push([copyTask(1), copyTask(1)])
       await other.push([copyTask(1)])
@@ -101,7 +101,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(await claimAll(queue)).toHaveLength(1)
     })
 
-    test('a claim takes no more than its limit, and all there is in the end', async () => {
+    test('a claim respects its limit, and repeated claims return all tasks', async () => {
       const [queue] = await open()
       await queue.push([...copyTasks(20, '2'), ...copyTasks(17, '3')])
       const counts: number[] = []
@@ -114,7 +114,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(counts.reduce((sum, count) => sum + count, 0)).toBe(37)
     })
 
-    test('a claim gives a node with few tasks its share beside one with many', async () => {
+    test('a claim gives a node with few tasks a fair share next to one with many', async () => {
       const [queue] = await open()
       await queue.push(copyTasks(500, '2'))
       await queue.push(copyTasks(6, '3'))
@@ -123,7 +123,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(claims.filter(({ task }) => task.to === '3')).toHaveLength(6)
     })
 
-    test('a claim leaves alone the nodes it is told to', async () => {
+    test('a claim skips the excluded nodes', async () => {
       const [queue] = await open()
       await queue.push([copyTask(1, '2'), copyTask(1, '3'), copyTask(1, '4')])
       const claims = await claimAll(queue, { exceptTo: ['2', '4'] })
@@ -133,7 +133,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect((await queue.figures()).byTarget).toEqual({ 2: 1, 4: 1 })
     })
 
-    test('a lease that ends makes the task due again, uncounted', async () => {
+    test('an expired lease makes the task due again without counting an attempt', async () => {
       const [queue, other] = await open()
       await queue.push([copyTask(1)])
       expect(await claimAll(queue)).toHaveLength(1)
@@ -147,7 +147,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(await claimAll(other)).toEqual(first)
     })
 
-    test('a lease that is renewed holds on', async () => {
+    test('a renewed lease stays valid', async () => {
       const [queue, other] = await open(quickTurns)
       await queue.push([copyTask(1)])
       const [claim] = await claimAll(queue, { leaseMs: shortMs })
@@ -159,7 +159,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect((await queue.figures()).leased).toBe(2)
     })
 
-    test('a task that failed comes again after its backoff, and knows how often', async () => {
+    test('a failed task is redelivered after its backoff, with its attempt count', async () => {
       const [queue, other] = await open({ backoffFirstMs: shortMs, backoffMostMs: longMs })
       await queue.push([copyTask(1)])
       const [first] = await claimAll(queue)
@@ -175,7 +175,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(await queue.figures()).toMatchObject({ due: 0, delayed: 1, leased: 0, total: 1 })
     })
 
-    test('tasks of a paused node are left alone, those in hand too', async () => {
+    test('tasks of a paused node are not delivered, including leased ones', async () => {
       const [queue, other] = await open()
       await queue.push([copyTask(1, '2'), copyTask(2, '2'), copyTask(3, '3')])
       const inHand = await claimAll(queue, { limit: 1, exceptTo: ['3'] })
@@ -187,7 +187,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(await claimAll(other)).toEqual([])
     })
 
-    test('after a pause the tasks of a node come back uncounted, those that were in hand too', async () => {
+    test('after a pause a node’s tasks are redelivered without counting an attempt, including leased ones', async () => {
       const [queue, other] = await open()
       await queue.push([copyTask(1, '2'), copyTask(2, '2')])
       expect(await claimAll(queue, { limit: 1 })).toHaveLength(1)
@@ -199,7 +199,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       ])
     })
 
-    test('a pause that is ended lets the tasks go at once', async () => {
+    test('ending a pause releases the tasks immediately', async () => {
       const [queue, other] = await open()
       await queue.push([copyTask(1)])
       await queue.pauseTarget('2', longMs)
@@ -242,7 +242,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(await queue.parked(10)).toHaveLength(3)
     })
 
-    test('with too many parked tasks the node of a further one needs a repair instead', async () => {
+    test('at the limit of parked tasks, the node of the next one is marked needs-repair instead', async () => {
       const [queue] = await open({ parkedMax: 2 })
       await queue.push(copyTasks(3))
       for (const { id } of await claimAll(queue)) await queue.park(id, 'x')
@@ -257,7 +257,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect((await queue.figures()).total).toBe(1)
     })
 
-    test('a node with too many tasks needs a repair, and no more are kept for it alone', async () => {
+    test('a node with too many tasks is marked needs-repair, and only its new tasks are dropped', async () => {
       const [queue, other] = await open({ tasksPerTargetMax: 10 })
       await queue.push(copyTasks(25, '2'))
       await queue.push(copyTasks(5, '3'))
@@ -278,7 +278,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(await queue.beginRepair('2')).toBeUndefined()
     })
 
-    test('a node that comes to need a repair anew during one still does at its end', async () => {
+    test('a node marked needs-repair again during a repair stays marked afterwards', async () => {
       const [queue] = await open({ tasksPerTargetMax: 3 })
       await queue.push(copyTasks(5))
       const sinceMs = await queue.beginRepair('2')
@@ -292,7 +292,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
     test('a node that has failed too long needs a repair at its next task', async () => {
       const [queue, other] = await open({ failingMsMax: shortMs })
       await queue.markTarget('2', 'failing')
-      // Younger than the failure, by the clock of the queue.
+      // Newer than the failure, by the clock of the queue.
       await queue.push([copyTask(1, '3')])
       await waitForAge(queue, 2 * shortMs)
       await other.markTarget('2', 'failing')
@@ -325,7 +325,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect({ needsRepair, total }).toEqual({ needsRepair: {}, total: 2 })
     })
 
-    test('figures count each task once, as due, delayed, leased or parked', async () => {
+    test('statistics count each task once, as due, delayed, leased or parked', async () => {
       const [queue] = await open({ backoffFirstMs: longMs, backoffMostMs: longMs, laterServerMs: longMs })
       await queue.push(copyTasks(100))
       expect(await queue.figures()).toMatchObject({ due: 100, delayed: 0, leased: 0, parked: 0, total: 100 })
@@ -346,7 +346,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(figures.serversUp).toBe(figures.servers)
     })
 
-    test('the age of the oldest task goes on through its failures, and ends with it', async () => {
+    test('the age of the oldest task keeps growing across its failures until it is closed', async () => {
       const [queue] = await open()
       expect((await queue.figures()).oldestAgeMs).toBe(0)
       await queue.push([copyTask(1)])
@@ -362,20 +362,20 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect(oldestAgeMs).toBeLessThan(performance.now() - beforeSecondMs + shortMs)
     })
 
-    test('two that claim at once never hold one task together', async () => {
+    test('two concurrent claimers never hold the same task', async () => {
       const random = printedRandom(`${name}: claims at once`)
       const [one, two] = await open({ laterServerMs: 30, backoffFirstMs: 5, backoffMostMs: 20 })
       const count = 120
       const tasks = Array.from({ length: count }, (_, at) => copyTask(at, String(random.between(2, 5))))
       const left = new Set(tasks.map(encodeTask))
       const held = new Set<string>()
-      /** From here on it may come again: servers close a task one after the other. */
+      /** From here on it may be redelivered: servers close a task one after the other. */
       const closed = new Set<string>()
       const push = async () => {
         for (let from = 0; from < count; from += 25) await one.push(tasks.slice(from, from + 25))
       }
       const pushed = push()
-      // With several servers, a task that has not reached all of them yet may be handed out twice.
+      // With several servers, a task that has not reached all of them yet may be delivered twice.
       if ((await one.figures()).servers > 1) await pushed
       const work = async (queue: ReplicationQueue) => {
         while (left.size > 0) {
@@ -401,7 +401,7 @@ export function testQueueContract(name: string, home: QueueHome): void {
       expect((await one.figures()).total).toBe(0)
     })
 
-    test('a closed queue says so, and can be closed again', async () => {
+    test('a closed queue reports that it is closed, and can be closed again', async () => {
       const [queue] = await open()
       await queue.close()
       await queue.close()
@@ -416,7 +416,7 @@ export function claimAll(queue: ReplicationQueue, options: Partial<ClaimOptions>
   return queue.claim({ limit: 1_000, leaseMs: longMs, ...options })
 }
 
-/** Claims until so many came. */
+/** Claims until this many tasks have arrived. */
 export async function claimSoon(queue: ReplicationQueue, count = 1): Promise<Claim[]> {
   const claims: Claim[] = []
   await until(async () => {
@@ -430,7 +430,7 @@ export function pathsOf(claims: readonly Claim[]): string[] {
   return claims.map(({ task }) => task.path).sort()
 }
 
-/** Waits until the queue itself says that its oldest task is so old. */
+/** Waits until the queue itself reports that its oldest task is this old. */
 export async function waitForAge(queue: ReplicationQueue, ageMs: number): Promise<void> {
   await until(async () => (await queue.figures()).oldestAgeMs >= ageMs, `the oldest task is ${ageMs} ms old`)
 }

@@ -1,4 +1,4 @@
-// docs/formats/queue.md says what is written.
+// docs/formats/queue.md matches what is written.
 // @module-tag redis
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ import { TestServers } from './test-servers.js'
 const text = readFileSync(join(import.meta.dirname, '../../../../docs/formats/queue.md'), 'utf8')
 const servers = new TestServers(2)
 
-test('every key that a queue makes is documented, with its type', async () => {
+test('every key that a queue creates is documented, with its type', async () => {
   const documented = new Map(
     [...text.matchAll(/^\| `q(.*?)(?:<to>)?` \| (.*?) \|/gm)].map(([, key, type]) => [key, type]),
   )
@@ -38,7 +38,7 @@ test('every key that a queue makes is documented, with its type', async () => {
   expect(Object.fromEntries(found)).toEqual(Object.fromEntries(documented))
 })
 
-test('the member of the example is the member of its task', () => {
+test('the example member is the encoding of its task', () => {
   const member = /^`(\{"op".*\})`\.$/m.exec(text)?.[1] ?? ''
   const task = decodeTask(member)
   expect(isTask(task) && encodeTask(task)).toBe(member)
@@ -54,7 +54,7 @@ test('every line of the example log is a record', () => {
   }
 })
 
-test('the limits are those of the code', () => {
+test('the documented limits match the code', () => {
   const limits = resolveLimits()
   expect(limits).toEqual({
     tasksPerTargetMax: 1_000_000,

@@ -1,4 +1,4 @@
-// Another process with a local queue open, made from the source, that can be killed.
+// A killable child process with a local queue open, run from the source.
 import { bundleSource } from '@backpack/test-cluster/bundle-source'
 import { LineProcess } from '@backpack/test-cluster/line-process'
 import { join } from 'node:path'
@@ -15,7 +15,7 @@ export class QueueProcess {
   }
 
   /**
-   * Resolves once its queue is open. `fileBytesMax`: no file it writes may grow beyond. Killed when the test ends, if it still runs.
+   * Resolves once its queue is open. `fileBytesMax`: size limit of the files it writes. Killed when the test ends, if it still runs.
    */
   static async start(
     directory: string,
@@ -34,7 +34,7 @@ export class QueueProcess {
     return this.#process.pid
   }
 
-  /** What it printed and was not a reply. */
+  /** Its output other than replies. */
   get lines(): readonly string[] {
     return this.#process.lines
   }
@@ -48,7 +48,7 @@ export class QueueProcess {
     this.#process.tell(order)
   }
 
-  /** Resolves once all it printed was read. */
+  /** Resolves once all its output has been read. */
   async kill(): Promise<void> {
     await this.#process.end()
   }

@@ -1,4 +1,4 @@
-// Queues on Redis servers that ask for a password or speak TLS. Whatever is wrong with that is said, once, and without the password.
+// Queues on Redis servers that require a password or TLS. Each misconfiguration is reported once, without the password.
 // @module-tag openssl
 // @module-tag redis
 import { Secret } from '@backpack/protocol'
@@ -44,7 +44,7 @@ test.each<[string, (redis: GuardedRedis) => RedisAccess, (redis: Place) => numbe
     ({ user, ca }) => ({ user: user.name, password: new Secret(user.password), ca }),
     ({ tlsPort }) => tlsPort,
   ],
-])('with %s the queue does all it does', async (_, accessOf, portOf) => {
+])('with %s all queue operations work', async (_, accessOf, portOf) => {
   const redis = await startGuardedRedis()
   await redis.client.call('ACL', 'SETUSER', redis.user.name, 'resetkeys', '~queue*')
   const { queue, logged } = openQueue([portOf(redis)], accessOf(redis))
@@ -66,7 +66,7 @@ test.each<[string, (redis: GuardedRedis) => RedisAccess, (redis: Place) => numbe
 
 const wrong = new Secret('a-wrong-password')
 
-describe('it is said what is wrong, and what to do, about', () => {
+describe('the error names the problem and the fix for', () => {
   test.each<[string, (redis: GuardedRedis) => [number, RedisAccess], RegExp]>([
     ['a missing password', ({ port }) => [port, {}], /asks for a password: .*--redis-password-file/],
     [
@@ -107,14 +107,14 @@ describe('it is said what is wrong, and what to do, about', () => {
     expect(JSON.stringify([logged, error, error.cause])).not.toContain(wrong.reveal())
   })
 
-  test('TLS against a server that speaks none', async () => {
+  test('TLS against a server without TLS', async () => {
     const redis = await startGuardedRedis()
     const { queue, logged } = openQueue([redis.port], { tls: true }, 1_000)
     expect((await thrownBy(queue.push([copyTask(1)]))).message).toMatch(/speak TLS at this port/)
     await expect.poll(() => logged).toHaveLength(1)
   })
 
-  test('rights that the user lacks', async () => {
+  test('missing user permissions', async () => {
     const redis = await startGuardedRedis()
     await redis.client.call('ACL', 'SETUSER', 'reader', 'on', '>of-reader', '~*', '+@read', '+info')
     const { queue, logged } = openQueue([redis.port], { user: 'reader', password: new Secret('of-reader') })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { mergeFigures } from '../../src/queue/redis-figures.js'
 
-/** As the script gives it; target rows: to, own, later, own due, later due, leased. */
+/** As the script returns it; target rows: to, own, later, own due, later due, leased. */
 function reply(
   targets: (string | number)[][],
   parts: { age?: number; parked?: number; old?: number; needs?: string[]; repairing?: string[] } = {},
@@ -10,7 +10,7 @@ function reply(
   return [age, parked, old, needs, repairing, targets.flat(), 1]
 }
 
-test('with all servers up each task is counted where its turn is first', () => {
+test('with all servers up each task is counted on its first server', () => {
   const replies = [
     reply([['2', 40, 60, 30, 60, 5]], { age: 7 }),
     reply([['2', 60, 40, 60, 0, 0]], { age: 9 }),
@@ -30,7 +30,7 @@ test('with all servers up each task is counted where its turn is first', () => {
   })
 })
 
-test('tasks of a server that is away are counted where they are for later', () => {
+test('tasks of an unreachable server are counted on their fallback servers', () => {
   const replies = [reply([['2', 30, 70, 30, 20, 0]]), reply([['2', 30, 70, 30, 10, 5]])]
   expect(mergeFigures(replies, 3)).toMatchObject({
     due: 80,
@@ -41,7 +41,7 @@ test('tasks of a server that is away are counted where they are for later', () =
   })
 })
 
-test('a server that was emptied takes nothing away', () => {
+test('a wiped server does not lower the counts', () => {
   expect(mergeFigures([reply([]), reply([['2', 5, 5, 5, 0, 0]])], 2)).toMatchObject({
     due: 5,
     delayed: 5,
@@ -49,7 +49,7 @@ test('a server that was emptied takes nothing away', () => {
   })
 })
 
-test('targets, tasks of 2013, parked tasks and nodes in need of a repair are put together', () => {
+test('targets, 2013-format tasks, parked tasks and needs-repair nodes are merged', () => {
   const replies = [
     reply([['2', 1, 0, 1, 0, 0]], { parked: 3, old: 10, needs: ['2', '500'] }),
     reply([['3', 2, 1, 0, 0, 2]], { parked: 4, old: 12, needs: ['4', '700'], repairing: ['2', '400'] }),

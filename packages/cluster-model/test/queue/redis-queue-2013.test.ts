@@ -7,7 +7,7 @@ import { TestServers } from './test-servers.js'
 const servers = new TestServers(2)
 const task2013 = (number: number) => `{"from":["1","3"],"to":"2","path":"/old ${number}?x"}`
 
-test('a set of 2013 is drained from every server, each task once', async () => {
+test('a 2013-format set is drained from every server, each task once', async () => {
   const key = servers.newKey()
   const clients = [servers.client(0), servers.client(1)]
   for (const client of clients)
@@ -29,7 +29,7 @@ test('a set of 2013 is drained from every server, each task once', async () => {
   expect((await queue.figures()).total).toBe(0)
 })
 
-test('what a daemon of 2013 adds while the queue runs is taken too, sources in any number', async () => {
+test('tasks that a 2013 daemon adds while the queue runs are picked up too, with any number of sources', async () => {
   const queue = servers.open({ key: 'shared' })
   expect(await claimAll(queue)).toEqual([])
   await servers.client(1).sadd('shared', '{"from":[7],"to":4,"path":"/x"}')
@@ -44,7 +44,7 @@ test('what a daemon of 2013 adds while the queue runs is taken too, sources in a
   })
 })
 
-test('a member that cannot be read is parked with the reason, and the others go on', async () => {
+test('an unparsable member is parked with the reason, and the others proceed', async () => {
   const key = servers.newKey()
   for (const server of [0, 1]) {
     const client = servers.client(server)

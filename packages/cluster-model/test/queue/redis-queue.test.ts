@@ -16,7 +16,7 @@ describe.each([1, 3])('with %i servers', (count) => {
     },
   })
 
-  test('of many tasks, those who listen are told until all are claimed', async () => {
+  test('with many tasks, listeners are notified until all are claimed', async () => {
     const key = servers.newKey()
     const [queue, ...others] = [1, 2, 3].map(() => servers.open({ key }))
     const claims: Claim[] = []
@@ -28,7 +28,7 @@ describe.each([1, 3])('with %i servers', (count) => {
     )
     await queue?.push(copyTasks(20))
     await until(() => claims.length === 20, 'all are claimed')
-    // The last full claim rings once more. The call that follows must end before the servers do.
+    // The last full claim sends one more wake-up signal. The call that follows must finish before the servers stop.
     for (const end of ends) end()
     await Promise.all(calls)
   })

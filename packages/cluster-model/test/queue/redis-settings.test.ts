@@ -1,4 +1,4 @@
-// A Redis server of the queue whose settings can cost tasks is used, but it is logged what to set.
+// A queue Redis server whose settings can lose tasks is still used, but the recommended settings are logged.
 // @module-tag redis
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { expect, onTestFinished, test } from 'vitest'
@@ -15,12 +15,12 @@ async function warningsWith(...args: string[]): Promise<string[]> {
   const servers = [{ host: '127.0.0.1', port: redis.port }]
   const queue = RedisQueue.open({ key: 'queue', servers, log, commandTimeoutMs: patientMs })
   onTestFinished(() => queue.close())
-  // The settings are asked for when it connects, and the answers to a connection come in order.
+  // The settings are requested on connect, and responses on a connection arrive in order.
   for (let count = 0; count < 5; count++) await queue.push([copyTask(count)])
   return warnings
 }
 
-test('eviction and a file that is not synced are warned of, each with what to set', async () => {
+test('eviction and an unsynced file each cause a warning with the recommended setting', async () => {
   const evicting = ['--maxmemory', '100mb', '--maxmemory-policy', 'allkeys-lru']
   const [warning, ...more] = await warningsWith(
     ...evicting,
@@ -35,12 +35,12 @@ test('eviction and a file that is not synced are warned of, each with what to se
   expect(more).toEqual([])
 })
 
-test('a server that does not tell its settings is used without a word about them', async () => {
+test('a server that does not reveal its settings is used without a warning', async () => {
   const silent = ['--rename-command', 'CONFIG', '']
   expect(await warningsWith(...silent, '--appendfsync', 'everysec')).toEqual([])
 })
 
-test('the settings of the documentation, and eviction of expiring keys only, are right', async () => {
+test('the documented settings, and eviction of expiring keys only, are accepted', async () => {
   expect(await warningsWith()).toEqual([])
   expect(await warningsWith('--maxmemory', '100mb', '--maxmemory-policy', 'volatile-lru')).toEqual([])
 })

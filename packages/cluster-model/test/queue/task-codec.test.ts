@@ -4,7 +4,7 @@ import type { Task } from '../../src/queue/replication-queue.js'
 import { decodeTask, encodeTask, isTask } from '../../src/queue/task-codec.js'
 import { copyTask } from './some-tasks.js'
 
-test('a member is JSON with its fields in one order, whatever the order of the task', () => {
+test('a member is JSON with its fields in a fixed order, whatever their order in the task', () => {
   const { op, shard, path, version, from, to } = copyTask(1)
   const member =
     '{"op":"copy","shard":"1","path":"/photos/1.jpg","version":"019b7ca990700001","from":["1"],"to":"2"}'
@@ -13,13 +13,13 @@ test('a member is JSON with its fields in one order, whatever the order of the t
   expect(decodeTask(member)).toEqual(copyTask(1))
 })
 
-test('a task of 2013 is a copy of whatever the source has', () => {
+test('a 2013-format task is a copy of whatever the source has', () => {
   const task = { op: 'copy', shard: undefined, path: '/a b?c', version: undefined, from: ['1', '3'], to: '2' }
   expect(decodeTask('{"from":["1","3"],"to":"2","path":"/a b?c"}')).toEqual(task)
   expect(decodeTask('{"from":[1,3],"to":2,"path":"/a b?c"}')).toEqual(task)
 })
 
-test('every task comes back from its member as it was', () => {
+test('every task round-trips through its member', () => {
   const id = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/)
   const tasks = fc.record({
     op: fc.constantFrom('copy', 'delete'),
@@ -53,13 +53,13 @@ test.each([
   ['no target', '{"from":["1"],"path":"/x"}', 'to'],
   ['an operation of later days', '{"op":"move","from":["1"],"to":"2","path":"/x"}', 'op'],
   ['a version that is none', '{"from":["1"],"to":"2","path":"/x","version":"1"}', 'version'],
-])('a member with %s is no task, and it is said why', (_, member, field) => {
+])('a member with %s is rejected with the reason', (_, member, field) => {
   const decoded = decodeTask(member)
   expect(isTask(decoded)).toBe(false)
   expect(isTask(decoded) ? '' : decoded.reason).toContain(field)
 })
 
-test('a task that is none has no member', () => {
+test('an invalid task cannot be encoded', () => {
   expect(() => encodeTask({ ...copyTask(1), path: 'x' })).toThrow('path: must be /')
   expect(() => encodeTask({ ...copyTask(1), to: '../2', version: 'x' })).toThrow(/version: .*; to: /)
 })

@@ -44,20 +44,20 @@ test('a push resolves once it is synced, a completion does not wait for that', a
   expect(sync).toHaveBeenCalledTimes(1)
 })
 
-test('pushes that come together share a sync', async () => {
+test('concurrent pushes share a sync', async () => {
   const sync = await spyOnSync()
   await Promise.all(Array.from({ length: 50 }, (_, number) => queue.push([copyTask(number)])))
   expect(sync).toHaveBeenCalledTimes(1)
 })
 
-test('a push of a task that another one has just pushed waits for the disk as well', async () => {
+test('a duplicate of a task that was just pushed also waits for the disk', async () => {
   const sync = await spyOnSync()
   sync.mockRejectedValueOnce(new Error('the disk refuses'))
   const pushes = [queue.push([copyTask(1)]), queue.push([copyTask(1)])]
   for (const push of pushes) expect((await thrownBy(push)).code).toBe('QUEUE_AWAY')
 })
 
-test('after a sync that failed the log is written anew, with what it did not take', async () => {
+test('after a failed sync the log is rewritten, including the unsynced records', async () => {
   const sync = await spyOnSync()
   await queue.push([copyTask(1)])
   sync.mockRejectedValueOnce(new Error('the disk refuses'))

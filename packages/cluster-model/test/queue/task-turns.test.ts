@@ -4,7 +4,7 @@ import { fairOrderOf } from '../../src/queue/fair-order.js'
 const servers = ['127.0.0.1:13001', '127.0.0.1:13002', '127.0.0.1:13003']
 const members = Array.from({ length: 9_000 }, (_, number) => `{"path":"/photos/${number}.jpg","to":"2"}`)
 
-test('every server has one turn with a member, the same for whoever asks', () => {
+test('every server has one position in a member’s order, the same for every caller', () => {
   for (const member of members.slice(0, 100)) {
     const turns = fairOrderOf(member, servers)
     expect([...turns].sort()).toEqual([0, 1, 2])
@@ -21,7 +21,7 @@ test('each server comes first for about as many members', () => {
   }
 })
 
-test('a server that goes leaves the turns of the others in their order', () => {
+test('removing a server preserves the order of the others', () => {
   for (const member of members.slice(0, 100)) {
     const [one, two] = fairOrderOf(member, servers)
     const [oneLeft, twoLeft] = fairOrderOf(member, servers.slice(0, 2))
@@ -29,6 +29,6 @@ test('a server that goes leaves the turns of the others in their order', () => {
   }
 })
 
-test('no server has no turn', () => {
+test('an empty server list gives an empty order', () => {
   expect(fairOrderOf('x', [])).toEqual([])
 })

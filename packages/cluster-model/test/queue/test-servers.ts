@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll } from 'vitest'
 import type { HostAndPort } from '@backpack/protocol'
 import { RedisQueue, type RedisQueueOptions } from '../../src/queue/redis-queue.js'
 
-/** All servers of these tests answer; a machine with other work may need longer for it than a queue waits for a server. */
+/** All servers in these tests respond, but on a busy machine that may take longer than the queue's timeout. */
 export const patientMs = 30_000
 
 /** By this process only. */
@@ -15,7 +15,7 @@ export class TestServers {
   readonly processes: RedisProcess[] = []
   readonly #open: { close(): Promise<void> }[] = []
 
-  /** Starts them before the first test of the file and ends them after the last. */
+  /** Starts them before the first test of the file and stops them after the last. */
   constructor(count: number) {
     beforeAll(async () => {
       for (let started = 0; started < count; started++) this.processes.push(await RedisProcess.start())
@@ -36,7 +36,7 @@ export class TestServers {
     return `queue-${keys++}`
   }
 
-  /** On all servers under a fresh key unless it is said otherwise. */
+  /** On all servers under a fresh key unless specified otherwise. */
   open(options: Partial<RedisQueueOptions> = {}): RedisQueue {
     const queue = RedisQueue.open({
       key: this.newKey(),

@@ -15,7 +15,7 @@ describe('parseServerUrl', () => {
     ['https://one:10001', { host: 'one', port: 10_001, tls: true }],
     ['https://one', { host: 'one', port: 443, tls: true }],
     ['http://photo_1:80', { host: 'photo_1', port: 80 }],
-  ])('%s is understood', (text, address) => {
+  ])('%s is parsed', (text, address) => {
     expect(parseServerUrl(text)).toEqual(address)
   })
 
@@ -36,7 +36,7 @@ describe('parseServerUrl', () => {
     expect(parseServerUrl(text)).toBeUndefined()
   })
 
-  test.each(['http://one:10001', 'https://[::1]:10001', 'http://10.0.0.5:80'])('%s comes back', (url) => {
+  test.each(['http://one:10001', 'https://[::1]:10001', 'http://10.0.0.5:80'])('%s round-trips', (url) => {
     expect(urlOf(parseServerUrl(url) ?? { host: '', port: 0 })).toBe(url)
   })
 })

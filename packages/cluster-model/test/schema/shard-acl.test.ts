@@ -18,7 +18,7 @@ function failureOf(text: string): Error & { code?: string } {
 }
 
 describe('an ACL', () => {
-  test('is written back as it was read, unknown fields kept', () => {
+  test('is written back as it was read, unknown fields preserved', () => {
     const json = {
       acl: [{ user: '*', token, flags: 1, note: 'everybody' }],
       flags: 0,
@@ -73,7 +73,7 @@ describe('an ACL', () => {
   })
 
   test.each([`{"acl":[{"token":${token}`, token, `{"acl":[{"user":"mary","token":"${token}"} "flags"`])(
-    'that is no JSON is refused without quoting it',
+    'that is not JSON is refused without quoting it',
     (text) => {
       const error = failureOf(text)
       expect(error.message).toBe(`${path} is not JSON`)

@@ -30,7 +30,7 @@ describe('the servers map', () => {
     expect(encode(serversMapCodec, servers)).toBe('{"1":{"host":"one","port":"10001"}}')
   })
 
-  test('keeps fields it does not know', () => {
+  test('preserves unknown fields', () => {
     const json = { 1: { host: 'one', port: '1', rack: { row: 7 } } }
     expect(encode(serversMapCodec, decode(serversMapCodec, json))).toBe(JSON.stringify(json))
   })
@@ -42,7 +42,7 @@ describe('the servers map', () => {
 })
 
 describe('the shards map', () => {
-  test('has ids of nodes as strings whatever they were', () => {
+  test('always has node ids as strings', () => {
     expect([...decode(shardsMapCodec, { 1: { nodes: [1, '4'], read_only: true } })]).toEqual([
       ['1', { nodes: ['1', '4'], read_only: true }],
     ])
@@ -59,12 +59,12 @@ test('a size is read from numbers and strings, and written as numbers', () => {
   expect(encode(shardSizeCodec, size)).toBe('{"capacity":107374182400,"current":5}')
 })
 
-test('the queue is written with ports as strings, unknown fields kept', () => {
+test('the queue is written with ports as strings, unknown fields preserved', () => {
   const json = { key: 'q', servers: [{ host: 'one', port: '13001', weight: 2 }], since: 2013 }
   expect(encode(queueCodec, decode(queueCodec, json))).toBe(JSON.stringify(json))
 })
 
-test('a registration comes back as it was', () => {
+test('a registration round-trips', () => {
   const entry = {
     kind: 'coordinator',
     hostname: 'h',
@@ -90,7 +90,7 @@ test.each([
   )
 })
 
-test('of many problems three are said, and how many more there are', () => {
+test('with many problems, three are reported plus the count of the rest', () => {
   const json = Object.fromEntries([1, 2, 3, 4, 5].map((id) => [id, { host: '', port: 1 }]))
   expect(() => decode(serversMapCodec, json)).toThrow(/1\.host.*2\.host.*3\.host.*and 2 more/)
 })

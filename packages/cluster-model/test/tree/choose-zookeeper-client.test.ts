@@ -12,7 +12,7 @@ test('the variable forces the JavaScript client', async () => {
   })
 })
 
-test('an unknown value is refused with the known ones', async () => {
+test('an unknown value is refused with a list of the valid ones', async () => {
   vi.stubEnv('BACKPACK_ZOOKEEPER_CLIENT', 'js')
   await expect(ZooKeeperTree.open({ servers: '127.0.0.1:1', root: '/backpack' })).rejects.toMatchObject({
     code: 'INVALID_OPTIONS',

@@ -3,7 +3,7 @@ import { describeClosing, describeEphemerals, describeKilledProcess } from './li
 import { describeNodes, describeRaces } from './tree-contract.js'
 import { describeTurns, describeWatches } from './watch-contract.js'
 
-/** What every tree promises. */
+/** The contract of every tree. */
 export function describeContract(kind: TreeKind): void {
   const home = useTreeHome(kind)
   describeNodes(home)

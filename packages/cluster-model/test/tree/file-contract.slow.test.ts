@@ -1,4 +1,4 @@
 import { describe } from 'vitest'
 import { describeContract } from './describe-contract.js'
 
-describe('FileTree keeps the contract', () => describeContract('file'))
+describe('FileTree satisfies the contract', () => describeContract('file'))

@@ -81,7 +81,7 @@ test('a copy of a tree that is in use has no ephemeral nodes and no lock of the 
   expect(await textOf(tree, '/turn')).toBe('x')
 })
 
-test('a process in another container keeps its lock and its nodes as long as it lives, and not a moment longer', async () => {
+test('a process in another container keeps its lock and its nodes exactly as long as it lives', async () => {
   const child = await startElsewhere()
   touch([...filesOf('owner'), ...filesOf('lock'), ...filesOf('writer')], new Date(0))
   const tree = await open()
@@ -98,7 +98,7 @@ test('a process in another container keeps its lock and its nodes as long as it 
   expect([...filesOf('owner'), ...filesOf('lock')]).toEqual([])
 })
 
-test('files that a power cut left empty do not hold up the next start', async () => {
+test('files that a power cut left empty do not block the next start', async () => {
   const child = await startElsewhere('0f6a1c8e-0000-4000-8000-000000000000')
   await child.kill()
   for (const file of filesOf('writer')) truncateSync(file)

@@ -38,20 +38,20 @@ async function open(): Promise<FileTree> {
 
 const startChild = (): Promise<TreeProcess> => TreeProcess.start({ file: path })
 
-/** Without the files by which trees of this process that are open show that it is alive. */
+/** Excludes the liveness files of this process's open trees. */
 const filesBeside = () => {
   const names = readdirSync(join(path, '..')).filter((name) => !name.includes(`.writer-${process.pid}-`))
   return names.sort()
 }
 
-/** Of this process, if it lived in another container. */
+/** Of this process, as if it ran in another container. */
 const foreignIdentity = () => newIdentity().replace(/-[0-9a-f]{12}-/, '-000000000000-')
 
-/** Of a process that had this one's pid and ended. */
+/** Of an exited process that had the same pid. */
 const deadIdentity = () => newIdentity().replace(/^(\d+)-\w+-/, '$1-1-')
 
 describe('the file of a FileTree', () => {
-  test('is for its own user alone when it is made, and keeps what it is given after that', async () => {
+  test('is created owner-only, and keeps permissions set later', async () => {
     const modeOf = () => (statSync(path).mode & 0o777).toString(8)
     const tree = await open()
     await tree.create('/shard-acl-1', bytes('{}'))
@@ -61,7 +61,7 @@ describe('the file of a FileTree', () => {
     expect(modeOf()).toBe('640')
   })
 
-  test('made, written and closed, can be read by a person, and is all that is left', async () => {
+  test('is human-readable and the only file left after create, write and close', async () => {
     const tree = await open()
     await tree.create('/servers-map', bytes('{"1":{"host":"one"}}'))
     await tree.create('/bytes', Buffer.from([0xff, 0x00]))
@@ -82,7 +82,7 @@ describe('the file of a FileTree', () => {
     )
   })
 
-  test('opened again, has what was written', async () => {
+  test('has the written data when reopened', async () => {
     const tree = await open()
     await tree.create('/queue', bytes('one'))
     await tree.set('/queue', bytes('two'), 0)
@@ -90,7 +90,7 @@ describe('the file of a FileTree', () => {
     expect(await (await open()).get('/queue')).toEqual({ data: bytes('two'), version: 1 })
   })
 
-  test('damaged, is refused with what is wrong and left as it is', async () => {
+  test('if damaged, is refused with the reason and left unchanged', async () => {
     const tree = await open()
     await tree.create('/queue', bytes('one'))
     await tree.close()
@@ -118,7 +118,7 @@ describe('the file of a FileTree', () => {
     expect(filesBeside()).toEqual(['cluster.json'])
   })
 
-  test('damaged while it is open, makes the tree away until it is mended, and then all watches are told', async () => {
+  test('if damaged while open, makes the tree unreachable until it is repaired, then all watches fire', async () => {
     const tree = await open()
     await tree.create('/queue', bytes('one'))
     const good = readFileSync(path, 'utf8')
@@ -139,7 +139,7 @@ describe('the file of a FileTree', () => {
     expect(await tree.set('/queue', bytes('two'), 0)).toBe(1)
   })
 
-  test('edited by hand, without another version, is told of and seen', async () => {
+  test('if edited by hand without a version change, fires watches and is read', async () => {
     const tree = await open()
     await tree.create('/queue', bytes('one'))
     const count = counter()
@@ -150,8 +150,8 @@ describe('the file of a FileTree', () => {
   })
 })
 
-describe('what a killed process leaves', () => {
-  test('half a temporary file and a lock is ignored and removed at the next change', async () => {
+describe('leftovers of a killed process', () => {
+  test('a partial temporary file and a lock are ignored, and removed at the next change', async () => {
     const tree = await open()
     await tree.create('/queue', bytes('one'))
     const dead = deadIdentity()
@@ -163,7 +163,7 @@ describe('what a killed process leaves', () => {
     expect(filesBeside()).toEqual(['cluster.json'])
   })
 
-  test('ephemeral nodes of a reused pid are not believed, and are swept at the next change', async () => {
+  test('ephemeral nodes of a reused pid are ignored, and are removed at the next change', async () => {
     const tree = await open()
     await tree.create('/turn', bytes('dead'), { ephemeral: true })
     const [owner = ''] = filesBeside().filter((name) => name.includes('.owner-'))
@@ -181,13 +181,13 @@ describe('what a killed process leaves', () => {
     expect(existsSync(`${path}.owner-${dead}`)).toBe(false)
   })
 
-  test('processes killed in the midst of their changes damage nothing and stop nobody', async () => {
+  test('processes killed during changes damage nothing and block nobody', async () => {
     const tree = await open()
     await tree.create('/count', bytes('0'))
     for (let round = 0; round < 2; round++) {
       const child = await startChild()
       const before = (await tree.get('/count'))?.version ?? 0
-      // It does not come to the end of them.
+      // It never finishes them.
       const increments = child.ask({ what: 'increment', path: '/count', times: 1_000_000 })
       const outcome = increments.then(
         () => 'ended',
@@ -206,7 +206,7 @@ describe('what a killed process leaves', () => {
 })
 
 describe('several processes on one file', () => {
-  test('increments by three processes at once lose none', async () => {
+  test('no concurrent increment by three processes is lost', async () => {
     const tree = await open()
     await tree.create('/count', bytes('0'))
     const three = await Promise.all([startChild(), startChild(), startChild()])
@@ -215,7 +215,7 @@ describe('several processes on one file', () => {
     expect(filesBeside().filter((name) => !name.includes('.writer-'))).toEqual(['cluster.json'])
   })
 
-  test('a lock whose holder lives is waited for, and throws TREE_AWAY with its pid when it is not released', async () => {
+  test('a lock with a live holder is waited for, and throws TREE_AWAY with the pid if it is not released', async () => {
     const tree = await open()
     const lock = `${path}.lock-${newIdentity()}`
     writeFileSync(lock, '')
@@ -225,14 +225,14 @@ describe('several processes on one file', () => {
     await expect(refused).rejects.toMatchObject({ code: 'TREE_AWAY', details: { pid: process.pid } })
     const creation = tree.create('/queue', bytes(''))
     clock.advance(operationMs - 1)
-    // Many reads, so that a creation that does not wait would be through.
+    // Many reads, so that a creation that does not wait would have finished.
     for (let reads = 0; reads < 20; reads++) expect(await tree.children('/')).toEqual([])
     rmSync(lock)
     await creation
     expect(await tree.children('/')).toEqual(['queue'])
   })
 
-  test('a holder and an owner in another container are believed while they are fresh', async () => {
+  test('a holder and an owner in another container are trusted while they are fresh', async () => {
     const tree = await open()
     await tree.create('/turn', bytes('x'), { ephemeral: true })
     const [owner = ''] = filesBeside().filter((name) => name.includes('.owner-'))
@@ -252,7 +252,7 @@ describe('several processes on one file', () => {
     expect(filesBeside()).toEqual(['cluster.json'])
   })
 
-  test('a reader beside a writer never sees half a file', async () => {
+  test('a reader concurrent with a writer never sees a partial file', async () => {
     const [tree, other] = [await open(), await open()]
     await tree.create('/queue', bytes(''))
     const large = 'x'.repeat(200_000)

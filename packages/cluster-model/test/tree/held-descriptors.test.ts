@@ -2,13 +2,13 @@ import fs from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { HeldDescriptors } from '../../src/tree/held-descriptors.js'
 
-/** A link that is lost and made anew, a thousand times. */
-test('the number of a lost socket is taken each time, and no more numbers with every loss', () => {
+/** A connection that is lost and re-established a thousand times. */
+test('the descriptor of a lost socket is reserved each time, without leaking descriptors', () => {
   const descriptors = new HeldDescriptors()
   onTestFinished(() => descriptors.release())
   let socket = fs.openSync('/dev/null', 'r')
   onTestFinished(() => fs.closeSync(socket))
-  // Earlier tests of this process may have left gaps between the free numbers.
+  // Earlier tests of this process may have left gaps between the free descriptors.
   const next = Array.from({ length: 10 }, () => fs.openSync('/dev/null', 'r'))
   for (const descriptor of next) fs.closeSync(descriptor)
   const most = Math.max(...next)

@@ -1,4 +1,4 @@
-// What every ClusterTree promises of ephemeral nodes, and of its own end.
+// The contract of every ClusterTree for ephemeral nodes and for closing.
 import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
@@ -9,7 +9,7 @@ import { TreeProcess } from './tree-process.js'
 
 export function describeEphemerals(home: TreeHome): void {
   describe('ephemeral nodes', () => {
-    test('an ephemeral node is its own tree’s to that tree and foreign to others, until that tree is closed', async () => {
+    test('an ephemeral node is owned by its tree and foreign to others, until that tree is closed', async () => {
       const [one, other] = [await home.open(), await home.open()]
       await one.create('/lasting', bytes('x'))
       await one.create('/fleeting', bytes('y'), { ephemeral: true })
@@ -30,9 +30,9 @@ export function describeEphemerals(home: TreeHome): void {
   })
 }
 
-/** Apart from the rest, because ZooKeeper needs a whole session timeout to notice. */
+/** Separate from the rest, because ZooKeeper needs a whole session timeout to notice. */
 export function describeKilledProcess(home: TreeHome): void {
-  test('a process that was killed loses its ephemeral nodes: whoever watches is told, and its turn goes to the next', async () => {
+  test('a killed process loses its ephemeral nodes: watchers are notified, and its lock passes to the next', async () => {
     const tree = await home.open()
     const child = await TreeProcess.start(home.address)
     await child.create('/lasting', 'x')
@@ -58,7 +58,7 @@ export function describeKilledProcess(home: TreeHome): void {
 
 export function describeClosing(home: TreeHome): void {
   describe('close', () => {
-    test('a closed tree, asked for anything, throws TREE_CLOSED, and can be closed again', async () => {
+    test('any call on a closed tree throws TREE_CLOSED, and it can be closed again', async () => {
       const tree = await home.open()
       await tree.create('/queue', bytes('one'))
       const states: string[] = []
@@ -78,7 +78,7 @@ export function describeClosing(home: TreeHome): void {
       }
     })
 
-    test('a tree that is left by await using is closed', async () => {
+    test('await using closes the tree at the end of its scope', async () => {
       let left: ClusterTree
       {
         await using tree = await home.open()
@@ -87,7 +87,7 @@ export function describeClosing(home: TreeHome): void {
       expect(left.state).toBe('closed')
     })
 
-    test('changes under way at close() end as done or with a code', async () => {
+    test('changes in flight at close() succeed or fail with a code', async () => {
       const [tree, other] = [await home.open(), await home.open()]
       const creations = Array.from({ length: 20 }, (_, index) => tree.create(`/node-${index}`, bytes('')))
       const settled = Promise.allSettled(creations)

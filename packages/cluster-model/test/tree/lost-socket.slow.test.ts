@@ -1,4 +1,4 @@
-// A request that finds the link broken makes the client close its socket, whose number is free then for anything else.
+// A request that finds the connection broken makes the client close its socket, whose descriptor can then be reused.
 // @module-tag linux
 // @module-tag zookeeper
 // @module-tag zookeeper-native
@@ -15,17 +15,17 @@ import { useZooKeeper } from './zookeeper-home.js'
 
 const zooKeeper = useZooKeeper()
 useClient('native')
-/** Enough to take each number that is free. */
+/** Enough to occupy every free descriptor. */
 const count = 10
 
-/** A tree whose requests, not its client, were the first to meet the loss. */
+/** A tree whose requests noticed the connection loss before its client did. */
 async function openAndLose(): Promise<ZooKeeperTree> {
   // A third of that passes before the client looks for a server again.
   const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: 10_000 })
-  // Out of the client's own call, after which it would see to its socket.
+  // Outside the client's own call, after which it would handle its socket.
   await macrotask()
   zooKeeper.proxy.cut({ refuse: true })
-  // By then the proxy's sockets are closed, and the client has not been told.
+  // By then the proxy's sockets are closed, and the client has not been notified.
   await new Promise<void>((resolve) => process.nextTick(resolve))
   const asked = Array.from({ length: 5 }, () => tree.get('/queue').catch(() => undefined))
   onTestFinished(() => Promise.all(asked).then(() => undefined))
@@ -38,27 +38,27 @@ async function comeBack(tree: ZooKeeperTree): Promise<void> {
   await until(() => tree.state === 'connected', 'the link is back')
 }
 
-test('other sessions of the process begin and go on, however the link of one was lost', async () => {
+test('other sessions of the process start and continue, however one session lost its connection', async () => {
   const tree = await openAndLose()
   const others = await Promise.all(Array.from({ length: count }, () => zooKeeper.open()))
   await comeBack(tree)
   for (const each of [tree, ...others]) expect(await each.get('/queue')).toBeUndefined()
 })
 
-/** What is held in the place of the socket. */
+/** The placeholder descriptors held instead of the socket. */
 function standIns(): number {
   const targets = readdirSync('/proc/self/fd').map((name) => {
     try {
       return readlinkSync(`/proc/self/fd/${name}`)
     } catch {
-      // The listing's own.
+      // The descriptor of the listing itself.
       return ''
     }
   })
   return targets.filter((target) => target === '/dev/random').length
 }
 
-test('the number of the socket is held while the link is lost, and nothing after that', async () => {
+test('the socket’s descriptor is reserved while disconnected, and nothing afterwards', async () => {
   // Trees of earlier files in this process may hold some.
   const before = standIns()
   const tree = await openAndLose()
@@ -72,7 +72,7 @@ test('the number of the socket is held while the link is lost, and nothing after
   expect(standIns()).toBe(before)
 })
 
-test('sockets that are opened after a link was lost are heard once it is back', async () => {
+test('sockets opened after a connection loss receive data once it is back', async () => {
   const port = await listenOnFreePort(createServer((socket) => socket.pipe(socket)))
   const tree = await openAndLose()
   const sockets = Array.from({ length: count }, () => connect(port, '127.0.0.1'))

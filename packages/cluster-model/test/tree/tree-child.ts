@@ -1,4 +1,4 @@
-// The process behind TreeProcess: does what its standard input says, a line of JSON each, and ends with it.
+// The process behind TreeProcess: runs commands from standard input, one JSON line each, and exits when it closes.
 import { createInterface } from 'node:readline'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { keepNode, type KeptNode } from '../../src/tree/keep-node.js'
@@ -13,7 +13,7 @@ export type Order =
 
 export interface Reply {
   readonly error?: string
-  /** Of 'turnLog': when the turn was found held, in ms since 1970. */
+  /** For 'turnLog': when the lock was found held, in ms since 1970. */
   readonly heldAtMs?: readonly number[]
 }
 

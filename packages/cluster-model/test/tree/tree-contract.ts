@@ -1,4 +1,4 @@
-// What every ClusterTree promises of its nodes, whatever it is kept in. Run over each kind by its own test file.
+// The contract of every ClusterTree for its nodes, whatever the backend. Each kind runs it from its own test file.
 import { describe, expect, test } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { nodeBytesMax } from '../../src/tree/tree-rules.js'
@@ -11,7 +11,7 @@ export async function textOf(tree: ClusterTree, path: string): Promise<string | 
   return (await tree.get(path))?.data.toString('utf8')
 }
 
-/** Counts how often it was told. */
+/** Counts its notifications. */
 export function counter(): { told: number; readonly tell: () => void } {
   const count = { told: 0, tell: () => void count.told++ }
   return count
@@ -19,7 +19,7 @@ export function counter(): { told: number; readonly tell: () => void } {
 
 export function describeNodes(home: TreeHome): void {
   describe('nodes', () => {
-    test('a fresh tree, looked into, has a root without children and nothing else', async () => {
+    test('a fresh tree has only a root without children', async () => {
       const tree = await home.open()
       expect(tree.state).toBe('connected')
       expect(await tree.children('/')).toEqual([])
@@ -37,7 +37,7 @@ export function describeNodes(home: TreeHome): void {
       expect(await tree.get('/queue')).toEqual({ data: bytes('two'), version: 2 })
     })
 
-    test('a change by one tree, read by another, is seen at once', async () => {
+    test('a change by one tree is immediately visible to another', async () => {
       const [one, other] = [await home.open(), await home.open()]
       for (let round = 0; round < 5; round++) {
         await one.create(`/node-${round}`, bytes('x'))
@@ -47,7 +47,7 @@ export function describeNodes(home: TreeHome): void {
       }
     })
 
-    test('a set with another version than the present one throws VERSION_MISMATCH and changes nothing', async () => {
+    test('a set with a version other than the current one throws VERSION_MISMATCH and changes nothing', async () => {
       const tree = await home.open()
       await tree.create('/queue', bytes('one'))
       await tree.set('/queue', bytes('two'), 0)
@@ -56,14 +56,14 @@ export function describeNodes(home: TreeHome): void {
       expect(await tree.get('/queue')).toEqual({ data: bytes('two'), version: 1 })
     })
 
-    test('what is not there, set, removed or made a parent, throws NODE_MISSING', async () => {
+    test('setting, removing or creating below a missing node throws NODE_MISSING', async () => {
       const tree = await home.open()
       await expect(tree.set('/queue', bytes(''), 0)).rejects.toMatchObject({ code: 'NODE_MISSING' })
       await expect(tree.remove('/queue')).rejects.toMatchObject({ code: 'NODE_MISSING' })
       await expect(tree.create('/one/two', bytes(''))).rejects.toMatchObject({ code: 'NODE_MISSING' })
     })
 
-    test('a node that is there, created again, throws NODE_EXISTS and stays', async () => {
+    test('creating an existing node throws NODE_EXISTS and leaves it unchanged', async () => {
       const tree = await home.open()
       await tree.create('/queue', bytes('one'))
       await expect(tree.create('/queue', bytes('one'))).rejects.toMatchObject({ code: 'NODE_EXISTS' })
@@ -101,7 +101,7 @@ export function describeNodes(home: TreeHome): void {
       expect(await tree.children('/b')).toEqual([])
     })
 
-    test('data of any bytes, empty and Unicode too, comes back as it was', async () => {
+    test('any data round-trips, including empty and Unicode data', async () => {
       const tree = await home.open()
       const everyByte = Buffer.from(Array.from({ length: 256 }, (_, index) => index))
       for (const data of [
@@ -116,7 +116,7 @@ export function describeNodes(home: TreeHome): void {
       }
     })
 
-    test('data of the largest size is kept, of one byte more throws NODE_TOO_LARGE', async () => {
+    test('data of the maximum size is stored, and one more byte throws NODE_TOO_LARGE', async () => {
       const tree = await home.open()
       const largest = Buffer.alloc(nodeBytesMax, 'x')
       const tooLarge = Buffer.alloc(nodeBytesMax + 1, 'x')
@@ -128,7 +128,7 @@ export function describeNodes(home: TreeHome): void {
       expect(await tree.children('/')).toEqual(['large'])
     })
 
-    test('a path that is none, given to anything, throws TypeError', async () => {
+    test('an invalid path throws TypeError in every method', async () => {
       const tree = await home.open()
       for (const path of ['', 'a', '/a/', '//', '/a//b', '/..', '/a/./b', '/a\u0000', '/\ud83c\udf92']) {
         await expect(tree.get(path)).rejects.toThrow(TypeError)
@@ -142,7 +142,7 @@ export function describeNodes(home: TreeHome): void {
       await expect(tree.create('/', bytes(''))).rejects.toThrow(TypeError)
     })
 
-    test('a buffer, written into by whoever gave or got it, changes nothing in the tree', async () => {
+    test('mutating a passed or returned buffer does not change the tree', async () => {
       const tree = await home.open()
       const given = bytes('one')
       const created = tree.create('/queue', given)
@@ -157,7 +157,7 @@ export function describeNodes(home: TreeHome): void {
 
 export function describeRaces(home: TreeHome): void {
   describe('races', () => {
-    test('40 increments by four trees at once, each by compare-and-set, lose none', async () => {
+    test('none of 40 concurrent compare-and-set increments by four trees is lost', async () => {
       const trees = await Promise.all(Array.from({ length: 4 }, () => home.open()))
       await trees[0]?.create('/count', bytes('0'))
       await Promise.all(trees.map((tree) => incrementTimes(tree, '/count', 10)))

@@ -1,4 +1,4 @@
-// Another process with a tree open, that can be killed or stopped. It is made from the source.
+// A child process with a tree open, which can be killed or stopped. It runs from the source.
 import { bundleSource } from '@backpack/test-cluster/bundle-source'
 import { LineProcess } from '@backpack/test-cluster/line-process'
 import { join } from 'node:path'
@@ -37,7 +37,7 @@ export class TreeProcess {
     await this.ask({ what: 'turn', path })
   }
 
-  /** One order at a time. */
+  /** One command at a time. */
   async ask(order: Order): Promise<Reply> {
     const reply = await this.#process.ask<Reply>(order)
     if (reply.error !== undefined) throw new Error(`The child: ${reply.error}`)

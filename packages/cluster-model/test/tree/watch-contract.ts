@@ -1,4 +1,4 @@
-// What every ClusterTree promises of watches, and what keepNode() makes of them.
+// The contract of every ClusterTree for watches, and for keepNode(), which builds on them.
 import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
 import { ClusterError } from '@backpack/protocol'
@@ -9,7 +9,7 @@ import { bytes, counter, textOf } from './tree-contract.js'
 
 export function describeWatches(home: TreeHome): void {
   describe('watches', () => {
-    test('a watched node, created, set, removed and created again by another tree, is told of each time', async () => {
+    test('a watch fires each time another tree creates, sets, removes or recreates the node', async () => {
       const [tree, other] = [await home.open(), await home.open()]
       const count = counter()
       tree.watchNode('/queue', count.tell)
@@ -26,7 +26,7 @@ export function describeWatches(home: TreeHome): void {
       await told(tree.set('/queue', bytes('four'), 0))
     })
 
-    test('a change of another node or of children does not tell who watches a node', async () => {
+    test('a node watch does not fire for changes of other nodes or of children', async () => {
       const tree = await home.open()
       await tree.create('/parent', bytes(''))
       const node = counter()
@@ -41,7 +41,7 @@ export function describeWatches(home: TreeHome): void {
       expect(node.told).toBe(0)
     })
 
-    test('watched children, created and removed, are told of; their data is not', async () => {
+    test('a children watch fires on creation and removal, but not on data changes', async () => {
       const [tree, other] = [await home.open(), await home.open()]
       await tree.create('/parent', bytes(''))
       const count = counter()
@@ -59,7 +59,7 @@ export function describeWatches(home: TreeHome): void {
       await until(() => count.told === 2, 'the removal is told')
     })
 
-    test('children of a node that is not there yet are told of once it has some, and after it was made again', async () => {
+    test('a children watch on a missing node fires once it has children, and after it is recreated', async () => {
       const [tree, other] = [await home.open(), await home.open()]
       const seen: (string[] | undefined)[] = []
       tree.watchChildren('/parent', () => {
@@ -79,7 +79,7 @@ export function describeWatches(home: TreeHome): void {
       await until(() => seen.at(-1)?.[0] === 'two', 'the second child is seen')
     })
 
-    test('many changes in a row, read when told, end with the last one seen', async () => {
+    test('reading on each notification sees the last of many consecutive changes', async () => {
       const [tree, other] = [await home.open(), await home.open()]
       await other.create('/queue', bytes('start'))
       let seen: string | undefined
@@ -98,13 +98,13 @@ export function describeWatches(home: TreeHome): void {
       await until(() => seen === 'change 29', 'the last change is seen')
     })
 
-    test('a change after a read began is told of before another read gives it', async () => {
+    test('a change after a read began is notified before another read returns it', async () => {
       const [tree, other] = [await home.open(), await home.open()]
       await other.create('/queue', bytes(''))
       const count = counter()
       tree.watchNode('/queue', count.tell)
       await tree.get('/queue')
-      // Told when the read that gave the version began.
+      // The notification count when the read that returned the version began.
       let [versionSeen, toldBefore] = [0, count.told]
       const writing = (async () => {
         for (let version = 0; version < 20; version++) await other.set('/queue', bytes(''), version)
@@ -119,7 +119,7 @@ export function describeWatches(home: TreeHome): void {
       await writing
     })
 
-    test('several listeners of one node are each told, but not the one that was stopped', async () => {
+    test('all listeners of a node are notified, except a stopped one', async () => {
       const tree = await home.open()
       const [first, second, stopped] = [counter(), counter(), counter()]
       tree.watchNode('/queue', first.tell)
@@ -134,7 +134,7 @@ export function describeWatches(home: TreeHome): void {
       expect([first.told, second.told]).toEqual([1, 1])
     })
 
-    test('a watch, stopped and begun again, is told of changes', async () => {
+    test('a stopped and restarted watch fires on changes', async () => {
       const tree = await home.open()
       tree.watchNode('/queue', () => undefined)()
       await tree.create('/queue', bytes(''))
@@ -149,7 +149,7 @@ export function describeWatches(home: TreeHome): void {
 
 export function describeTurns(home: TreeHome): void {
   describe('keepNode', () => {
-    test('a turn that is free is taken, one that is held is waited for until it is released', async () => {
+    test('a free lock is acquired, and a held one is waited for until it is released', async () => {
       const [one, other] = [await home.open(), await home.open()]
       const first = keepNode(one, '/turn', bytes('first'))
       await until(() => first.held(), 'the first holds it')
@@ -166,7 +166,7 @@ export function describeTurns(home: TreeHome): void {
       expect(await one.get('/turn')).toBeUndefined()
     })
 
-    test('a turn whose signal aborts is released; one aborted before is never taken', async () => {
+    test('a lock is released when its signal aborts, and never acquired if already aborted', async () => {
       const tree = await home.open()
       const stop = new AbortController()
       const turn = keepNode(tree, '/turn', bytes(''), { signal: stop.signal })
@@ -179,7 +179,7 @@ export function describeTurns(home: TreeHome): void {
       expect(await tree.get('/turn')).toBeUndefined()
     })
 
-    test('a turn whose node somebody removes is not held until it was taken again', async () => {
+    test('a lock whose node is removed is not held until it is reacquired', async () => {
       const [one, other] = [await home.open(), await home.open()]
       const turn = keepNode(one, '/turn', bytes('again'))
       await until(() => turn.held(), 'it is held')
@@ -190,7 +190,7 @@ export function describeTurns(home: TreeHome): void {
       expect(await other.get('/turn')).toBeUndefined()
     })
 
-    test('a turn waiting for another, released, leaves the other’s node alone', async () => {
+    test('releasing a lock that is still waiting leaves the holder’s node alone', async () => {
       const [one, other] = [await home.open(), await home.open()]
       const first = keepNode(one, '/turn', bytes('first'))
       await until(() => first.held(), 'the first holds it')
@@ -200,7 +200,7 @@ export function describeTurns(home: TreeHome): void {
       expect(await textOf(other, '/turn')).toBe('first')
     })
 
-    test('a turn of a tree that is closed is not held, and goes to the next', async () => {
+    test('the lock of a closed tree is not held, and passes to the next', async () => {
       const [one, other] = [await home.open(), await home.open()]
       const first = keepNode(one, '/turn', bytes('first'))
       await until(() => first.held(), 'the first holds it')
@@ -212,7 +212,7 @@ export function describeTurns(home: TreeHome): void {
       expect(await textOf(other, '/turn')).toBe('second')
     })
 
-    test('a turn released while the tree does not answer goes to the next once it does', async () => {
+    test('a lock released while the tree does not respond passes to the next once it does', async () => {
       const [one, other] = [await home.open(), await home.open()]
       let failures = 0
       const beforeRemove = async () => {
@@ -226,7 +226,7 @@ export function describeTurns(home: TreeHome): void {
       expect(failures).toBe(2)
     })
 
-    test('a turn that somebody else took and released between two looks is taken', async () => {
+    test('a lock that somebody else acquired and released between two checks is acquired', async () => {
       const tree = await home.open()
       let attempts = 0
       const beforeWrite = async () => {
@@ -238,7 +238,7 @@ export function describeTurns(home: TreeHome): void {
       await turn.release()
     })
 
-    test('of six that want a turn, released as soon as held, at most one holds it at any time', async () => {
+    test('of six contenders that release the lock immediately, at most one holds it at any time', async () => {
       const trees = await Promise.all(Array.from({ length: 3 }, () => home.open()))
       let holders = 0
       let rounds = 0

@@ -9,7 +9,7 @@ const hasNativeClient = await loadNativeClient().then(
   () => false,
 )
 
-/** Forces a client in each test of the present suite, also in its child processes. */
+/** Forces a client in each test of the current suite, also in its child processes. */
 export function useClient(name: ClientChoice['name']): void {
   beforeEach(() => void vi.stubEnv('BACKPACK_ZOOKEEPER_CLIENT', name))
   afterEach(() => void vi.unstubAllEnvs())

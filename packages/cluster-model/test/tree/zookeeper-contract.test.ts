@@ -2,4 +2,4 @@
 import { describe } from 'vitest'
 import { describeContract } from './describe-contract.js'
 
-describe('ZooKeeperTree keeps the contract', () => describeContract('zookeeper'))
+describe('ZooKeeperTree satisfies the contract', () => describeContract('zookeeper'))

@@ -16,8 +16,8 @@ beforeEach(async () => {
 afterEach(() => ensemble.close())
 
 describeEachClient('an ensemble', () => {
-  test('three trees of three servers, the leader killed, go on: sets are kept, the turn stays one’s', async () => {
-    // The longest that the servers allow: on a busy machine no session is to end by itself.
+  test('three trees on three servers survive a killed leader: sets persist, and the lock keeps one holder', async () => {
+    // The maximum that the servers allow, so that no session expires on a busy machine.
     const sessionTimeoutMs = 10_000
     const open = () =>
       ZooKeeperTree.open({ servers: ensemble.connectString, root: '/backpack', sessionTimeoutMs })
@@ -38,7 +38,7 @@ describeEachClient('an ensemble', () => {
       try {
         await increment()
       } catch (error) {
-        // The election took longer than a call may. The set was made once or not at all.
+        // The election took longer than the call timeout. The set was applied once or not at all.
         expect(error).toMatchObject({ code: 'TREE_AWAY' })
         const acknowledged = version
         await until(async () => {

@@ -1,4 +1,4 @@
-// Where the tests of ZooKeeperTree alone find a server, a proxy before it, and trees of either.
+// Provides the ZooKeeperTree tests with a server, a proxy in front of it, and trees connected to either.
 import { until } from '@backpack/test-cluster/until'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
 import { readFileSync } from 'node:fs'
@@ -9,23 +9,23 @@ import { ZooKeeperTree, type ZooKeeperTreeOptions } from '../../src/tree/zookeep
 import { opcodes } from '../../src/tree/zookeeper-wire.js'
 import { ZooKeeperProxy } from './zookeeper-proxy.js'
 
-/** Short, since the client looks for a server again three times in that. */
+/** Short, since the client tries to reconnect three times within it. */
 const proxySessionMs = 2_000
-/** For a session behind the proxy that is to outlive a cut, also on a busy machine. */
+/** For a session behind the proxy that must survive a disconnect, even on a busy machine. */
 export const lastingSessionMs = 5_000
-/** The longest that the server allows: on a busy machine none is to end by itself. */
+/** The maximum that the server allows, so that no session expires on a busy machine. */
 const longestSessionMs = 10_000
 
 export interface ZooKeeperHome {
   readonly ensemble: ZooKeeperEnsemble
-  /** Of the present test, as is the root. */
+  /** Per test, like the root. */
   readonly proxy: ZooKeeperProxy
   readonly root: string
   /** Trees are closed after the test. */
   open(options?: Partial<ZooKeeperTreeOptions>): Promise<ZooKeeperTree>
   openThroughProxy(options?: Partial<ZooKeeperTreeOptions>): Promise<ZooKeeperTree>
   /**
-   * Ends the session of a tree behind the proxy from the outside: once it is away, a second client takes the session over and
+   * Expires the session of a tree behind the proxy externally: once it is disconnected, a second client takes the session over and
    * closes it. The tree is kept from taking it back; it learns of it when the proxy accepts again.
    */
   expireBehindProxy(tree: ClusterTree): Promise<void>
@@ -47,7 +47,7 @@ export function useZooKeeper(): ZooKeeperHome {
     proxy = await ZooKeeperProxy.start(serverPort())
   })
   afterEach(async () => {
-    // A client blocks this process while it waits for the end of its session, so the proxy could not pass its request on.
+    // A client blocks this process while it waits for the end of its session, so the proxy could not forward its request.
     proxy?.cut({ refuse: true })
     await Promise.all(opened.splice(0).map((tree) => tree.close()))
   })
@@ -86,7 +86,7 @@ export function useZooKeeper(): ZooKeeperHome {
   return home
 }
 
-/** Of a session that has ended by itself meanwhile there is nothing to take over. */
+/** A session that has expired meanwhile cannot be taken over. */
 async function takeOverAndClose(port: number, { id, password }: ZooKeeperProxy['session']): Promise<void> {
   const connection: ZooKeeperConnection = new ZooKeeperConnection({
     server: { host: '127.0.0.1', port },

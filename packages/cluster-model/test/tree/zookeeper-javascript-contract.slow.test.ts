@@ -4,7 +4,7 @@ import { describe } from 'vitest'
 import { describeContract } from './describe-contract.js'
 import { useClient } from './zookeeper-clients.js'
 
-describe('ZooKeeperTree with the JavaScript client keeps the contract', () => {
+describe('ZooKeeperTree with the JavaScript client satisfies the contract', () => {
   useClient('javascript')
   describeContract('zookeeper')
 })

@@ -14,7 +14,7 @@ describeEachClient('a change whose answer is lost', () => {
   beforeEach(() => void freezeClock())
 
   for (const lose of ['request', 'answer'] as const) {
-    test(`a set is made once, the ${lose} lost`, async () => {
+    test(`a set is applied once if the ${lose} is lost`, async () => {
       const tree = await openThroughProxy()
       await tree.create('/queue', bytes('one'))
       zooKeeper.proxy.loseNext('set', lose)
@@ -23,7 +23,7 @@ describeEachClient('a change whose answer is lost', () => {
       expect(await tree.get('/queue')).toEqual({ data: bytes('two'), version: 1 })
     })
 
-    test(`a create is made once, lasting or ephemeral, the ${lose} lost`, async () => {
+    test(`a create, persistent or ephemeral, is applied once if the ${lose} is lost`, async () => {
       const tree = await openThroughProxy()
       for (const ephemeral of [false, true]) {
         const path = `/node-${ephemeral}`
@@ -37,7 +37,7 @@ describeEachClient('a change whose answer is lost', () => {
       }
     })
 
-    test(`a remove is made once, the ${lose} lost, and spares a node that was made after it`, async () => {
+    test(`a remove is applied once if the ${lose} is lost, and spares a node created after it`, async () => {
       const [tree, other] = [await openThroughProxy(), await zooKeeper.open()]
       await tree.create('/queue', bytes('one'))
       zooKeeper.proxy.loseNext('delete', lose)
@@ -63,7 +63,7 @@ describeEachClient('a change whose answer is lost', () => {
     await expect(tree.set('/queue', bytes('slower'), 0)).rejects.toMatchObject({ code: 'VERSION_MISMATCH' })
   })
 
-  test('a set followed by another’s, of which nobody can know, throws TREE_AWAY', async () => {
+  test('a set whose outcome is hidden by a later set throws TREE_AWAY', async () => {
     const [tree, other] = [await openThroughProxy(), await zooKeeper.open()]
     await tree.create('/queue', bytes('one'))
     zooKeeper.proxy.loseNext('set', 'answer', async () => {
@@ -85,7 +85,7 @@ describeEachClient('a change whose answer is lost', () => {
     }
   })
 
-  test('an ephemeral create with the other’s very data is not believed to be ours', async () => {
+  test('an ephemeral create does not mistake another’s node with identical data for its own', async () => {
     const [tree, other] = [await openThroughProxy(), await zooKeeper.open()]
     zooKeeper.proxy.loseNext('create', 'request', () =>
       other.create('/turn', bytes('same'), { ephemeral: true }),
@@ -97,8 +97,8 @@ describeEachClient('a change whose answer is lost', () => {
 })
 
 describeEachClient('a server that hangs', () => {
-  test('operations end with TREE_AWAY, and an ephemeral node made after that is removed again', async () => {
-    // A long session, so that the link is not given up before the operation is.
+  test('operations fail with TREE_AWAY, and an ephemeral node created after that is removed again', async () => {
+    // A long session, so that the connection does not time out before the operation does.
     const [tree, other] = [
       await zooKeeper.open({ sessionTimeoutMs: 10_000 }),
       await zooKeeper.open({ sessionTimeoutMs: 10_000 }),

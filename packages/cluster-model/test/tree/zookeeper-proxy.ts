@@ -1,5 +1,5 @@
-// Stands between a tree and a ZooKeeper server: cuts the link, or swallows one request or its answer, and hears the session's
-// id and password. Reads just enough of the protocol: frames with a length, requests with a number and a kind.
+// A proxy between a tree and a ZooKeeper server: cuts the connection, drops one request or response, and captures the session's
+// id and password. Parses just enough of the protocol: frames with a length, requests with a number and a type.
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import type { Socket } from 'node:net'
 
@@ -39,13 +39,13 @@ export class ZooKeeperProxy {
     return `127.0.0.1:${this.#proxy?.port}`
   }
 
-  /** Of the session begun last, as a second client needs them to take it over. */
+  /** Of the most recent session; a second client needs them to take it over. */
   get session(): { readonly id: bigint; readonly password: Buffer } {
     if (this.#session === undefined) throw new Error('No session went through yet')
     return this.#session
   }
 
-  /** Cuts all links; with `refuse` new ones too, until accept(). */
+  /** Cuts all connections; with `refuse` new ones too, until accept(). */
   cut(options?: { refuse?: boolean }): void {
     this.#proxy?.cut(options)
   }
@@ -54,22 +54,22 @@ export class ZooKeeperProxy {
     this.#proxy?.accept()
   }
 
-  /** The link is cut instead of the next request of that kind, or instead of its answer; `then` goes before the cut. */
+  /** Cuts the connection in place of the next request of that type, or of its response; `then` runs before the cut. */
   loseNext(kind: RequestKind, lose: 'request' | 'answer', then: () => Promise<void> | void = () => {}): void {
     this.#wanted = { kind: kinds[kind], lose, then }
   }
 
-  /** `first` goes before the next request of that kind is passed on, and all after it. */
+  /** `first` runs before the next request of that type, and all later ones, are forwarded. */
   delayNext(kind: RequestKind, first: () => Promise<void>): void {
     this.#wanted = { kind: kinds[kind], lose: 'nothing', then: first }
   }
 
-  /** From now on answers come in pieces of so many bytes, as over a slow network. */
+  /** From now on responses arrive in chunks of this many bytes, as over a slow network. */
   sendInPieces(pieceBytes: number): void {
     this.#pieceBytes = pieceBytes
   }
 
-  /** The connections that exist now pass nothing on any more, and are not closed. New ones work. */
+  /** Existing connections stop forwarding data but stay open. New ones work. */
   silence(): void {
     this.#silenced = this.#connections
   }
@@ -79,7 +79,7 @@ export class ZooKeeperProxy {
     this.#truncates = true
   }
 
-  /** Whether what loseNext() asked for has happened. */
+  /** Whether the loss requested by loseNext() has happened. */
   get hasLost(): boolean {
     return this.#wanted === undefined
   }
@@ -133,7 +133,7 @@ export class ZooKeeperProxy {
     }
   }
 
-  /** The answer to a connect request: length, protocol, timeout, session id, password with its length. */
+  /** The response to a connect request: length, protocol, timeout, session id, password with its length. */
   #remember(frame: Buffer): void {
     const id = frame.readBigUInt64BE(12)
     if (id === 0n) return
@@ -146,7 +146,7 @@ function readFrames(socket: Socket, take: (frame: Buffer) => void): void {
   let pending = Buffer.alloc(0)
   socket.on('data', (chunk) => {
     pending = Buffer.concat([pending, chunk])
-    // As the server does with what cannot be a frame: the client may begin a link with the end of one.
+    // As the server does with an invalid frame: the client may start a connection with the tail of one.
     if (pending.length >= 4 && pending.readUInt32BE(0) > frameBytesMax) socket.destroy()
     while (pending.length >= 4 && pending.length >= 4 + pending.readUInt32BE(0)) {
       const end = 4 + pending.readUInt32BE(0)

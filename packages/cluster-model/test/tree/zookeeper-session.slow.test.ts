@@ -17,7 +17,7 @@ describeEachClient('a session that expires', () => {
   // Otherwise a tree takes a stall of a busy machine for a stop of its process, and reports more states.
   beforeEach(() => void freezeClock())
 
-  test('is replaced by another: ephemeral nodes are gone, watches are told and work', async () => {
+  test('is replaced by another: ephemeral nodes are gone, watches fire and work', async () => {
     const [tree, other] = [await zooKeeper.openThroughProxy(), await zooKeeper.open()]
     const states = statesOf(tree)
     await tree.create('/fleeting', bytes(''), { ephemeral: true })
@@ -56,7 +56,7 @@ describeEachClient('a session that expires', () => {
     expect(states).toEqual(states.map((_, at) => (at % 2 === 0 ? 'away' : 'connected')))
   })
 
-  test('takes the turn with it, which is taken again, or by another who waited', async () => {
+  test('loses the lock, which is reacquired or passes to a waiter', async () => {
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const turn = keepNode(tree, '/turn', bytes('one'))
     await until(() => turn.held(), 'it is held')
@@ -78,7 +78,7 @@ describeEachClient('a session that expires', () => {
     expect(await textOf(tree, '/turn')).toBe('two')
   })
 
-  test('takes a registration with it, which comes back, and a watch of the cluster catches up', async () => {
+  test('loses its registration, which is recreated, and a cluster watch catches up', async () => {
     const { proxy } = zooKeeper
     const [tree, admin] = [await zooKeeper.openThroughProxy(), await zooKeeper.open()]
     await initCluster(admin, { queueKey: 'q', queueServers: [] })
@@ -108,7 +108,7 @@ describeEachClient('a session that expires', () => {
     watch.close()
   })
 
-  test('while no server can be reached is given up, and replaced once one can', async () => {
+  test('while no server is reachable is abandoned, and replaced once one is', async () => {
     const said: string[] = []
     const log = { info() {}, warn: (_: object, message: string) => said.push(message) }
     const tree = await zooKeeper.openThroughProxy({ log })
@@ -127,7 +127,7 @@ describeEachClient('a session that expires', () => {
 })
 
 describeEachClient('a process that is stopped', () => {
-  test('for longer than its session lives, does not believe for a moment that the turn is still its own', async () => {
+  test('for longer than its session timeout never assumes that it still holds the lock', async () => {
     const tree = await zooKeeper.open()
     const child = await TreeProcess.start(
       { zookeeper: zooKeeper.ensemble.connectString, root: zooKeeper.root },
@@ -140,7 +140,7 @@ describeEachClient('a process that is stopped', () => {
     )
     child.signal('SIGSTOP')
     await until(() => isStopped(child.pid), 'the child has stopped')
-    // Only now: on a busy machine the short session may end by itself, and the child must get the turn back then.
+    // Only now: on a busy machine the short session may expire, and the child must get the lock back then.
     const turn = keepNode(tree, '/turn', bytes('next'))
     await until(() => turn.held(), 'the next holds it')
     const takenAtMs = Date.now()

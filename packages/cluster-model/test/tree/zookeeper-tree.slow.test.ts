@@ -14,7 +14,7 @@ import { lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-home.js'
 const zooKeeper = useZooKeeper()
 
 describeEachClient('ZooKeeperTree.open', () => {
-  test('a root that is missing is made with all its parts, and is kept when it is there', async () => {
+  test('a missing root is created with all its ancestors, and an existing one is preserved', async () => {
     const tree = await zooKeeper.open({ root: `${zooKeeper.root}/deep/er` })
     await tree.create('/queue', bytes('x'))
     const again = await zooKeeper.open({ root: `${zooKeeper.root}/deep/er` })
@@ -24,7 +24,7 @@ describeEachClient('ZooKeeperTree.open', () => {
     expect(await above.children('/')).toContain('backpack')
   })
 
-  test('hosts that do not answer, do not resolve or do not exist throw TREE_AWAY that names them', async () => {
+  test('hosts that do not respond, do not resolve or do not exist throw TREE_AWAY that names them', async () => {
     const nobody = `127.0.0.1:${await freePort()}`
     for (const servers of [nobody, 'no-such-host.invalid:2181', `${nobody},no-such-host.invalid:2181`]) {
       const opening = ZooKeeperTree.open({ servers, root: zooKeeper.root, connectTimeoutMs: 500 })
@@ -35,20 +35,20 @@ describeEachClient('ZooKeeperTree.open', () => {
     }
   })
 
-  test('a server that comes while it is looked for is found', async () => {
+  test('a server that starts during the connection attempts is found', async () => {
     zooKeeper.proxy.cut({ refuse: true })
     const opening = zooKeeper.openThroughProxy()
     setTimeout(() => zooKeeper.proxy.accept(), 700)
     expect((await opening).state).toBe('connected')
   })
 
-  test('one server of three that runs is enough', async () => {
+  test('one running server of three is enough', async () => {
     const nobody = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`)
     const tree = await zooKeeper.open({ servers: [...nobody, zooKeeper.ensemble.connectString].join(',') })
     expect(tree.state).toBe('connected')
   })
 
-  test('a server that accepts connections and never responds is passed over', async () => {
+  test('a server that accepts connections and never responds is skipped', async () => {
     const silent = createServer((socket) => socket.on('error', () => undefined).resume())
     const servers = `127.0.0.1:${await listenOnFreePort(silent)},${zooKeeper.ensemble.connectString}`
     // Each client begins with a random server.
@@ -68,7 +68,7 @@ describeEachClient('ZooKeeperTree.open', () => {
     expect(info).toHaveBeenCalledWith(expect.objectContaining({ client, reason }), 'connected to ZooKeeper')
   })
 
-  test('options that are wrong throw INVALID_OPTIONS with all problems', async () => {
+  test('invalid options throw INVALID_OPTIONS with all problems', async () => {
     const opening = ZooKeeperTree.open({ servers: 'nowhere', root: 'backpack/' })
     await expect(opening).rejects.toMatchObject({
       code: 'INVALID_OPTIONS',
@@ -78,7 +78,7 @@ describeEachClient('ZooKeeperTree.open', () => {
 })
 
 describeEachClient('a large node', () => {
-  test('that comes in many pieces, does not end the session', async () => {
+  test('that arrives in many chunks does not end the session', async () => {
     freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const states = statesOf(tree)
@@ -102,10 +102,10 @@ describeEachClient('an idle session', () => {
 })
 
 describeEachClient('a watch', () => {
-  test('for children of a node that is created while it is armed, is told of them', async () => {
+  test('on the children of a node that is created while the watch is being armed fires for them', async () => {
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const other = await zooKeeper.open()
-    // It asks for children, and as there are none, whether there is such a node: in between there is.
+    // It requests the children and, getting none, checks whether the node exists: it is created in between.
     zooKeeper.proxy.delayNext('exists', async () => {
       await other.create('/parent', bytes(''))
       await other.create('/parent/one', bytes(''))
@@ -116,7 +116,7 @@ describeEachClient('a watch', () => {
     expect(await tree.children('/parent')).toEqual(['one'])
   })
 
-  test('for a node that changes again before it is armed again, is told of both changes', async () => {
+  test('on a node that changes again before the watch is rearmed fires for both changes', async () => {
     freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const other = await zooKeeper.open()
@@ -133,7 +133,7 @@ describeEachClient('a watch', () => {
 })
 
 describeEachClient('a link that is lost', () => {
-  test('comes back with the same session: ephemeral nodes stay, watches are told, once per change', async () => {
+  test('comes back with the same session: ephemeral nodes stay, watches fire once per change', async () => {
     freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const other = await zooKeeper.open()
@@ -160,7 +160,7 @@ describeEachClient('a link that is lost', () => {
     expect([node.told, children.told]).toEqual([nodeBefore + 2, childrenBefore + 1])
   })
 
-  test('silently is noticed, and the session and its watches go on over another connection', async () => {
+  test('silently is detected, and the session and its watches continue on a new connection', async () => {
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: 10_000 })
     const states = statesOf(tree)
     await tree.create('/fleeting', bytes(''), { ephemeral: true })
@@ -175,7 +175,7 @@ describeEachClient('a link that is lost', () => {
     await until(() => count.told > before, 'the watch fires')
   })
 
-  test('in the middle of a response leaves nothing of it for the next connection', async () => {
+  test('in the middle of a response leaves no partial data for the next connection', async () => {
     freezeClock()
     const tree = await zooKeeper.openThroughProxy({ sessionTimeoutMs: lastingSessionMs })
     const states = statesOf(tree)
@@ -186,7 +186,7 @@ describeEachClient('a link that is lost', () => {
     expect(states).toEqual(['away', 'connected'])
   })
 
-  test('a change made meanwhile is told of afterwards', async () => {
+  test('a change made meanwhile is notified afterwards', async () => {
     const [tree, other] = [await zooKeeper.openThroughProxy(), await zooKeeper.open()]
     let seen: string | undefined
     tree.watchNode('/queue', () => {
@@ -204,7 +204,7 @@ describeEachClient('a link that is lost', () => {
     await until(() => seen === 'made meanwhile', 'the change is seen')
   })
 
-  test('operations meanwhile throw TREE_AWAY, and go on by themselves when it is short', async () => {
+  test('operations meanwhile throw TREE_AWAY, and resume automatically after a short outage', async () => {
     const clock = freezeClock()
     const tree = await zooKeeper.openThroughProxy()
     await tree.create('/queue', bytes('one'))
@@ -223,7 +223,7 @@ describeEachClient('a link that is lost', () => {
     const refused = asked.map((ask) => expect(ask()).rejects.toMatchObject({ code: 'TREE_AWAY' }))
     clock.advance(operationMs)
     await Promise.all(refused)
-    // By now nobody waits for the link any more.
+    // By now nobody waits for the connection any more.
     for (const ask of asked) await expect(ask()).rejects.toMatchObject({ code: 'TREE_AWAY' })
     zooKeeper.proxy.accept()
     await until(() => tree.state === 'connected', 'the link is back')
@@ -231,10 +231,10 @@ describeEachClient('a link that is lost', () => {
     expect(await tree.children('/')).toEqual(['queue'])
   })
 
-  test('met first by requests, of which the client says nothing, makes the tree away too', async () => {
+  test('and noticed first by requests, not by the client, also makes the tree unreachable', async () => {
     const tree = await zooKeeper.openThroughProxy()
     zooKeeper.proxy.cut({ refuse: true })
-    // The first is still sent, into nothing; its answer is that there is nobody.
+    // The first is still sent, to a closed socket; the response is a connection error.
     const asked = Array.from({ length: 5 }, () => tree.get('/queue'))
     const settled = Promise.allSettled(asked)
     await until(() => tree.state === 'away', 'the loss is noticed')
@@ -245,7 +245,7 @@ describeEachClient('a link that is lost', () => {
     expect(await tree.get('/queue')).toBeUndefined()
   })
 
-  test('a tree closed while it is away closes', async () => {
+  test('a tree can be closed while it is unreachable', async () => {
     const tree = await zooKeeper.openThroughProxy()
     zooKeeper.proxy.cut({ refuse: true })
     await until(() => tree.state === 'away', 'the loss is noticed')
@@ -255,7 +255,7 @@ describeEachClient('a link that is lost', () => {
 })
 
 describeEachClient('a server that is killed and started again', () => {
-  test('the tree is away, then connected, and watches are told', async () => {
+  test('the tree is unreachable, then connected, and watches fire', async () => {
     const tree = await zooKeeper.open()
     const states = statesOf(tree)
     await tree.create('/queue', bytes('one'))

@@ -53,7 +53,7 @@ test('nothing in a snapshot can be changed', () => {
   for (const value of values) expect(Object.isFrozen(value)).toBe(true)
 })
 
-test('servers that a shard names and nobody knows are left out and said, as are servers in two shards', () => {
+test('unknown servers of a shard are omitted and reported, as are servers in two shards', () => {
   const shards = new Map([
     ['1', { nodes: ['1', '9'] }],
     ['2', { nodes: ['1'] }],
@@ -73,7 +73,7 @@ test('a shard without a size has an unknown capacity', () => {
 
 const mary = { user: 'mary', token: new Secret('s3cret'), flags: 2 }
 
-test('an ACL becomes users by name, and limits of 0 none', () => {
+test('an ACL is parsed into users by name, and a limit of 0 means no limit', () => {
   const acls = new Map([['1', { acl: [mary], 'max-size': 5, 'max-key-num': 0 }]])
   const shard = buildSnapshot({ ...parts, acls, adminAcl: { acl: [mary] } }).shards.get('1')
   expect(shard).toMatchObject({ usedBytesMax: 5, blobsMax: undefined })
@@ -82,7 +82,7 @@ test('an ACL becomes users by name, and limits of 0 none', () => {
   expect(users.get('mary')?.token.reveal()).toBe('s3cret')
 })
 
-test('an empty list is open, one that cannot be understood closed, for shards as for administration', () => {
+test('an empty list is open and an unparsable one is closed, for shards and for administration', () => {
   const empty = buildSnapshot({ ...parts, acls: new Map([['1', { acl: [] }]]), adminAcl: { acl: [] } })
   expect([empty.shards.get('1')?.access, empty.adminAccess]).toEqual(['open', 'open'])
   const unreadable = { acls: new Map([['1', 'unreadable' as const]]), adminAcl: 'unreadable' as const }

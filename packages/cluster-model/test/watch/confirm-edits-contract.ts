@@ -29,7 +29,7 @@ export function describeConfirmations(home: TreeHome): void {
 
     const edit = (id: string) => addServer(admin, { id, url: `http://host:${id}`, ifExists: 'refuse' })
 
-    test('come when every daemon has the edit in its snapshot, however slowly it reads', async () => {
+    test('arrive when every daemon has the edit in its snapshot, however slowly it reads', async () => {
       const daemons = [await startDaemon(), await startDaemon()]
       stall = () => delay(150)
       for (const id of ['1', '2']) {
@@ -41,7 +41,7 @@ export function describeConfirmations(home: TreeHome): void {
       expect(await admin.children('/model-readers')).toEqual([])
     })
 
-    test('that do not come are a warning, which names the process', async () => {
+    test('that do not arrive cause a warning that names the process', async () => {
       const { stop } = await startDaemon()
       stall = () => new Promise(() => {})
       await edit('1')

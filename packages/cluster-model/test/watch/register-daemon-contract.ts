@@ -20,7 +20,7 @@ export function describeRegistrations(home: TreeHome): void {
       other = await home.open()
     })
 
-    test('is one child of /daemons that says who it is', async () => {
+    test('is one child of /daemons that identifies the daemon', async () => {
       await registerDaemon(tree, options)
       const [name, ...more] = (await tree.children('/daemons')) ?? []
       expect(name).toMatch(/^replicator-/)
@@ -29,12 +29,12 @@ export function describeRegistrations(home: TreeHome): void {
       expect(JSON.parse(node?.data.toString() ?? '')).toMatchObject({ ...options, pid: process.pid })
     })
 
-    test('of several daemons in one process are several', async () => {
+    test('is separate for each of several daemons in one process', async () => {
       await Promise.all([registerDaemon(tree, options), registerDaemon(tree, options)])
       expect((await tree.children('/daemons'))?.length).toBe(2)
     })
 
-    test('is made again when it has gone', async () => {
+    test('is recreated when it disappears', async () => {
       await registerDaemon(tree, options)
       for (let time = 0; time < 2; time++) {
         const [name] = (await tree.children('/daemons')) ?? []
@@ -43,20 +43,20 @@ export function describeRegistrations(home: TreeHome): void {
       }
     })
 
-    test('is gone for good once it is closed', async () => {
+    test('is gone permanently once it is closed', async () => {
       const registration = await registerDaemon(tree, options)
       await registration.close()
       await registration.close()
       expect(await other.children('/daemons')).toEqual([])
     })
 
-    test('goes with its tree', async () => {
+    test('disappears with its tree', async () => {
       await registerDaemon(tree, options)
       await tree.close()
       await until(async () => (await other.children('/daemons'))?.length === 0, 'it is gone')
     })
 
-    test('in a tree that is away for a moment resolves, and is made when the tree is back', async () => {
+    test('in a briefly unreachable tree resolves, and is created when the tree is back', async () => {
       let isAway = true
       const away = interceptTree(tree, {
         beforeRead: () => {
@@ -70,7 +70,7 @@ export function describeRegistrations(home: TreeHome): void {
       await until(async () => (await other.children('/daemons'))?.length === 1, 'it is made')
     })
 
-    test('whose making was done but not answered is known as ours, and gone once it is closed', async () => {
+    test('whose create response was lost is recognised as ours, and gone once it is closed', async () => {
       const path = '/daemons/one'
       await tree.create('/daemons', Buffer.alloc(0))
       let answers = 0
@@ -88,7 +88,7 @@ export function describeRegistrations(home: TreeHome): void {
       expect(await other.get(path)).toBeUndefined()
     })
 
-    test('of a missing root makes no root', async () => {
+    test('does not create a missing root', async () => {
       const missing = interceptTree(tree, {
         beforeWrite: () => Promise.reject(new ClusterError('NODE_MISSING', 'There is no root')),
       })

@@ -7,11 +7,11 @@ import { type ClusterWatch, watchCluster } from '../../src/watch-cluster.js'
 import type { TreeHome } from '../tree-homes.js'
 
 const refuse = { ifExists: 'refuse' } as const
-/** After its default time a watch publishes what it has read so far, and a busy machine may need longer. */
+/** After its default timeout a watch publishes what it has read so far, and a busy machine may need longer. */
 const patient = { readingMsMax: 600_000 }
 const garbled = '{"acl":[{"user":"mary","token":"garbled token","flags":9}]}'
 
-/** `{"mary": "token 2"}`: what stands for each user; or the word. */
+/** `{"mary": "token 2"}`: the entry of each user, or the state of the list. */
 function show(access: ShardAccess | undefined): unknown {
   if (typeof access !== 'object') return access
   return Object.fromEntries(
@@ -24,7 +24,7 @@ function aclOf(token: string, flags = 2): string {
 }
 
 export function describeAclWatches(home: TreeHome): void {
-  describe('who may do what', () => {
+  describe('access lists', () => {
     let tree: ClusterTree
     let admin: ClusterTree
     let watch: ClusterWatch
@@ -63,13 +63,13 @@ export function describeAclWatches(home: TreeHome): void {
         expect(watch.snapshot.problems).toEqual([])
       })
 
-      test('is there in the first snapshot', async () => {
+      test('is included in the first snapshot', async () => {
         await write(path, aclOf('one'))
         watch = await watchCluster(tree, patient)
         expect(seen()).toEqual({ mary: 'one 2' })
       })
 
-      test('makes a new snapshot as it appears, changes a token, a flag, and becomes empty', async () => {
+      test('produces a new snapshot when it appears, changes a token or a flag, and becomes empty', async () => {
         watch = await watchCluster(tree, patient)
         const snapshots = new Set([watch.snapshot])
         watch.onChange((snapshot) => snapshots.add(snapshot))
@@ -87,7 +87,7 @@ export function describeAclWatches(home: TreeHome): void {
         expect([...snapshots].flatMap(({ problems }) => problems)).toEqual([])
       })
 
-      test('that was never understood closes it, also when it goes, until it is mended', async () => {
+      test('that was never parsable closes it, even if removed, until it is repaired', async () => {
         await write(path, garbled)
         watch = await watchCluster(tree, patient)
         expect(seen()).toBe('closed')
@@ -104,14 +104,14 @@ export function describeAclWatches(home: TreeHome): void {
         expect(seen()).toEqual({ mary: 'one 2' })
       })
 
-      test('that appears and cannot be understood closes what was open', async () => {
+      test('that appears and cannot be parsed closes what was open', async () => {
         watch = await watchCluster(tree, patient)
         await write(path, '{"acl":"garbled token"}')
         await until(() => seen() === 'closed', 'it is closed')
         expect(JSON.stringify(watch.snapshot.problems)).not.toContain('garbled')
       })
 
-      test('that cannot be understood any more stays as it was last, with a problem that shows no token', async () => {
+      test('that becomes unparsable keeps its last value, with a problem that shows no token', async () => {
         await write(path, aclOf('one'))
         watch = await watchCluster(tree, patient)
         await write(path, garbled)
@@ -121,7 +121,7 @@ export function describeAclWatches(home: TreeHome): void {
         expect(seen()).toEqual({ mary: 'one 2' })
       })
 
-      test('that is removed stays as it was last, and says so', async () => {
+      test('that is removed keeps its last value, and this is reported', async () => {
         await write(path, aclOf('one'))
         watch = await watchCluster(tree, patient)
         await admin.remove(path)
@@ -135,7 +135,7 @@ export function describeAclWatches(home: TreeHome): void {
       })
     })
 
-    test('limits are followed', async () => {
+    test('changes of limits are picked up', async () => {
       watch = await watchCluster(tree, patient)
       await write('/shard-acl-1', '{"acl":[],"max-size":7,"max-key-num":8}')
       await until(() => watch.snapshot.shards.get('1')?.blobsMax === 8, 'they are seen')

@@ -16,7 +16,7 @@ import type { TreeHome } from '../tree-homes.js'
 
 const gb = 2 ** 30
 const refuse = { ifExists: 'refuse' } as const
-/** After its default time a watch publishes what it has read so far, and a busy machine may need longer. */
+/** After its default timeout a watch publishes what it has read so far, and a busy machine may need longer. */
 const patient = { readingMsMax: 600_000 }
 
 export function describeClusterWatches(home: TreeHome): void {
@@ -54,7 +54,7 @@ export function describeClusterWatches(home: TreeHome): void {
       expect(snapshot.problems).toEqual([])
     })
 
-    test('of an empty tree is empty, says what is missing, and follows when it is made', async () => {
+    test('of an empty tree is empty, reports what is missing, and updates when it is created', async () => {
       watch = await watchCluster(tree, patient)
       expect(watch.snapshot.problems).toEqual([
         'There is no /servers-map',
@@ -91,7 +91,7 @@ export function describeClusterWatches(home: TreeHome): void {
       expect(seen.length).toBe(calls)
     })
 
-    test('sees only moments in which the whole model fits together', async () => {
+    test('sees only consistent states of the whole model', async () => {
       await setUp()
       const problems: string[] = []
       let snapshots = 0
@@ -99,7 +99,7 @@ export function describeClusterWatches(home: TreeHome): void {
         snapshots++
         problems.push(...snapshot.problems)
       })
-      // After each write the model is whole: a snapshot with a problem was put together from two moments.
+      // After each write the model is consistent: a snapshot with a problem was assembled from two states.
       const servers: Record<string, object> = { 1: { host: 'x', port: '1' }, 2: { host: 'y', port: '1' } }
       for (let round = 0; round < 15; round++) {
         const nodes = [`${round}a`, `${round}b`]
@@ -114,7 +114,7 @@ export function describeClusterWatches(home: TreeHome): void {
       expect(problems).toEqual([])
     })
 
-    test('sees only such moments while there are more changes during each of its reads', async () => {
+    test('sees only consistent states even if the model changes during each of its reads', async () => {
       await setUp()
       watch?.close()
       const servers: Record<string, object> = { 1: { host: 'x', port: '1' } }
@@ -135,7 +135,7 @@ export function describeClusterWatches(home: TreeHome): void {
       expect(problems).toEqual([])
     })
 
-    test('keeps the last value of a znode that cannot be understood, and says so', async () => {
+    test('keeps the last value of an unparsable znode, and reports it', async () => {
       await setUp()
       await write('/shards-map', '{"1":{"nodes":"all"}}')
       await until(() => watch?.snapshot.problems.length === 1, 'it is said')
@@ -157,7 +157,7 @@ export function describeClusterWatches(home: TreeHome): void {
       expect(watch?.snapshot.problems).toEqual([])
     })
 
-    test('changes nothing any more once it is closed', async () => {
+    test('stops updating once it is closed', async () => {
       await setUp()
       const last = watch?.snapshot
       let calls = 0
@@ -178,7 +178,7 @@ export function describeClusterWatches(home: TreeHome): void {
     })
 
     if (home.kind === 'zookeeper') {
-      test('keeps its snapshot while ZooKeeper is away and catches up when it is back', async () => {
+      test('keeps its snapshot while ZooKeeper is unreachable and catches up when it is back', async () => {
         await setUp()
         await home.zooKeeper.killAll()
         await until(() => tree.state === 'away' && admin.state === 'away', 'both have noticed')

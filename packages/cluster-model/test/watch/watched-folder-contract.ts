@@ -6,7 +6,7 @@ import type { TreeHome } from '../tree-homes.js'
 
 export function describeWatchedFolders(home: TreeHome): void {
   describe('a watched folder', () => {
-    test('follows children that come, change and go, and leaves out what it cannot read', async () => {
+    test('follows added, changed and removed children, and omits unreadable ones', async () => {
       const tree = await home.open()
       const other = await home.open()
       const folder = new WatchedFolder(tree, '/lineage', epochRecordCodec)

@@ -1,4 +1,4 @@
-// `backpack-replicator-push` with its arguments and output of 2013, against real Redis servers.
+// `backpack-replicator-push` with its 2013 arguments and output, against real Redis servers.
 // @module-tag redis
 // @module-tag zookeeper
 import { runHosted } from '@backpack/test-cluster/command-host'
@@ -33,17 +33,17 @@ test('a task pushed by hand is copied', async () => {
   expect(await cluster.store('2').read('ä name?x=1')).toEqual(data)
 })
 
-test('it needs no ZooKeeper, and one Redis server of several', async () => {
+test('it needs no ZooKeeper, and only one Redis server of several', async () => {
   const cluster = await LocalCluster.start(servers)
   const dead = `127.0.0.1:${await freePort()}`
   const addresses = `${dead},${redisAddresses()}`
   const pushed = await push(dead, '/backpack', addresses, cluster.queueKey, '1', '2', '/cat.jpg')
   expect(pushed).toMatchObject({ code: 0, stdout: 'Pushed!\n' })
-  // It may have to wait for the turn of the dead one.
+  // It may have to wait for the turn of the dead server.
   expect(await cluster.queue.figures()).toMatchObject({ total: 1 })
 })
 
-test('it fails when no server takes the task, and when an argument is wrong', async () => {
+test('it fails when no server accepts the task, and when an argument is wrong', async () => {
   const dead = `127.0.0.1:${await freePort()}`
   const away = await push(servers.zooKeeper.connectString, '/backpack', dead, 'queue', '1', '2', '/cat.jpg')
   expect(away).toMatchObject({ code: 1, stdout: '' })

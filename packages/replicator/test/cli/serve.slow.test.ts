@@ -27,7 +27,7 @@ beforeAll(async () => {
   return () => withoutZooKeeper
 })
 
-test('the daemon says that it started, copies, and ends with 0 on SIGTERM', async () => {
+test('the daemon logs its start, copies, and exits 0 on SIGTERM', async () => {
   const cluster = await LocalCluster.start(servers)
   const port = await freePort()
   const daemon = await cluster.startDaemon(
@@ -54,7 +54,7 @@ test('the daemon says that it started, copies, and ends with 0 on SIGTERM', asyn
   expect((await daemon.ended()).code).toBe(0)
 })
 
-test('a cluster secret that cannot be read stops it before it asks anybody', async () => {
+test('an unreadable cluster secret stops it before it sends any request', async () => {
   const place = [`127.0.0.1:${await freePort()}`, '/root']
   const ended = await replicator(...place, '--cluster-secret-file', '/does/not/exist')
   expect(ended).toMatchObject({ code: 1, stdout: '' })
@@ -68,7 +68,7 @@ test('it warns when others can reach it and there is no secret', async () => {
   await daemon.printed(/"host":"0\.0\.0\.0","msg":"listening beyond this machine without a cluster secret"/)
 })
 
-test('at a root without a cluster it says so, is ready as soon as there is one, and ends with 0 on Ctrl-C', async () => {
+test('at a root without a cluster it reports that, is ready once there is one, and exits 0 on Ctrl-C', async () => {
   const { connectString } = servers.zooKeeper
   const daemon = startCommand('backpack-replicator', [connectString, '/later'])
   await daemon.printed(/There is no cluster at \/later on \S+: is the root right\?/)
@@ -86,7 +86,7 @@ test('without its arguments it prints its usage and exits 1', async () => {
   expect(await replicator(servers.zooKeeper.connectString)).toMatchObject({ code: 1, stdout: usage })
 })
 
-test('what is wrong with its options is said all at once, with exit code 2', async () => {
+test('all invalid options are reported at once, with exit code 2', async () => {
   const { code, stderr } = await replicator(
     servers.zooKeeper.connectString,
     'root',
@@ -106,13 +106,13 @@ test('what is wrong with its options is said all at once, with exit code 2', asy
   })
 })
 
-test('it says so when ZooKeeper is away', async () => {
+test('it reports that ZooKeeper is unreachable', async () => {
   const { code, stderr } = await withoutZooKeeper
   expect(code).toBe(1)
   expect(stderr).toContain('Is ZooKeeper running')
 })
 
-test('--help and --version answer', async () => {
+test('--help and --version print their output', async () => {
   const { code, stdout } = await replicator('--help')
   expect(code).toBe(0)
   expect(stdout).toMatch(/--repair-every.*\n[\s\S]*Exit codes:/)

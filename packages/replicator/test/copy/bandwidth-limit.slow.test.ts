@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { BandwidthLimit } from '../../src/copy/bandwidth-limit.js'
 
-/** A clock that only goes on when somebody sleeps. */
+/** A clock that only advances when somebody sleeps. */
 function virtualClock() {
   const clock = {
     ms: 1_000_000,
@@ -16,7 +16,7 @@ function virtualClock() {
   return clock
 }
 
-test('so many bytes take as long as the limit says, in whatever pieces they come', async () => {
+test('a transfer takes as long as the limit requires, whatever its chunk sizes', async () => {
   for (const pieceBytes of [1_000, 64 * 1024, 1_000_000]) {
     const clock = virtualClock()
     const limit = new BandwidthLimit(1_000_000, clock)
@@ -27,7 +27,7 @@ test('so many bytes take as long as the limit says, in whatever pieces they come
   }
 })
 
-test('time in which nothing was sent is not saved up', async () => {
+test('idle time earns no credit', async () => {
   const clock = virtualClock()
   const limit = new BandwidthLimit(1_000_000, clock)
   await limit.take(1_000)
@@ -37,7 +37,7 @@ test('time in which nothing was sent is not saved up', async () => {
   expect(clock.ms - startedAtMs).toBeGreaterThanOrEqual(1_850)
 })
 
-test('several that take at once share the limit by turns', async () => {
+test('concurrent consumers share the limit fairly', async () => {
   const limit = new BandwidthLimit(4_000_000)
   const order: string[] = []
   const take = async (who: string, pieces: number) => {

@@ -27,7 +27,7 @@ const wrong: [string, Buffer[]][] = [
   ['nothing', []],
 ]
 
-test('a sound body passes as it is', async () => {
+test('an intact body passes unchanged', async () => {
   expect(await readWhole(Readable.from(parts), blobOf(data))).toEqual(data)
   const body = passing(Readable.from(parts))
   expect(Buffer.concat(await body.open().toArray())).toEqual(data)
@@ -38,7 +38,7 @@ test.each(wrong)('a body with %s is refused', async (_, given) => {
   await expect(readWhole(Readable.from(given), blobOf(data))).rejects.toMatchObject({ code: 'COPY_DAMAGED' })
 })
 
-test.each(wrong)('of a streamed body with %s the last part is never sent', async (_, given) => {
+test.each(wrong)('the last chunk of a streamed body with %s is never sent', async (_, given) => {
   const body = passing(Readable.from(given))
   let sentBytes = 0
   const read = async () => {
@@ -49,7 +49,7 @@ test.each(wrong)('of a streamed body with %s the last part is never sent', async
   expect(body.failure?.error).toMatchObject({ code: 'COPY_DAMAGED' })
 })
 
-test('a source that breaks off is told apart from a target that does', async () => {
+test('a source that disconnects is distinguished from a target that does', async () => {
   const gone = new Error('gone')
   const broken = passing(
     Readable.from(

@@ -28,10 +28,10 @@ test('sources are those of the task first, then the rest of its shard, never the
   expect(choose(['4', '2'])).toEqual(['2', '1', '3'])
 })
 
-test('sources that are away are asked last', () => {
+test('unreachable sources are tried last', () => {
   expect(choose(['3', '1'], { away: ['3', '2'] })).toEqual(['1', '3', '2'])
 })
 
-test('a source of another shard, or one that the model does not have, is left out', () => {
+test('a source of another shard, or one that the model does not have, is omitted', () => {
   expect(choose(['9', '5'])).toEqual(['1', '2', '3'])
 })

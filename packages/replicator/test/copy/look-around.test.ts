@@ -8,7 +8,7 @@ const nodes = ['1', '2', '3'].map((id): ServerNode => ({ id, host: 'h', port: 1,
 const [target, quick, silent] = nodes as [ServerNode, ServerNode, ServerNode]
 const version = '019b7ca990700007'
 
-/** Node 1 has nothing, node 2 a tombstone, and node 3 never answers. */
+/** Node 1 has nothing, node 2 a tombstone, and node 3 never responds. */
 const parts = {
   nodes: {
     head: ({ id }: ServerNode) => {
@@ -20,7 +20,7 @@ const parts = {
   limits: { ...replicatorLimits, compareMs: 50 },
 } as unknown as CopyContext
 
-test('a node that does not answer delays no copy to another one', async () => {
+test('a node that does not respond delays no copy to another one', async () => {
   const { signal } = new AbortController()
   const request = { path: '/a', version: undefined, target, others: [silent, quick], signal }
   expect(await probeReplicas(parts, request)).toEqual({ there: { outcome: 'missing' }, newest: version })

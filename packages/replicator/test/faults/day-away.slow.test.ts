@@ -1,5 +1,5 @@
-// A node that is away while more is uploaded than the queue keeps for it, as in a day at full rate, with limits and times
-// shrunk: the queue's memory stays bounded, and the node gets what it missed by being compared.
+// A node that is unreachable while more is uploaded than the queue keeps for it, as in a day at full rate, with limits and times
+// scaled down: the queue's memory stays bounded, and the node gets what it missed through a repair.
 // @module-tag redis
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'
@@ -18,7 +18,7 @@ const mebibyte = 1024 * 1024
 test.each([
   ['more is uploaded than is kept for it', { tasksPerTargetMax }],
   ['it fails for longer than tasks are kept for it', { failingMsMax: 200 }],
-])('a node that is away while %s costs bounded memory and catches up', async (_, limits) => {
+])('a node that is unreachable while %s costs bounded memory and catches up', async (_, limits) => {
   const writes = await acknowledgedWrites(2, { queueLimits: limits })
   const { cluster } = writes
   const repairLimits = { lookEveryMs: 100, retryMsMin: 100, retryMsMax: 1_000 }
@@ -37,7 +37,7 @@ test.each([
   const needsRepair = async () => Object.keys((await cluster.queue.figures()).needsRepair).includes('2')
   let number = 0
   while (!(await needsRepair())) await each(batch, () => writes.put(`away/${number++}`))
-  // Each server of the queue finds out by itself.
+  // Each queue server detects this independently.
   await each(batch, () => writes.put(`away/${number++}`))
   const boundBytes = await usedMemory(writes)
   const { total } = await cluster.queue.figures()
@@ -64,7 +64,7 @@ test.each([
   )
 })
 
-/** So many of them, some at once. */
+/** Uploads this many, several concurrently. */
 async function each(count: number, work: (number: number) => Promise<void>): Promise<void> {
   let next = 0
   const worker = async () => {
@@ -73,7 +73,7 @@ async function each(count: number, work: (number: number) => Promise<void>): Pro
   await Promise.all(Array.from({ length: atOnce }, worker))
 }
 
-/** Of the queue's server that uses most. */
+/** Of the queue server that uses the most. */
 async function usedMemory({ redis }: Writes): Promise<number> {
   const used = redis.map(async ({ port }) => {
     const client = new Redis({ host: '127.0.0.1', port })

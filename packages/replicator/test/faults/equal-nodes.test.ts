@@ -1,4 +1,4 @@
-// What it costs the network to find that two nodes are equal.
+// The network cost of finding that two nodes are equal.
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { expect, test } from 'vitest'
@@ -10,7 +10,7 @@ const hours = 10 * 365 * 24
 const photosAtOnce = 500
 const movedBytesMax = 10_000
 
-test('comparing two equal nodes moves a few kilobytes, however many photos they have', async () => {
+test('comparing two equal nodes transfers a few kilobytes, however many photos they have', async () => {
   const photos = faultCount('photos on two equal nodes', { short: 500, full: 1_000_000 })
   const stores = await startNodes(2)
   for (let first = 0; first < photos; first += photosAtOnce) {

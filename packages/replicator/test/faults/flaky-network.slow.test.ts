@@ -1,4 +1,4 @@
-// Every task ends, whatever the network does to the connections it is done over.
+// Every task completes, whatever the network does to its connections.
 import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
 import type { Weather } from '@backpack/test-cluster/weather-proxy'
 import { expect, test } from 'vitest'
@@ -23,7 +23,7 @@ function storm(random: SeededRandom): Weather {
   }
 }
 
-test('all tasks end well over a network that cuts connections at random', async () => {
+test('all tasks succeed over a network that cuts connections at random', async () => {
   const random = printedRandom('flaky network')
   const count = faultCount('tasks over a flaky network', { short: 200, full: 10_000 })
   const cluster = await LocalCluster.start({

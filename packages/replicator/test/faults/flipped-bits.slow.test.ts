@@ -1,4 +1,4 @@
-// Bits flip on the disk of one node. No reader gets a wrong byte, and the scrub and the other node make everything good again.
+// Bits flip on the disk of one node. No reader gets a wrong byte, and the scrub and the other node repair everything.
 import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
@@ -11,11 +11,11 @@ import { contentsOf, startNodes } from '../repair/store-nodes.js'
 
 const limitMs = fullFaults ? 1_800_000 : 120_000
 const superblockBytes = 64
-/** Statistics look up every damaged photo. Asking often would keep the store from its work. */
+/** Statistics look up every damaged photo. Frequent polling would keep the store from its work. */
 const patiently = { timeout: limitMs, interval: fullFaults ? 1_000 : 100 }
 
 test.each(['readers', 'one pass of the scrub'])(
-  'bits that flip are found by %s and repaired from the other node',
+  'flipped bits are found by %s and repaired from the other node',
   async (finder) => {
     const random = printedRandom('flipped bits')
     const flips = faultCount('bits flipped in the volumes of one node', { short: 170, full: 10_000 })
@@ -88,7 +88,7 @@ async function expectNoWrongByte(
   }
 }
 
-/** Returns when the first pass of the scrub after this time began. */
+/** Returns the start time of the first scrub pass after this time. */
 async function untilPassBegins({ store }: StoreNode, afterMs: number): Promise<number> {
   const startedAtMs = async () => (await store.stats()).scrub?.startedAtMs ?? 0
   await expect.poll(startedAtMs, patiently).toBeGreaterThan(afterMs)

@@ -1,4 +1,4 @@
-// A replicator that is killed in the middle of a repair: another one goes on, and copies only the rest.
+// A replicator that is killed in the middle of a repair: another one takes over, and copies only the rest.
 // @module-tag redis
 // @module-tag zookeeper
 import { requestRepair, repairRequestCodec } from '@backpack/cluster-model'
@@ -15,7 +15,7 @@ const photos = 300
 const sizeBytes = 20_000
 const takeoverMs = 60_000
 
-test('SIGKILL of the leader: the other replicator ends the repair, and nothing is copied twice', async () => {
+test('SIGKILL of the leader: the other replicator finishes the repair, and nothing is copied twice', async () => {
   const cluster = await LocalCluster.start(servers)
   const [one, two] = [cluster.store('1'), cluster.store('2')]
   const { tree } = cluster
@@ -40,6 +40,6 @@ test('SIGKILL of the leader: the other replicator ends the repair, and nothing i
   expect(last).toMatchObject({ equal: true, failed: 0 })
   expect(last!.by.pid).not.toBe(leader.pid)
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
-  // Only copies that were under way when the leader was killed may be there twice.
+  // Only copies that were in flight when the leader was killed may be stored twice.
   expect(await cluster.usedBytes('2')).toBeLessThan((photos + 20) * (sizeBytes + 128) + 64 * 1024)
 }, 300_000)

@@ -1,4 +1,4 @@
-// A replicator that is killed at any point leaves nothing undone that another one does not do.
+// If a replicator is killed at any point, another one completes all its unfinished work.
 // @module-tag redis
 // @module-tag zookeeper
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
@@ -10,7 +10,7 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 
 const servers = sharedServers({ redis: 2 })
 
-test('SIGKILL in the middle of copies: all tasks end after a restart, and nothing is stored twice', async () => {
+test('SIGKILL in the middle of copies: all tasks complete after a restart, and nothing is stored twice', async () => {
   const random = printedRandom('killed replicator')
   const rounds = faultCount('kills', { short: 2, full: 30 })
   const cluster = await LocalCluster.start({
@@ -36,7 +36,7 @@ test('SIGKILL in the middle of copies: all tasks end after a restart, and nothin
   // A pause ends the leases on a target, which otherwise last half a minute.
   if (!fullFaults) for (const id of ['2', '3']) await cluster.queue.pauseTarget(id, 1)
   await cluster.startDaemon()
-  // Leases of those that were killed end first; a queue server's later turn may come after them.
+  // Leases of the killed replicators expire first; a queue server's later turn may come after them.
   await cluster.drained(150_000)
   expect(await cluster.queue.figures()).toMatchObject({ parked: 0, total: 0 })
   for (const name of names) {
@@ -44,6 +44,6 @@ test('SIGKILL in the middle of copies: all tasks end after a restart, and nothin
     expect(first).toBeDefined()
     expect(copies, name).toEqual([first, first])
   }
-  // A needle needs less than 128 bytes beside its data.
+  // A needle needs less than 128 bytes in addition to its data.
   expect(await cluster.usedBytes('2')).toBeLessThan(totalBytes + names.length * 128 + 64 * 1024)
 }, 600_000)

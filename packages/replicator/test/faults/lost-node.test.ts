@@ -1,4 +1,4 @@
-// A node that lost its disk, among nodes that go on taking photos: it is refilled by comparing.
+// A node that lost its disk, among nodes that keep accepting photos: it is refilled by a repair.
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
@@ -8,7 +8,7 @@ import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from '../re
 const blobs = fullFaults ? 20_000 : 100
 const atOnce = 100
 
-test(`a lost node of ${blobs} blobs is refilled while photos come in, are overwritten and deleted`, async () => {
+test(`a lost node of ${blobs} blobs is refilled while photos are uploaded, overwritten and deleted`, async () => {
   const nodes = await startNodes(2)
   const [kept, lost] = nodes as [StoreNode, StoreNode]
   const put = (name: string, text: string, hours: number) => {
@@ -33,7 +33,7 @@ test(`a lost node of ${blobs} blobs is refilled while photos come in, are overwr
       nodes: client,
       beforeMs: Date.now() + 60_000,
       copyTask: async (task, signal) => {
-        // What the lost node takes meanwhile must not be undone by an older copy.
+        // What the lost node accepts meanwhile must not be undone by an older copy.
         const number = copies++
         if (number % 50 === 0) {
           await put(`new/${number}`, 'new', 0)

@@ -1,4 +1,4 @@
-// Coordinator and replicators while Redis servers of the queue are killed, emptied, or back with old data.
+// Coordinator and replicators while Redis servers of the queue are killed, wiped, or restored with old data.
 // test-cluster/test/faults/queue.slow.test.ts does the same to daemons, with turns of a minute.
 // @module-tag redis
 import { fullFaults } from '@backpack/test-cluster/fault-count'
@@ -11,11 +11,11 @@ const blobs = fullFaults ? 1_000 : 20
 const rounds = fullFaults ? 60 : 3
 const uploadsPerStep = fullFaults ? 50 : 15
 const atOnce = 16
-/** So many are uploaded at most while the last ones are looked for: a busy machine would never catch up. */
+/** The maximum number of uploads while the last ones are being checked: otherwise a busy machine would never catch up. */
 const aheadMax = 10 * uploadsPerStep
-/** Claims whose answer is lost with their server wait so long. */
+/** Claims whose response is lost with their server wait this long. */
 const leaseMs = 1_000
-/** Only to end what hangs. */
+/** Only a guard against hangs. */
 const longMs = 180_000
 
 const mishaps = ['killed', 'emptied', 'back with old data'] as const
@@ -35,7 +35,7 @@ async function spoil(writes: Writes, server: number, mishap: string, snapshot: s
   else await redis?.restartFrom(snapshot)
 }
 
-test.each(mishaps)('a Redis %s while tasks are waiting costs no copy', async (mishap) => {
+test.each(mishaps)('a Redis %s while tasks are waiting loses no copy', async (mishap) => {
   const writes = await acknowledgedWrites(2, { shards: { '1': ['1', '2', '3'] } })
   const { cluster } = writes
   const snapshot = writes.redis[0]?.snapshot() ?? ''
@@ -47,7 +47,7 @@ test.each(mishaps)('a Redis %s while tasks are waiting costs no copy', async (mi
 })
 
 test.each(mishaps)(
-  'a Redis %s together with the replicator that has the tasks costs no copy',
+  'a Redis %s together with the replicator that holds the tasks loses no copy',
   async (mishap) => {
     const writes = await acknowledgedWrites(2)
     const { cluster } = writes
@@ -66,7 +66,7 @@ test.each(mishaps)(
   },
 )
 
-test('tasks that were finished and come back with old data make no needles, whatever became of their blobs', async () => {
+test('finished tasks restored with old data write no needles, whatever happened to their blobs', async () => {
   const writes = await acknowledgedWrites(2)
   const { cluster } = writes
   await putSeveral(writes, 'finished')
@@ -94,7 +94,7 @@ test('tasks that were finished and come back with old data make no needles, what
   expect([await writes.wrongAt('1'), await writes.wrongAt('2')]).toEqual([[], []])
 })
 
-test('whatever happens to one Redis after the other while uploads run, no blob stays without its copies', async () => {
+test('every blob gets its copies while the Redis servers fail one after another during uploads', async () => {
   const writes = await acknowledgedWrites(3)
   const { cluster } = writes
   let replicator: Replicator = await cluster.replicate({ leaseMs })

@@ -1,4 +1,4 @@
-// The vitest configuration with which a suite meets a mutant.
+// The vitest configuration that runs a suite against a mutant.
 import { mergeConfig } from 'vitest/config'
 import { mutantPlugin } from '../../../../test-cluster/src/helpers/mutants.js'
 import { sharedSettings } from '../../../../vitest.config.js'

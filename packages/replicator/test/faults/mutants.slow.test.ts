@@ -1,11 +1,11 @@
-// The suites of a cluster are worth as much as the bugs that they find: here they meet known ones.
+// The cluster suites are only as good as the bugs they find: here they run against known ones.
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { missedMutants, requireFitting } from '@backpack/test-cluster/mutants'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { mutants } from './mutants.js'
 
-test('every mutant fits the source', () => {
+test('every mutant applies to the source', () => {
   for (const mutant of mutants) requireFitting(mutant)
 })
 

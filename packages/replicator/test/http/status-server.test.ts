@@ -1,4 +1,4 @@
-// Metrics and health while one client wants everything.
+// Metrics and health while one client tries to monopolise the server.
 // @module-tag linux
 import { send } from '@backpack/test-cluster/http-request'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
@@ -34,7 +34,7 @@ test('the requests of a connection are served one after the other', async () => 
 const greedy = '127.0.0.2'
 const other = '127.0.0.3'
 
-test('health checks are always answered, and other clients get everything', async () => {
+test('health checks always get a response, and other clients are fully served', async () => {
   const source = { metricsType: 'text/plain', metrics: () => Promise.resolve('up 1\n'), ready: () => true }
   const server = await startStatusServer(source, { host: '127.0.0.1', port: 0, log: silentLog })
   onTestFinished(() => server.close())

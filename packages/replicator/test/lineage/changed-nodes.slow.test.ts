@@ -1,4 +1,4 @@
-// A node that is not what it was is noticed, compared at once, and serves nothing meanwhile that others know better.
+// A wiped or restored node is detected, compared immediately, and serves no stale data meanwhile.
 import { requestRepair, epochRecordCodec } from '@backpack/cluster-model'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
@@ -19,7 +19,7 @@ import {
   startNodes,
 } from '../repair/store-nodes.js'
 
-/** A file counts as a copy if it is a second younger than its volume. */
+/** A file counts as a copy if it is a second newer than its volume. */
 const copyAgeMs = 1_100
 
 /** Reads wait for a replicator, however long that takes. */
@@ -52,7 +52,7 @@ async function putBack(node: StoreNode, backup: string): Promise<void> {
   await node.restart()
 }
 
-/** Returns what puts the bytes back into the same files, so that the store cannot notice it. */
+/** Returns a function that restores the bytes into the same files, so that the store cannot detect it. */
 async function takeSnapshot(path: string): Promise<() => Promise<void>> {
   const files = async () => {
     const entries = await readdir(path, { recursive: true, withFileTypes: true })
@@ -66,7 +66,7 @@ async function takeSnapshot(path: string): Promise<() => Promise<void>> {
   }
 }
 
-test('an emptied node is refilled at once', async () => {
+test('a wiped node is refilled immediately', async () => {
   const { nodes, reports, settled } = await settledShard(2)
   const before = reports.length
   await nodes[1].restartEmpty()
@@ -75,7 +75,7 @@ test('an emptied node is refilled at once', async () => {
   expect(await contentsOf(nodes[1].store)).toEqual(await contentsOf(nodes[0].store))
 })
 
-test('a store that was filled before it joined is compared at once', async () => {
+test('a store that was filled before it joined is compared immediately', async () => {
   const nodes = (await startNodes(3)) as [StoreNode, StoreNode, StoreNode]
   const { openTree, start, watch } = await begin(nodes)
   watch.snapshot = snapshotOf({ '1': nodes.slice(0, 2) })
@@ -116,7 +116,7 @@ test('an ordinary restart costs nothing', async () => {
 test.each([
   ['the same replicator', false],
   ['another replicator', true],
-])('a node that was put back never serves what was deleted since: %s', async (_, isOther) => {
+])('a restored node never serves what was deleted since: %s', async (_, isOther) => {
   const { nodes, settled, loop, start, openTree } = await settledShard(2)
   const [one, two] = nodes
   const backup = temporaryDirectory()
@@ -140,7 +140,7 @@ test.each([
 test.each([
   ['the same replicator', false],
   ['a replicator that comes later', true],
-])('a disk that went back to a snapshot never serves what was deleted since: %s', async (_, isLater) => {
+])('a disk rolled back to a snapshot never serves what was deleted since: %s', async (_, isLater) => {
   const { nodes, settled, loop, start, openTree, pastOf } = await settledShard(2, patient)
   const [one, two] = nodes
   const restore = await takeSnapshot(two.path)
@@ -206,7 +206,7 @@ test('the disk of another shard is not mixed with this one', async () => {
   expect((await two.store.get('a'))?.data.toString()).toBe('photo a')
 })
 
-test('a node that was put back answers if no other node can', async () => {
+test('a restored node responds if no other node can', async () => {
   const { nodes } = await settledShard(2)
   const [one, two] = nodes
   const backup = temporaryDirectory()
@@ -222,29 +222,25 @@ test('a node that was put back answers if no other node can', async () => {
 test.each([
   ['few', 12],
   ['more than the store names', 150],
-])(
-  '%s damaged photos are replaced from the other node when somebody notices the damage',
-  async (_, count) => {
-    const { client, release } = openHeldClient()
-    const { nodes } = await settledShard(2, {}, { nodes: client })
-    const [one, two] = nodes
-    const names = Array.from({ length: count }, (_each, at) => `damaged/${at}`)
-    for (const { store } of nodes)
-      for (const name of names) await store.put(name, Buffer.from(`photo ${name}`), { version: 7n << 16n })
-    const folder = join(two.path, 'volumes')
-    for (const file of (await readdir(folder)).filter((each) => each.endsWith('.volume'))) {
-      const bytes = (await readFile(join(folder, file))).toString('latin1')
-      const changed = Buffer.from(bytes.replaceAll('photo damaged', 'Photo damaged'), 'latin1')
-      await writeFile(join(folder, file), changed, { flag: 'r+' })
-    }
-    for (const name of names)
-      await expect(two.store.get(name)).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
-    release()
-    const isHealed = async () => (await two.store.stats()).damagedBlobs.count === 0
-    await until(isHealed, 'all photos are sound')
-    expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
-  },
-)
+])('%s damaged photos are replaced from the other node once the damage is detected', async (_, count) => {
+  const { client, release } = openHeldClient()
+  const { nodes } = await settledShard(2, {}, { nodes: client })
+  const [one, two] = nodes
+  const names = Array.from({ length: count }, (_each, at) => `damaged/${at}`)
+  for (const { store } of nodes)
+    for (const name of names) await store.put(name, Buffer.from(`photo ${name}`), { version: 7n << 16n })
+  const folder = join(two.path, 'volumes')
+  for (const file of (await readdir(folder)).filter((each) => each.endsWith('.volume'))) {
+    const bytes = (await readFile(join(folder, file))).toString('latin1')
+    const changed = Buffer.from(bytes.replaceAll('photo damaged', 'Photo damaged'), 'latin1')
+    await writeFile(join(folder, file), changed, { flag: 'r+' })
+  }
+  for (const name of names) await expect(two.store.get(name)).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
+  release()
+  const isHealed = async () => (await two.store.stats()).damagedBlobs.count === 0
+  await until(isHealed, 'all photos are sound')
+  expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
+})
 
 test('a disk that was swapped a moment ago does not take part in a repair', async () => {
   const { nodes, watch, start, openTree, loop } = await settledShard(4)
@@ -254,7 +250,7 @@ test('a disk that was swapped a moment ago does not take part in a repair', asyn
   const tree = await openTree()
   const next = start(tree)
   await until(async () => (await tree.children('/repairs'))?.length === 2, 'both shards are led')
-  // Its next answer to the replicator is due in some seconds.
+  // Its next response to the replicator is due in some seconds.
   await delay(500)
   await three.store.lineage.settle('4')
   await three.store.put('theirs', Buffer.from('theirs'), { version: hoursAgo(2) })
@@ -276,11 +272,11 @@ test('while a node has the disk of another shard, the others keep their tombston
   expect([one, two].map(({ store }) => store.tombstones.safeBeforeMs)).toEqual([0, 0])
 })
 
-test('a node that does not say whose disk it has takes no part in a repair', async () => {
+test('a node that does not report whose disk it has takes no part in a repair', async () => {
   const nodes = (await startNodes(2)) as [StoreNode, StoreNode]
   await nodes[1].store.put('foreign', Buffer.from('x'), { version: 7n << 16n })
   const { openTree, start } = await begin(nodes)
-  // As if it came up right after the question.
+  // As if it came up right after the request.
   const client = openClient()
   const getJson = client.getJson.bind(client)
   client.getJson = (node, target, signal) =>

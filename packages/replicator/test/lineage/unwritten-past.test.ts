@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { ShardEpochs } from '../../src/epochs/shard-epochs.js'
 import { openHeldClient, startNodes } from '../repair/store-nodes.js'
 
-test('what could not be written to the tree is written at the next look, also if nothing changes', async () => {
+test('a failed write to the tree is retried at the next check, even if nothing changes', async () => {
   const nodes = (await startNodes(2)).map(({ id, url }) => {
     const { hostname: host, port } = new URL(url)
     return { id, url: url.replace(/\/$/, ''), host, port: Number(port) }

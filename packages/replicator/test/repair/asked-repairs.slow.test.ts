@@ -1,4 +1,4 @@
-// Repairs that somebody asked for through the tree: real stores, a tree and a queue in files.
+// Repairs requested through the tree: real stores, with a tree and a queue in files.
 import {
   requestRepair,
   type ClusterTree,
@@ -46,7 +46,7 @@ async function settledShard(count: number) {
   return { ...cluster, ...first, nodes, tree, ask }
 }
 
-test('a comparison says what each node lacks and copies nothing; the repair after it does', async () => {
+test('a comparison reports what each node lacks and copies nothing; the repair after it does', async () => {
   const { nodes, ask, names } = await settledShard(3)
   const [one, two, three] = nodes as [StoreNode, StoreNode, StoreNode]
   for (const name of ['a', 'b', 'c']) await one.store.put(name, Buffer.from(name), { version: hoursAgo(2) })
@@ -73,7 +73,7 @@ test('a comparison says what each node lacks and copies nothing; the repair afte
   expect((await ask({ dryRun: true })).lastDryRun).toMatchObject({ equal: true })
 })
 
-test('one node alone can be completed', async () => {
+test('a single node can be repaired', async () => {
   const { nodes, ask } = await settledShard(3)
   const [one, two, three] = nodes as [StoreNode, StoreNode, StoreNode]
   await one.store.put('a', Buffer.from('a'))
@@ -81,7 +81,7 @@ test('one node alone can be completed', async () => {
   expect([await two.read('a'), (await three.read('a'))?.toString()]).toEqual([undefined, 'a'])
 })
 
-test('a node that is away is named, and so are copies that fail', async () => {
+test('an unreachable node is reported, and so are failed copies', async () => {
   const { nodes, ask } = await settledShard(3)
   await nodes[1].stop()
   const { last } = await ask()
@@ -89,7 +89,7 @@ test('a node that is away is named, and so are copies that fail', async () => {
   expect(last?.problems).toEqual([expect.stringMatching(/^server 2 was not compared completely: /)])
 })
 
-test('when the leader ends in the middle, the next one goes on and copies only the rest', async () => {
+test('when the leader stops midway, the next one continues and copies only the rest', async () => {
   const nodes = (await startNodes(2)) as [StoreNode, StoreNode]
   const { start, openTree, copyTask, tasks } = await begin(nodes)
   const trees = [await openTree(), await openTree()] as const
@@ -114,7 +114,7 @@ test('when the leader ends in the middle, the next one goes on and copies only t
   expect(tasks.length).toBe(10)
 })
 
-test('repairs that nobody asked for are not written one by one', async () => {
+test('scheduled repairs are not recorded individually', async () => {
   const nodes = await startNodes(2)
   const { start, openTree } = await begin(nodes)
   const tree = await openTree()

@@ -42,14 +42,14 @@ describe('DigestComparison', () => {
     { what: 'high half of the sum', other: bucket(1, 5, { sum: 'c4eb7091eecfef3b' }) },
     { what: 'low half of the sum', other: bucket(1, 5, { sum: 'c4eb7090eecfef3c' }) },
     { what: 'tombstones', other: bucket(1, 5, { tombstones: 1 }) },
-  ])('of another $what finds the bucket', ({ other }) => {
+  ])('with a different $what finds the bucket', ({ other }) => {
     expect(compare([bucket(1, 5), bucket(2, 1)], [other, bucket(2, 1)])).toEqual([
       `485000-1 ${other.live.count + other.tombstones.count} differs`,
       '485000-2 1 equal',
     ])
   })
 
-  test('finds what the first node has alone, and what any other has alone', () => {
+  test('finds what only the first node has, and what only another node has', () => {
     expect(
       compare(
         [bucket(1, 5), bucket(2, 4)],
@@ -66,7 +66,7 @@ describe('DigestComparison', () => {
     expect(compare([], [])).toEqual([])
   })
 
-  test('a node that was not read to its end says nothing of what did not come', () => {
+  test('a partially read node implies nothing about the unread buckets', () => {
     const comparison = new DigestComparison()
     comparison.keep(bucket(1, 5))
     comparison.keep(bucket(2, 5))

@@ -29,7 +29,7 @@ describe('compareNames', () => {
     expect(tasks([needle('a', 1)], [], [needle('a', 1)])).toEqual(['copy 7:/a 1 1+3→2'])
   })
 
-  test('what nodes have older is overwritten by the newest', () => {
+  test('older versions are overwritten by the newest', () => {
     expect(tasks([needle('a', 1)], [needle('a', 3)], [needle('a', 2)])).toEqual([
       'copy 7:/a 3 2→1',
       'copy 7:/a 3 2→3',
@@ -47,7 +47,7 @@ describe('compareNames', () => {
     expect(tasks([needle('a', 2, { tombstone: true })], [needle('a', 3)])).toEqual(['copy 7:/a 3 2→1'])
   })
 
-  test('of one version the tombstone wins, then the greater checksum', () => {
+  test('at equal versions the tombstone wins, then the greater checksum', () => {
     const deleted = needle('a', 1, { tombstone: true, checksum: 0 })
     expect(tasks([needle('a', 1, { checksum: 9 })], [deleted])).toEqual(['delete 7:/a 1 2→1'])
     expect(tasks([needle('a', 1, { checksum: 9 })], [needle('a', 1, { checksum: 10 })])).toEqual([
@@ -63,7 +63,7 @@ describe('compareNames', () => {
     expect(compareNeedles(old, { ...old })).toBe(0)
   })
 
-  test('names become targets', () => {
+  test('names become request targets', () => {
     expect(tasks([needle('a b?w=1/\u{1f408}:%', 1)], [])).toEqual([
       'copy 7:/a%20b%3Fw%3D1/%F0%9F%90%88%3A%25 1 1→2',
     ])

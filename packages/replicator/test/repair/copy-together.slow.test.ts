@@ -1,4 +1,4 @@
-// A repair copies small photos in few requests. The copies are the same as those that are made one by one.
+// A repair copies small photos in batches. The copies are the same as those that are made one by one.
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { until } from '@backpack/test-cluster/until'
 import { LocalCluster, type LocalClusterOptions, versionOf } from '@backpack/test-cluster/local-cluster'
@@ -56,7 +56,7 @@ test('a node without photos gets them in few requests', async () => {
   await cluster.replicate(repairsSoon)
   await untilEqual(cluster, names, '2')
   await expect.poll(() => postsTo(cluster, '2')).toBeGreaterThan(0)
-  // Only the large one goes alone.
+  // Only the large one is sent singly.
   await expect.poll(() => putsTo(cluster, '2')).toBe(1)
 })
 
@@ -72,7 +72,7 @@ test.each(['1', '2'])('if node %s is of an earlier release, one by one', async (
   await cluster.replicate(repairsSoon)
   const plain = names.filter((name) => name !== 'with-details')
   await untilEqual(cluster, plain, '2')
-  // Those of a later release were gathered on their way.
+  // Photos sent to a node of a later release were batched.
   if (earlier === '2') await expect.poll(() => putsTo(cluster, '2')).toBeGreaterThanOrEqual(plain.length)
 })
 

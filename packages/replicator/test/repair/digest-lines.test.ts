@@ -18,7 +18,7 @@ test.each([
   if (isPlain) expect(read).toEqual(entryLineSchema.parse(JSON.parse(line)))
 })
 
-test('what is no JSON is not read', () => {
+test('invalid JSON is rejected', () => {
   for (const line of [
     '',
     '{}',

@@ -1,4 +1,4 @@
-// What a killed coordinator gave to only one node reaches the others without waiting for the regular round.
+// What a killed coordinator sent to only one node reaches the others without waiting for the scheduled repair.
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
@@ -12,7 +12,7 @@ function coordinators(...ids: string[]) {
 }
 
 test.each(['alone', 'with the leader of the shard', 'with a node'])(
-  'the nodes are compared once after a coordinator has ended %s',
+  'the nodes are compared once after a coordinator has exited %s',
   async (how) => {
     const nodes = (await startNodes(2)) as [StoreNode, StoreNode]
     const [one, two] = nodes
@@ -45,7 +45,7 @@ test.each(['alone', 'with the leader of the shard', 'with a node'])(
   },
 )
 
-test('a coordinator that starts costs nothing, and one that ends during a comparison needs another one', async () => {
+test('a coordinator that starts costs nothing, and one that exits during a comparison needs another one', async () => {
   const { openTree } = await begin([])
   const ended = new EndedCoordinators(await openTree(), '1')
   await ended.follow(coordinators('a'))

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { ComparedBucket } from '../../src/repair/compare-digests.js'
 import { planSlices } from '../../src/repair/plan-slices.js'
 
-/** `=` and a number is a bucket of so many names that does not differ, the number alone one that does. */
+/** `=` and a number is an equal bucket with that many names; a bare number is a bucket that differs. */
 function plan(buckets: string, namesMax = 10): string[] {
   const compared: ComparedBucket[] = buckets.split(' ').map((text, at) => {
     return { bucket: at + 1, names: Number(text.replace('=', '')), differs: !text.startsWith('=') }

@@ -1,4 +1,4 @@
-// A replicator that cannot do anything about a shard must not try all the time.
+// A replicator that cannot do anything about a shard must not retry in a busy loop.
 import type { NodeClient } from '@backpack/store-client'
 import { lineageTarget } from '@backpack/protocol'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
@@ -8,10 +8,10 @@ import { expect, test } from 'vitest'
 import { begin, neverMs } from './loop-of-stores.js'
 import { openClient, startNodes } from './store-nodes.js'
 
-/** Long enough for hundreds of tries without a pause. */
+/** Long enough for hundreds of attempts without a pause. */
 const someTimeMs = 500
 
-test('a node that needs a repair and is away is asked at each look, and no look follows because of that', async () => {
+test('an unreachable needs-repair node is probed at each check, which triggers no further check', async () => {
   const nodes = await startNodes(2)
   const [, two] = nodes as [StoreNode, StoreNode]
   await two.stop()
@@ -28,7 +28,7 @@ test('a node that needs a repair and is away is asked at each look, and no look 
   expect(asked.length).toBeLessThan(20)
 })
 
-test('a shard is not compared again and again if a store does not take what came out', async () => {
+test('a shard is not compared repeatedly if a store rejects the result', async () => {
   const nodes = await startNodes(2)
   const { start, openTree } = await begin(nodes)
   const client = openClient()

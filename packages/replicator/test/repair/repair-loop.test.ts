@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 import { begin, neverMs, snapshotOf } from './loop-of-stores.js'
 import { contentsOf, hoursAgo, startNodes } from './store-nodes.js'
 
-/** Queues more for the node than is kept for it. */
+/** Queues more tasks for the node than its limit. */
 async function overflow(queue: ReplicationQueue, to: string): Promise<void> {
   for (let number = 0; number < 4; number++) {
     await queue.push([{ op: 'copy', shard: '1', path: `/n${number}`, version: undefined, from: ['1'], to }])
@@ -17,7 +17,7 @@ async function overflow(queue: ReplicationQueue, to: string): Promise<void> {
 
 const needing = async (queue: ReplicationQueue) => Object.keys((await queue.figures()).needsRepair)
 
-test('a node that needs a repair is refilled at once, with what is brand-new too, and needs none any more', async () => {
+test('a needs-repair node is refilled immediately, including the newest photos, and is then unmarked', async () => {
   const nodes = await startNodes(3)
   const [one, two, three] = nodes as [StoreNode, StoreNode, StoreNode]
   for (let number = 0; number < 20; number++) await one.store.put(`n${number}`, Buffer.from('photo'))
@@ -28,11 +28,11 @@ test('a node that needs a repair is refilled at once, with what is brand-new too
   await until(async () => (await needing(queue)).length === 0, 'no node needs a repair')
   expect(await contentsOf(three.store)).toEqual(await contentsOf(one.store))
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
-  // A node that first answers after this repair has begun causes another one.
+  // A node that first responds after this repair has begun causes another one.
   expect(reports[0]).toMatchObject({ shard: '1', copied: 42, failed: 0, complete: true })
 })
 
-test('a node that needs a repair and is away waits until it is back; until then no tasks are kept for it', async () => {
+test('an unreachable needs-repair node waits until it is back; until then no tasks are stored for it', async () => {
   const nodes = await startNodes(2)
   const [one, two] = nodes as [StoreNode, StoreNode]
   await one.store.put('a', Buffer.from('photo'))
@@ -52,7 +52,7 @@ test('a node that needs a repair and is away waits until it is back; until then 
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
 })
 
-test('a repair in which something failed is not the end of it: it is tried again', async () => {
+test('a repair with failures is retried', async () => {
   const nodes = await startNodes(2)
   const [one, two] = nodes as [StoreNode, StoreNode]
   for (const name of ['a', 'b', 'c']) await one.store.put(name, Buffer.from('photo'))
@@ -74,7 +74,7 @@ test('a repair in which something failed is not the end of it: it is tried again
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
 })
 
-test('a repair that fails because a node was restarted meanwhile goes on at once', async () => {
+test('a repair that fails because a node was restarted meanwhile resumes immediately', async () => {
   const nodes = await startNodes(2)
   const [one, two] = nodes as [StoreNode, StoreNode]
   const { queue, start, openTree, copyTask } = await begin(nodes)
@@ -98,7 +98,7 @@ test('a repair that fails because a node was restarted meanwhile goes on at once
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
 })
 
-test('in the regular round old differences are repaired, and young ones left to the queue', async () => {
+test('a scheduled repair fixes old differences and leaves recent ones to the queue', async () => {
   const nodes = await startNodes(2)
   const [one, two] = nodes as [StoreNode, StoreNode]
   const { start, openTree, names } = await begin(nodes)
@@ -150,7 +150,7 @@ test('of two replicators one repairs a shard, and the other when the first is go
   expect(first.reports.length).toBe(done)
 })
 
-test('a replicator that takes a shard over does not wait for its next look', async () => {
+test('a replicator that takes a shard over does not wait for its next check', async () => {
   const nodes = await startNodes(2)
   const { start, openTree } = await begin(nodes)
   const first = start(await openTree(), { repairEveryMs: 50 })
@@ -163,7 +163,7 @@ test('a replicator that takes a shard over does not wait for its next look', asy
   await until(() => second.reports.length > 0, 'the second one repairs')
 })
 
-test('a shard that is added is repaired, one that is removed no more', async () => {
+test('an added shard is repaired, and a removed one no longer is', async () => {
   const nodes = await startNodes(4)
   const { start, openTree, watch } = await begin(nodes.slice(0, 2))
   const { reports } = start(await openTree(), { repairEveryMs: 50 })
@@ -176,7 +176,7 @@ test('a shard that is added is repaired, one that is removed no more', async () 
   expect(shards().filter((shard) => shard === '1').length).toBe(count)
 })
 
-test('closing ends a repair under way, and the turn is free', async () => {
+test('closing stops a running repair and releases the lock', async () => {
   const nodes = await startNodes(2)
   const [one] = nodes as [StoreNode]
   for (let number = 0; number < 50; number++) await one.store.put(`n${number}`, Buffer.from('photo'))

@@ -1,4 +1,4 @@
-// One shard made equal, with real stores. What a copy does is the business of others: these are plain ones.
+// Repair of one shard, with real stores. Copy behaviour is tested elsewhere: these are plain copies.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
@@ -56,7 +56,7 @@ async function expectEqual(nodes: readonly StoreNode[]): Promise<void> {
   for (const other of others) expect(other).toEqual(first)
 }
 
-/** A node that answers as `listener` says. */
+/** A node that responds through `listener`. */
 async function falseNode(id: string, listener: RequestListener): Promise<ServerNode> {
   const port = await listenOnFreePort(createServer(listener))
   return { id, host: '127.0.0.1', port, url: `http://127.0.0.1:${port}` }
@@ -110,7 +110,7 @@ test('each node gets what it lost from the others', async () => {
   await expectEqual(nodes)
 })
 
-test('overwrites go to the newer, deletes to where the blob still is, on whichever node they are', async () => {
+test('overwrites and deletes are propagated, whichever node has them', async () => {
   const nodes = await startNodes(2)
   const [one, two] = nodes as [StoreNode, StoreNode]
   await putOn(nodes, 'a', 'old', hoursAgo(9))
@@ -132,7 +132,7 @@ test('overwrites go to the newer, deletes to where the blob still is, on whichev
   }
 })
 
-test('what is younger than the time given is left to the queue', async () => {
+test('writes newer than the given time are left to the queue', async () => {
   const nodes = await startNodes(2)
   await putOn(nodes.slice(0, 1), 'young', 'x', hoursAgo(1))
   await putOn(nodes.slice(0, 1), 'old', 'x', hoursAgo(3))
@@ -156,7 +156,7 @@ test('photos from a clock that ran ahead are copied, also to a node that has not
   expect(await repair({ beforeMs: settledMs })).toMatchObject({ differing: 0, copied: 0, deleted: 0 })
 })
 
-test('a needle that a read found damaged is healed', async () => {
+test('a needle that a read found damaged is repaired', async () => {
   const nodes = await startNodes(2)
   const [one] = nodes as [StoreNode]
   await putOn(nodes, 'a', 'x'.repeat(100), hoursAgo(1))
@@ -170,7 +170,7 @@ test('a needle that a read found damaged is healed', async () => {
   await expectEqual(nodes)
 })
 
-test('damage that the scrub finds is healed before anybody reads it, and deletions are remembered again', async () => {
+test('damage that the scrub finds is repaired before anybody reads it, and deletions are remembered again', async () => {
   const nodes = await startNodes(2, { scrubDays: 0.000_001 })
   const [one] = nodes as [StoreNode]
   for (const name of ['photo', 'deleted', 'sound']) await putOn(nodes, name, 'x'.repeat(100), hoursAgo(2))
@@ -192,7 +192,7 @@ test('damage that the scrub finds is healed before anybody reads it, and deletio
   expect(await repair()).toMatchObject({ differing: 0, copied: 0, deleted: 0 })
 })
 
-test('much that differs is listed in slices, a large bucket in parts', async () => {
+test('large differences are listed in slices, a large bucket in parts', async () => {
   const nodes = await startNodes(2)
   const version = hoursAgo(5)
   for (let number = 0; number < 30; number++) {
@@ -205,7 +205,7 @@ test('much that differs is listed in slices, a large bucket in parts', async () 
   await expectEqual(nodes)
 })
 
-describe('a crowded hour of which a node has nothing', () => {
+describe('a busy hour of which a node has nothing', () => {
   const names = Array.from({ length: 50 }, (_, number) => `n${number}`)
   const limits = { sliceNamesMax: 20, pageBytesMax: 1_000 }
   const version = hoursAgo(5)
@@ -231,7 +231,7 @@ describe('a crowded hour of which a node has nothing', () => {
     await expectEqual(nodes)
   })
 
-  test('is finished in slices if its listing breaks off', async () => {
+  test('is finished in slices if its listing is interrupted', async () => {
     const { nodes, repair } = await crowded()
     const client = openClient()
     let listings = 0
@@ -245,7 +245,7 @@ describe('a crowded hour of which a node has nothing', () => {
   })
 })
 
-test('a node that makes a digest for somebody else is asked again', async () => {
+test('a node that is computing a digest for another client is retried', async () => {
   const nodes = await startNodes(2)
   await putOn(nodes.slice(0, 1), 'a', 'x', hoursAgo(1))
   const { repair } = setUp(nodes)
@@ -258,7 +258,7 @@ test('a node that makes a digest for somebody else is asked again', async () => 
   expect(await repair({ nodes: { getStream } })).toMatchObject({ copied: 1, complete: true })
 })
 
-test('a node that is away is said; the others are made equal', async () => {
+test('an unreachable node is reported; the others are repaired', async () => {
   const nodes = await startNodes(3)
   const [first, second, third] = nodes as [StoreNode, StoreNode, StoreNode]
   await putOn([third], 'a', 'x', hoursAgo(1))
@@ -290,7 +290,7 @@ test.each([
   },
   { what: 'has no end', line: '{"bucket"' },
   { what: 'never ends', line: 'x'.repeat(100_000) },
-])('a digest that $what leaves its node out', async ({ line }) => {
+])('a digest that $what excludes its node', async ({ line }) => {
   const nodes = await startNodes(2)
   await putOn(nodes.slice(0, 1), 'a', 'x', hoursAgo(1))
   const broken = await falseNode('9', (_request, response) => response.end(line))
@@ -304,33 +304,30 @@ test.each([
   { what: 'breaks off', end: (line: string) => [line.slice(0, 30)] },
   { what: 'breaks off behind a line', end: (line: string) => [line] },
   { what: 'has nonsense in it', end: (line: string) => [line, '{"name":"b"}\n'] },
-])(
-  'a listing that $what leaves its node out, and nothing is done for what it said',
-  async ({ what, end }) => {
-    const nodes = await startNodes(2)
-    await putOn(nodes, 'a', 'x', hoursAgo(1))
-    const broken = await falseNode('9', (request, response) => {
-      if (request.url?.startsWith('/-/digest?') === true) {
-        response.end()
-        return
-      }
-      const line = JSON.stringify({
-        name: 'evil',
-        version: 'f'.repeat(16),
-        checksum: '00000000',
-        tombstone: true,
-      })
-      for (const piece of end(`${line}\n`)) response.write(piece)
-      if (what.startsWith('breaks')) setImmediate(() => response.destroy())
-      else response.end()
+])('a listing that $what excludes its node, and its entries are ignored', async ({ what, end }) => {
+  const nodes = await startNodes(2)
+  await putOn(nodes, 'a', 'x', hoursAgo(1))
+  const broken = await falseNode('9', (request, response) => {
+    if (request.url?.startsWith('/-/digest?') === true) {
+      response.end()
+      return
+    }
+    const line = JSON.stringify({
+      name: 'evil',
+      version: 'f'.repeat(16),
+      checksum: '00000000',
+      tombstone: true,
     })
-    const { repair, tasks } = setUp([...nodes, broken])
-    expect(await repair()).toMatchObject({ differing: 1, complete: false, unreachable: [{ nodeId: '9' }] })
-    expect(tasks).toEqual([])
-  },
-)
+    for (const piece of end(`${line}\n`)) response.write(piece)
+    if (what.startsWith('breaks')) setImmediate(() => response.destroy())
+    else response.end()
+  })
+  const { repair, tasks } = setUp([...nodes, broken])
+  expect(await repair()).toMatchObject({ differing: 1, complete: false, unreachable: [{ nodeId: '9' }] })
+  expect(tasks).toEqual([])
+})
 
-test('each node makes one digest if no version is from the future', async () => {
+test('each node computes one digest if no version is from the future', async () => {
   const nodes = await startNodes(2)
   await putOn(nodes.slice(0, 1), 'a', 'x', hoursAgo(1))
   const client = openClient()
@@ -341,7 +338,7 @@ test('each node makes one digest if no version is from the future', async () => 
   }
   const { repair } = setUp(nodes)
   expect(await repair({ nodes: { getStream } })).toMatchObject({ copied: 1, complete: true })
-  // The store keeps the digest behind a total for the next request.
+  // The store caches the digest behind a total for the next request.
   const digests = asked.filter((path) => path.startsWith('/-/digest?'))
   expect(digests.filter((path) => !path.endsWith('&total=1'))).toHaveLength(2)
 })
@@ -391,7 +388,7 @@ test('copies that fail are counted, and the others made', async () => {
   expect(report).toMatchObject({ copied: 8, failed: 2, complete: true })
 })
 
-test('a node for which every copy fails is left out after some', async () => {
+test('a node for which every copy fails is excluded after a few failures', async () => {
   const nodes = await startNodes(3)
   for (let number = 0; number < 12; number++) await putOn(nodes.slice(0, 1), `n${number}`, 'x', hoursAgo(1))
   const { repair, copyTask, tasks } = setUp(nodes)
@@ -409,7 +406,7 @@ test('a node for which every copy fails is left out after some', async () => {
   expect(tasks.every(({ to }) => to === '3')).toBe(true)
 })
 
-test('no more copies are made at once than the limit', async () => {
+test('concurrent copies do not exceed the limit', async () => {
   const nodes = await startNodes(2)
   for (let number = 0; number < 50; number++) await putOn(nodes.slice(0, 1), `n${number}`, 'x', hoursAgo(1))
   const { repair } = setUp(nodes)
@@ -427,7 +424,7 @@ test('no more copies are made at once than the limit', async () => {
   expect(most).toBe(3)
 })
 
-test('a repair that may not go on, or is aborted, ends and says that it is not complete', async () => {
+test('a repair that may not continue, or is aborted, stops and reports that it is incomplete', async () => {
   const nodes = await startNodes(2)
   for (let number = 0; number < 20; number++) await putOn(nodes.slice(0, 1), `n${number}`, 'x', hoursAgo(1))
   const { repair, copyTask, tasks } = setUp(nodes)

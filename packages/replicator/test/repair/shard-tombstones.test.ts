@@ -1,11 +1,11 @@
-// What the nodes of a shard say about their tombstones, taken together.
+// The combined tombstone state that the nodes of a shard report.
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { queryTombstones } from '../../src/repair/shard-tombstones.js'
 
 const dayMs = 86_400_000
 
-/** A stats answer for each node, or an error. */
+/** A stats response for each node, or an error. */
 function ask(answers: readonly unknown[]) {
   const nodes = answers.map((_, at) => ({ id: String(at), host: 'h', port: 1, url: 'http://h:1' }))
   const getJson = async ({ id }: { id: string }) => {
@@ -42,7 +42,7 @@ test.each([
     canBeLeftOut: true,
   },
   { what: 'does not answer', answer: new ClusterError('NODE_AWAY', 'gone'), canBeLeftOut: true },
-])('a node that $what is in the way', async ({ what, answer, canBeLeftOut }) => {
+])('a node that $what blocks dropping tombstones', async ({ what, answer, canBeLeftOut }) => {
   const said = await ask([{ tombstonesSafeBeforeMs: 5 }, answer])
   expect(said).toMatchObject({ droppedBeforeMs: 5, canBeLeftOut })
   expect(said.obstacle).toContain(`store 1 ${what}`)

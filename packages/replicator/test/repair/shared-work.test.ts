@@ -16,7 +16,7 @@ function withReplicators(snapshot: ClusterSnapshot, count: number): ClusterSnaps
   return { ...snapshot, daemons: Array.from({ length: count }, () => replicator) }
 }
 
-test('a replicator that comes later gets its share, and the first one all when it is gone', async () => {
+test('a replicator that joins later gets its share, and the first gets all shards when it leaves', async () => {
   const nodes = await startNodes(shardIds.length)
   const { start, openTree, watch } = await begin(nodes)
   const own: Record<string, readonly StoreNode[]> = {}

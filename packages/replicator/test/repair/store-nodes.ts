@@ -34,7 +34,7 @@ export function openClient(): HttpNodeClient {
   return client
 }
 
-/** A store holds each lineage request for seconds. This client's requests wait until release() instead, and only briefly after that. */
+/** A store holds each epoch history request for seconds. This client's wait until release() instead, then only briefly. */
 export function openHeldClient() {
   const client = openClient()
   const getJson = client.getJson.bind(client)
@@ -48,7 +48,7 @@ export function openHeldClient() {
   return { client, release: () => void (isReleased = true) }
 }
 
-/** Copies as a replicator does, without its care; `tasks` remembers what it was asked. */
+/** Copies as a replicator does, without its checks; `tasks` records the requested tasks. */
 export function plainCopies(nodes: readonly ServerNode[], client: HttpNodeClient) {
   const tasks: Task[] = []
   const copyTask: CopyTask = async (task) => {
@@ -70,7 +70,7 @@ export function plainCopies(nodes: readonly ServerNode[], client: HttpNodeClient
   return { tasks, copyTask, names: () => tasks.map(({ path }) => nameOfPath(path)).sort() }
 }
 
-/** A version of so many hours before now. */
+/** A version from this many hours ago. */
 export function hoursAgo(hours: number, ms = 0): bigint {
   return (BigInt(Date.now() - Math.round(hours * hourMs) + ms) << 16n) | 1n
 }

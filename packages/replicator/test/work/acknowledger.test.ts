@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Acknowledger } from '../../src/work/acknowledger.js'
 
-test('what ends while a batch is on its way makes the next one, and each hears of its own', async () => {
+test('tasks that finish while a batch is in flight form the next batch, and each gets its own result', async () => {
   const batches: (readonly string[])[] = []
   const answers: ((error?: Error) => void)[] = []
   const acknowledger = new Acknowledger({

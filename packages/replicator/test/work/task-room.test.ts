@@ -4,19 +4,19 @@ import { roomFor } from '../../src/work/task-room.js'
 const room = (concurrency: number, underWay: string[], away: string[] = []) =>
   roomFor({ concurrency, underWay, away })
 
-test('an idle replicator claims half of its slots, for they may all be for one target', () => {
+test('an idle replicator claims half of its slots, because they may all be for one target', () => {
   expect(room(16, [])).toEqual({ limit: 8, exceptTo: [] })
   expect(room(5, [])).toEqual({ limit: 3, exceptTo: [] })
   expect(room(1, [])).toEqual({ limit: 1, exceptTo: [] })
 })
 
-test('a target with half of the slots is left out, and the others get the rest', () => {
+test('a target with half of the slots is excluded, and the others get the rest', () => {
   const underWay = Array.from({ length: 8 }, () => 'slow')
   expect(room(16, underWay)).toEqual({ limit: 8, exceptTo: ['slow'] })
   expect(room(16, [...underWay, 'other', 'other'])).toEqual({ limit: 6, exceptTo: ['slow'] })
 })
 
-test('targets that are away are left out', () => {
+test('unreachable targets are excluded', () => {
   expect(room(16, ['2', '2'], ['2', '3'])).toEqual({ limit: 8, exceptTo: ['2', '3'] })
 })
 
@@ -25,7 +25,7 @@ test('nothing is claimed without a free slot', () => {
   expect(room(1, ['a']).limit).toBe(0)
 })
 
-test('however claims fall out, no target gets more than half of the slots', () => {
+test('for any sequence of claims, no target gets more than half of the slots', () => {
   for (const concurrency of [1, 2, 3, 4, 7, 16]) {
     let underWay: string[] = []
     for (let round = 0; round < 50; round++) {
