@@ -50,7 +50,7 @@ function withReads(wrap: (file: DiskFile, path: string) => DiskFile['read']): Di
 test.each([
   ['erasure', { eraseAfterMs: 200 }],
   ['compaction', {}],
-])('a photo that %s destroys after the snapshot is made up for by the next pass', async (how, options) => {
+])('if %s destroys a photo after the snapshot, the next pass makes up for it', async (how, options) => {
   const { store, copier, snapshot, restored, volume } = await setUp(options)
   await store.put('cat', photo('old'))
   await store.put('dog', photo('dog'))
@@ -121,7 +121,7 @@ test.each([
   expect(await restored(second)).toEqual({ cat: 'cat', dog: 'dog' })
 })
 
-test('an unreadable sector costs only its photo', async () => {
+test('an unreadable sector loses only its own photo', async () => {
   const { store, copier, snapshot, restored } = await setUp()
   await store.put('cat', photo('cat'))
   await store.put('dog', photo('dog'))

@@ -1,12 +1,12 @@
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { type CommandResult, type RunningCommand, startCommand } from '@backpack/test-cluster/run-command'
 
-/** Runs `backpack` to its end, with `input` as its standard input. For `serve`, use it only where the start is refused. */
+/** Runs `backpack` to completion, with `input` as its standard input. For `serve`, use it only where the start is refused. */
 export function backpack(args: readonly string[], input?: string | Buffer): Promise<CommandResult> {
   return runHosted('backpack', args, { input })
 }
 
-/** A served directory that may use the whole disk and is not compacted by itself unless `args` say otherwise; `url` ends with a slash. */
+/** A served directory that may use the whole disk and is not compacted automatically unless `args` say otherwise; `url` ends with a slash. */
 export async function startServe(
   directory: string,
   args: readonly string[] = [],

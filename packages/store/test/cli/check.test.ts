@@ -16,7 +16,7 @@ async function smallStore(): Promise<string> {
   return path
 }
 
-test('check says that a sound store is sound, and exits with 0', async () => {
+test('check reports an intact store as intact, and exits with 0', async () => {
   const { code, stdout, stderr } = await backpack(['check', await smallStore()])
   expect(stderr).toBe('')
   expect(stdout.split('\n').slice(0, 2).join('\n')).toMatch(
@@ -26,7 +26,7 @@ test('check says that a sound store is sound, and exits with 0', async () => {
   expect(code).toBe(0)
 })
 
-test('check names damage with its offset, and exits with 1; --json has it for machines', async () => {
+test('check reports damage with its offset, also with --json, and exits with 1', async () => {
   const path = await smallStore()
   const volume = join(path, 'volumes', '00000001.volume')
   const bytes = readFileSync(volume)
@@ -54,7 +54,7 @@ test('check works beside a running daemon, whose unfinished writes are no damage
   expect(await (await fetch(`${url}new`)).text()).toBe('new')
 })
 
-test('check of what is no store fails with a reason', async () => {
+test('check fails with a reason on a path that is not a store', async () => {
   const { code, stderr } = await backpack(['check', temporaryDirectory()])
   expect(stderr).toContain('is not a store')
   expect(code).toBe(1)

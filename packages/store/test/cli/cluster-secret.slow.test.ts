@@ -26,7 +26,7 @@ function fileWith(text: string, name = 'secret'): string {
   return path
 }
 
-test('with a secret uploads and reads of those who have it work, and nobody else writes', async () => {
+test('with a secret, its holders can upload and read, and nobody else can write', async () => {
   const secretFile = fileWith(`${secret}\n`)
   const photo = fileWith('meow', 'cat.jpg')
   const large = fileWith('x'.repeat(2_000_000), 'large.bin')
@@ -65,7 +65,7 @@ test('with a secret uploads and reads of those who have it work, and nobody else
   expect(stderr).not.toContain('Warning')
 })
 
-describe('each combination of protective options is safe, says what it leaves open, or is refused', () => {
+describe('each combination of protective options is safe, warns of what it leaves open, or is refused', () => {
   const unsafe = /^Warning: (.*)$/m
   const everything = 'whoever reaches 0.0.0.0 on this port can read, overwrite and delete every blob.'
   const sentHere = 'clients that a gateway sends here can overwrite and delete every blob.'
@@ -84,7 +84,7 @@ describe('each combination of protective options is safe, says what it leaves op
     { beyond: true, options: ['secret', 'closed'], warns: undefined },
     { beyond: true, options: ['secret', 'token'], warns: undefined, says: openReads },
     { beyond: true, options: ['secret', 'token', 'closed'], warns: undefined },
-  ])('$options, beyond the machine: $beyond', async ({ beyond, options, warns, says }) => {
+  ])('$options, non-loopback: $beyond', async ({ beyond, options, warns, says }) => {
     const stderr = await notesOfServe(options, beyond)
     expect(unsafe.exec(stderr)?.[1]).toBe(warns)
     expect(stderr.includes(openReads)).toBe(says !== undefined)
@@ -95,7 +95,7 @@ describe('each combination of protective options is safe, says what it leaves op
     { beyond: true, options: ['closed'], needs: '--cluster-secret-file or --redirect-token-file' },
     { beyond: true, options: ['token'], needs: '--cluster-secret-file' },
     { beyond: true, options: ['token', 'closed'], needs: '--cluster-secret-file' },
-  ])('$options, beyond the machine: $beyond, needs more', async ({ beyond, options, needs }) => {
+  ])('$options, non-loopback: $beyond, requires another option', async ({ beyond, options, needs }) => {
     const directory = join(temporaryDirectory(), 'store')
     const result = await backpack(['serve', directory, '--port', '0', ...argumentsOf(options, beyond)])
     expect(result).toMatchObject({
@@ -155,7 +155,7 @@ function argumentsOf(options: readonly string[], beyond: boolean): string[] {
   return beyond ? ['--host', '0.0.0.0', ...chosen] : chosen
 }
 
-test('the command line of 2013 serves, and takes the options, too', async () => {
+test('the 2013 command line serves, and accepts these options too', async () => {
   const directory = temporaryDirectory()
   const options = ['--redirect-token-file', fileWith('the token of redirects'), '--refuse-unsigned-reads']
   const running = startCommand('backpack', [directory, '127.0.0.1', '0', '--reserve-bytes', '0', ...options])
@@ -195,7 +195,7 @@ test.each([
   expect(fs.existsSync(directory)).toBe(false)
 })
 
-test('an import through a store with a secret signs what it asks, and says why it is refused', async () => {
+test('an import through a store with a secret signs its requests, and reports why it is refused', async () => {
   const root = temporaryDirectory()
   fs.writeFileSync(join(root, 'cat.jpg'), 'meow')
   fs.writeFileSync(join(root, 'large.bin'), Buffer.alloc(2_500_000, 7))
@@ -220,7 +220,7 @@ test('an import through a store with a secret signs what it asks, and says why i
   expect(again).toMatchObject({ code: 0, stdout: 'Imported 0 blobs (0 B), 2 there already\n' })
 })
 
-test('the line to try a store with is one that it takes', async () => {
+test('the store accepts the sample command that it prints', async () => {
   const secretFile = fileWith(secret)
   const { running, url } = await startServe(temporaryDirectory(), ['--cluster-secret-file', secretFile])
   const [, line = ''] = await running.printed(/Try it: echo hello \| backpack (.*) && curl .*/)
@@ -233,7 +233,7 @@ test('the line to try a store with is one that it takes', async () => {
   expect(await (await fetch(`${url}hello.txt`)).text()).toBe('hello\n')
 })
 
-test('an import into a directory has nobody to sign for', async () => {
+test('an import into a directory has no requests to sign', async () => {
   const args = [
     'import',
     temporaryDirectory(),

@@ -7,7 +7,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 
-test('backpack-add makes a store and registers volume after volume', async () => {
+test('backpack-add creates a store and registers one volume after another', async () => {
   const path = join(temporaryDirectory(), 'new')
   for (const id of [1, 2]) {
     const { code, stdout } = await runHosted('backpack-add', [path])
@@ -42,7 +42,7 @@ test('backpack-upload stores a file and prints its URL', async () => {
   expect((await store.get('c d é.jpg'))?.data.toString()).toBe('localhost')
 })
 
-test('backpack-upload exits 1 for a missing file, a bad port, no daemon and a refusal', async () => {
+test('backpack-upload exits 1 for a missing file, a bad port, no daemon and an error response', async () => {
   const { port } = await runDaemon()
   const file = join(temporaryDirectory(), 'file')
   fs.writeFileSync(file, 'x')
@@ -92,7 +92,7 @@ test('backpack-get-file-info finds a blob beside a running daemon', async () => 
   expect(missing).toMatchObject({ code: 1, stdout: '', stderr: 'There is no blob named b.\n' })
 })
 
-test('backpack-restore-from-log writes a lost index log anew and says that no key map is stored', async () => {
+test('backpack-restore-from-log rebuilds a lost index log and says that no key map is stored', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put('a', Buffer.from('1'))

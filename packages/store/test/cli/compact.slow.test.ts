@@ -29,7 +29,7 @@ async function expectKept(path: string): Promise<void> {
   await store.close()
 }
 
-test('half of a stopped store comes back, as the dry run said', async () => {
+test('half the space of a stopped store is reclaimed, as the dry run predicted', async () => {
   const path = await halfDeletedStore()
   const before = bytesOnDisk(path)
   const planned = await backpack(['compact', path, '--dry-run'])
@@ -54,7 +54,7 @@ test('half of a stopped store comes back, as the dry run said', async () => {
   await expectKept(path)
 })
 
-test('beside a running store it says --url, and through that the space comes back', async () => {
+test('beside a running store it suggests --url, which reclaims the space', async () => {
   const path = await halfDeletedStore()
   const secretFile = join(temporaryDirectory(), 'secret')
   writeFileSync(secretFile, 'correct horse battery staple', { mode: 0o600 })
@@ -138,7 +138,7 @@ test('a volume with a damaged header stays, and the command says why', async () 
   expect(code).toBe(1)
 })
 
-test('a disk without room: the command says how much is lacking', async () => {
+test('on a full disk the command reports how much space is missing', async () => {
   const path = await halfDeletedStore()
   const files = {
     ...nodeDiskFiles,
@@ -164,7 +164,7 @@ test.each([
   expect(code).toBe(2)
 })
 
-test('an address that cannot be meant is refused, and an answer that is not that of a store explained', async () => {
+test('an invalid address is refused, and a response that is not from a store is explained', async () => {
   const { url } = await runDaemon()
   const both = await backpack(['compact', 'x', '--url', url])
   expect(both).toMatchObject({ code: 2, stderr: 'give a data directory or --url, not both\n' })
@@ -186,7 +186,7 @@ test('an address that cannot be meant is refused, and an answer that is not that
   expect(broken.stderr).toContain(`http://127.0.0.1:${port} cannot be reached`)
 })
 
-test('a directory without a store stays as it is', async () => {
+test('a directory without a store is left unchanged', async () => {
   const path = join(temporaryDirectory(), 'mistyped')
   const { code, stderr } = await backpack(['compact', path])
   expect(stderr).toContain('FORMAT_UNKNOWN')

@@ -35,7 +35,7 @@ async function overwritten(): Promise<string> {
   return path
 }
 
-test('it names old bytes with their place, says what to do, and exits with 1', async () => {
+test('it reports old bytes with their location, says what to do, and exits with 1', async () => {
   const path = await overwritten()
   const { code, stdout } = await backpack(['erased', path, 'cat.jpg'])
   expect(code).toBe(1)
@@ -50,7 +50,7 @@ test('it names old bytes with their place, says what to do, and exits with 1', a
   expect(await reportOn(path, 'dog.jpg')).toMatchObject({ code: 0, needles: [{ state: 'present' }] })
 })
 
-test('beside a running store it says until when they will be gone, and then that they are', async () => {
+test('beside a running store it reports the erasure deadline, and later that the bytes are gone', async () => {
   const path = await overwritten()
   const { url } = await startServe(path, ['--erase-after', '1h'])
   expect((await fetch(`${url}dog.jpg`, { method: 'DELETE' })).ok).toBe(true)
@@ -105,7 +105,7 @@ test('after `backpack rebuild` and without the tombstone, an erased blob does no
   expect((await (await openStore({ path })).get('a'))?.data.toString()).toBe('an old photo from elsewhere')
 })
 
-test('it does not take the word of the index log', async () => {
+test('it does not trust the index log', async () => {
   const path = await overwritten()
   const before = readFileSync(volumePath(path))
   const store = await openStore({ path, eraseAfterMs: 100, flushIntervalMs: 10 })
@@ -119,7 +119,7 @@ test('it does not take the word of the index log', async () => {
   })
 })
 
-test('damaged parts may have bytes of any blob', async () => {
+test('damaged regions may contain bytes of any blob', async () => {
   const path = await overwritten()
   writeFileSync(volumePath(path), readFileSync(volumePath(path)).fill('X', 70, 80))
   rmSync(indexPath(path))
@@ -128,14 +128,14 @@ test('damaged parts may have bytes of any blob', async () => {
   expect(code).toBe(1)
 })
 
-test('a store that should keep deleted blobs as long as it may have them does not start', async () => {
+test('a store does not start if --keep-deleted is as long as --erase-after', async () => {
   const args = ['serve', temporaryDirectory(), '--port', '0', '--keep-deleted', '24h', '--erase-after', '1d']
   const { code, stderr } = await backpack(args)
   expect(code).toBe(2)
   expect(stderr).toContain('erase-after: must be longer than --keep-deleted')
 })
 
-test('it refuses what is no store', async () => {
+test('it refuses a path that is not a store', async () => {
   const { code, stderr } = await backpack(['erased', temporaryDirectory(), 'a'])
   expect(code).toBe(1)
   expect(stderr).toContain('is not a store')

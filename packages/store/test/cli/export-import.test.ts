@@ -72,7 +72,7 @@ test('a file of JSON lines is imported, also with a prefix; damage is reported',
   await expectAll(directory, 'image/x-own')
 
   const text = fs.readFileSync(file, 'latin1')
-  // Another first byte, and no end.
+  // A different first byte, and truncated.
   fs.writeFileSync(file, text.replace('"dataBase64":"Y', '"dataBase64":"Z').slice(0, -10), 'latin1')
   const damaged = await backpack(['import', file, temporaryDirectory(), '--prefix', 'old/'])
   expect(damaged.stderr).toContain('failed: line 1: The data in the file is not what was exported')

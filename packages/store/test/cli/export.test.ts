@@ -47,7 +47,7 @@ test('export --format ndjson writes to standard output or to a new file', async 
   expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('is there already') as string })
 })
 
-test('a reader of standard output that goes away ends the export quietly', async () => {
+test('the export exits quietly when the reader of standard output disconnects', async () => {
   const path = await makeStore(150, 20_000)
   const running = startCommand('backpack', ['export', path, '-', '--format', 'ndjson'])
   await running.printed(/dataBase64/)

@@ -41,7 +41,7 @@ test('a later export brings the list up to date, and repeats nothing', async () 
   const first = fs.readFileSync(join(target, listFile), 'utf8')
   await exportTo(target, path)
   expect(fs.readFileSync(join(target, listFile), 'utf8')).toBe(first)
-  // The photo is to stay for ever now, and somebody has removed its file.
+  // The photo no longer expires, and somebody has removed its file.
   await store.put('temporary', Buffer.from('same bytes'))
   fs.rmSync(join(target, 'temporary'))
   await exportTo(target, path)
@@ -50,7 +50,7 @@ test('a later export brings the list up to date, and repeats nothing', async () 
   expect((await headOf(copy, 'yearly')).headers).toEqual(yearly)
 })
 
-test('an export that is continued continues its list', async () => {
+test('a resumed export continues its list', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   for (const name of ['a', 'b', 'c']) await store.put(name, Buffer.from(name), { headers: yearly })
@@ -119,7 +119,7 @@ test('what a killed export leaves behind is not taken for photos', async () => {
   for (const name of ['a', 'b']) expect((await headOf(whole, name)).headers).toEqual(yearly)
 })
 
-test('a photo that has ended since the export is not imported, unless it gets a new end', async () => {
+test('a photo that has expired since the export is not imported, unless it gets a new expiry', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   await store.put('short', Buffer.from('short'), { expiresAtMs: Date.now() + 86_400_000 })

@@ -82,13 +82,13 @@ test('every problem of a command line is reported at once', async () => {
   ])
 })
 
-test('the siblings of 2013 print their usage and exit 1 without arguments', async () => {
+test('the 2013 commands print their usage and exit 1 without arguments', async () => {
   for (const [bin, usage] of Object.entries(siblings)) {
     expect(await runHosted(bin, [])).toMatchObject({ code: 1, stdout: `Usage: ${bin} ${usage}\n` })
   }
 })
 
-test('the help of the siblings has an example', async () => {
+test('the help of the 2013 commands has an example', async () => {
   for (const bin of Object.keys(siblings)) {
     const { code, stdout } = await runHosted(bin, ['--help'])
     expect(stdout).toContain(`Example: ${bin} `)
@@ -96,7 +96,7 @@ test('the help of the siblings has an example', async () => {
   }
 })
 
-test('a sibling with too many arguments is refused', async () => {
+test('a 2013 command with too many arguments is refused', async () => {
   const { code, stdout } = await runHosted('backpack-dump-log', ['a', 'b'])
   expect(code).toBe(1)
   expect(stdout).toMatch(/^Usage: /)

@@ -60,7 +60,7 @@ test('a file whose name cannot be stored makes the exit code 1, the rest is impo
   expect(code).toBe(1)
 })
 
-test('links are followed if that is wanted, but not in a circle', async () => {
+test('symlinks are followed on request, but not in a cycle', async () => {
   const root = makeTree()
   const elsewhere = makeTree()
   symlinkSync(elsewhere, join(root, 'more'))
@@ -75,7 +75,7 @@ test('links are followed if that is wanted, but not in a circle', async () => {
   expect(names.split('\n')).toEqual(expect.arrayContaining(['b.txt', 'more/a.txt', 'more/pets/1.jpg']))
 })
 
-test('what failed is shown before what was skipped', async () => {
+test('failures are shown before skipped files', async () => {
   const root = temporaryDirectory()
   for (let link = 0; link < 30; link++) symlinkSync('z', join(root, `link-${link}`))
   writeFileSync(join(root, 'z\u001b'), 'x')
@@ -151,7 +151,7 @@ test('a 2013 directory is imported with its Redis, and by its logs', async () =>
   expect((await store.get('a b.jpg'))?.data.toString()).toBe('photo')
 })
 
-test('wrong arguments, and what cannot be reached, are told apart by exit codes and never by a stack', async () => {
+test('wrong arguments and unreachable targets are told apart by exit codes, never by a stack trace', async () => {
   const root = makeTree()
   const port = await freePort()
   const cases: [string[], number, string][] = [

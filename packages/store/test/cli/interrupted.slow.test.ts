@@ -1,4 +1,4 @@
-// Ctrl-C in the middle of long commands: each says how far it came, and can be continued.
+// Ctrl-C in the middle of long commands: each says how far it got, and can be resumed.
 import { type CommandResult, runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -16,7 +16,7 @@ function interruptedAt(path: string, args: readonly string[]): Promise<CommandRe
   return runCommand('backpack', args, { env })
 }
 
-test('export prints the cursor, and --after goes on from it', async () => {
+test('export prints the cursor, and --after resumes from it', async () => {
   const blobs = 100
   const path = temporaryDirectory()
   const store = await openStore({ path })

@@ -19,7 +19,7 @@ function jsonLines(text: string): Record<string, unknown>[] {
     .map((line) => JSON.parse(line) as Record<string, unknown>)
 }
 
-/** Some blobs in a store that a daemon of this process keeps open: everything here is asked beside it. */
+/** Some blobs in a store that a daemon of this process keeps open: every command here runs beside it. */
 async function servedBlobs() {
   const { store, path } = await runDaemon()
   await store.put('one.txt', Buffer.from('1'), { contentType: 'text/plain' })
@@ -30,7 +30,7 @@ async function servedBlobs() {
   return { store, path, volume: join(path, 'volumes', '00000001.volume') }
 }
 
-/** Until the index log names it, a damaged needle at the end of a volume is taken for one that never was. */
+/** Until the index log lists it, a damaged needle at the end of a volume is treated as never written. */
 async function untilInLog(path: string, volumeId: number | undefined, name: string): Promise<void> {
   const log = join(path, 'volumes', `0000000${volumeId}.index`)
   await until(() => fs.readFileSync(log).includes(name), `the index log knows ${name}`)
@@ -47,7 +47,7 @@ test('list prints the names of live blobs in the order in which they are stored'
   expect(long.stdout).toMatch(/^ {6}1 B {2}\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ {2}one\.txt\n {6}4 B .* two\n$/)
 })
 
-test('list --json is one object per line, and --after goes on behind a cursor', async () => {
+test('list --json is one object per line, and --after resumes after a cursor', async () => {
   const { path, store } = await servedBlobs()
   const [first, second] = jsonLines((await backpack(['list', path, '--json'])).stdout)
   const { etag, version } = (await store.head('one.txt')) ?? {}
@@ -57,7 +57,7 @@ test('list --json is one object per line, and --after goes on behind a cursor', 
   expect(jsonLines(rest.stdout)).toEqual([second])
 })
 
-test('a reader of standard output that goes away ends the command quietly', async () => {
+test('the command exits quietly when the reader of standard output disconnects', async () => {
   const { store, path } = await runDaemon({ storeOptions: { durability: 'os' } })
   const name = (blob: number) => `${'long'.repeat(200)}${blob}`
   await Promise.all(Array.from({ length: 2_000 }, (_, blob) => store.put(name(blob), Buffer.from('x'))))
@@ -104,7 +104,7 @@ test('info exits 1 for a blob that is missing, deleted or damaged', async () => 
   expect(damaged.stderr).toContain('BLOB_DAMAGED')
 })
 
-test('info reads large blobs to their end before it calls them sound', async () => {
+test('info reads large blobs to their end before it reports them intact', async () => {
   const { path, store } = await servedBlobs()
   await store.put('large', Buffer.alloc(3_000_000, 'abc'))
   const sound = await backpack(['info', path, 'large', '--json'])
@@ -134,7 +134,7 @@ test('volumes shows sizes and states, for people and machines', async () => {
   expect(stdout).toMatch(/2 volumes, \d+ B with their index logs\n$/)
 })
 
-test('volumes names what is known to be damaged', async () => {
+test('volumes reports known damage', async () => {
   const { path, store } = await servedBlobs()
   const { location } = (await store.head('two')) ?? {}
   await untilInLog(path, location?.volumeId, 'two')
@@ -144,7 +144,7 @@ test('volumes names what is known to be damaged', async () => {
   expect((await backpack(['volumes', path])).stdout).toMatch(/^1 blob known to be damaged: two$/m)
 })
 
-test('dump-index prints what a volume holds, whether its index log is there or not', async () => {
+test('dump-index prints what a volume holds, whether its index log exists or not', async () => {
   const { volume, store } = await servedBlobs()
   const { offsetBytes, lengthBytes } = (await store.head('two'))?.location ?? {}
   const all = await backpack(['dump-index', volume])
@@ -168,7 +168,7 @@ test('dump-index prints what a volume holds, whether its index log is there or n
   expect(fs.existsSync(index)).toBe(false)
 })
 
-test('dump-index says when a photo ends, and the kind of what only a newer release can serve', async () => {
+test('dump-index shows the expiry of a photo, and the kind of a needle that only a newer release can serve', async () => {
   const path = temporaryDirectory()
   const volume = volumePath(path)
   const store = await openStore({ path })
@@ -203,7 +203,7 @@ test('dump-index refuses files that are neither index log nor volume', async () 
   }
 })
 
-test('commands that read refuse a directory that is no store, and make none', async () => {
+test('read-only commands refuse a directory that is not a store, and create none', async () => {
   const folder = join(temporaryDirectory(), 'nothing')
   for (const args of [
     ['list', folder],

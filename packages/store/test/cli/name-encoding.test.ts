@@ -22,7 +22,7 @@ function makeOldTree(): string {
 const namesIn = async (directory: string) =>
   (await backpack(['list', directory])).stdout.trimEnd().split('\n')
 
-test('names in an older encoding are refused with what they would be in the most common ones', async () => {
+test('names in a legacy encoding are refused, with their decodings in the most common ones', async () => {
   const root = makeOldTree()
   write(root, 'm\x84rz.jpg', 'from a ZIP file')
   const directory = temporaryDirectory()
@@ -67,7 +67,7 @@ test('of two files with one name in two encodings, none replaces the other', asy
   expect((await store.get('Fähren/10 € – bär.jpg'))?.data.toString()).toBe('another')
 })
 
-test('an encoding that does not fit or does not exist is named', async () => {
+test('a mismatched or unknown encoding is reported', async () => {
   const root = makeOldTree()
   const unfit = await backpack(['import', root, temporaryDirectory(), '--name-encoding', 'euc-kr'])
   expect(unfit.stderr).toContain('its name is neither UTF-8 nor in the given encoding')
@@ -78,7 +78,7 @@ test('an encoding that does not fit or does not exist is named', async () => {
   }
 })
 
-test('an argument that is not UTF-8 is refused with the way to store it', async () => {
+test('an argument that is not UTF-8 is refused with a hint on how to store it', async () => {
   const upload = await backpack(['upload', 'F\ufffdhre.jpg'])
   expect(upload.stderr).toContain(
     'its name is not UTF-8; `backpack import` takes its folder, with --name-encoding',

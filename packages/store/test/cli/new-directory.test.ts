@@ -50,7 +50,7 @@ test('a store is not imported as photos, and a single file leaves no store behin
   expect(fs.readdirSync(empty)).toEqual([])
 })
 
-test.each(['serve', 'import'])('no store is made among photos by %s', async (name) => {
+test.each(['serve', 'import'])('%s creates no store in a folder of photos', async (name) => {
   const rest = name === 'serve' ? ['--port', '0'] : [temporaryDirectory()]
   // A store would empty a folder called incoming.
   for (const photo of ['a.png', 'incoming/a.png', 'volumes/1.pdf']) {

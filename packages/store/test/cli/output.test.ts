@@ -26,7 +26,7 @@ test.each([
   { args: ['1', '2', '3', '4', '5', '6'], gives: ['1', '2', '3', '4', '5', '6'] },
   { args: ['--help'], gives: ['--help'] },
   { args: [], gives: [] },
-])('$args is read as $gives', ({ args, gives }) => {
+])('$args is parsed as $gives', ({ args, gives }) => {
   expect(fromArgumentsOf2013(args, ['serve', 'list'])).toEqual(gives)
 })
 

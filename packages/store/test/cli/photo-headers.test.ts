@@ -1,4 +1,4 @@
-// Headers and ends that the commands give to photos, and show.
+// Headers and expiry times that the commands set on photos and display.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
@@ -21,14 +21,14 @@ const yearly = ['--header', 'Cache-Control: max-age=31536000']
 const named = ['--header=Content-Disposition: attachment; filename="Fähre 日本 à"']
 const disposition = Buffer.from('attachment; filename="Fähre 日本 à"').toString('latin1')
 
-test('import gives every photo the same headers and end, also photos that are there already', async () => {
+test('import gives every photo the same headers and expiry, including photos that already exist', async () => {
   const root = makeTree()
   const path = temporaryDirectory()
   expect((await backpack(['import', root, path])).stdout).toContain('Imported 2 blobs')
   const about = [...yearly, ...named, '--expire-after', '30d']
   expect((await backpack(['import', ...about, root, path])).stdout).toContain('Imported 2 blobs')
   expect((await backpack(['import', ...about, root, path])).stdout).toContain('2 there already')
-  // What was said before still holds.
+  // The metadata that was set earlier still applies.
   const note = ['--header', 'X-Amz-Meta-Note: later', '--expire-after', '60d']
   expect((await backpack(['import', ...note, root, path])).stdout).toContain('Imported 2 blobs')
   expect((await backpack(['import', root, path])).stdout).toContain('2 there already')
@@ -50,7 +50,7 @@ const secret = 'correct horse battery staple'
 test.each([
   ['a store', {}],
   ['a store that takes signed requests only', { clusterSecret: secret, refuseUnsignedReads: true }],
-])('upload and import send them to %s, and get says them', async (_name, options) => {
+])('upload and import send them to %s, and get prints them', async (_name, options) => {
   const root = makeTree()
   const { url, store } = await runDaemon(options)
   const secretFile = join(temporaryDirectory(), 'secret')
@@ -106,7 +106,7 @@ test.each([
   })
 })
 
-test('a store of an earlier release, which drops headers without a word, is found out', async () => {
+test('a store of an earlier release that silently drops headers is detected', async () => {
   let puts = 0
   const server = createServer((request, response) => {
     if (request.method !== 'PUT') response.writeHead(404).end()
@@ -130,7 +130,7 @@ test('a store of an earlier release, which drops headers without a word, is foun
   expect(puts).toBe(4)
 })
 
-test('info and list show what a photo has', async () => {
+test('info and list show the metadata of a photo', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   const expiresAtMs = Date.parse('2090-01-02T03:04:05Z')
@@ -155,7 +155,7 @@ test('info and list show what a photo has', async () => {
   expect((await listed('--headers'))[0]).toMatchObject(about)
 })
 
-test('wrong headers and ends are refused before anything is stored', async () => {
+test('invalid headers and expiry times are refused before anything is stored', async () => {
   const root = makeTree()
   const path = join(temporaryDirectory(), 'store')
   const { url, store } = await runDaemon()

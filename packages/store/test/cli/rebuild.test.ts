@@ -49,7 +49,7 @@ async function damage(path: string, name: string): Promise<void> {
   fs.closeSync(file)
 }
 
-test('index logs that are lost, cut or full of garbage are written anew from the volumes', async () => {
+test('index logs that are lost, truncated or full of garbage are rebuilt from the volumes', async () => {
   const { path, listing } = await filledDirectory()
   const [first = '', second = '', third = ''] = indexFiles(path)
   fs.rmSync(first)
@@ -63,7 +63,7 @@ test('index logs that are lost, cut or full of garbage are written anew from the
   expect(store.recovery.every(({ adopted, indexRewritten }) => adopted === 0 && !indexRewritten)).toBe(true)
 })
 
-test('--json tells what was rebuilt, and nothing else stands in the directory afterwards', async () => {
+test('--json reports what was rebuilt, and nothing else is left in the directory', async () => {
   const { path } = await filledDirectory()
   const before = fs.readdirSync(path, { recursive: true }).sort()
   const { stdout } = await backpack(['rebuild', path, '--json'])
@@ -74,9 +74,9 @@ test('--json tells what was rebuilt, and nothing else stands in the directory af
   expect(fs.readdirSync(path, { recursive: true }).sort()).toEqual(before)
 })
 
-test('a blob with damaged data keeps its name: it is answered as damaged, never as missing', async () => {
+test('a blob with damaged data keeps its name: it is reported as damaged, never as missing', async () => {
   const { path, listing } = await filledDirectory()
-  // n7 was overwritten: forgotten, the older blob would come back. n196 is the newest of its volume's end.
+  // n7 was overwritten: if it were dropped, the older blob would come back. n196 is the newest, at the end of its volume.
   for (const name of ['n7', 'n20', 'n196']) await damage(path, name)
   const { code, stderr } = await backpack(['rebuild', path])
   expect(code).toBe(0)

@@ -12,7 +12,7 @@ import { openStore } from '../helpers/open-store.js'
 import { startRedis } from '../helpers/redis-server.js'
 import { backpack, servedUrl, startServe } from './backpack.js'
 
-test('the commands of 2013 keep their keys in the Redis they are given', async () => {
+test('the 2013 commands store their keys in the Redis they are given', async () => {
   const redis = await startRedis()
   const address = ['127.0.0.1', String(redis.port)]
   const directory = join(temporaryDirectory(), 'data')
@@ -33,7 +33,7 @@ test('the commands of 2013 keep their keys in the Redis they are given', async (
   expect((await running.ended()).code).toBe(0)
 })
 
-test('--redis-prefix stands before every key', async () => {
+test('--redis-prefix is prepended to every key', async () => {
   const redis = await startRedis()
   const args = ['--redis', `127.0.0.1:${redis.port}`, '--redis-prefix', 'photos:', '--reserve-bytes', '0']
   const running = startCommand('backpack', ['serve', temporaryDirectory(), '--port', '0', ...args])
@@ -42,7 +42,7 @@ test('--redis-prefix stands before every key', async () => {
   expect(await redis.client.get('photos:cat.jpg')).toMatch(/^1:64:\d+$/)
 })
 
-test('restore-from-log puts lost names back, newest first, and brings nothing back that is gone', async () => {
+test('restore-from-log restores lost names, newest first, and resurrects nothing that is gone', async () => {
   const redis = await startRedis()
   const path = temporaryDirectory()
   const options = {
@@ -80,7 +80,7 @@ test('restore-from-log puts lost names back, newest first, and brings nothing ba
   expect((await again.get('fill0'))?.data.equals(fill)).toBe(true)
 })
 
-test('a Redis that is away is explained', async () => {
+test('an unreachable Redis is explained', async () => {
   const nobody = `127.0.0.1:${await freePort()}`
   const { code, stderr } = await backpack(['serve', temporaryDirectory(), '--port', '0', '--redis', nobody])
   expect(code).toBe(1)
@@ -88,7 +88,7 @@ test('a Redis that is away is explained', async () => {
   expect(stderr).toContain('Is Redis running, and is --redis the right address?')
 })
 
-test('a Redis with a password and TLS takes the keys of serve and of the commands of 2013', async () => {
+test('a Redis with a password and TLS stores the keys of serve and of the 2013 commands', async () => {
   const { tlsPort, caFile, password, client } = await startGuardedRedis()
   const env = { BACKPACK_REDIS_PASSWORD: password, BACKPACK_REDIS_CA_FILE: caFile }
   const directory = join(temporaryDirectory(), 'data')
@@ -104,7 +104,7 @@ test('a Redis with a password and TLS takes the keys of serve and of the command
   expect(info.stdout).toContain('"sizeBytes"')
 })
 
-test('a password that Redis refuses stops serve with what to do, and is not shown', async () => {
+test('a password that Redis refuses stops serve with a remedy, and is not shown', async () => {
   const { port } = await startGuardedRedis()
   const file = join(temporaryDirectory(), 'password')
   writeFileSync(file, 'a-wrong-password', { mode: 0o600 })

@@ -1,4 +1,4 @@
-// What was said of photos goes out with an export and comes back with an import.
+// The metadata of photos survives an export and an import.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -9,7 +9,7 @@ import { backpack } from './backpack.js'
 
 const taken = Date.parse('2019-05-04T03:02:01.234Z')
 const tomorrow = Math.ceil(Date.now() / 1000) * 1000 + 86_400_000
-/** HTTP gives the bytes of UTF-8 back one by one. The last one of à is a space in other character sets. */
+/** HTTP returns the bytes of UTF-8 one by one. The last one of à is a space in other character sets. */
 const fileName = Buffer.from('attachment; filename=Fähre 日本 à').toString('latin1')
 
 const photos: Readonly<Record<string, { data: string | Buffer } & PutOptions>> = {
@@ -80,7 +80,7 @@ const forms = [
   },
 ]
 
-test.each(forms)('everything that was said of photos survives $form', async ({ target, options }) => {
+test.each(forms)('all metadata of photos survives $form', async ({ target, options }) => {
   const exported = target()
   const result = await backpack(['export', await makeStore(), exported, ...options])
   expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining('Exported 10 blobs') as string })
@@ -98,7 +98,7 @@ test.each(forms)('everything that was said of photos survives $form', async ({ t
   await expectAll(store)
 })
 
-test.each(forms)('what a store has of buckets survives $form', async ({ target, options }) => {
+test.each(forms)('the bucket data of a store survives $form', async ({ target, options }) => {
   const inBucket = ['cat.jpg', 'zero\0byte', 'a\0/b', 'new\nline\u007f', 'folder/', '../up', 'x'.repeat(1024)]
   const names = [...inBucket.map((name) => `-/b/photos/${name}`), '-/u/photos/film\0id', '-/p/photos/id/1']
   const path = temporaryDirectory()

@@ -54,7 +54,7 @@ test('serve says where it listens, its curl line works, and its log is JSON with
   expect(lines).toContainEqual(expect.objectContaining({ msg: 'request', method: 'PUT', status: 201 }))
 })
 
-test('SIGTERM lets an upload under way finish, then exits 0, and the blob is kept', async () => {
+test('SIGTERM lets an upload in flight finish, then exits 0, and the blob is stored', async () => {
   const directory = temporaryDirectory()
   const { running, url } = await startServe(directory)
   const upload = await startUpload(url, 'slow.txt', 'slow and steady!')
@@ -83,7 +83,7 @@ test("a second store is refused with the first one's pid, until SIGINT stops tha
   expect(fs.readdirSync(directory).filter((name) => name.startsWith('lock-'))).toEqual([])
 })
 
-test('another signal while requests are answered ends the process at once', async () => {
+test('another signal while requests are in flight ends the process at once', async () => {
   const { running, url } = await startServe(temporaryDirectory())
   const upload = await startUpload(url, 'never.txt', 'never')
   upload.answered.catch(() => undefined)
@@ -116,7 +116,7 @@ test('a bad host is explained, and the directory is free again', async () => {
   await openStore({ path: directory })
 })
 
-test('whoever listens beyond the machine is warned', async () => {
+test('listening on a non-loopback address gives a warning', async () => {
   const open = await startServe(temporaryDirectory(), ['--host', '0.0.0.0'])
   await open.running.printed(/Warning: whoever reaches 0\.0\.0\.0/)
   const [, example = ''] = await open.running.printed(/curl '(\S+)'\n/)
@@ -132,7 +132,7 @@ test('a directory with data files of 2013 is not turned into an empty store', as
   expect(fs.readdirSync(directory)).toEqual(['data_1'])
 })
 
-test('--reserve-bytes and --blob-bytes-max take sizes with units and hold', async () => {
+test('--reserve-bytes and --blob-bytes-max accept sizes with units and are enforced', async () => {
   const limits = ['--blob-bytes-max', '1kb', '--reserve-bytes', '0.5mb']
   const { url } = await startServe(temporaryDirectory(), limits)
   expect((await fetch(`${url}a`, { method: 'PUT', body: 'x'.repeat(1024) })).status).toBe(201)

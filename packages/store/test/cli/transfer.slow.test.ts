@@ -16,7 +16,7 @@ function fileOf(name: string, data: string | Buffer): string {
   return path
 }
 
-/** A server that answers every request as the handler does, for what our daemon never does. */
+/** A server that responds to every request with the handler, for behaviour that our daemon never shows. */
 async function startServer(handler: Parameters<typeof createServer>[1]): Promise<string> {
   return `http://127.0.0.1:${await listenOnFreePort(createServer(handler))}`
 }
@@ -66,7 +66,7 @@ test('standard input is uploaded, and --json describes what was stored', async (
   expect((await store.head('note.txt'))?.contentType).toBe('text/x-note')
 })
 
-test('nothing is uploaded when one of the files cannot be, and every problem is said', async () => {
+test('nothing is uploaded when one of the files cannot be, and every problem is reported', async () => {
   const { url, store } = await runDaemon()
   const good = fileOf('good', 'x')
   const twin = fileOf('good', 'y')
@@ -83,7 +83,7 @@ test('nothing is uploaded when one of the files cannot be, and every problem is 
   expect(await store.head('good')).toBeUndefined()
 })
 
-test('an empty file is stored if that is meant, also with a secret and from standard input', async () => {
+test('an empty file is stored if that is intended, also with a secret and from standard input', async () => {
   const secret = 'a cluster secret of many letters'
   const secretFile = fileOf('secret', secret)
   const open = await runDaemon()
@@ -118,7 +118,7 @@ test('when the daemon refuses one file the others are stored and the exit code i
   expect((await store.get('small'))?.data.toString()).toBe('x')
 })
 
-test('a range is given alone, and one past the end is refused', async () => {
+test('only the requested range is returned, and one past the end is refused', async () => {
   const { url, store } = await runDaemon()
   await store.put('digits', Buffer.from('0123456789'))
   const ranges = { '2-4': '234', '7-': '789', '-2': '89' }
@@ -153,7 +153,7 @@ test('a missing, a deleted and a damaged blob exit 1 and leave no file', async (
   expect(fs.readdirSync(folder)).toEqual([])
 })
 
-test('a file that is there is replaced only by a whole download', async () => {
+test('an existing file is replaced only by a complete download', async () => {
   const cutting = await startServer((_request, response) => {
     response.writeHead(200, { 'Content-Length': 100 })
     response.write('half', () => response.destroy())
@@ -164,7 +164,7 @@ test('a file that is there is replaced only by a whole download', async () => {
   expect(fs.readFileSync(output, 'utf8')).toBe('old')
 })
 
-test('a daemon that cannot be reached is reported once, with what to do', async () => {
+test('an unreachable daemon is reported once, with a remedy', async () => {
   const files = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => fileOf(name, 'x'))
   const url = `http://127.0.0.1:${await freePort()}`
   for (const args of [
@@ -178,10 +178,10 @@ test('a daemon that cannot be reached is reported once, with what to do', async 
   }
 })
 
-test('an answer in mid-body is understood, also by a server that cannot be asked first', async () => {
+test('a response in mid-body is understood, also from a server without 100 Continue', async () => {
   const answer = 'HTTP/1.1 507 Full\r\nConnection: close\r\nContent-Length: 12\r\n\r\nno room here'
-  // It ends its side only and takes what still comes: what it had not read would reset the connection, and whether the
-  // client had seen the answer by then would be chance.
+  // It only half-closes and reads what still arrives: unread data would reset the connection, and whether the
+  // client had seen the response by then would be chance.
   const refusing = await startServer((request) => {
     request.once('data', () => request.socket.end(answer))
   })
@@ -210,7 +210,7 @@ test('Ctrl-C while standard input is read exits 130 and leaves nothing behind', 
   expect(await store.head('half')).toBeUndefined()
 })
 
-test('Ctrl-C in mid-download exits 130 and removes the part that came', async () => {
+test('Ctrl-C in mid-download exits 130 and removes the partial file', async () => {
   const stalling = await startServer((_request, response) => {
     response.writeHead(200, { 'Content-Length': 100 })
     response.write('half')

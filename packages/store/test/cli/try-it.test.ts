@@ -1,4 +1,4 @@
-// The line that a store prints at its start works when it is pasted.
+// The sample command that a store prints at its start works when it is pasted.
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { tryIt } from '../../src/cli/try-it.js'
@@ -7,17 +7,17 @@ const url = 'http://127.0.0.1:10001/'
 const open = { url, hasSecret: false, clusterSecretFile: undefined, refuseUnsignedReads: false }
 const secured = { ...open, hasSecret: true }
 
-test('a store that asks for nothing is tried with curl', () => {
+test('the sample command for an open store uses curl', () => {
   const line = `Try it: curl -X PUT --data 'hello' '${url}hello.txt' && curl '${url}hello.txt'`
   expect(tryIt(open)).toBe(line)
 })
 
-test('one that serves links only is not read', () => {
+test('the sample command for a store that serves only links does not read', () => {
   const line = `Try it: curl -X PUT --data 'hello' '${url}hello.txt'`
   expect(tryIt({ ...open, refuseUnsignedReads: true })).toBe(line)
 })
 
-test('one with a secret is tried with a command that signs, and so is a read where it has to be signed', () => {
+test('with a secret the sample command signs, and so does the read where that is required', () => {
   const options = `--url '${url}' --cluster-secret-file '/etc/secret'`
   const put = `Try it: echo hello | backpack upload - --name hello.txt ${options} && `
   const given = { ...secured, clusterSecretFile: '/etc/secret' }
@@ -26,7 +26,7 @@ test('one with a secret is tried with a command that signs, and so is a read whe
   expect(tryIt({ ...given, refuseUnsignedReads: true })).toBe(`${put}${get}`)
 })
 
-test('with the secret in the environment it says where the line works', () => {
+test('with the secret in the environment it says where the command works', () => {
   expect(tryIt(secured)).toMatch(
     /^Try it where BACKPACK_CLUSTER_SECRET is set: echo hello \| backpack upload - /,
   )

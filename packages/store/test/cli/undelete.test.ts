@@ -1,4 +1,4 @@
-// `backpack undelete`, with a store that runs and one that does not.
+// `backpack undelete`, with a running store and a stopped one.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -22,7 +22,7 @@ async function fill(path: string): Promise<void> {
   await store.close()
 }
 
-test('in a stopped store: what is listed can be brought back', async () => {
+test('in a stopped store, the listed blobs can be undeleted', async () => {
   const path = temporaryDirectory()
   await fill(path)
   const listed = await backpack(['undelete', name, path, '--list'])
@@ -41,7 +41,7 @@ test('in a stopped store: what is listed can be brought back', async () => {
   expect(missing.stderr).toContain('(VERSION_GONE)')
 })
 
-test('beside a running store it says --url, and through that the blob comes back', async () => {
+test('beside a running store it suggests --url, which undeletes the blob', async () => {
   const path = temporaryDirectory()
   await fill(path)
   const secretFile = join(temporaryDirectory(), 'secret')
@@ -77,7 +77,7 @@ test('beside a running store it says --url, and through that the blob comes back
   expect(missing.stderr).toContain('for 168 h (--keep-deleted) (VERSION_GONE) [HTTP 404]')
 })
 
-test('a photo of a clock that is ahead comes back through a signed request, too', async () => {
+test('a photo written with a clock that is ahead is undeleted by a signed request, too', async () => {
   const clusterSecret = 'correct horse battery staple'
   const { url, store } = await runDaemon({ clusterSecret })
   const ahead = BigInt(Date.now() + 3_600_000) << 16n
@@ -91,7 +91,7 @@ test('a photo of a clock that is ahead comes back through a signed request, too'
   expect((await store.get('a'))?.data.toString()).toBe('first')
 })
 
-test('a store of an earlier release is said to be one', async () => {
+test('a store of an earlier release is reported as such', async () => {
   const server = createServer((request, response) => {
     const code = request.method === 'GET' ? 'NOT_FOUND' : 'NAME_RESERVED'
     response.writeHead(request.method === 'GET' ? 404 : 400).end(JSON.stringify({ error: 'Reserved', code }))
@@ -106,7 +106,7 @@ test('a store of an earlier release is said to be one', async () => {
   }
 })
 
-test('a command line that cannot be meant is refused', async () => {
+test('an invalid command line is refused', async () => {
   const { url, store } = await runDaemon()
   await store.put('a', Buffer.from('first'))
   await store.put('a', Buffer.from('second'))

@@ -16,7 +16,7 @@ import { startRedis } from '../helpers/redis-server.js'
 
 const isRoot = process.getuid?.() === 0
 
-/** The findings by their checks. The exit code must fit them. */
+/** The findings, keyed by check. The exit code must match them. */
 async function examined(...args: readonly string[]): Promise<Record<string, Finding>> {
   const { code, stdout, stderr } = await backpack(['doctor', ...args, '--json'])
   expect(stderr).toBe('')
@@ -36,7 +36,7 @@ function contentsOf(directory: string): unknown[] {
   })
 }
 
-test('a store that runs is examined and not changed', async () => {
+test('a running store is examined and not changed', async () => {
   const directory = join(temporaryDirectory(), 'data')
   const { running, url } = await startServe(directory)
   expect((await fetch(`${url}cat.jpg`, { method: 'PUT', body: 'meow' })).status).toBe(201)
@@ -64,7 +64,7 @@ test('a store that runs is examined and not changed', async () => {
   expect(running.stderr).not.toContain('Warning')
 })
 
-test('a directory that is missing stays so', async () => {
+test('a missing directory is not created', async () => {
   const parent = temporaryDirectory()
   const directory = join(parent, 'new', 'store')
   const { permissions } = await examined(directory)
@@ -72,7 +72,7 @@ test('a directory that is missing stays so', async () => {
   expect(fs.readdirSync(parent)).toEqual([])
 })
 
-test('people get a line for each check, and the remedy below it', async () => {
+test('the text output has a line for each check, and the remedy below it', async () => {
   const { code, stdout } = await backpack(['doctor', temporaryDirectory(), '--reserve-bytes', '1000tb'])
   expect(code).toBe(1)
   expect(stdout).toMatch(/^ok +permissions +\S/m)
@@ -81,7 +81,7 @@ test('people get a line for each check, and the remedy below it', async () => {
   )
 })
 
-test('a folder of photos, a file and a path below a file are no places for a store', async () => {
+test('a folder of photos, a file and a path below a file are unsuitable for a store', async () => {
   const photos = temporaryDirectory()
   fs.writeFileSync(join(photos, 'cat.jpg'), 'meow')
   for (const path of [photos, join(photos, 'cat.jpg'), join(photos, 'cat.jpg', 'store')]) {
@@ -101,7 +101,7 @@ test.skipIf(!isRoot)('a file that root left in the store of another user is foun
   })
 })
 
-test.skipIf(isRoot)('a directory without rights is no place for a store', async () => {
+test.skipIf(isRoot)('a directory without permissions is unsuitable for a store', async () => {
   const parent = temporaryDirectory()
   fs.chmodSync(parent, 0o500)
   for (const path of [parent, join(parent, 'store')]) {

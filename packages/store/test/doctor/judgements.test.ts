@@ -1,4 +1,4 @@
-// What the doctor says of each figure. The figures themselves come from real machines in doctor.slow.test.ts.
+// How the doctor rates each measurement. The measurements themselves come from real machines in doctor.slow.test.ts.
 // @module-tag linux
 import { expect, test } from 'vitest'
 import { judgeClock } from '../../src/cli/doctor/check-clock.js'
@@ -37,7 +37,7 @@ test.each([
   expect(judgeInodes({ total, free, moreVolumes: 1_000 }).state).toBe(state)
 })
 
-test('the limit of open files is compared with the volumes there are, and with those of a full disk', () => {
+test('the open file limit is compared with the current volumes, and with those of a full disk', () => {
   const store = { volumes: 1_000, volumesOfFullDisk: 3_000 }
   expect(judgeOpenFiles({ ...store, limit: 1_024 }).state).toBe('fail')
   const warning = judgeOpenFiles({ ...store, limit: 4_096 })
@@ -49,7 +49,7 @@ test('the limit of open files is compared with the volumes there are, and with t
   expect(judgeOpenFiles({ ...store, limit: Number.POSITIVE_INFINITY }).state).toBe('ok')
 })
 
-test('memory must do for the photos there are, and should for a full disk', () => {
+test('memory must suffice for the current photos, and should for a full disk', () => {
   const store = {
     limitBytes: 2 * gibibyte,
     freeBytes: 2 * gibibyte,
@@ -68,7 +68,7 @@ test('memory must do for the photos there are, and should for a full disk', () =
   expect(judge(1e6, 2e6, { freeBytes: 1000 })).toBe('warn')
 })
 
-test('a clock behind the newest photo is a warning, a minute apart is none', () => {
+test('a clock behind the newest photo is a warning, but not by only a minute', () => {
   const nowMs = Date.UTC(2026, 0, 2)
   expect(judgeClock({ nowMs, newestAtMs: undefined }).state).toBe('ok')
   expect(judgeClock({ nowMs, newestAtMs: nowMs + 30_000 }).state).toBe('ok')

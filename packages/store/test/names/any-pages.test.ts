@@ -10,7 +10,7 @@ import { compareRank } from '../../src/engine/volume/blob-version.js'
 import { encodeRecord, type IndexRecord } from '../../src/engine/volume/index-format.js'
 import { indexRecord } from '../helpers/needles.js'
 
-/** In UTF-16, the last two are in the other order. */
+/** In UTF-16, the last two are in the opposite order. */
 const letters = fc.constantFrom('a', 'b', '/', '//', '-', 'ä', '\u{ffee}', '\u{1f408}')
 const text = (minLength: number) =>
   fc.array(letters, { minLength, maxLength: 5 }).map((parts) => parts.join(''))
@@ -41,7 +41,7 @@ function recordOf({ name, version, kind, dataChecksum }: Needle): IndexRecord {
   })
 }
 
-/** The names that count, in order. */
+/** The live names, in order. */
 function liveNames(records: readonly IndexRecord[]): string[] {
   const newest = new Map<string, IndexRecord>()
   for (const record of records) {
@@ -76,14 +76,14 @@ async function filledTable(records: readonly IndexRecord[], blocks: number): Pro
     const some = records.slice(at, at + perBlock).map((record) => encodeRecord(record, 2))
     const piece = { format: 2 as const, bytes: Buffer.concat(some), start: 0, count: some.length }
     await table.apply(piece, 1 + (at % 3), { identity: '', coversToBytes: at })
-    // Expired names keep older needles out, whether they were moved or not.
+    // Expired names hide older needles, whether they were moved or not.
     const listed = table.database.iterator({ gte: Buffer.from('L'), lt: Buffer.from('M') })
     await table.moveExpired((await listed.all()).filter((_, number) => (number + at) % 3 !== 0))
   }
   return table
 }
 
-test('any needles and any pages are as in a sorted array', async () => {
+test('any pages of any needles match a sorted array', async () => {
   const anyTable = fc.asyncProperty(
     fc.array(needle, { minLength: 1, maxLength: 60 }),
     fc.integer({ min: 1, max: 8 }),

@@ -61,7 +61,7 @@ function watch() {
 }
 
 test.each([undefined, '/'])(
-  'expired names are skipped in large pieces, then removed: delimiter %s',
+  'expired names are skipped in large chunks, then removed: delimiter %s',
   async (delimiter) => {
     const { list } = (await expiringStore(5_000)).open()
     const { seen, entriesRead } = watch()

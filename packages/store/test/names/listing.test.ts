@@ -1,4 +1,4 @@
-// Listings of a store that runs: what they have, and when there are none.
+// Listings of a running store: what they contain, and when they are unavailable.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -10,7 +10,7 @@ import { namesIn } from './names-in.js'
 
 const photo = Buffer.from('photo')
 
-test('a listing has what a photo is, in the order of bytes, folders once, and nothing deleted or expired', async () => {
+test('a listing has photo attributes, in byte order, each folder once, and nothing deleted or expired', async () => {
   const store = await openStore()
   const stored = await store.put('b/1.jpg', photo, { expiresAtMs: Date.now() + 3_600_000 })
   for (const name of ['b/2.jpg', '\u{1f408}', '\u{ffee}', 'a', 'gone', 'b/c/d']) await store.put(name, photo)
@@ -26,7 +26,7 @@ test('a listing has what a photo is, in the order of bytes, folders once, and no
   expect((await store.stats()).nameIndex).toEqual({ state: 'ready', progress: 1 })
 })
 
-test('if the index cannot be written, uploads go on, and a listing says why', async () => {
+test('if the index cannot be written, uploads continue, and a listing says why', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   writeFileSync(join(path, 'names'), 'in the way')
@@ -46,7 +46,7 @@ test('a store that erases deleted blobs lists the others', async () => {
   expect(await namesIn(store)).toEqual(['b'])
 })
 
-test('a store has an index only if somebody wants it', async () => {
+test('a store has an index only on demand', async () => {
   const path = temporaryDirectory()
   const hasIndex = () => existsSync(join(path, 'names'))
   const store = await openStore({ path })

@@ -163,7 +163,7 @@ test('an index does not open if its manifest has lost the record of a table', as
   await expect(NameTable.open(ClassicLevel, join(path, 'level'))).rejects.toThrow('lost a write')
 })
 
-test('a damaged table is noticed although LevelDB replaced it and the check was killed', async () => {
+test('a damaged table is detected although LevelDB replaced it and the check was killed', async () => {
   const path = await newIndex()
   await withLevel(path)
   const table = fileOf(path, /\.ldb$/)
@@ -180,7 +180,7 @@ test('a damaged table is noticed although LevelDB replaced it and the check was 
   expect(await expectRight(path)).toBe(true)
 })
 
-test('tables behind the budget of the start are verified in the background', async () => {
+test('tables beyond the startup budget are verified in the background', async () => {
   const path = await newIndex()
   await withLevel(path)
   const damaged = readFileSync(fileOf(path, /\.ldb$/)).fill(0, 0, pageBytes)
@@ -196,7 +196,7 @@ test('tables behind the budget of the start are verified in the background', asy
   expect(await list({ limit: 10_000 })).toEqual(names)
 })
 
-test('a table of full size is sound, and a small one is not with any byte of its blocks changed', async () => {
+test('a full-size table is valid, and a small one is invalid with any byte of its blocks changed', async () => {
   const tableOf = async (count: number) => {
     const path = temporaryDirectory()
     const keys = Array.from({ length: count }, (_, number) => `L${hash('sha256', String(number))}`)

@@ -1,4 +1,4 @@
-// Whoever waits for the worker of the name index learns that it has ended.
+// Callers that wait for the worker of the name index learn that it has exited.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -22,7 +22,7 @@ function startWorker(code: string) {
   return { worker, notes, ended }
 }
 
-test('when the worker fails, what was asked and what is asked later is refused', async () => {
+test('when the worker fails, pending and later requests are rejected', async () => {
   const { worker, ended } = startWorker("process.on('message', () => { throw new Error('broken') })")
   await expect(worker.ask({ kind: 'release', volumeId: 1 })).rejects.toThrow('ended with 1')
   expect(await ended).toBe('its process ended with 1')
@@ -30,13 +30,13 @@ test('when the worker fails, what was asked and what is asked later is refused',
   await worker.close()
 })
 
-test('a platform without LevelDB is noted before the worker ends', async () => {
+test('a platform without LevelDB is noted before the worker exits', async () => {
   const { notes, ended } = startWorker("process.send({ reason: 'no binary', missing: true })")
   await ended
   expect(notes).toEqual([{ reason: 'no binary', missing: true }])
 })
 
-test('a worker that does not answer is ended', async () => {
+test('an unresponsive worker is terminated', async () => {
   const { worker, ended } = startWorker("process.on('message', () => {})")
   vi.useFakeTimers({ toFake: ['setTimeout'] })
   onTestFinished(() => void vi.useRealTimers())

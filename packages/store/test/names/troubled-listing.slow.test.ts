@@ -1,4 +1,4 @@
-// Listings of a store that runs: what was acknowledged is there, what was deleted is not, whatever goes on meanwhile.
+// Listings of a running store contain acknowledged photos and no deleted ones, whatever happens concurrently.
 // @module-tag linux
 // @module-tag redis
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -17,7 +17,7 @@ import { namesIn } from './names-in.js'
 
 const photo = Buffer.from('photo')
 
-/** The processes that keep the index of this store, of those with the given pids or of all. */
+/** The processes that maintain the index of this store, of those with the given pids or of all. */
 function workersOf(path: string, pids: readonly (number | string)[] = readdirSync('/proc')): number[] {
   const isWorker = (pid: number | string) => {
     try {
@@ -40,15 +40,15 @@ test.each<[string, () => Promise<Partial<StoreOptions>>]>([
     'a key map in Redis',
     async () => ({ keyMap: { kind: 'redis', redis: { port: (await startRedis()).port, ...patientRedis } } }),
   ],
-])('under load and compaction, each listing is right: %s', async (_, more) => {
+])('under load and compaction, each listing is correct: %s', async (_, more) => {
   const random = printedRandom('listings under load')
   const changesEach = faultCount('changes of each writer', { short: 120, full: 2_500 })
   const path = temporaryDirectory()
   const options = { path, volumeBytesMax: 40_000, nameIndex: true, ...(await more()) }
   const store = await openStore(options)
-  // While the index starts, garbage would pile up. No listing gets through while so many volumes go one after the other.
+  // While the index starts, garbage would pile up. No listing gets through while so many volumes are removed one after the other.
   await namesIn(store)
-  /** Whether a name is there, and how often somebody began to change it. Undefined while somebody does. */
+  /** Whether a name exists, and how many changes to it have begun. Undefined while one is in flight. */
   const photos = new Map<string, { isThere: boolean | undefined; changes: number }>()
   let isLoaded = true
   let listings = 0
@@ -120,7 +120,7 @@ test('after a kill, each acknowledged photo is listed, and no other one twice', 
         sent.add(name)
         const answer = await fetch(`${url}/${name}`, { method: 'PUT', body: 'photo' })
         if (answer.status === 201) acknowledged.add(name)
-        // Leaves the worker some of the processor.
+        // Leaves the worker some CPU time.
         await setTimeout(2)
       }
     }
@@ -140,7 +140,7 @@ test('after a kill, each acknowledged photo is listed, and no other one twice', 
   expect(listed.filter((name) => !sent.has(name))).toEqual([])
 })
 
-describe('an index that is not right is made anew:', () => {
+describe('an incorrect index is rebuilt:', () => {
   const namesPath = (path: string) => join(path, 'names')
   const levelFiles = (path: string) => {
     const folder = join(namesPath(path), 'level')
@@ -170,14 +170,14 @@ describe('an index that is not right is made anew:', () => {
     cpSync(namesPath(commonPath), soundIndex, { recursive: true })
   })
 
-  /** Returns the directory of a closed store with a sound index in several files. */
+  /** Returns the directory of a closed store with an intact index in several files. */
   function restoreIndex(): string {
     rmSync(namesPath(commonPath), { recursive: true, force: true })
     cpSync(soundIndex, namesPath(commonPath), { recursive: true })
     return commonPath
   }
 
-  test('and one that is right is kept', async () => {
+  test('and a correct one is kept', async () => {
     const path = restoreIndex()
     const old = join(namesPath(path), 'level', 'old')
     writeFileSync(old, '')
@@ -213,7 +213,7 @@ describe('an index that is not right is made anew:', () => {
   test.each([
     ['SIGABRT', false],
     ['SIGKILL', true],
-  ])('only if LevelDB ended its process, and the store serves on: %s', async (signal, isKept) => {
+  ])('only if LevelDB killed its process, and the store keeps serving: %s', async (signal, isKept) => {
     const path = temporaryDirectory()
     const store = await openStore({ path })
     await fillAndList(store)
@@ -228,7 +228,7 @@ describe('an index that is not right is made anew:', () => {
     expect(workersOf(path)).toEqual([])
   })
 
-  test('the store was put back from a copy', async () => {
+  test('the store was restored from a copy', async () => {
     const path = temporaryDirectory()
     const store = await openStore({ path })
     await fillAndList(store)
@@ -246,7 +246,7 @@ describe('an index that is not right is made anew:', () => {
     expect(await namesIn(await openStore({ path, standalone: true }))).toEqual(names)
   })
 
-  test('a volume was removed while nobody kept it', async () => {
+  test('a volume was removed while the index was not maintained', async () => {
     const path = temporaryDirectory()
     const store = await openStore({ path, volumeBytesMax: 4096 })
     for (let number = 0; number < 20; number++) await store.put(`photo-${number}`, Buffer.alloc(1_000))

@@ -1,4 +1,4 @@
-// The bytes of a batch, against some that are written down here, and whatever may happen to them on their way.
+// The batch encoding, checked against golden bytes and against corruption in transit.
 import { type BatchRecord, encodeBatch, isIntact, readBatch, type ReceivedRecord } from '@backpack/protocol'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import fc from 'fast-check'
@@ -41,19 +41,19 @@ function sent(record: BatchRecord): ReceivedRecord {
   return { status, place, version, endSeconds, ...texts }
 }
 
-/** Those that a receiver takes. */
+/** The records that a receiver accepts. */
 function taken(bytes: Buffer): ReceivedRecord[] {
   const batch = readBatch(bytes)
   return typeof batch === 'string' ? [] : batch.records.filter(isIntact)
 }
 
-test('a batch has the bytes of its first release', () => {
+test('a batch is encoded as in its first release', () => {
   const { bytes, checksum } = encodeBatch([photo])
   expect(bytes.toString('hex')).toBe(golden)
   expect(bytes.readUInt32LE(12)).toBe(checksum)
 })
 
-test('everything comes back as it was', () => {
+test('everything survives a round trip', () => {
   fc.assert(
     fc.property(records, (given) => {
       expect(readBatch(encodeBatch(given).bytes)).toMatchObject({ records: given.map(sent) })
@@ -62,7 +62,7 @@ test('everything comes back as it was', () => {
   )
 })
 
-test('of a damaged batch only what is sound is taken', () => {
+test('only the intact records of a damaged batch are accepted', () => {
   fc.assert(
     fc.property(records, fc.nat(), fc.integer({ min: 1, max: 255 }), (given, place, change) => {
       const { bytes } = encodeBatch(given)
@@ -74,17 +74,17 @@ test('of a damaged batch only what is sound is taken', () => {
   )
 })
 
-test('a batch that is cut off or has something behind it is none', () => {
+test('a batch that is truncated or has trailing bytes is invalid', () => {
   const { bytes } = encodeBatch([photo, { ...photo, name: 'b' }])
   for (let end = 0; end < bytes.length; end++) expect(readBatch(bytes.subarray(0, end))).toBeTypeOf('string')
   expect(readBatch(Buffer.concat([bytes, Buffer.alloc(1)]))).toBeTypeOf('string')
 })
 
-test('any bytes are read or refused', () => {
+test('arbitrary bytes are parsed or refused', () => {
   const random = new SeededRandom(1)
   const { bytes } = encodeBatch([photo, photo])
   for (let run = 0; run < 2_000; run++) {
-    // The checksum is right, so that what is behind it is read.
+    // The checksum is correct, so that the bytes after it are parsed.
     for (let change = 0; change < 4; change++) bytes[random.between(6, 95)] = random.between(0, 255)
     const headsEnd = Math.min(bytes.length, 16 + bytes.readUInt32LE(8))
     bytes.writeUInt32LE(crc32(bytes.subarray(16, headsEnd), crc32(bytes.subarray(0, 12))), 12)

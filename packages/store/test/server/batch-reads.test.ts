@@ -1,4 +1,4 @@
-// Many photos in one answer: what there is of each name, verified and in the order of the volumes.
+// Many photos in one response: the result for each name, verified and in volume order.
 import { type BatchRecord, encodeBatch, isIntact, readBatch, type ReceivedRecord } from '@backpack/protocol'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
@@ -28,7 +28,7 @@ async function ask(
 describe.each(lanes)('$lane', ({ fastLane }) => {
   const run = (options: RunOptions = {}) => runDaemon({ fastLane, ...options })
 
-  test('each name has the answer that it has alone', async () => {
+  test('each name gets the same result as when it is requested alone', async () => {
     const daemon = await run()
     const { store } = daemon
     const headers = { 'cache-control': 'max-age=5' }
@@ -61,7 +61,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     })
   })
 
-  test('each name says what there is, without the photo', async () => {
+  test('each name reports its metadata, without the photo data', async () => {
     const daemon = await run()
     const { store } = daemon
     const about = { contentType: 'image/png', headers: { 'cache-control': 'max-age=5' } }
@@ -94,7 +94,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     expect(JSON.parse(answer[2]!.data.toString())).toMatchObject({ sizeBytes: 1024 * 1024 + 1 })
   })
 
-  test('an answer stays as it is until its client has taken it', async () => {
+  test('a response stays unchanged until its client has read it', async () => {
     const daemon = await run()
     const names = Array.from({ length: 400 }, (_, at) => `n${at}`)
     await Promise.all(names.map((name) => daemon.store.put(name, Buffer.alloc(20_000, name), { version })))
@@ -120,7 +120,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     }
   })
 
-  test('a large answer has a part of them, in the order of the volume', async () => {
+  test('a large response has a subset of the photos, in volume order', async () => {
     const daemon = await run()
     const names = Array.from({ length: 60 }, (_, at) => `n${at}`)
     for (const name of names) await daemon.store.put(name, Buffer.alloc(100_000, name), { version })
@@ -144,7 +144,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     await expect.poll(async () => (await daemon.store.stats()).bodyMemoryBytes).toBe(0)
   })
 
-  test('a damaged photo is named, and the others come', async () => {
+  test('a damaged photo is reported, and the others are returned', async () => {
     const daemon = await run()
     for (const name of ['a', 'b', 'c']) await daemon.store.put(name, Buffer.from(`of ${name}`), { version })
     const volume = join(daemon.path, 'volumes', '00000001.volume')
@@ -164,7 +164,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     expect(answer[1]?.data.toString()).toContain('BLOB_DAMAGED')
   })
 
-  test('nobody reads without a signature or a link where that is refused', async () => {
+  test('reads without a signature or a link fail where unsigned reads are refused', async () => {
     const secrets = [
       { redirectToken: 'a token of the gateway' },
       { clusterSecret: 'the secret of this cluster' },

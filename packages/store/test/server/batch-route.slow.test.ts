@@ -1,4 +1,4 @@
-// Many photos in one request: each of them is stored or refused by itself, and a body that is no batch changes nothing.
+// Many photos in one request: each of them is stored or refused individually, and a body that is not a batch changes nothing.
 import {
   type BatchRecord,
   encodeBatch,
@@ -31,7 +31,7 @@ function requestFor(asked: string, body: Buffer, ...more: string[]): Buffer {
   return Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), body])
 }
 
-/** What the store says about each photo. */
+/** The store's result for each photo. */
 async function send({ port }: Pick<RunningDaemon, 'port'>, body: Buffer, ...more: string[]) {
   const answer = await requestOnce(port, requestOf(body, ...more))
   if (answer.status !== 200) {
@@ -66,7 +66,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     expect((await daemon.store.stats()).puts).toMatchObject({ count: 1_000 })
   })
 
-  test('photos that come twice at once are stored once, and a newer one replaces them', async () => {
+  test('photos that arrive twice at once are stored once, and a newer one replaces them', async () => {
     const daemon = await run()
     const { bytes } = encodeBatch(photos)
     const newer = encodeBatch(photos.map((photo) => ({ ...photo, version: version + 1n }))).bytes
@@ -78,7 +78,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     expect((await daemon.store.stats()).keyMap.names).toBe(3)
   })
 
-  test('each photo is refused alone', async () => {
+  test('each photo is refused individually', async () => {
     const daemon = await run({ storeOptions: { reserveBytes: 0 } })
     const damaged = encodeBatch([
       ...photos,
@@ -106,7 +106,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     expect((await namesIn(daemon)).sort()).toEqual(['a', 'c', 'no-version', 'twice'])
   })
 
-  test('a photo is stored only if its name is new, where that is asked', async () => {
+  test('a photo is stored only if its name is new, if that is requested', async () => {
     const daemon = await run()
     await daemon.store.put('a', Buffer.from('older'), { version: version - 1n })
     const onlyNew = photos.map((photo) => ({ ...photo, status: onlyNewStatus }))
@@ -134,7 +134,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       expect(await namesIn(daemon)).toEqual([])
     })
 
-    test('when the client goes away, and its memory is free again', async () => {
+    test('when the client disconnects, and its memory is free again', async () => {
       const daemon = await run()
       const connection = await RawConnection.open(daemon.port)
       connection.write(requestOf(bytes).subarray(0, -1))
@@ -166,7 +166,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       expect(await send(daemon, bytes, signatureOf(bytes))).toEqual([201, 201, 201])
     })
 
-    test('each photo must say its version', async () => {
+    test('each photo must state its version', async () => {
       const daemon = await run({ clusterSecret: secretText })
       const batch = encodeBatch([{ name: 'a', data: Buffer.from('x') }, photos[1]!])
       const signature = signatureOf(batch.bytes, batch.checksum)
@@ -174,7 +174,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     })
   })
 
-  test('the limits of the store hold', async () => {
+  test('the limits of the store apply', async () => {
     const small = await run({ storeOptions: { blobBytesMax: 4 } })
     const batch = encodeBatch([photos[0]!, { ...photos[1], data: Buffer.from('meows') }])
     expect(await send(small, batch.bytes)).toEqual([201, [413, 'BLOB_TOO_LARGE']])
@@ -187,7 +187,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     expect(await send(full, batch.bytes)).toEqual([503, 'STORE_CLOSED'])
   })
 
-  test('batches, uploads and reads take turns on a connection', async () => {
+  test('batches, uploads and reads alternate on a connection', async () => {
     const { port } = await run()
     const connection = await RawConnection.open(port)
     for (let round = 0; round < 12; round++) {
@@ -205,7 +205,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     }
   })
 
-  test('a request behind a batch is answered, or the connection ends after the batch', async () => {
+  test('a request pipelined after a batch gets a response, or the connection closes after the batch', async () => {
     const { port } = await run()
     const connection = await RawConnection.open(port)
     const request = requestOf(encodeBatch([{ name: 'a', data: Buffer.from('x') }]).bytes)

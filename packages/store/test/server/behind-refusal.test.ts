@@ -1,4 +1,4 @@
-// A refused request ends its connection: its client sees why, and nothing that comes behind it is looked at.
+// A refused request closes its connection: the client sees why, and later pipelined requests are ignored.
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
@@ -10,9 +10,9 @@ import { openConnections } from './open-connections.js'
 
 const mebibyte = 1024 * 1024
 
-test('what comes behind a refusal that ends the connection is not carried out', async () => {
+test('requests pipelined after an error response that closes the connection are not executed', async () => {
   const { port, store } = await runDaemon()
-  // Its own side stays open when the other one ends.
+  // Its own side stays open when the other one closes.
   const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true })
   onTestFinished(() => void socket.destroy())
   socket.write('PUT /a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n')

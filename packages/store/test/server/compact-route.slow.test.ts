@@ -1,4 +1,4 @@
-// POST /-/compact: who may send it, what it takes, and what happens when its client goes away.
+// POST /-/compact: who may send it, what it accepts, and what happens when its client disconnects.
 import { macOfBody, Secret, signDaemonRequest } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
@@ -12,7 +12,7 @@ async function linesOf(response: Response): Promise<object[]> {
   return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as object]))
 }
 
-test('without a body the defaults count, and the last line is the result', async () => {
+test('without a body the defaults apply, and the last line is the result', async () => {
   const { url, store } = await runDaemon({ storeOptions: { path: await halfDeletedStore() } })
   const response = await fetch(`${url}-/compact`, { method: 'POST' })
   expect(response.status).toBe(200)
@@ -32,7 +32,7 @@ test('a store that is full up to its reserve can be compacted', async () => {
   expect(lines.at(-1)).toMatchObject({ result: { volumes: [{ outcome: 'removed' }, {}, {}] } })
 })
 
-test('one runs at a time; it ends when its client goes away', async () => {
+test('one runs at a time; it stops when its client disconnects', async () => {
   const { url, store } = await runDaemon({ storeOptions: { path: await halfDeletedStore() } })
   const gone = new AbortController()
   const first = await fetch(`${url}-/compact`, { method: 'POST', body: slowly, signal: gone.signal })
@@ -47,7 +47,7 @@ test('one runs at a time; it ends when its client goes away', async () => {
   expect((await store.get('kept/1'))?.data.length).toBe(20_000)
 })
 
-test('a daemon that stops ends it, and says so', async () => {
+test('a stopping daemon aborts it, and reports that', async () => {
   const daemon = await runDaemon({ storeOptions: { path: await halfDeletedStore() } })
   const response = await fetch(`${daemon.url}-/compact`, { method: 'POST', body: slowly })
   const [lines] = await Promise.all([linesOf(response), daemon.drain()])
@@ -86,7 +86,7 @@ test('pages of other sites and clients without the secret may not start it', asy
   expect((await store.stats()).lastCompaction).toBeUndefined()
 })
 
-test('a signature is good for the options that were signed', async () => {
+test('a signature is valid for the options that were signed', async () => {
   const { url, store } = await runDaemon({
     storeOptions: { path: await halfDeletedStore() },
     clusterSecret: 'correct horse battery staple',

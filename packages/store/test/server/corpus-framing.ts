@@ -1,4 +1,4 @@
-// How requests are framed: methods, versions, Host, headers, pipelining, chunks of a request that come apart.
+// How requests are framed: methods, versions, Host, headers, pipelining, chunks of a request that arrive separately.
 import { bare, get, host, put, request } from './corpus-request.js'
 import type { CorpusEntry } from './corpus.js'
 
@@ -209,7 +209,7 @@ const sequences: readonly CorpusEntry[] = [
   },
 ]
 
-/** A request that comes in two pieces, cut at every byte. */
+/** A request that arrives in two chunks, split at every byte. */
 function cutEverywhere(
   title: string,
   whole: string,

@@ -126,7 +126,7 @@ const wrong: readonly CorpusEntry[] = [
   },
 ]
 
-/** The second piece ends in the middle of the body. */
+/** The second chunk ends in the middle of the body. */
 function inPieces(request: string): string[] {
   const middle = request.length - Math.ceil((request.length - request.indexOf('\r\n\r\n') - 4) / 2)
   return [request.slice(0, middle - 1), request.slice(middle - 1, middle), request.slice(middle)]

@@ -1,4 +1,4 @@
-// Builds the corpus's requests, and names the blobs that are there before it is sent.
+// Builds the corpus's requests, and names the blobs that exist before it is sent.
 
 export interface PresentBlob {
   readonly name: string
@@ -11,7 +11,7 @@ export const presentVersion = 0x0190_0000_0000_0000n | 7n
 export const presentDate = new Date(Number(presentVersion >> 16n)).toUTCString()
 export const largeBytes = 2_500_000
 
-/** Bytes that say where they are, so that a wrong offset shows. */
+/** Bytes that encode their position, so that a wrong offset shows. */
 export function patternBytes(sizeBytes: number): Buffer {
   const data = Buffer.alloc(sizeBytes)
   for (let at = 0; at + 4 <= sizeBytes; at += 4) data.writeUInt32BE(at, at)

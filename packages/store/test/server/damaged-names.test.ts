@@ -1,4 +1,4 @@
-// Everybody may see how a store is. The names of its damaged photos are only for those who may list names.
+// Everybody may see a store's status. The names of its damaged photos are only for those who may list names.
 import { Secret, signDaemonRequest } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
@@ -30,7 +30,7 @@ function signature(secret: string): string {
   return `X-Backpack-Signature: ${signDaemonRequest(new Secret(secret), { ...request, ...nothing }, Date.now())}`
 }
 
-test('an open store names them', async () => {
+test('an open store shows their names', async () => {
   const daemon = await damagedStore({})
   expect(await statsOf(daemon)).toMatchObject({
     damagedBlobs: { count: 1, names: ['private.jpg'] },
@@ -38,7 +38,7 @@ test('an open store names them', async () => {
   })
 })
 
-test('a store with a cluster secret names them to those who have it', async () => {
+test('a store with a cluster secret shows their names to holders of the secret', async () => {
   const daemon = await damagedStore({ clusterSecret })
   expect((await statsOf(daemon)).damagedBlobs).toEqual({ count: 1 })
   expect((await statsOf(daemon, signature('another secret here'))).damagedBlobs).toEqual({ count: 1 })
@@ -53,7 +53,7 @@ test('a store with a cluster secret names them to those who have it', async () =
   expect(metrics).not.toContain('private.jpg')
 })
 
-test('a store that serves only links names nothing', async () => {
+test('a store that serves only links shows no names', async () => {
   const daemon = await damagedStore({ redirectToken: 'the token of redirects', refuseUnsignedReads: true })
   expect((await statsOf(daemon)).damagedBlobs).toEqual({ count: 1 })
 })

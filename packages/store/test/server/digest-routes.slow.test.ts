@@ -1,4 +1,4 @@
-// The digests over HTTP: what the nodes of a shard ask each other.
+// The digests over HTTP: what the nodes of a shard request from each other.
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -57,7 +57,7 @@ describe('GET /-/digest', () => {
     expect(inParts).toHaveLength(2000)
   })
 
-  test('a bad request is told why', async () => {
+  test('a bad request gets a reason', async () => {
     const { url } = await runDaemon()
     const cases = [
       ['digest', 'before'],
@@ -83,7 +83,7 @@ describe('GET /-/digest', () => {
     }
   })
 
-  test('is served behind others that are not read', async () => {
+  test('is served while other responses go unread', async () => {
     const { url, port, store } = await runDaemon()
     const name = (number: number) => `${number}-${'n'.repeat(1000)}`
     await Promise.all(Array.from({ length: 8000 }, (_, number) => store.put(name(number), Buffer.from('x'))))
@@ -94,7 +94,7 @@ describe('GET /-/digest', () => {
       reader.write(get('/-/digest/0-0?to=99999999-15&before=9999999999999'))
       await once(reader, 'readable')
     }
-    // Until the kernel has taken what it takes, the others are still served.
+    // Until the kernel buffers are full, the others are still served.
     for (const target of ['-/digest?before=1', '-/digest/0-0?to=99999999-15&before=9999999999999']) {
       await until(async () => {
         const answer = await fetch(url + target)
@@ -103,7 +103,7 @@ describe('GET /-/digest', () => {
     }
   })
 
-  test('that fails on the way ends its connection, so that nobody takes half of it for the whole', async () => {
+  test('that fails midway closes its connection, so that a partial response is not mistaken for a complete one', async () => {
     const { url, store } = await runDaemon()
     await store.put('a', Buffer.from('a'))
     store.digestBucket = async function* () {

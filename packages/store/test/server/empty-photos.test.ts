@@ -1,4 +1,4 @@
-// Empty files are photos too, if somebody says that they are empty on purpose.
+// Empty files are photos too, if the client marks them as intentionally empty.
 import { describe, expect, test } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { lanes, runDaemon } from '../helpers/daemon.js'

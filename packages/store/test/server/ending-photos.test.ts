@@ -1,4 +1,4 @@
-// A photo with an end counts as deleted from then on, whoever asks, and no cache keeps it longer.
+// A photo counts as deleted from its expiry on, for every client, and no cache keeps it longer.
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import type { Store } from '../../src/index.js'
@@ -27,7 +27,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     return { ...daemon, ask }
   }
 
-  test('it is served until its end, and never after that', async () => {
+  test('it is served until its expiry, and never after that', async () => {
     const { store, ask } = await run()
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
@@ -44,7 +44,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     }
   })
 
-  test('answers say when it ends, and let no cache keep it longer', async () => {
+  test('responses state its expiry, and let no cache keep it longer', async () => {
     const { ask } = await run()
     const end = new Date(Math.ceil(Date.now() / 1000) * 1000 + 100_000).toUTCString()
     const stored = await ask(
@@ -62,7 +62,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     }
   })
 
-  test('after its end it is gone for everybody', async () => {
+  test('after its expiry it is gone for everybody', async () => {
     const { store, ask } = await run()
     await store.put('a', Buffer.from('old'))
     const expired = { expiresAtMs: Date.parse(longAgo) }
@@ -94,7 +94,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect((await ask(put('/a', 'newer', 'If-None-Match: *'))).status).toBe(412)
   })
 
-  test('a copy that comes after the end replaces what was there', async () => {
+  test('a copy that arrives after the expiry replaces the stored blob', async () => {
     const { store, ask } = await run()
     await store.put('a', Buffer.from('old'), { version: 1n << 40n })
     const copy = put(

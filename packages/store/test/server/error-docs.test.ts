@@ -5,7 +5,7 @@ import { errorCatalogue } from '../../src/errors.js'
 import { responseCatalogue } from '../../src/http/response-codes.js'
 
 const source = new URL('../../src/', import.meta.url)
-/** What is wrong with a request is said by the rules that all listeners share. */
+/** Invalid requests are reported by the rules that all listeners share. */
 const rules = new URL('../../../http-server/src/', import.meta.url)
 const docs = readFileSync(new URL('../../../../docs/errors.md', import.meta.url), 'utf8')
 
@@ -23,7 +23,7 @@ test('the store’s errors are documented with their statuses, and no others', (
   expect(tableBelow('Of the store')).toEqual(Object.fromEntries(catalogue))
 })
 
-test('the daemon’s own answers are documented with their statuses, and no others', () => {
+test('the daemon’s own error responses are documented with their statuses, and no others', () => {
   expect(tableBelow('Of the daemon')).toEqual(responseCatalogue)
 })
 
@@ -37,7 +37,7 @@ test('every code of the store is thrown somewhere', () => {
   expect([...thrown].sort()).toEqual(Object.keys(errorCatalogue).sort())
 })
 
-test('every code of the daemon is answered somewhere', () => {
+test('every code of the daemon is sent somewhere', () => {
   const text = [...sources(), ...sources(rules)].join('\n')
   for (const code of Object.keys(responseCatalogue)) expect(text, code).toContain(`'${code}'`)
 })

@@ -1,4 +1,4 @@
-// What can only be seen from the server's side of a fast-lane connection.
+// What can only be seen from the server's side of a fast-path connection.
 import { BodyReader } from '@backpack/http-server'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { once } from 'node:events'
@@ -15,7 +15,7 @@ import { silentLog } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 import { get, patternBytes } from './corpus-request.js'
 
-/** A connection that the lane serves, seen from both sides, and a blob of 1 MB to ask for. */
+/** A connection that the fast path serves, seen from both sides, and a blob of 1 MB to request. */
 async function laneConnection(changed: Partial<HttpLimits>) {
   const store = await openStore()
   await store.put('large', patternBytes(1_000_000))
@@ -53,7 +53,7 @@ async function laneConnection(changed: Partial<HttpLimits>) {
   return { client, socket, lane, handedOver }
 }
 
-/** Asks without reading until the kernel takes no more. */
+/** Sends requests without reading until the kernel buffers are full. */
 async function fill({ client, socket }: { client: RawConnection; socket: Socket }): Promise<number> {
   client.socket.pause()
   for (let count = 1; count <= 100; count++) {
@@ -65,7 +65,7 @@ async function fill({ client, socket }: { client: RawConnection; socket: Socket 
   throw new Error('The kernel took 100 MB')
 }
 
-test('a client that stops reading is closed after the stall time', async () => {
+test('a client that stops reading is closed after the stall timeout', async () => {
   const { client, socket, lane, handedOver } = await laneConnection({ stalledMs: 200 })
   await fill({ client, socket })
   await until(() => socket.destroyed, 'the connection is closed')
@@ -73,7 +73,7 @@ test('a client that stops reading is closed after the stall time', async () => {
   await until(() => lane.connections === 0, 'the lane has let it go')
 })
 
-test('a client that pauses and goes on gets every answer, and its connection lives on as an idle one', async () => {
+test('a client that pauses and resumes gets every response, and its connection stays open as an idle one', async () => {
   const { client, socket } = await laneConnection({ stalledMs: 3_600_000 })
   const asked = await fill({ client, socket })
   client.socket.resume()
@@ -83,7 +83,7 @@ test('a client that pauses and goes on gets every answer, and its connection liv
   expect((await client.read())?.status).toBe(200)
 })
 
-test('a request that comes while an answer is being sent goes to node:http', async () => {
+test('a request that arrives while a response is being sent goes to node:http', async () => {
   const { client, socket, handedOver } = await laneConnection({})
   await fill({ client, socket })
   client.write(get('/large'))

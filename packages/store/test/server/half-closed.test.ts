@@ -1,4 +1,4 @@
-// A client may end its side right behind its request. It still gets its answer.
+// A client may half-close right after its request. It still gets its response.
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { describe, expect, test } from 'vitest'
 import { lanes, runDaemon } from '../helpers/daemon.js'
@@ -48,7 +48,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
   })
 })
 
-/** Of the only answer. The daemon must end the connection behind it. */
+/** Of the only response. The daemon must close the connection after it. */
 async function statusOf(port: number, bytes: string): Promise<number | undefined> {
   const connection = await RawConnection.open(port)
   connection.socket.end(bytes)

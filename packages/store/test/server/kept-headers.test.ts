@@ -1,4 +1,4 @@
-// A photo keeps what its upload says for its readers, and every answer gives it back, in both lanes.
+// A photo stores the headers that its upload sets for readers, and every response returns them, on both paths.
 import { Secret, signDaemonRequest } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
 import { headerOf, requestOnce, type RawResponse } from '@backpack/test-cluster/raw-http'
@@ -17,7 +17,7 @@ const sent = {
 } as const
 const lines = Object.entries(sent).map(([name, value]) => `${name}: ${value}`)
 
-/** Without what is different each time, and with names in lower case. */
+/** Without the headers that vary per response, and with names in lower case. */
 function headersOf({ headers }: RawResponse): Record<string, string> {
   const found = Object.fromEntries(headers.map(([name, value]) => [name.toLowerCase(), value]))
   expect(headers.length, 'each header is there once').toBe(Object.keys(found).length)
@@ -25,14 +25,14 @@ function headersOf({ headers }: RawResponse): Record<string, string> {
   return found
 }
 
-/** Asks until the blob was read once from the disk and once from the page cache. */
+/** Repeats the request until the blob was read once from the disk and once from the page cache. */
 async function read({ port }: RunningDaemon, target: string, method = 'GET'): Promise<RawResponse> {
   await requestOnce(port, request(method, target), { head: method === 'HEAD' })
   return requestOnce(port, request(method, target), { head: method === 'HEAD' })
 }
 
 describe.each(lanes)('in the $lane', ({ fastLane }) => {
-  test('every answer about a photo gives its headers back, byte for byte', async () => {
+  test('every response for a photo returns its headers, byte for byte', async () => {
     const daemon = await runDaemon({ fastLane })
     const stored = await requestOnce(daemon.port, put('/a.svg', 'meow', ...lines))
     expect(stored.status).toBe(201)
@@ -62,7 +62,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(headersOf(unchanged)).not.toHaveProperty('content-encoding')
   })
 
-  test('so do those about a large photo, which is sent in parts', async () => {
+  test('so do responses for a large photo, which is sent in chunks', async () => {
     const daemon = await runDaemon({ fastLane })
     const large = patternBytes(2_500_000).toString('latin1')
     expect((await requestOnce(daemon.port, put('/large', large, ...lines))).status).toBe(201)
@@ -73,7 +73,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     }
   })
 
-  test('a photo without any has the answers of ever', async () => {
+  test('responses for a photo without stored headers are unchanged', async () => {
     const daemon = await runDaemon({ fastLane })
     const stored = await requestOnce(daemon.port, put('/a.jpg', 'meow', 'Content-Encoding: identity'))
     expect(Object.keys(headersOf(stored)).sort()).toEqual(
@@ -122,7 +122,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     ['X-Backpack-Expire-After: soon'],
     ['X-Backpack-Expires-At: Sun, 06 Nov 1994 08:49:37 GMT'],
     ['X-Backpack-Expires-At: Sun, 06 Nov 2044 08:49:37 GMT\r\nX-Backpack-Expire-After: 1h'],
-  ])('what cannot be kept is refused, and nothing is stored: %s', async (line) => {
+  ])('headers that cannot be stored are refused, and nothing is stored: %s', async (line) => {
     const daemon = await runDaemon({ fastLane })
     const answer = await requestOnce(daemon.port, put('/a', 'meow', line))
     const { code, error } = JSON.parse(answer.body.toString()) as { code: string; error: string }
@@ -131,7 +131,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(await daemon.store.head('a')).toBeUndefined()
   })
 
-  test('what fetch() says of a request with a condition is not kept', async () => {
+  test('the headers that fetch() adds to a conditional request are not stored', async () => {
     const daemon = await runDaemon({ fastLane })
     const headers = { 'If-None-Match': '*' }
     const url = `http://127.0.0.1:${daemon.port}/a`
@@ -139,7 +139,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect((await daemon.store.head('a'))?.headers).toBeUndefined()
   })
 
-  test('what only a signature opened stays private, whatever the photo says', async () => {
+  test('a response that required a signature stays private, whatever the stored headers say', async () => {
     const clusterSecret = 'the secret of this cluster'
     const daemon = await runDaemon({ fastLane, clusterSecret, refuseUnsignedReads: true })
     const expiresAtMs = Date.now() + 3_600_000
@@ -158,7 +158,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
   })
 })
 
-test('both lanes give the same answer', async () => {
+test('both paths give the same response', async () => {
   const { store } = await runDaemon()
   const daemons = [await runDaemon({ store, fastLane: true }), await runDaemon({ store, fastLane: false })]
   const photos = [

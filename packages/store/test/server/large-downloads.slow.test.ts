@@ -1,4 +1,4 @@
-// Large blobs leave from memory that the next download overwrites. Every client must still get its own blob, and no wrong byte.
+// Large blobs are sent from memory that the next download overwrites. Every client must still get its own blob, and no wrong byte.
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -10,7 +10,7 @@ import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
 import { WatchedDisk } from '../helpers/watched-disk.js'
 import { get } from './corpus-request.js'
 
-/** More than the kernel keeps for a client that does not read. */
+/** More than the kernel buffers for a client that does not read. */
 const longBytes = 14_000_000
 const sizes = [
   70_000,
@@ -41,7 +41,7 @@ async function getTwice({ port }: RunningDaemon, target: string): Promise<void> 
   for (let time = 0; time < 2; time++) expect((await requestOnce(port, get(target))).status).toBe(200)
 }
 
-/** Asks for a blob and reads nothing until `store` has begun to answer. */
+/** Requests a blob and reads nothing until `store` has begun to respond. */
 async function askWithoutReading({ port, store }: RunningDaemon, target: string): Promise<RawConnection> {
   const { count } = store.gets
   const connection = await RawConnection.open(port)
@@ -52,7 +52,7 @@ async function askWithoutReading({ port, store }: RunningDaemon, target: string)
 }
 
 describe.each(lanes)('through the $lane', ({ fastLane }) => {
-  test('blobs of every size arrive whole, again and again on one connection', async () => {
+  test('blobs of every size arrive whole, repeatedly on one connection', async () => {
     const daemon = await runDaemon({ fastLane })
     for (const size of sizes) await daemon.store.put(`${size}`, bodyOf(size))
     const readAll = async () => {
@@ -67,7 +67,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await expect.poll(async () => (await daemon.store.stats()).bodyMemoryBytes).toBe(0)
   })
 
-  test('ranges of every size arrive whole, again and again on one connection', async () => {
+  test('ranges of every size arrive whole, repeatedly on one connection', async () => {
     const daemon = await runDaemon({ fastLane })
     for (const size of sizes) await daemon.store.put(`${size}`, bodyOf(size))
     const readAll = async () => {
@@ -89,7 +89,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await until(async () => (await daemon.store.stats()).bodyMemoryBytes === 0, 'the memory is free')
   })
 
-  test('what waits for a slow client is not overwritten by the downloads of others', async () => {
+  test('data buffered for a slow client is not overwritten by other downloads', async () => {
     const daemon = await runDaemon({ fastLane })
     const names = [1, 2]
     const bodies = names.map((number) => bodyOf(longBytes - number))
@@ -123,7 +123,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect((await connection.read())?.body.equals(body)).toBe(true)
   })
 
-  test('a chunk that is damaged ends the answer before its first byte, also when the blob was hot', async () => {
+  test('a damaged chunk ends the response before its first byte, also when the blob was hot', async () => {
     const path = temporaryDirectory()
     const daemon = await runDaemon({ fastLane, storeOptions: { path } })
     const body = bodyOf(2_000_000)

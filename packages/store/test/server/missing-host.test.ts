@@ -1,4 +1,4 @@
-// A request of HTTP/1.1 has a Host (RFC 9112, 3.2): without one it is refused as everything else is.
+// An HTTP/1.1 request needs a Host (RFC 9112, 3.2): without one it gets the usual error response.
 import { describe, expect, test } from 'vitest'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { lanes, runDaemon } from '../helpers/daemon.js'
@@ -13,7 +13,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     ])
   })
 
-  test('HTTP/1.0 knows no Host', async () => {
+  test('HTTP/1.0 needs no Host', async () => {
     const { port } = await runDaemon({ fastLane })
     expect((await requestOnce(port, 'GET /-/live HTTP/1.0\r\n\r\n')).status).toBe(200)
   })

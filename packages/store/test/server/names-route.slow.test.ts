@@ -17,7 +17,7 @@ async function linesOf(answer: Response): Promise<unknown[]> {
 }
 
 describe('GET /-/names', () => {
-  test('has a line for each photo and folder, and any name comes back', async () => {
+  test('has a line for each photo and folder, and any name survives the round trip', async () => {
     const { url, store } = await runDaemon()
     const names = ['a&b=c', 'a+b', 'a/1', 'a/2', '"quoted"\\', 'ü\u{1f408}/x']
     for (const name of names) await store.put(name, photo, { version: 0x019b_7ca9_9070_0007n })
@@ -52,7 +52,7 @@ describe('GET /-/names', () => {
     },
   )
 
-  test('is closed to strangers where digests are', async () => {
+  test('requires authentication where digests do', async () => {
     const { url } = await runDaemon({ clusterSecret: secret })
     for (const target of ['-/names', '-/n%61mes', '-/names?prefix=a']) {
       const answer = await fetch(url + target)
@@ -64,7 +64,7 @@ describe('GET /-/names', () => {
     expect(code).toBe(0)
   })
 
-  test('says 503 and why while the index cannot be made', async () => {
+  test('responds with 503 and a reason while the index cannot be built', async () => {
     const { url, path } = await runDaemon()
     writeFileSync(join(path, 'names'), 'in the way')
     const answer = await fetch(`${url}-/names`)
@@ -79,7 +79,7 @@ describe('GET /-/names', () => {
   })
 })
 
-test('backpack list prints names in order, of a store that runs and of one that is stopped', async () => {
+test('backpack list prints names in order, for a running store and a stopped one', async () => {
   const { url, store, path } = await runDaemon()
   await Promise.all(Array.from({ length: 2_100 }, (_, at) => store.put(`b/${12_100 - at}`, photo)))
   await store.put('a', photo)

@@ -1,4 +1,4 @@
-// Answers that hold memory until they are read.
+// Responses that hold memory until they are read.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
@@ -9,7 +9,7 @@ import { get } from './corpus-request.js'
 
 const more = Buffer.alloc(1_000_000)
 
-test('beyond the maximum the oldest that waits for its client is ended, and without such a one the new one is refused', async () => {
+test('past the maximum the oldest response waiting for its client is aborted; if there is none, the new one is refused', async () => {
   const answers = new OpenResponses(2)
   const begun: string[] = []
   const server = createServer((request, response) => {
@@ -22,7 +22,7 @@ test('beyond the maximum the oldest that waits for its client is ended, and with
       return
     }
     response.write('begun')
-    // Far more than the kernel takes.
+    // Far more than the kernel buffers.
     if (target === '/unread') for (let count = 0; count < 40; count++) response.write(more)
   })
   const port = await listenOnFreePort(server)

@@ -1,4 +1,4 @@
-// What the daemon says of itself: metrics, liveness, readiness, the 2013 /stats.
+// What the daemon reports about itself: metrics, liveness, readiness, the 2013 /stats.
 import { describe, expect, test } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
@@ -41,7 +41,7 @@ async function metrics(port: number): Promise<Map<string, number>> {
 }
 
 describe.each(lanes)('through the $lane', ({ fastLane }) => {
-  test('metrics are Prometheus text and move with what happens', async () => {
+  test('metrics are Prometheus text and change with activity', async () => {
     const { port } = await runDaemon({ fastLane })
     const before = await metrics(port)
     await requestOnce(port, put('/a', 'hello'))
@@ -96,7 +96,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect((await requestOnce(port, get('/a'))).status).toBe(503)
   })
 
-  test('/-/stats tells what the store is made of', async () => {
+  test('/-/stats reports what the store consists of', async () => {
     const { port, store } = await runDaemon({ fastLane })
     await store.put('a', Buffer.from('hello'))
     const answer = await requestOnce(port, get('/-/stats'))

@@ -41,11 +41,11 @@ test('an upload may be silent for longer than a reader', () =>
     expect(String((await store.get('phone'))?.data)).toBe('halfdone')
   }))
 
-test('a reader that is slow, but reads, gets everything, though it takes longer than a stall may', async () => {
+test('a slow but steady reader gets everything, even if that takes longer than the stall timeout', async () => {
   const { port, store } = await run(true, { stalledMs: 2_000 })
   await store.put('large', Buffer.alloc(16_000_000))
   const { socket } = await RawConnection.open(port)
-  // Read at a rate, not with a pause per part: the kernel lets the sender go on a megabyte at a time, and on a busy
+  // Read at a rate, not with a pause per chunk: the kernel lets the sender continue a megabyte at a time, and on a busy
   // machine pauses would add up to a stall.
   const bytesPerMs = 16_000_000 / 4_000
   const startedAtMs = performance.now()

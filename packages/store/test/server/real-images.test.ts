@@ -17,7 +17,7 @@ function imagePaths(): string[] {
 }
 
 test.each(lanes)(
-  'real images are imported and served byte by byte, hot and cold, by the $lane',
+  'real images are imported and served byte by byte, hot and cold, through the $lane',
   async ({ fastLane }) => {
     const { url, store } = await runDaemon({ fastLane })
     const target = new HttpTarget(new URL(url), { connectionsMax: 4 })

@@ -1,4 +1,4 @@
-// Links of the gateway, in both lanes: good for one name until their time is over, also where nothing else can be read.
+// Gateway links, on both paths: valid for one name until they expire, also where nothing else can be read.
 import { Secret, signDaemonRequest, signedText, signText } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
@@ -47,7 +47,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     return { ...daemon, ask }
   }
 
-  test('a link that meets a store without a token is told what is missing', async () => {
+  test('a link sent to a store without a token gets an error that says what is missing', async () => {
     const { port } = await runDaemon({ fastLane })
     const told = async (asked: string) => (await requestOnce(port, request('GET', asked))).body.toString()
     expect(await told(linkTo(target))).toMatch(/NOT_FOUND/)
@@ -58,7 +58,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
   describe.each([{ refuseUnsignedReads: false }, { refuseUnsignedReads: true }])(
     'with $refuseUnsignedReads',
     (options) => {
-      test('a link gives its blob, whole, in part and to HEAD', async () => {
+      test('a link serves its blob, whole, as a range and to HEAD', async () => {
         const { ask } = await run(options)
         expect(await ask('GET', linkTo(target))).toMatchObject({ status: 200, said: 'meow' })
         expect(await ask('GET', linkTo(target), 'Range: bytes=1-2')).toMatchObject({
@@ -70,7 +70,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
         expect(headerOf(head, 'Content-Length')).toBe('4')
       })
 
-      test('no cache may keep what a link opened, nor its refusal', async () => {
+      test('no cache may store the response to a link, nor its error response', async () => {
         const { ask } = await run(options)
         const told = async (...asked: Parameters<typeof ask>) => {
           const answer = await ask(...asked)
@@ -111,7 +111,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
         }
       })
 
-      test('a link that is not quite one is a name like any other', async () => {
+      test('something that only resembles a link is treated as an ordinary name', async () => {
         const { ask } = await run(options)
         const link = linkTo(target)
         const unlinked = options.refuseUnsignedReads ? 403 : 404
@@ -125,7 +125,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
         }
       })
 
-      test("the original's headers are good for their path and their time", async () => {
+      test("the original's headers are valid for their path and their time", async () => {
         const { ask } = await run(options)
         expect(await ask('GET', target, ...headersFor(`/${name}`))).toMatchObject({
           status: 200,
@@ -144,7 +144,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     },
   )
 
-  test('who is sent here by a gateway cannot list the names', async () => {
+  test('a client redirected by a gateway cannot list the names', async () => {
     const { ask } = await run({ clusterSecret })
     const spellings = ['/-/%64igest?before=1', '/-/digest#a?before=1', '/-/%64igest/0-0?before=1']
     for (const listing of ['/-/digest?before=1', '/-/digest/0-0?before=1', ...spellings]) {
@@ -153,7 +153,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(await ask('GET', target)).toMatchObject({ status: 200, said: 'meow' })
   })
 
-  test('reads without a signature are refused when they are to be, and those with one served', async () => {
+  test('unsigned reads are refused if so configured, and signed ones are served', async () => {
     const { ask, url } = await run({ refuseUnsignedReads: true, clusterSecret })
     const signature = (asked: string, method = 'GET') =>
       signDaemonRequest(new Secret(clusterSecret), {
@@ -181,7 +181,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     }
   })
 
-  test('a link opens no digest, and is no signature of a write', async () => {
+  test('a link authorizes neither a digest nor a write', async () => {
     const { ask } = await run({ refuseUnsignedReads: true, clusterSecret })
     const digest = linkTo('/-/digest', { signedName: '-/digest' })
     expect(await ask('GET', digest)).toMatchObject({ said: { code: 'SIGNATURE_REQUIRED' } })

@@ -3,7 +3,7 @@ import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { expect, test } from 'vitest'
 import { runDaemon } from '../helpers/daemon.js'
 
-test('many uploads at once keep their own bytes', async () => {
+test('many concurrent uploads keep their own bytes', async () => {
   const { store, port } = await runDaemon()
   const bodyOf = (number: number) => Buffer.alloc(10 + number * 100, `${number} `)
   const numbers = Array.from({ length: 400 }, (_, number) => number)

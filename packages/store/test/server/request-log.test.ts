@@ -22,7 +22,7 @@ const targets = [
 ]
 
 describe.each(lanes)('through the $lane', ({ fastLane }) => {
-  test('at debug every request is one line of JSON with its target as it came', async () => {
+  test('at debug every request is one line of JSON with its target as received', async () => {
     const { log, written } = memoryLog('debug')
     const { port, store } = await runDaemon({ fastLane, log })
     await store.put('"quoted"', Buffer.from('x'))
@@ -41,7 +41,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect(new Set(lines.map(({ msg }) => msg))).toEqual(new Set(['request']))
   })
 
-  test('at info requests leave no line', async () => {
+  test('at info requests are not logged', async () => {
     const { log, written } = memoryLog('info')
     const { port, store } = await runDaemon({ fastLane, log })
     await store.put('plain', Buffer.from('x'))

@@ -1,4 +1,4 @@
-// Which requests the fast lane still answers by itself when something is asked of them; seen in the log.
+// Which requests the fast path still serves itself when authentication is required; observed in the log.
 import { Secret, signDaemonRequest } from '@backpack/protocol'
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -31,9 +31,9 @@ const signedGet = `X-Backpack-Signature: ${signDaemonRequest(secret, {
   ...plain,
 })}`
 
-/** The lane that answered, and the status. */
+/** The path that responded, and the status. */
 async function laneOf(options: Partial<DaemonOptions>, bytes: string | readonly string[]): Promise<string> {
-  // The fast lane hands a large body over when it takes more than two seconds.
+  // The fast path hands a large body over when it takes more than two seconds.
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
   const written: string[] = []

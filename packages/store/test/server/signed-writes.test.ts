@@ -1,4 +1,4 @@
-// With a cluster secret only its holders change anything, in both lanes; whatever else comes is refused and changes nothing.
+// With a cluster secret only its holders change anything, on both paths; any other write is refused and changes nothing.
 import { metadataToSign, Secret, signDaemonRequest } from '@backpack/protocol'
 import fs from 'node:fs'
 import { join } from 'node:path'
@@ -80,7 +80,7 @@ const typed: Asked = { ...put, contentType: 'image/png' }
 const refusals: {
   readonly why: string
   readonly asked?: Asked
-  /** Made when it is sent: what it says of the time depends on that. */
+  /** Built at send time, because its timestamp depends on that. */
   readonly signature?: () => string
   readonly status?: number
   readonly code: string
@@ -142,7 +142,7 @@ const refusals: {
 describe.each(lanes)('in the $lane', ({ fastLane }) => {
   const run = (options: RunOptions = {}) => runDaemon({ fastLane, clusterSecret, ...options })
 
-  test('a signed PUT is stored, and again it changes nothing', async () => {
+  test('a signed PUT is stored, and a replay changes nothing', async () => {
     const daemon = await run()
     for (const asked of [put, { ...typed, target: '/typed' }]) {
       expect(await send(daemon, asked, signatureOf(asked))).toMatchObject({ status: 201 })
@@ -165,7 +165,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect((await daemon.store.stats()).puts.count).toBe(0)
   })
 
-  test('a large body is stored when its checksum is the signed one, else nothing stays of it', async () => {
+  test('a large body is stored when its checksum is the signed one, else nothing of it remains', async () => {
     const daemon = await run()
     const large = patternBytes(2_500_000)
     const asked = { method: 'PUT', target: '/large', body: large, version }
@@ -200,7 +200,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(await daemon.store.head('a')).toBeUndefined()
   })
 
-  test('every method that writes needs a signature below /-/ too, whatever there is', async () => {
+  test('every method that writes needs a signature below /-/ too, whatever the route', async () => {
     const daemon = await run()
     for (const method of ['POST', 'PATCH', 'PUT', 'DELETE', 'OPTIONS']) {
       for (const target of ['/-/stats', '/-/nothing', '/stats', '/-/digest?before=1']) {
@@ -223,7 +223,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect((await send(daemon, { method: 'GET', target: '/a' }, undefined)).status).toBe(200)
   })
 
-  test('a signed write without a version is refused: sent again, it could bring back what was deleted', async () => {
+  test('a signed write without a version is refused: replayed, it could bring back what was deleted', async () => {
     const daemon = await run()
     await daemon.store.put('a', Buffer.from('a'))
     for (const asked of [
@@ -240,7 +240,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(await daemon.store.head('b')).toBeUndefined()
   })
 
-  test('a type that is added to a signed PUT is found out, also one that stands for none', async () => {
+  test('a content type added to a signed PUT is detected, even the placeholder for none', async () => {
     const daemon = await run()
     const answer = await send(daemon, put, signatureOf(put), 'Content-Type: -')
     expect({ status: answer.status, code: codeOf(answer) }).toEqual({
@@ -250,7 +250,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(await daemon.store.head(name)).toBeUndefined()
   })
 
-  test('headers and end of a signed PUT are those that were signed', async () => {
+  test('the headers and expiry of a signed PUT must be those that were signed', async () => {
     const daemon = await run()
     const sent = { 'Cache-Control': 'max-age=60', 'X-Backpack-Expires-At': 'Sun, 06 Nov 2044 08:49:37 GMT' }
     const linesOf = (headers: object) =>
@@ -273,7 +273,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect((await daemon.store.head(name))?.headers).toEqual({ 'cache-control': 'max-age=60' })
   })
 
-  test('a signed body in chunks is refused: nobody signed for its end', async () => {
+  test('a signed chunked body is refused: its end is not signed', async () => {
     const daemon = await run()
     const asked = { method: 'DELETE', target: '/a' }
     // The last two lines are the end of the head and the last chunk.
@@ -281,7 +281,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     expect(codeOf(answer)).toBe('SIGNATURE_INVALID')
   })
 
-  test('who waits to be asked for his body is refused without being asked', async () => {
+  test('a client that waits for 100 Continue is refused without getting it', async () => {
     const { port } = await run()
     const connection = await RawConnection.open(port)
     connection.write('PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 5000000\r\nExpect: 100-continue\r\n\r\n')
@@ -289,7 +289,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     connection.close()
   })
 
-  test('reads need no signature, and a signature does not hurt them', async () => {
+  test('reads need no signature, and a signature does not break them', async () => {
     const daemon = await run()
     await daemon.store.put('a', Buffer.from('a'))
     const asked = { method: 'GET', target: '/a' }
@@ -298,7 +298,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     }
   })
 
-  test('without a secret a signature is not looked at', async () => {
+  test('without a secret a signature is ignored', async () => {
     const daemon = await runDaemon({ fastLane })
     expect((await send(daemon, put, 'nonsense')).status).toBe(201)
   })

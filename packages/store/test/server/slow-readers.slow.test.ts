@@ -1,4 +1,4 @@
-// Readers that take next to nothing of their answers stop neither uploads nor other readers, and hold no memory to speak of.
+// Clients that read almost nothing of their responses block neither uploads nor other readers, and hold almost no memory.
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
@@ -13,7 +13,7 @@ const storeOptions = {
   downloadMemoryBytesMax: 4 * mebibyte,
 }
 
-/** Asks for the same blob many times and reads nothing, until the kernel has taken what it takes. */
+/** Requests the same blob many times and reads nothing, until the kernel buffers are full. */
 async function stalledReaders(daemon: RunningDaemon, target: string, ...headers: string[]) {
   const connections = await Promise.all(
     Array.from({ length: readers }, async () => {
@@ -32,7 +32,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     ['a large blob', '/large', []],
     ['a range', '/large', ['Range: bytes=100000-']],
     ['a blob of less than a mebibyte', '/medium', []],
-  ])('readers of %s that do not read leave uploads and other readers alone', async (_, target, headers) => {
+  ])('stalled readers of %s do not block uploads or other readers', async (_, target, headers) => {
     const large = patternBytes(12 * mebibyte)
     const daemon = await runDaemon({ fastLane, storeOptions })
     await daemon.store.put('large', large)
@@ -45,7 +45,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect([other.status, other.body.equals(large)]).toEqual([200, true])
     expect((await daemon.store.stats()).bodyMemoryBytes).toBeLessThanOrEqual(4 * mebibyte)
 
-    // They get everything when they go on.
+    // They get everything when they resume.
     const [first] = connections
     first!.socket.resume()
     const answer = await first!.read()

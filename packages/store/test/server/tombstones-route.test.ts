@@ -1,4 +1,4 @@
-// How a replicator says which tombstones may go, and asks for digests without them.
+// How a replicator declares which tombstones may be dropped, and requests digests without them.
 import { Secret, signDaemonRequest } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { runDaemon } from '../helpers/daemon.js'
@@ -6,7 +6,7 @@ import { runDaemon } from '../helpers/daemon.js'
 const hourMs = 3_600_000
 const version = (hour: number) => BigInt(hour * hourMs) << 16n
 
-test('POST /-/tombstones raises the time, and statistics show it', async () => {
+test('POST /-/tombstones advances the cutoff time, and statistics show it', async () => {
   const { url, store } = await runDaemon()
   const post = async (query: string) =>
     (await fetch(`${url}-/tombstones?${query}`, { method: 'POST' })).json()
@@ -35,7 +35,7 @@ test.each([
   expect(store.tombstones.safeBeforeMs).toBe(0)
 })
 
-test('only who may write can raise the time', async () => {
+test('only a client with write access can advance the cutoff time', async () => {
   const clusterSecret = 'correct horse battery staple'
   const { url, store } = await runDaemon({ clusterSecret })
   const post = (safeBefore: number, headers: Record<string, string>) =>

@@ -1,4 +1,4 @@
-// GET and POST /-/undelete/<name>: names, options, refusals, signatures.
+// GET and POST /-/undelete/<name>: names, options, error responses, signatures.
 import { macOfBody, Secret, signDaemonRequest } from '@backpack/protocol'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { crc32 } from 'node:zlib'
@@ -78,7 +78,7 @@ describe('is refused:', () => {
   })
 })
 
-test('an answer that takes long begins early, and an error is in it', async () => {
+test('a slow response begins early, and carries an error in its body', async () => {
   const { url, store } = await runDaemon()
   await store.put('a', Buffer.from('meow'))
   await store.delete('a')
@@ -101,7 +101,7 @@ test('an answer that takes long begins early, and an error is in it', async () =
   expect(await missing.json()).toMatchObject({ code: 'VERSION_GONE' })
 })
 
-test('with a cluster secret it takes a signature over the name, the version and the options', async () => {
+test('with a cluster secret it requires a signature over the name, the version and the options', async () => {
   const clusterSecret = 'correct horse battery staple'
   const { url, store } = await runDaemon({ clusterSecret })
   await store.put('a', Buffer.from('first'))

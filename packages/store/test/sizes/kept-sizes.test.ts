@@ -1,4 +1,4 @@
-// The sizes of a store as an image server sees them.
+// The variants of a store as an image server sees them.
 import { parseSecret } from '@backpack/system'
 import { StoredVariants, StoreRequests } from '@backpack/store-client'
 import { randomBytes } from 'node:crypto'
@@ -44,14 +44,14 @@ async function start(storeOptions: Partial<StoreOptions> = {}, isSigned = true) 
 }
 
 test.each([true, false])(
-  'sizes of any name and length come back as they were (signed: %s)',
+  'variants of any name and length are returned unchanged (signed: %s)',
   async (isSigned) => {
     const { node, photo, sizes, store } = await start({}, isSigned)
     const lengths = {
       'cat.jpg': 20_000,
       empty: 0,
       '/a/../ü ?x=%41#': 2 ** 20 + 1,
-      // The largest size. One way of signing is enough for it.
+      // The largest variant. One way of signing is enough for it.
       '-/b/photos/\u0000\r\n': (isSigned ? 16 : 2) * 2 ** 20,
       [`-/b/photos/${'ü'.repeat(570)}`]: 200_000,
     }
@@ -74,7 +74,7 @@ test.each([true, false])(
   },
 )
 
-test('a size goes with its original', async () => {
+test('a variant disappears with its original', async () => {
   const { node, photo, sizes, store } = await start()
   const endMs = Date.now() + 3_600_000
   const all = [await photo('deleted'), await photo('overwritten'), await photo('ended', endMs)]
@@ -95,7 +95,7 @@ test('a size goes with its original', async () => {
 })
 
 test.each([false, true])(
-  'a store in doubt has no sizes until it was compared (misplaced: %s)',
+  'an unverified store has no variants until it has been compared (misplaced: %s)',
   async (misplaced) => {
     const first = await start()
     const address = await first.photo('cat.jpg')
@@ -111,7 +111,7 @@ test.each([false, true])(
 )
 
 test.each([5_000, 3_000_000])(
-  'a damaged size of %i bytes is missing until it is made again',
+  'a damaged variant of %i bytes is missing until it is regenerated',
   async (bytes) => {
     const { node, photo, sizes, store, path } = await start()
     const address = await photo('cat.jpg')
@@ -124,7 +124,7 @@ test.each([5_000, 3_000_000])(
   },
 )
 
-test.each([{ sizesBytesMax: 0 }, { reserveBytes: 2 ** 50 }])('nothing is kept with %o', async (options) => {
+test.each([{ sizesBytesMax: 0 }, { reserveBytes: 2 ** 50 }])('nothing is stored with %o', async (options) => {
   const { store, path, photo } = await start()
   const address = await photo('cat.jpg')
   await store.close()
@@ -134,11 +134,11 @@ test.each([{ sizesBytesMax: 0 }, { reserveBytes: 2 ** 50 }])('nothing is kept wi
   expect(existsSync(join(path, 'sizes'))).toBe(false)
 })
 
-test('a store that does not know these targets keeps nothing', async () => {
+test('a store that does not know these targets stores nothing', async () => {
   const { node, photo } = await start()
   const address = await photo('cat.jpg')
   const sizes = clientWith(secret)
-  // An earlier release answers as this one does for any other reserved target.
+  // An earlier release responds as this one does for any other reserved target.
   const spy = vi.spyOn(StoreRequests.prototype, 'ask')
   onTestFinished(() => spy.mockRestore())
   const misdirect = () =>
@@ -151,7 +151,7 @@ test('a store that does not know these targets keeps nothing', async () => {
   expect(await sizes.get(node, address)).toBeUndefined()
 })
 
-test('a size does not pass to another photo that a replica sends with the same version', async () => {
+test('a variant does not pass to another photo that a replica sends with the same version', async () => {
   const { node, sizes, store } = await start()
   const [loser, winner] = [Buffer.from('b'), Buffer.from('a')] as const
   const { version } = await store.put('cat.jpg', loser)
@@ -161,7 +161,7 @@ test('a size does not pass to another photo that a replica sends with the same v
   expect(await sizes.get(node, address)).toBeUndefined()
 })
 
-test('requests without the secret and wrong addresses are refused, and a stopped store is away', async () => {
+test('requests without the secret and wrong addresses are refused, and a stopped store is unreachable', async () => {
   const { node, photo, sizes, drain } = await start()
   const address = await photo('cat.jpg')
   for (const [client, asked] of [

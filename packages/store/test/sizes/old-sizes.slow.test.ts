@@ -1,4 +1,4 @@
-// What becomes of the sizes of photos that are gone.
+// What becomes of the variants of photos that are gone.
 // @module-tag redis
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -12,7 +12,7 @@ import { addSize, addSizes, bytesOfSizes, namesOf, onDisk, served, sizeFiles } f
 const sizesBytesMax = 2 ** 30
 
 test.each(['table', 'redis'] as const)(
-  'compaction gives back their space and keeps the others (%s)',
+  'compaction reclaims their space and keeps the others (%s)',
   async (kind) => {
     const path = temporaryDirectory()
     const keyMap =
@@ -33,7 +33,7 @@ test.each(['table', 'redis'] as const)(
   },
 )
 
-test('a store compacts them by itself, also those that were made twice', async () => {
+test('a store compacts them automatically, including those generated twice', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, compactGarbageRatio: 0.25, compactIntervalMs: 20 })
   const size = await addSize(store, 'cat.jpg')
@@ -44,7 +44,7 @@ test('a store compacts them by itself, also those that were made twice', async (
   await until(() => sizeFiles(path).length === 0, 'none is left')
 })
 
-test('compaction makes no size younger', async () => {
+test('compaction does not reset the age of a variant', async () => {
   const store = await openStore({ sizesBytesMax: 320_000 })
   const sizes = await addSizes(store, 55)
   await store.delete('0.jpg')
@@ -55,7 +55,7 @@ test('compaction makes no size younger', async () => {
   expect(left).toEqual(namesOf(sizes).slice(-left.length))
 })
 
-test('sizes come and are served while their volume is compacted', async () => {
+test('variants are added and served while their volume is compacted', async () => {
   const store = await openStore({ sizesBytesMax })
   const sizes = await addSizes(store, 30)
   for (let round = 0; round < 3; round++) {
@@ -71,7 +71,7 @@ test('sizes come and are served while their volume is compacted', async () => {
   }
 })
 
-test('the search reads no original that has stayed where it was', async () => {
+test('the search reads no original that has not moved', async () => {
   const files = new TroubledDisk()
   const store = await openStore({ files })
   await addSizes(store, 5)
@@ -91,7 +91,7 @@ test('a slow compaction does not keep them beyond the promised time', async () =
   expect(await served(store, sizes)).toEqual(['2.jpg'])
 })
 
-test('the commands show old sizes, erase them and give back their space', async () => {
+test('the commands show old variants, erase them and reclaim their space', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, sizesBytesMax })
   const sizes = await addSizes(store, 3, 300_000)

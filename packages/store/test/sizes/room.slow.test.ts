@@ -1,4 +1,4 @@
-// Sizes take only the room that they are given, and are no photos.
+// Variants use only the space allotted to them, and do not count as photos.
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -11,7 +11,7 @@ import { addSize, addSizes, bytesOfSizes, namesOf, served, sizeFiles } from './w
 
 skipDirectoryLocks()
 
-test('nothing that tells of photos changes with a size, and there is no folder before the first', async () => {
+test('a variant changes nothing that is reported about photos, and no folder exists before the first', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   const { version } = await first.put('cat.jpg', Buffer.from('photo'))
@@ -34,7 +34,7 @@ test('nothing that tells of photos changes with a size, and there is no folder b
   expect(await look()).toEqual(before)
 })
 
-test.each([10, 9_000])('past the limit, the oldest go (%i bytes each)', async (bytes) => {
+test.each([10, 9_000])('past the limit, the oldest are evicted (%i bytes each)', async (bytes) => {
   const path = temporaryDirectory()
   const store = await openStore({ path, sizesBytesMax: 400_000 })
   const sizes = await addSizes(store, 150, bytes)
@@ -50,14 +50,14 @@ test.each([10, 9_000])('past the limit, the oldest go (%i bytes each)', async (b
   expect(sizeFiles(path)).toEqual([])
 })
 
-test('a size takes less than 30 bytes of memory', async () => {
+test('a variant takes less than 30 bytes of memory', async () => {
   const store = await openStore({ sizesBytesMax: 2 ** 30 })
   const size = await addSize(store, 'cat.jpg', 10)
   for (let key = 1; key < 1_000; key++) await store.sizes.put({ ...size, key: String(key) }, size.data)
   expect((await store.stats()).sizes.memoryBytes).toBeLessThan(30_000)
 })
 
-test('their space counts as free, and they go when photos need it', async () => {
+test('their space counts as free, and they are evicted when photos need it', async () => {
   const path = temporaryDirectory()
   let freeBytes = 1_000_000
   const space = async () => ({ freeBytes: freeBytes - bytesOfSizes(path), totalBytes: 1_000_000 })
@@ -77,7 +77,7 @@ test('their space counts as free, and they go when photos need it', async () => 
   await store.put('large.jpg', Buffer.alloc(190_000))
 })
 
-test('a store opens and serves photos before it has read its sizes', async () => {
+test('a store opens and serves photos before it has read its variants', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
   const sizes = await addSizes(first, 3)

@@ -1,4 +1,4 @@
-// Photos with sizes whose bytes say what they belong to, and a look at their files.
+// Photos with variants whose bytes identify their original, and helpers to inspect their files.
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
@@ -10,7 +10,7 @@ export interface MadeSize extends SizeAddress {
   readonly data: Buffer
 }
 
-/** Stores a photo and a size of it. */
+/** Stores a photo and a variant of it. */
 export async function addSize(store: Store, name: string, bytes = 5_000): Promise<MadeSize> {
   const { version } = await store.put(name, Buffer.from('photo'))
   const size = { name, version, key: 'w400', data: Buffer.alloc(bytes, `<${name} ${version}>`) }
@@ -28,7 +28,7 @@ export function namesOf(sizes: readonly MadeSize[]): string[] {
   return sizes.map(({ name }) => name)
 }
 
-/** The names of those that are served. Fails if one has other bytes than it was given. */
+/** The names of the variants that are served. Fails if one has different bytes than were stored. */
 export async function served(store: Store, sizes: readonly MadeSize[]): Promise<string[]> {
   const names: string[] = []
   for (const size of sizes) {
@@ -40,7 +40,7 @@ export async function served(store: Store, sizes: readonly MadeSize[]): Promise<
   return names
 }
 
-/** The names of those of which any file has a piece. */
+/** The names of the variants of which any file contains a fragment. */
 export function onDisk(path: string, sizes: readonly MadeSize[]): string[] {
   const bytes = Buffer.concat(sizeFiles(path).map((file) => readFileSync(file)))
   return namesOf(sizes.filter(({ name, version }) => bytes.includes(`<${name} ${version}>`)))

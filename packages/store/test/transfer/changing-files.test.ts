@@ -23,7 +23,7 @@ const changes = {
   'becomes shorter': (path: string) => fs.truncateSync(path, sizeBytes / 2),
 }
 
-/** Changes each file after its first piece was read. */
+/** Changes each file after its first chunk was read. */
 class ChangedWhileRead extends DirectorySource implements ImportSource {
   readonly #change: () => void
 

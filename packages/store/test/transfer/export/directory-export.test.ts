@@ -94,7 +94,7 @@ test('names that lead out of the target, or are no path, are written inside unde
   expect(readdirSync(target).sort()).toEqual([ownFolder, 'fine'])
 })
 
-test('a name that is also the folder of another keeps its place only once', async () => {
+test('of names that are also folders of each other, only one keeps its path', async () => {
   for (const order of [
     ['a', 'a/b', 'a/b/c'],
     ['a/b/c', 'a/b', 'a'],
@@ -110,7 +110,7 @@ test('a name that is also the folder of another keeps its place only once', asyn
   }
 })
 
-test('links in the target are not followed', async () => {
+test('symlinks in the target are not followed', async () => {
   const store = await openStore()
   const target = temporaryDirectory()
   const outside = temporaryDirectory()
@@ -128,7 +128,7 @@ test('links in the target are not followed', async () => {
   await expect(DirectorySink.open(trap)).rejects.toMatchObject({ code: 'ENOTDIR' })
 })
 
-test('an interrupted export stops behind a whole blob, and its cursor goes on exactly there', async () => {
+test('an interrupted export stops after a whole blob, and its cursor resumes exactly there', async () => {
   const store = await openStore({ volumeBytesMax: 200_000 })
   const expected = new Map<string, string>()
   for (let blob = 0; blob < 100; blob++) {
@@ -170,7 +170,7 @@ test('damaged blobs are left out and counted, the others are exported', async ()
   expect([...filesBelow(target).keys()]).toEqual(['b0', 'b1', 'b3', 'b4'])
 })
 
-test('the half file of a killed export is removed a day later, when nobody can be writing it', async () => {
+test('the partial file of a killed export is removed a day later, when nobody can be writing it', async () => {
   const target = temporaryDirectory()
   const folder = join(target, ownFolder)
   mkdirSync(folder)

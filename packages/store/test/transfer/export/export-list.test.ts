@@ -30,7 +30,7 @@ async function lineOf(store: Store, name: string, note: string): Promise<string>
   return listLine(await store.put(name, Buffer.from(name), { headers: { 'x-amz-meta-note': note } }))
 }
 
-test('the last line for a path counts, also if all paths have the same place in the index', async () => {
+test('the last line for a path wins, also if all paths have the same slot in the index', async () => {
   const store = await openStore()
   const target = makeTarget()
   const names = ['a', 'b', 'deep/c', 'line\u2028', '\u{1F600}']
@@ -49,7 +49,7 @@ test('the last line for a path counts, also if all paths have the same place in 
   }
 })
 
-test('a line that is there already is not added again', async () => {
+test('an existing line is not added again', async () => {
   const store = await openStore()
   const target = makeTarget()
   const line = await lineOf(store, 'a', 'x'.repeat(7_000))
@@ -61,7 +61,7 @@ test('a line that is there already is not added again', async () => {
   expect(fs.readFileSync(join(target, listPath), 'utf8')).toBe(`${line}\n`)
 })
 
-test('half a line, and what no export has written, does not spoil the others', async () => {
+test('a partial line, or one that no export wrote, does not affect the others', async () => {
   const store = await openStore()
   const line = await lineOf(store, 'a', 'note')
   const foreign = ['', 'null', '{"name":"../b","path":"c"}', '{"name":"b"}', line.replace('}}', '}')]

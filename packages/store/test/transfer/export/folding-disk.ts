@@ -1,4 +1,4 @@
-// The files of a disk like exFAT: it takes names for the same that differ in case or Unicode form, and refuses some characters.
+// A file system like exFAT: it treats names that differ in case or Unicode form as equal, and refuses some characters.
 import fs from 'node:fs/promises'
 import { basename, dirname, join, relative } from 'node:path'
 import type { TargetFiles } from '@backpack/transfer'

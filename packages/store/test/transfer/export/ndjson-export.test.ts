@@ -37,7 +37,7 @@ function linesOf(ndjson: string): Line[] {
     .map((line) => JSON.parse(line) as Line)
 }
 
-test('a line holds the name, every fact and the data', async () => {
+test('a line holds the name, all attributes and the data', async () => {
   const store = await openStore()
   const { version, modifiedAtMs } = await store.put('"quoted"\u2028 name', Buffer.from([0, 255, 10]), {
     contentType: 'image/jpeg',
@@ -60,7 +60,7 @@ test('a line holds the name, every fact and the data', async () => {
   expect(plain).toMatchObject({ name: 'plain', contentType: null })
 })
 
-test('large blobs are written in pieces that make one Base64 text, through a slow reader too', async () => {
+test('large blobs are written in chunks that form one Base64 text, through a slow reader too', async () => {
   const store = await openStore()
   const large = Buffer.alloc(3_333_334)
   for (let at = 0; at < large.length; at++) large[at] = at % 251
@@ -76,7 +76,7 @@ test('large blobs are written in pieces that make one Base64 text, through a slo
   expect(data.get('small')?.equals(large.subarray(0, 100_001))).toBe(true)
 })
 
-test('a file is never overwritten, but continued from a cursor', async () => {
+test('a file is never overwritten, but resumed from a cursor', async () => {
   const store = await openStore()
   for (let blob = 0; blob < 10; blob++) await store.put(`b${blob}`, Buffer.from(`${blob}`))
   const path = join(temporaryDirectory(), 'all.ndjson')
@@ -93,7 +93,7 @@ test('a file is never overwritten, but continued from a cursor', async () => {
   ])
 })
 
-test('a line that could not be finished is taken back', async () => {
+test('a line that could not be finished is rolled back', async () => {
   const path = join(temporaryDirectory(), 'all.ndjson')
   appendFileSync(path, '{"name":"before"}\n')
   const output = await FileOutput.open(path, { continued: true })

@@ -1,4 +1,4 @@
-// Exports to disks that do not take every name, and into folders that have files.
+// Exports to disks that do not accept every name, and into folders that have files.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
 import { join } from 'node:path'
@@ -27,7 +27,7 @@ async function storeWith(...names: string[]): Promise<Store> {
   return store
 }
 
-test('on a disk that takes different names for the same, every blob has a file of its own', async () => {
+test('on a disk that treats different names as equal, every blob has a file of its own', async () => {
   const names = ['IMG.jpg', 'img.JPG', 'Pets/a', 'pets/b', 'caf\u00e9', 'cafe\u0301', 'at 12:30.png', 'end.']
   const store = await storeWith(...names)
   const target = temporaryDirectory()
@@ -48,7 +48,7 @@ test('on a disk that takes different names for the same, every blob has a file o
   }
 })
 
-test('files that were there stay, files of an earlier export are brought up to date', async () => {
+test('existing files are kept, and files of an earlier export are updated', async () => {
   const store = await storeWith('note.txt', 'photo', 'same')
   const target = temporaryDirectory()
   fs.writeFileSync(join(target, 'note.txt'), 'precious')

@@ -1,4 +1,4 @@
-// An import into a store that takes small photos together. What users see of it is the same as if they went one by one.
+// An import into a store that accepts batches of small photos. Users see the same result as with single uploads.
 import { Secret } from '@backpack/protocol'
 import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
@@ -12,10 +12,10 @@ import { DirectorySource, HttpTarget, importConcurrency } from '@backpack/transf
 import { runDaemon, type RunningDaemon } from '../../helpers/daemon.js'
 import { runToEnd } from './run.js'
 
-/** More than are sent alone at the same time. */
+/** More than are sent individually at the same time. */
 const few = 2 * importConcurrency
 const taken = new Date('2019-05-04T03:02:01Z')
-/** More than go in one batch. */
+/** More than fit in one batch. */
 const count = 150
 
 function makePhotos(photos = count): string {
@@ -28,7 +28,7 @@ function makePhotos(photos = count): string {
   return root
 }
 
-/** Resolves when the target knows that the store takes batches. */
+/** Resolves when the target knows that the store accepts batches. */
 async function openTarget(url: string, secret?: Secret): Promise<HttpTarget> {
   const target = new HttpTarget(new URL(url), { connectionsMax: importConcurrency, secret })
   onTestFinished(() => target.close())
@@ -48,7 +48,7 @@ describe.each([undefined, 'the secret of this cluster'])('with the cluster secre
   const access = clusterSecret === undefined ? {} : { clusterSecret }
   const secret = clusterSecret === undefined ? undefined : new Secret(clusterSecret)
 
-  test('small photos go together, with all that is said of them', async () => {
+  test('small photos are batched, with all their metadata', async () => {
     const daemon = await runDaemon(access)
     const target = await openTarget(daemon.url, secret)
     const root = makePhotos()
@@ -83,7 +83,7 @@ describe.each([undefined, 'the secret of this cluster'])('with the cluster secre
   })
 })
 
-test('each photo that is refused says why, and the others are stored', async () => {
+test('each refused photo reports a reason, and the others are stored', async () => {
   const { url } = await runDaemon({ storeOptions: { blobBytesMax: 5 } })
   const { summary, results } = await runToEnd(new DirectorySource(makePhotos()), await openTarget(url))
   expect(summary.counts).toMatchObject({ imported: 100, failed: count - 100 })
@@ -92,7 +92,7 @@ test('each photo that is refused says why, and the others are stored', async () 
   )
 })
 
-test('a store of an earlier release gets every photo alone', async () => {
+test('a store of an earlier release gets every photo individually', async () => {
   const earlier = await EarlierStore.start()
   const target = new HttpTarget(new URL(earlier.url), { connectionsMax: importConcurrency })
   onTestFinished(() => target.close())
@@ -101,7 +101,7 @@ test('a store of an earlier release gets every photo alone', async () => {
   expect(earlier.sent).toHaveLength(few)
 })
 
-/** A proxy before a store. `onBatch` answers where a client sends photos together. */
+/** A proxy in front of a store. `onBatch` responds to batch requests. */
 async function runProxy(
   { port }: RunningDaemon,
   onBatch: (response: ServerResponse) => void,
@@ -122,18 +122,21 @@ async function runProxy(
   return `http://127.0.0.1:${await listenOnFreePort(server)}/`
 }
 
-test.each([405, 413, 502, 503])('photos go alone where a proxy answers %s to a batch', async (status) => {
-  let batches = 0
-  const url = await runProxy(await runDaemon(), (response) => {
-    batches++
-    response.writeHead(status).end('<html>')
-  })
-  const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), await openTarget(url))
-  expect(summary.counts).toMatchObject({ imported: few, failed: 0 })
-  expect(batches).toBeGreaterThan(0)
-})
+test.each([405, 413, 502, 503])(
+  'photos are sent individually if a proxy responds with %s to a batch',
+  async (status) => {
+    let batches = 0
+    const url = await runProxy(await runDaemon(), (response) => {
+      batches++
+      response.writeHead(status).end('<html>')
+    })
+    const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), await openTarget(url))
+    expect(summary.counts).toMatchObject({ imported: few, failed: 0 })
+    expect(batches).toBeGreaterThan(0)
+  },
+)
 
-test('an import can be stopped while a store does not answer', async () => {
+test('an import can be stopped while a store does not respond', async () => {
   const stop = new AbortController()
   const url = await runProxy(await runDaemon(), () => stop.abort())
   const source = new DirectorySource(makePhotos())

@@ -1,4 +1,4 @@
-// A proxy or daemon that asks the import to come back later, in either form of RFC 9110, 10.2.3.
+// A proxy or daemon that asks the import to retry later, in either form of RFC 9110, 10.2.3.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'

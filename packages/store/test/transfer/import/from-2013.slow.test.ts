@@ -109,7 +109,7 @@ async function redisContents(client: Redis): Promise<Map<string, unknown>> {
   return found
 }
 
-test('without Redis the newest record of each name counts, and nothing of the original changes', async () => {
+test('without Redis the newest record of each name wins, and nothing of the original changes', async () => {
   const original = new Store2013(temporaryDirectory())
   const expected = await fill(original)
   await original.put('a.jpg', 'photo a, again')
@@ -159,7 +159,7 @@ test.each(['redis', 'logs'] as const)(
   },
 )
 
-test('blobs whose bytes are not there, and values that say nothing, are failures of their own', async () => {
+test('blobs with missing bytes, and meaningless values, fail individually', async () => {
   const redis = await startRedis()
   const original = new Store2013(temporaryDirectory(), redis.client)
   await fill(original)
@@ -178,7 +178,7 @@ test('blobs whose bytes are not there, and values that say nothing, are failures
   expect(failures(again.run).map(([origin]) => origin)).toContain('large')
 })
 
-test('a log with garbage, a cut name or no log at all: what can be read is imported, the rest is reported', async () => {
+test('a log with garbage, a truncated name or no log at all: what can be read is imported, the rest is reported', async () => {
   const original = new Store2013(temporaryDirectory())
   await original.addFile()
   await original.put('before', 'before')
@@ -197,7 +197,7 @@ test('a log with garbage, a cut name or no log at all: what can be read is impor
   expect(reasons.filter((reason) => reason?.includes('data_2.meta is missing'))).toHaveLength(1)
 })
 
-test('a directory without data files, a Redis of somebody else and no Redis are refused', async () => {
+test('a directory without data files, an unrelated Redis and a missing Redis are refused', async () => {
   await expect(DataFiles2013.open(temporaryDirectory())).rejects.toMatchObject({ code: 'IMPORT_INVALID' })
   const redis = await startRedis()
   await redis.client.set('key', 'value')
@@ -207,7 +207,7 @@ test('a directory without data files, a Redis of somebody else and no Redis are 
   await expect(RedisIndex2013.open(address)).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
 })
 
-test('random names come over byte by byte, the same by Redis and by logs', async () => {
+test('random names are imported byte for byte, the same from Redis and from logs', async () => {
   const random = printedRandom('2013 names')
   const redis = await startRedis()
   const original = new Store2013(temporaryDirectory(), redis.client)

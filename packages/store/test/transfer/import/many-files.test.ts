@@ -20,7 +20,7 @@ test('many files at once give no warning, and one that is refused is reported on
   const { summary, results } = await runToEnd(new DirectorySource(root), target, { verify: true })
   expect(summary).toMatchObject({ counts: { imported: 100, failed: 1 }, verified: 100, mismatched: 0 })
   expect(results.filter(({ origin }) => origin === 'film')).toHaveLength(1)
-  // Node gives a warning in the next turn.
+  // Node gives a warning in the next tick.
   await new Promise(setImmediate)
   expect(warnings).toEqual([])
 })

@@ -19,7 +19,7 @@ test('a record is its name length, name, offset and length, little-endian', () =
   expect(parseMetaLog(Buffer.alloc(0), dataBytes)).toEqual({ records: [], gaps: [] })
 })
 
-test('names of more than 255 characters are found whole, with what stands behind them', () => {
+test('names of more than 255 characters are found whole, with what follows them', () => {
   for (const length of [255, 256, 257, 300, 511, 512, 513, 1_000, 5_000]) {
     const long = 'photos/'.repeat(1000).slice(0, length)
     const log = [metaRecord('before', 0, 9), metaRecord(long, 9, 70_000), metaRecord('after', 70_009, 5)]
@@ -35,7 +35,7 @@ test('names of more than 255 characters are found whole, with what stands behind
   }
 })
 
-test('a name with characters beyond ASCII has lost its end, its neighbours have not', () => {
+test('a name with non-ASCII characters is truncated, its neighbours are not', () => {
   for (const name of ['é\u4e2d.jpg', 'ab\u4e2d', 'aé', 'a\u{1f600}', `${'é'.repeat(300)}.jpg`]) {
     const log = [metaRecord('a', 0, 9), metaRecord(name, 9, 7), metaRecord('b', 16, 5)]
     const { records, gaps } = parseMetaLog(Buffer.concat(log), dataBytes)
@@ -45,7 +45,7 @@ test('a name with characters beyond ASCII has lost its end, its neighbours have 
   }
 })
 
-test('a log cut at any byte gives every whole record, and the rest as one gap', () => {
+test('a log truncated at any byte gives every whole record, and the rest as one gap', () => {
   const log = Buffer.concat([
     metaRecord('first.jpg', 0, 900),
     metaRecord('x'.repeat(300), 900, 10),
@@ -82,7 +82,7 @@ test('garbage in the middle is one gap; no record is made of it and none around 
   }
 })
 
-test('between two pieces of garbage nothing is believed that only looks like a record', () => {
+test('between two runs of garbage, bytes that only look like a record are rejected', () => {
   const garbage = Buffer.from([0xff])
   const doubtful = Buffer.concat([garbage, metaRecord('doubtful', 20, 5), garbage])
   const log = Buffer.concat([metaRecord('a', 0, 10), doubtful, metaRecord('b', 10, 10)])
@@ -94,7 +94,7 @@ test('between two pieces of garbage nothing is believed that only looks like a r
   expect(gaps).toEqual([{ fromByte: 10, toByte: 10 + doubtful.length }])
 })
 
-test('a record whose blob would not lie in its data file is none', () => {
+test('a record whose blob would lie outside its data file is rejected', () => {
   const log = Buffer.concat([
     metaRecord('good', 0, 10),
     metaRecord('past', dataBytes, 1),

@@ -14,7 +14,7 @@ export interface ImportRun {
   readonly results: readonly ImportResult[]
 }
 
-/** Runs an import to its end. */
+/** Runs an import to completion. */
 export async function runToEnd(
   source: ImportSource,
   target: ImportTarget,

@@ -49,7 +49,7 @@ export class Store2013 {
     if (inRedis) await this.#redis?.set(name, `${fileId}:${offsetBytes}:${bytes.length}`)
   }
 
-  /** An upload that was given up: its place stays empty. */
+  /** An aborted upload: its space stays empty. */
   hole(lengthBytes: number, fileId = 1): void {
     appendFileSync(this.dataPath(fileId), Buffer.alloc(lengthBytes))
   }
