@@ -1,5 +1,5 @@
-// A coordinator before stores that ask for the cluster secret: with it everything works, without it or with another nothing
-// is written.
+// A coordinator in front of stores that require the cluster secret: with it everything works, without it or with a
+// wrong one nothing is written.
 import { type ClusterPlan, dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { Readable } from 'node:stream'
 import { describe, expect, test } from 'vitest'
@@ -34,7 +34,7 @@ describe.each(bodies)('with the secret $size', ({ bytes }) => {
     expect(await dueTasks(queue)).toEqual([])
   })
 
-  test('in chunks, and of a program, is uploaded, too', async () => {
+  test('is also uploaded in chunks, and through the library', async () => {
     const { coordinator, port, nodes } = await signingCluster()
     const chunked = await fetch(`http://127.0.0.1:${port}/chunked`, {
       method: 'PUT',
@@ -74,7 +74,7 @@ test('a secret that is too short is refused, and not shown', async () => {
   await expect(refused).rejects.not.toThrow('tooshort')
 })
 
-test('a node that sends elsewhere is not followed', async () => {
+test('a redirect from a node is not followed', async () => {
   const { node, port } = await smallCluster({ nodesPerShard: [1] })
   await node('11').store.put('a', Buffer.from('secret place'))
   const url = await falseNode((request, response) => {
@@ -86,7 +86,7 @@ test('a node that sends elsewhere is not followed', async () => {
   expect((await send(port, 'GET', '/1:a')).status).toBe(200)
 })
 
-test('a body that came damaged to a node is sent to another one: its client is not to blame', async () => {
+test('a body damaged on its way to a node is sent to another one: the client is not at fault', async () => {
   const url = await falseNode((request, response) => {
     const body = JSON.stringify({ code: 'CHECKSUM_MISMATCH', error: 'The body has another checksum' })
     request.resume().on('end', () => response.writeHead(400).end(body))

@@ -21,7 +21,7 @@ async function bytesOf(stream: AsyncIterable<unknown>): Promise<Buffer> {
 }
 
 describe('a blob', () => {
-  test('put is read, described and deleted by its shard and name', async () => {
+  test('that was put is read, described and deleted by its shard and name', async () => {
     const { coordinator } = await smallCluster()
     const put = await coordinator.put(name, Buffer.from('meow'), { contentType: 'image/webp' })
     const node = expect.objectContaining({ url: expect.stringMatching(/^http:/) as string }) as object
@@ -44,14 +44,14 @@ describe('a blob', () => {
     expect(await coordinator.head('1', name)).toBeUndefined()
   })
 
-  test('that was never there is undefined, and missing to a delete', async () => {
+  test('that never existed is undefined, and a delete reports it as missing', async () => {
     const { coordinator } = await emptyCluster()
     expect(await coordinator.get('1', name)).toBeUndefined()
     expect(await coordinator.head('9', name)).toBeUndefined()
     expect(await coordinator.delete('1', name)).toEqual({ outcome: 'missing' })
   })
 
-  test('is taken from a stream, which may be large', async () => {
+  test('is read from a stream, which may be large', async () => {
     const { coordinator, spoolDirectory } = await smallCluster()
     const path = join(temporaryDirectory(), 'film.mp4')
     const bytes = patternBytes(2_000_000)
@@ -82,7 +82,7 @@ describe('a blob', () => {
 })
 
 describe('options', () => {
-  test('that do not fit are refused all at once', async () => {
+  test('that are invalid are all refused at once', async () => {
     const options = { cluster: { zookeeper: '' }, copies: 0, spool: '/tmp' } as never
     const error = await thrownBy(() => Coordinator.open(options))
     expect(error.code).toBe('INVALID_OPTIONS')
@@ -93,7 +93,7 @@ describe('options', () => {
     ])
   })
 
-  test('may be addresses: what is opened by them is closed with the coordinator', async () => {
+  test('may be addresses: what is opened from them is closed with the coordinator', async () => {
     const directory = temporaryDirectory()
     const file = join(directory, 'tree.json')
     const open = () =>
@@ -113,7 +113,7 @@ describe('options', () => {
   })
 })
 
-test('close() waits for the calls under way', async () => {
+test('close() waits for calls in flight', async () => {
   const { coordinator, node } = await smallCluster({ nodesPerShard: [1] })
   let goOn: () => void = () => undefined
   const waiting = new Promise<void>((resolve) => {
@@ -132,7 +132,7 @@ test('close() waits for the calls under way', async () => {
   expect((await node('11').read('slow'))?.toString()).toBe('meow')
 })
 
-test('a closed coordinator refuses everything, and leaves open what it was given', async () => {
+test('a closed coordinator refuses every call, and leaves the objects passed to it open', async () => {
   const { coordinator, tree, queue } = await smallCluster()
   await coordinator.close()
   await coordinator.close()

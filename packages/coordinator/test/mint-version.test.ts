@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { mintVersion } from '../src/core/mint-version.js'
 
-test('a version is sixteen hex digits of the present time', () => {
+test('a version is sixteen hex digits of the current time', () => {
   const beforeMs = Date.now()
   const version = mintVersion()
   expect(version).toMatch(/^[0-9a-f]{16}$/)
@@ -10,7 +10,7 @@ test('a version is sixteen hex digits of the present time', () => {
   expect(ms).toBeLessThanOrEqual(Date.now())
 })
 
-test('a version is above the present one, also one by a clock that is ahead', () => {
+test('a version is above the current one, even one from a clock that is ahead', () => {
   const aheadMs = Date.now() + 30_000
   // The largest tail: only a later millisecond is above it.
   const present = ((BigInt(aheadMs) << 16n) | 0xffffn).toString(16).padStart(16, '0')

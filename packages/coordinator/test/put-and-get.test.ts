@@ -1,4 +1,4 @@
-// What goes in through the coordinator comes out again.
+// Round trips through the coordinator.
 import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { readdirSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
@@ -33,7 +33,7 @@ const oddNames = [
 ]
 
 describe('names', () => {
-  test('odd ones come back byte for byte, through the coordinator and at every node', async () => {
+  test('unusual ones come back byte for byte, through the coordinator and at every node', async () => {
     const { port, node, queue } = await sharedCluster()
     for (const name of oddNames) {
       const body = Buffer.from(`bytes of ${name}`)
@@ -77,7 +77,7 @@ describe('names', () => {
   })
 })
 
-test('the answer to an upload is that of 2013, with shard, version, ETag and copies in its headers', async () => {
+test('the response to an upload is that of 2013, with shard, version, ETag and copies in its headers', async () => {
   const { port, node } = await sharedCluster()
   const answer = await send(port, 'PUT', '/cat.jpg', {
     body: 'meow',
@@ -96,7 +96,7 @@ test('the answer to an upload is that of 2013, with shard, version, ETag and cop
   })
 })
 
-test('of one copy, one task per other node is in the queue when the answer is there', async () => {
+test('with one copy, one task per other node is queued before the response', async () => {
   const { port, nodes, queue } = await smallCluster({ nodesPerShard: [3] })
   const headers = { 'X-Backpack-Copies': '1' }
   const answer = await send(port, 'PUT', '/cat%3F.jpg', { body: 'meow', headers })
@@ -155,7 +155,7 @@ describe('a large body', () => {
 })
 
 describe('reads', () => {
-  test('pass ranges and conditions on, and the node’s answers back', async () => {
+  test('forward ranges and conditions, and return the node’s responses', async () => {
     const { port } = await sharedCluster()
     const { headers } = await send(port, 'PUT', '/cat.txt', { body: '0123456789' })
     const etag = headers.etag!
@@ -200,7 +200,7 @@ describe('reads', () => {
     ['/cat.jpg', 400, 'ADDRESS_INVALID'],
     ['/1:', 400, 'NAME_INVALID'],
     ['/1:%FF', 400, 'NAME_INVALID'],
-  ])('of %s are answered with %i', async (target, status, code) => {
+  ])('of %s get status %i', async (target, status, code) => {
     const { port } = await sharedCluster()
     const answer = await send(port, 'GET', target)
     expect(answer.status).toBe(status)
@@ -219,7 +219,7 @@ test.each([
   ['PUT', '/cat.jpg', { body: 'x', headers: { 'If-None-Match': '*' } }, 400, 'CONDITION_REFUSED'],
   ['DELETE', '/1:cat.jpg', { headers: { 'If-Match': '"x"' } }, 400, 'CONDITION_REFUSED'],
   ['GET', '/-/nothing', {}, 404, 'NOT_FOUND'],
-])('%s %s %o is answered with %i', async (method, target, options, status, code) => {
+])('%s %s %o gets status %i', async (method, target, options, status, code) => {
   const { port, queue } = await sharedCluster()
   const answer = await send(port, method, target, options)
   expect(answer.status).toBe(status)

@@ -27,7 +27,7 @@ async function metrics({ port }: SmallCluster): Promise<string> {
   return (await send(port, 'GET', '/-/metrics')).body.toString()
 }
 
-/** With a replicator in the tree, because a cluster without one is not well. */
+/** Registers a replicator, because a cluster without one is unhealthy. */
 async function wellCluster(): Promise<SmallCluster> {
   const cluster = await smallCluster({ limits: often })
   const replicator = await registerDaemon(cluster.tree, { kind: 'replicator', packageVersion: '1' })
@@ -36,7 +36,7 @@ async function wellCluster(): Promise<SmallCluster> {
   return cluster
 }
 
-test('a node that goes down has an alarm, and all photos of its shard have too few copies until it is back', async () => {
+test('a node that goes down raises an alarm, and all photos of its shard are under-replicated until it is back', async () => {
   const cluster = await wellCluster()
   for (const name of ['a', 'b', 'c']) await send(cluster.port, 'PUT', `/${name}`, { body: 'meow' })
   await send(cluster.port, 'GET', '/1:a')
@@ -69,7 +69,7 @@ test('a node that goes down has an alarm, and all photos of its shard have too f
   await expect.poll(() => show(cluster)).toMatchObject({ alarms: [], underReplicated: 0 })
 })
 
-test('what replicators write about a node is shown', async () => {
+test('the state that replicators record for a node is shown', async () => {
   const cluster = await wellCluster()
   await cluster.tree.create('/lineage', Buffer.alloc(0))
   await cluster.tree.create('/lineage/11', epochRecordCodec.encode({ problem: 'misplaced', sinceMs: 7 }))
@@ -78,7 +78,7 @@ test('what replicators write about a node is shown', async () => {
     .toMatchObject({ alarms: [{ code: 'NODE_MISPLACED', node: '11', sinceMs: 7 }] })
 })
 
-test('/-/ready names what is wrong, and stays 200 while the coordinator can work', async () => {
+test('/-/ready lists the alarms, and stays 200 while the coordinator can work', async () => {
   const cluster = await smallCluster({ limits: often })
   const ready = async () => jsonOf(await send(cluster.port, 'GET', '/-/ready'))
   await expect.poll(ready).toEqual({ ready: true, reasons: [], alarms: ['NO_REPLICATOR'] })
@@ -100,7 +100,7 @@ test('parked copies count as missing', async () => {
     .toMatchObject({ alarms: [{ code: 'TASKS_PARKED' }], underReplicated: 1 })
 })
 
-test('listeners hear of an alarm once when it lasts, and when it ends', async () => {
+test('listeners are notified once of an alarm that persists, and when it clears', async () => {
   const cluster = await wellCluster()
   const heard: string[] = []
   const stop = cluster.coordinator.onAlarms(({ begun, ended }) => {

@@ -11,7 +11,7 @@ import { alarmKinds } from '../../src/core/alarms/alarm-kinds.js'
 
 const rulesFile = fileURLToPath(new URL('../../../../docs/alerts.yaml', import.meta.url))
 
-test('Prometheus takes the rules, and alerts once of what two coordinators see', async () => {
+test('Prometheus accepts the rules, and alerts once for an alarm of two coordinators', async () => {
   const promtool = (args: readonly string[]) => promisify(execFile)('promtool', args)
   await promtool(['check', 'rules', rulesFile])
   const labels = 'code="NODE_DOWN",severity="warning",shard="1",node="4"'

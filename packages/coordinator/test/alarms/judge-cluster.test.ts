@@ -16,7 +16,7 @@ function withShards(change: Partial<Shard>): ClusterFacts {
   return someFacts({ model: { ...model, shards } })
 }
 
-/** The code, what it is about, a part of the sentence, and the facts. */
+/** The code, the subject, a part of the message, and the facts. */
 const cases: [string, string, string, ClusterFacts][] = [
   ['NODE_DOWN', 'shard 1 node 2', '(http://host-2:1) does not answer', someFacts({ nodes: { 2: 'down' } })],
   ['NODE_NOT_READY', 'shard 1 node 2', 'does not serve', someFacts({ nodes: { 2: { isReady: false } } })],
@@ -109,7 +109,7 @@ test.each(cases)('%s (%s): %s', (code, about, sentence, facts) => {
   expect(remedy).toMatch(/\.$/)
 })
 
-test('a shard without any node is worse than a node, and comes first', () => {
+test('a shard with no node up is more severe than one node down, and comes first', () => {
   const { alarms } = judgeCluster(someFacts({ nodes: { 1: 'down', 2: 'down' } }))
   expect(alarms.map(({ code, severity }) => [code, severity])).toEqual([
     ['SHARD_AWAY', 'critical'],
@@ -124,7 +124,7 @@ test('every alarm has a case here', () => {
   )
 })
 
-test('nothing is wrong with a healthy cluster, nor with one on one machine, nor before stores have answered', () => {
+test('no alarm is raised for a healthy cluster, for one on one machine, or before stores have responded', () => {
   const near = ['1', '2'].map((id) => serverOf(id, 'localhost'))
   const servers = new Map(near.map((server) => [server.id, server]))
   const shards = new Map([['1', shardOf('1', near)]])
@@ -137,14 +137,14 @@ test('nothing is wrong with a healthy cluster, nor with one on one machine, nor 
   }
 })
 
-test('tasks for a node that is down are not late: they wait for it', () => {
+test('tasks waiting for a node that is down are not overdue', () => {
   const queue = { ...idle, total: 7, byTarget: { 2: 7 }, oldestAgeMs: 180_000 }
   expect(judgeCluster(someFacts({ queue, nodes: { 2: 'down' } })).alarms.map(({ code }) => code)).toEqual([
     'NODE_DOWN',
   ])
 })
 
-test('a one-process server gets remedies of its own, except for a replica, and its disks may share a machine', () => {
+test('a one-process server gets its own remedies, except for a replica, and its disks may share a machine', () => {
   const disks = ['1', '2'].map((id) => ({ ...serverOf(id, '127.0.0.1'), localDirectory: `/mnt/${id}` }))
   const nodes = [...disks, serverOf('3')]
   const servers = new Map(nodes.map((node) => [node.id, node]))

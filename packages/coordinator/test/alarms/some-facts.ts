@@ -78,7 +78,7 @@ export function someFacts({ nodes = {}, ...changes }: Changes = {}): ClusterFact
 const by = { hostname: 'one', pid: 1 }
 const times = { startedAtMs: atMs - 60_000, updatedAtMs: atMs }
 
-/** A repair of shard 1 under way. */
+/** A running repair of shard 1. */
 export const copying: RepairState = {
   ...{ phase: 'copying', by, ...times, dryRun: false, done: 600, total: 1_000, restMs: 150_000, nodes: {} },
 }

@@ -57,7 +57,7 @@ export async function textOf(
   return open && text(open.body)
 }
 
-/** The names and folders of all pages. */
+/** The names and folders from all pages. */
 export async function listAll(bucket: Bucket, options: PageOptions = {}) {
   const all = { names: [] as string[], prefixes: [] as string[] }
   for (let { after } = options; ; ) {
@@ -77,7 +77,7 @@ export async function uploadOf({ uploads }: Bucket, name: string, texts: readonl
   return { upload, parts }
 }
 
-/** What the parts in all stores say, and `list` for each list. */
+/** The contents of the parts in all stores, and `list` for each part list. */
 export async function storedParts({ nodes }: Awaited<ReturnType<typeof bucketCluster>>): Promise<string> {
   const found: string[] = []
   for (const { store } of nodes.values()) {

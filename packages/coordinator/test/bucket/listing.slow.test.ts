@@ -10,7 +10,7 @@ const character = fc.oneof(
 )
 const textOf = (minLength: number, maxLength: number) => fc.string({ unit: character, minLength, maxLength })
 
-test('prefixes, delimiters and pages are those of a simple model, for any names', async () => {
+test('prefixes, delimiters and pages match a simple model, for any names', async () => {
   const { photos } = await bucketCluster({ nodesPerShard: [2, 1, 1], limits: { sameShardBytesMax: 0 } })
   const model = new Set<string>()
   const changes = fc.array(fc.tuple(textOf(1, 4), fc.nat(3)), { maxLength: 20, size: 'max' })
@@ -83,7 +83,7 @@ test('under load a listing has every acknowledged photo once, also one that move
   expect([kept.size, deleted.size]).toEqual([4 * writes, 2 * writes])
 })
 
-test('a store without an index of names is named as the cause', async () => {
+test('a store without a name index is reported as the cause', async () => {
   const { photos } = await bucketCluster({ nodesPerShard: [1], storeOptions: { nameIndex: false } })
   await expect(photos.list()).rejects.toThrow(/Shard 1 cannot list names.*switched off/)
 })

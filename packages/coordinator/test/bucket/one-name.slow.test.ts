@@ -11,7 +11,7 @@ import { advanceClock } from '../helpers/advance-clock.js'
 const bytes = (text: string) => Buffer.from(text)
 const numbers = (count: number) => Array.from({ length: count }, (_, number) => String(number))
 
-test('a photo is found by its name alone, with all that was said of it', async () => {
+test('a photo is found by its name alone, with all its metadata', async () => {
   const { photos, another, queue } = await bucketCluster()
   const headers = { 'cache-control': 'max-age=7', 'x-amz-meta-by': 'me' }
   const put = await photos.put('cat.jpg', bytes('hello'), { headers })
@@ -65,7 +65,7 @@ test.each([undefined, 'the secret of this cluster'])(
   },
 )
 
-test('buckets that share a shard do not see each other, and no other way leads to their photos', async () => {
+test('buckets that share a shard are isolated, and their photos are not reachable any other way', async () => {
   const clusterSecret = 'the secret of this cluster'
   const plan = { nodesPerShard: [1], options: { clusterSecret }, daemonOptions: { clusterSecret } }
   const { photos, coordinator, tree, url, nodes } = await bucketCluster(plan)
@@ -90,7 +90,7 @@ test('buckets that share a shard do not see each other, and no other way leads t
   expect(await textOf(photos, 'a')).toBe('private')
 })
 
-test('an overwrite goes where the photo is, and first uploads at once end as one', async () => {
+test('an overwrite goes to the shard of the photo, and concurrent first uploads end as one photo', async () => {
   const { another, holders } = await bucketCluster()
   const [one, two] = [await another(0), await another(0.999_999)]
   const { shardId } = await one.put('avatar', bytes('1'))
@@ -106,7 +106,7 @@ test('an overwrite goes where the photo is, and first uploads at once end as one
   expect(apart).toBeGreaterThan(0)
 })
 
-test('a photo whose shard takes no more moves, also if it is from a clock that runs ahead', async () => {
+test('a photo moves when its shard accepts no more uploads, even if its version is from a clock that runs ahead', async () => {
   const { photos, another, holders, setWritable, nodes } = await bucketCluster()
   const version = BigInt(Date.now() + 3_600_000) << 16n
   for (const id of ['11', '12']) await nodes.get(id)!.store.put('-/b/photos/a', bytes('old'), { version })
@@ -118,7 +118,7 @@ test('a photo whose shard takes no more moves, also if it is from a clock that r
   expect(await textOf(reader, 'a')).toBe('new')
 })
 
-test('while a shard is away its photos can be replaced and deleted, and a miss is no miss', async () => {
+test('while a shard is unreachable its photos can be replaced and deleted, and a miss is an error', async () => {
   const { photos, another, stop, restart, queue } = await bucketCluster()
   const first = await another(0)
   for (const name of ['replaced', 'deleted']) expect((await first.put(name, bytes('old'))).shardId).toBe('1')
@@ -141,7 +141,7 @@ test('while a shard is away its photos can be replaced and deleted, and a miss i
   ])
 })
 
-test('one node that is away stops nothing, and is not believed when it is back', async () => {
+test('one unreachable node blocks nothing, and its stale data is ignored when it is back', async () => {
   const { photos, stop, restart } = await bucketCluster({ nodesPerShard: [2] })
   for (const name of numbers(8)) await photos.put(`old/${name}`, bytes('old'))
   await stop('11')
@@ -159,7 +159,7 @@ test('one node that is away stops nothing, and is not believed when it is back',
   await expect(photos.put('old/1', bytes('x'), { ifMatch: '*' })).rejects.toMatchObject(away)
 })
 
-test('a delete holds for a photo whose only copy is on a node that is away', async () => {
+test('a photo stays deleted when its only copy is on an unreachable node', async () => {
   const { photos, another, stop, restart } = await bucketCluster({ nodesPerShard: [2] })
   await stop('11')
   await photos.put('a', bytes('a'))

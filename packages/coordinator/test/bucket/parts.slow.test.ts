@@ -8,7 +8,7 @@ import { coordinatorLimits } from '../../src/core/limits.js'
 
 const uploadExpiryMs = coordinatorLimits.partUploadMs + 60_000
 
-test('parts in any shards are one photo, whose bytes are stored once', async () => {
+test('parts in any shards form one photo, whose bytes are stored once', async () => {
   const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits: { sameShardBytesMax: 0 } })
   const { photos } = cluster
   const { upload, parts } = await uploadOf(photos, 'a', ['he', 'l', '', 'lo'])
@@ -35,7 +35,7 @@ test('parts in any shards are one photo, whose bytes are stored once', async () 
   await expect(photos.uploads.abort(upload)).rejects.toMatchObject({ code: 'UPLOAD_UNKNOWN' })
 })
 
-test('a completion that did not get to close its upload can be repeated, with its condition', async () => {
+test('a completion interrupted before closing its upload can be retried, with its condition', async () => {
   const { photos, nodes } = await bucketCluster({ nodesPerShard: [1] })
   const { store } = nodes.get('11')!
   const { upload, parts } = await uploadOf(photos, 'a', ['x', 'y'])
@@ -47,7 +47,7 @@ test('a completion that did not get to close its upload can be repeated, with it
   expect((await photos.uploads.list()).uploads).toEqual([])
 })
 
-test('wrong parts make no photo', async () => {
+test('invalid parts create no photo', async () => {
   const { photos } = await bucketCluster({ nodesPerShard: [1] })
   const { uploads } = photos
   const { upload, parts } = await uploadOf(photos, 'a', ['x', 'y'])
@@ -83,7 +83,7 @@ test('open uploads are listed by name, in pages and folders', async () => {
   expect(seen).toEqual(['a', 'a', 'b/', 'c'])
 })
 
-test('parts go when they were left out, or their photo or upload has gone', async () => {
+test('parts are removed when they were left out, or their photo or upload is gone', async () => {
   const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits: { partsGraceMs: 200 } })
   const { photos } = cluster
   for (const name of ['kept', 'replaced', 'deleted']) {
@@ -99,7 +99,7 @@ test('parts go when they were left out, or their photo or upload has gone', asyn
   expect(await textOf(photos, 'kept')).toBe('kept')
 })
 
-test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', async () => {
+test('the sweep finds abandoned uploads, and parts whose photo disappeared unnoticed', async () => {
   const limits = { partsGraceMs: 100, partsSweepEveryMs: 100 }
   const cluster = await bucketCluster({ nodesPerShard: [1], limits })
   const { photos, nodes } = cluster
@@ -121,7 +121,7 @@ test('the sweep finds abandoned uploads, and parts whose photo went unnoticed', 
   expect(await textOf(photos, 'kept')).toBe('kept')
 })
 
-test('the sweep leaves the parts of a replaced photo to those who still read it', async () => {
+test('the sweep keeps the parts of a replaced photo for ongoing reads', async () => {
   const limits = { partsGraceMs: 1_000, partsSweepEveryMs: 100 }
   const cluster = await bucketCluster({ nodesPerShard: [1], limits })
   const { photos } = cluster

@@ -10,7 +10,7 @@ const bytes = (text: string) => Buffer.from(text)
 const gone = { details: { code: 'VERSION_GONE' } }
 
 test.each([undefined, 'the secret of this cluster'])(
-  'a deleted photo of any name is back on all nodes, as it was (secret: %s)',
+  'a deleted photo of any name is restored unchanged on all nodes (secret: %s)',
   async (clusterSecret) => {
     const { photos, holders } = await bucketCluster({
       options: { clusterSecret },
@@ -48,7 +48,7 @@ test('a photo that was overwritten in another shard replaces its successor', asy
   await expect(photos.undelete('a')).rejects.toMatchObject({ code: 'NODES_AWAY' })
 })
 
-test('a photo in parts comes back with them, and those of its successor go', async () => {
+test('a multipart photo is restored with its parts, and those of its successor are removed', async () => {
   const limits = { partsGraceMs: 100, nameLockMs: 60_000, sameShardBytesMax: 0 }
   const cluster = await bucketCluster({ nodesPerShard: [1, 1], limits })
   const { photos } = cluster
@@ -65,7 +65,7 @@ test('a photo in parts comes back with them, and those of its successor go', asy
   expect(await textOf(photos, 'a')).toBe('hello')
 })
 
-test('a photo does not come back while its parts are being removed', async () => {
+test('a photo is not restored while its parts are being removed', async () => {
   const cluster = await bucketCluster({ nodesPerShard: [1], limits: { partsGraceMs: 100, nameLockMs: 200 } })
   const { photos } = cluster
   const { store } = cluster.nodes.get('11')!
@@ -88,7 +88,7 @@ test('a photo does not come back while its parts are being removed', async () =>
   expect(await textOf(photos, 'a')).toBe('hello')
 })
 
-test('an undelete that has lost its lock does not say that the photo is back', async () => {
+test('an undelete that has lost its lock does not report the photo as restored', async () => {
   const cluster = await bucketCluster({
     nodesPerShard: [1],
     limits: { partsGraceMs: 100, nameLockMs: 60_000 },
@@ -112,7 +112,7 @@ test('an undelete that has lost its lock does not say that the photo is back', a
   await untilGone()
 })
 
-test('a new bucket does not get the photos of an earlier one of its name', async () => {
+test('a new bucket does not inherit the photos of an earlier one with the same name', async () => {
   const { photos, tree, coordinator } = await bucketCluster({ nodesPerShard: [1] })
   await photos.put('a', bytes('private'))
   await photos.delete('a')

@@ -2,7 +2,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { expect, test } from 'vitest'
 
-test('a cluster secret that cannot be read stops the daemon before it asks anybody', async () => {
+test('an unreadable cluster secret stops the daemon before it sends any request', async () => {
   const place = [`127.0.0.1:${await freePort()}`, '/root', '127.0.0.1', '0']
   const ended = await runHosted('backpack-coordinator', [
     ...place,

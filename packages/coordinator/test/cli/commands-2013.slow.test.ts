@@ -1,4 +1,4 @@
-// The admin part of the coordinator's README of 2013, command for command against a real ZooKeeper, with its slips mended:
+// The admin part of the coordinator's README of 2013, command for command against a real ZooKeeper, with its mistakes fixed:
 // shard 3 has id 3, server 6 a port of its own.
 // @module-tag zookeeper
 import { runHosted } from '@backpack/test-cluster/command-host'
@@ -37,7 +37,7 @@ function run(name: keyof typeof usages, ...args: string[]) {
   return runHosted(`backpack-coordinator-${name}`, [zooKeeper.connectString, root, ...args])
 }
 
-/** Runs it, and expects nothing but `stdout` of it. */
+/** Runs it, and expects `stdout` as its only output. */
 async function expectOutput(stdout: string, name: keyof typeof usages, ...args: string[]): Promise<void> {
   expect(await run(name, ...args)).toEqual({ code: 0, stdout, stderr: '' })
 }
@@ -51,7 +51,7 @@ async function setUpShards(): Promise<void> {
   await run('add-shard', '1', '1,3', '100gb')
 }
 
-test('nodes may have spaces between them, and a size of some bytes is pointed out', async () => {
+test('node lists may contain spaces, and a size of a few bytes gets a warning', async () => {
   await setUpShards()
   const made = await run('add-shard', '2', '2, 4', '100')
   expect(made.stdout).toBe('Made shard 2 of size 100 that consist of nodes 2, 4\n')
@@ -60,7 +60,7 @@ test('nodes may have spaces between them, and a size of some bytes is pointed ou
 })
 
 describe('the walk-through of 2013', () => {
-  test('prints what it printed then', async () => {
+  test('prints the same output as in 2013', async () => {
     await expectOutput(
       'Servers map initialized\nShards map initialized\nQueue initialized\n',
       'init',
@@ -90,7 +90,7 @@ describe('the walk-through of 2013', () => {
     await expectOutput('Queue info updated!\n', 'set-queue', 'backpack-queue', 'one:13001,two:13003')
   })
 
-  test('loses no edit of several admins at once, and leaves no session behind', async () => {
+  test('loses no concurrent edit of several admins, and leaves no session behind', async () => {
     const expired = async () => /^zk_stale_sessions_expired\t(\d+)$/m.exec(await ask('mntr'))?.[1]
     const before = await expired()
     expect(before).toBeDefined()
@@ -98,7 +98,7 @@ describe('the walk-through of 2013', () => {
     await Promise.all([1, 2, 3, 4].map(addServer))
     expect(await run('add-shard', '1', '1,2,3,4', '100gb')).toMatchObject({ code: 0 })
     await run('add-server', '1', 'nonsense')
-    // A command that is over has said so; ZooKeeper writes it down before it counts.
+    // A finished command has closed its session; ZooKeeper logs that before it takes effect.
     await until(async () => /^zk_global_sessions\t0$/m.test(await ask('mntr')), 'every session has ended')
     expect(await expired()).toBe(before)
   })
@@ -147,7 +147,7 @@ const dumpedShards = `{
 }
 `
 
-test('init again says that everything is there', async () => {
+test('a second init reports that everything exists', async () => {
   await run('init', 'backpack-queue', 'one:13001')
   expect(await run('init', 'other', 'one:13002')).toEqual({
     code: 0,
@@ -208,13 +208,13 @@ test.each([
   { name: 'add-shard', args: ['2', '2,4', 'much'], says: /size: must be a size such as/ },
   { name: 'set-queue', args: ['q', 'one'], says: /redis-servers: must be host:port/ },
   { name: 'init', args: ['q', 'one:0'], says: /redis-servers: must be host:port/ },
-] as const)('$name $args is refused as a wrong command line', async ({ name, args, says }) => {
+] as const)('$name $args is refused as a usage error', async ({ name, args, says }) => {
   const { code, stdout, stderr } = await run(name, ...args)
   expect(stderr).toMatch(says)
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
 })
 
-test('before init every command but init says so', async () => {
+test('before init, every other command reports that init is missing', async () => {
   const results = [
     await run('add-server', '1', 'http://one:1'),
     await run('enable-shard', '1'),
@@ -235,7 +235,7 @@ test('without arguments each command prints its usage and exits 1', async () => 
   }
 })
 
-test.each(Object.keys(usages))('the lines that %s gives without arguments can be pasted', async (name) => {
+test.each(Object.keys(usages))('the lines that %s prints without arguments can be pasted', async (name) => {
   const { stderr } = await runHosted(`backpack-coordinator-${name}`, [])
   const lines = stderr.split('\n').flatMap((line) => /^ {2}(\S.*)/.exec(line)?.[1] ?? [])
   expect(lines.at(-1)).toMatch(new RegExp(`^backpack-coordinator-${name} `))

@@ -35,7 +35,7 @@ afterAll(async () => {
   await zooKeeper.close()
 })
 
-/** The file is a link: a change behind it is not seen by watching, so that only SIGHUP brings it. */
+/** The file is a symlink: the watcher misses changes to its target, so only SIGHUP loads them. */
 let target = ''
 beforeEach(() => {
   target = join(temporaryDirectory(), 'target.yaml')
@@ -59,7 +59,7 @@ async function started(
 
 const headerOf = async (port: number) => (await send(port, 'GET', '/ping/')).headers['x-round']
 
-test('a daemon serves the gateway beside the API of 2013, and SIGHUP reads the configuration again', async () => {
+test('a daemon serves the gateway beside the API of 2013, and SIGHUP reloads the configuration', async () => {
   const node = await StoreNode.start({ id: '1' })
   await runHosted(`${bin}-add-server`, [...place, '1', node.url])
   await runHosted(`${bin}-add-shard`, [...place, '1', '1', '100gb'])
@@ -91,7 +91,7 @@ test('a daemon serves the gateway beside the API of 2013, and SIGHUP reads the c
   expect(stdout + stderr).not.toContain(token)
 })
 
-test('a configuration with faults ends the daemon before it listens, with all of them', async () => {
+test('an invalid configuration stops the daemon before it listens, and all errors are listed', async () => {
   configure('frob: 1', 'address: 127.0.0.1', 'free-space-ratio-soft: 2')
   const { code, stdout, stderr } = await runCommand(bin, args())
   expect([code, stdout]).toEqual([2, ''])
@@ -103,14 +103,14 @@ test('a configuration with faults ends the daemon before it listens, with all of
   expect([missing.code, missing.stderr]).toEqual([2, expect.stringContaining('/none cannot be read: ENOENT')])
 })
 
-test('a port in use is said in a line', async () => {
+test('a port in use is reported in one line', async () => {
   const port = await listenOnFreePort(createServer())
   configure(`address: 127.0.0.1:${port}`)
   const { code, stderr } = await runCommand(bin, args())
   expect([code, stderr]).toEqual([1, expect.stringContaining(`Port ${port} of 127.0.0.1 is in use`)])
 })
 
-test('a gateway that others can reach is warned of missing HTTPS, ACLs and cluster secret', async () => {
+test('a gateway that others can reach warns of missing HTTPS, ACLs and cluster secret', async () => {
   await runHosted(`${bin}-add-server`, [...place, '9', `http://127.0.0.1:${await freePort()}`])
   await runHosted(`${bin}-add-shard`, [...place, '9', '9', '100gb'])
   const openShards =
@@ -134,7 +134,7 @@ test('a gateway that others can reach is warned of missing HTTPS, ACLs and clust
   expect(local.daemon.stderr).not.toMatch(openShards)
 })
 
-test("the coordinator's own address is no address of the gateway, and that is said before it is ready", async () => {
+test("the gateway cannot use the coordinator's own address, which is reported before it is ready", async () => {
   const port = await freePort()
   configure(`address: localhost:${port}`)
   const { code, stdout, stderr } = await runCommand(bin, [

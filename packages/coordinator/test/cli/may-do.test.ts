@@ -19,6 +19,6 @@ test.each([
     [closed, unreadable],
     'can see what the cluster is made of; its shards ask for signatures',
   ],
-])('everybody is said to have %s', (_, shards, words) => {
+])('reports that everybody has access to %s', (_, shards, words) => {
   expect(mayDo(shards)).toBe(words)
 })

@@ -22,7 +22,7 @@ beforeAll(async () => {
 })
 afterAll(() => zooKeeper.close())
 
-/** A shard of two stores. Gives the first two arguments of every daemon. */
+/** A shard of two stores. Returns the first two arguments of every daemon. */
 async function cluster(redisPort: number): Promise<{ place: string[]; nodes: StoreNode[] }> {
   const place = [zooKeeper.connectString, `/guarded-${++roots}`]
   const nodes = [await StoreNode.start({ id: '1' }), await StoreNode.start({ id: '2' })]
@@ -81,7 +81,7 @@ test('coordinator, replicator and commands log in, by options or the environment
   expect(JSON.parse(status.stdout)).toMatchObject({ queue: { figures: { serversUp: 1 } } })
 })
 
-test('with a wrong password the daemons run and say once why there is no queue', async () => {
+test('with a wrong password the daemons run and log once why there is no queue', async () => {
   const redis = await startGuardedRedis()
   const { place } = await cluster(redis.tlsPort)
   const options = accessOptions(redis, 'a-wrong-password')

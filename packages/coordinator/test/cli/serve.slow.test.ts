@@ -36,7 +36,7 @@ afterAll(async () => {
   await zooKeeper.close()
 })
 
-/** A root of its own with one shard of two stores; gives what stands before the other arguments. */
+/** A separate root with one shard of two stores; returns the leading arguments. */
 async function cluster(): Promise<{ place: string[]; nodes: StoreNode[] }> {
   const place = [zooKeeper.connectString, `/serve-${++roots}`]
   const nodes = [await StoreNode.start({ id: '1' }), await StoreNode.start({ id: '2' })]
@@ -55,7 +55,7 @@ async function started(args: readonly string[]): Promise<{ daemon: RunningComman
 }
 
 describe('the daemon', () => {
-  test('says that it is ready, takes uploads, serves them, and ends on SIGTERM when they are done', async () => {
+  test('reports that it is ready, accepts uploads, serves them, and exits on SIGTERM when they are done', async () => {
     const { place } = await cluster()
     const { daemon, port } = await started([...place, '127.0.0.1', '0'])
     expect(daemon.stdout).toMatch(/^coordinator is ready!\nListening to http:\/\/127\.0\.0\.1:\d+\/\n$/)
@@ -80,7 +80,7 @@ describe('the daemon', () => {
     expect((await daemon.ended()).code).toBe(0)
   })
 
-  test('waits for as many copies as --copies says, uses the directory of --spool, and serves S3 with --s3', async () => {
+  test('waits for the number of copies in --copies, uses the directory of --spool, and serves S3 with --s3', async () => {
     const { place, nodes } = await cluster()
     const spool = temporaryDirectory()
     const { daemon, port } = await started([
@@ -159,7 +159,7 @@ describe('the daemon', () => {
     await expect.poll(servedName).toBe('second')
   })
 
-  test('warns when others than this machine can reach it', async () => {
+  test('warns when other machines can reach it', async () => {
     const { place } = await cluster()
     const { daemon } = await started([...place, '0.0.0.0', '0'])
     await daemon.printed(
@@ -185,7 +185,7 @@ describe('the command line', () => {
     },
   )
 
-  test('with wrong arguments says all that is wrong and exits 2', async () => {
+  test('with invalid arguments reports all errors and exits 2', async () => {
     const wrong = ['one:2181', 'root', 'host', '70000', 'stats:0', '--copies', '0', '--log-level', 'loud']
     const { code, stdout, stderr } = await runHosted(bin, wrong)
     expect([code, stdout]).toEqual([2, ''])
@@ -200,7 +200,7 @@ describe('the command line', () => {
     )
   })
 
-  test('--help explains everything and --version is that of the package', async () => {
+  test('--help explains everything and --version prints the package version', async () => {
     const help = await runHosted(bin, ['--help'])
     expect(help.code).toBe(0)
     for (const text of [
@@ -215,7 +215,7 @@ describe('the command line', () => {
     expect((await runHosted(bin, ['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/)
   })
 
-  test('a port in use and a spool that cannot be used are said in a line', async () => {
+  test('a port in use and an unusable spool are reported in one line', async () => {
     const { place } = await cluster()
     const port = await listenOnFreePort(createServer())
     const [inUse, spool] = await Promise.all([
@@ -225,7 +225,7 @@ describe('the command line', () => {
     expect(inUse.stderr).toContain(`Port ${port} of 127.0.0.1 is in use`)
     expect(spool.stderr).toContain('--spool')
     expect([inUse.code, spool.code]).toEqual([1, 1])
-    // Whoever waits for the line that it is ready would take it for ready.
+    // A caller that waits for the ready line would consider it ready.
     expect([inUse.stdout, spool.stdout]).toEqual(['', ''])
   })
 })

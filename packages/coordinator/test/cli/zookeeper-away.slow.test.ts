@@ -3,7 +3,7 @@ import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { expect, test } from 'vitest'
 
 // Each of them waits ten seconds for a connection, so they all run at once.
-test('commands and the daemon say that ZooKeeper is unreachable, and exit 1', async () => {
+test('commands and the daemon report that ZooKeeper is unreachable, and exit 1', async () => {
   const servers = `127.0.0.1:${await freePort()}`
   const [daemon, ...commands] = await Promise.all([
     runCommand('backpack-coordinator', [servers, '/backpack', '127.0.0.1', '0']),

@@ -9,7 +9,7 @@ export const readerToken = 'secure unused wildcard token'
 export const writerToken = 'secure token'
 export const adminToken = 'secure admin token'
 
-/** `admin` is ours, all else is the manual's. */
+/** `admin` is our addition; the rest is from the manual. */
 export const bucketFile = {
   generic: {
     acl: [
@@ -60,7 +60,7 @@ export class BucketCluster {
     }
   }
 
-  /** Gives the path of a file with this text. */
+  /** Returns the path of a file with this text. */
   write(name: string, text: string): string {
     const path = join(this.#directory, name)
     writeFileSync(path, text)

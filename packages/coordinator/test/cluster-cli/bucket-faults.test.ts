@@ -1,4 +1,4 @@
-// Bucket files that say something twice, limits, and what is shown where nobody may administer.
+// Bucket files with duplicates, limits, and the output when nobody may administer.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { beforeEach, expect, test } from 'vitest'
 import { repeatedKeys } from '../../src/admin/repeated-keys.js'
@@ -26,7 +26,7 @@ test('a file that names a bucket twice is refused, with both lines and without a
   })
 })
 
-test('a limit is shown in one way by import and show', async () => {
+test('import and show format a limit the same way', async () => {
   const input = JSON.stringify({ buckets: { b1: { groups: [1], 'max-size': 2_000_000 } } })
   const imported = await cluster.run(['bucket', 'import', '-', '--size', '1gb'], { input })
   expect(imported.stdout).toContain('at most 1.91mb on each node')
@@ -65,7 +65,7 @@ test.each([
   expect(repeatedKeys(text)).toEqual(expected)
 })
 
-test('a sign command makes no link for a name that no store can hold, nor for what is no bucket', async () => {
+test('sign creates no link for a name that no store can hold, or for an invalid bucket', async () => {
   const sign = (shard: string, name: string) =>
     cluster.run(
       ['sign', '--shard', shard, `--name=${name}`, '--user', 'u', '--expires', '1h', '--token-file', '-'],

@@ -29,7 +29,7 @@ async function write(path: string, text: string): Promise<void> {
 }
 
 describe('bucket import', () => {
-  test("takes over Backrunner's bucket file, with shards for what is new", async () => {
+  test("imports Backrunner's bucket file, and creates shards for new buckets", async () => {
     const result = await importAll()
     expect(result).toMatchObject({ code: 0, stderr: '' })
     expect(result.stdout.split('\n').slice(0, 2)).toEqual([
@@ -67,7 +67,7 @@ describe('bucket import', () => {
     expect((await cluster.edit(readCluster)).shards.size).toBe(0)
   })
 
-  test('without a size refuses shards that are missing, all of them', async () => {
+  test('without a size refuses missing shards, and lists all of them', async () => {
     const result = await cluster.run(['bucket', 'import', cluster.buckets])
     expect(result).toMatchObject({ code: 1, stdout: '' })
     for (const id of Object.keys(bucketFile.buckets))
@@ -126,7 +126,7 @@ describe('bucket import', () => {
     expect(typeof access === 'object' && [...access.users.keys()]).toEqual(['m\u00fcller'])
   })
 
-  test('says so when there is no such file', async () => {
+  test('reports a missing file', async () => {
     const { code, stderr } = await cluster.run(['bucket', 'import', '/nowhere/buckets.json'])
     expect(stderr).toBe('/nowhere/buckets.json: there is no such file or directory\n')
     expect(code).toBe(1)
@@ -181,7 +181,7 @@ describe('bucket show', () => {
     })
   })
 
-  test('shows all without names, and of one that cannot be understood that nobody may use it', async () => {
+  test('shows all buckets without names, and that nobody may use one whose ACL cannot be parsed', async () => {
     await write('/shard-acl-b3', `{"acl":[{"token":"${writerToken}"}]}`)
     await write('/admin-acl', writerToken)
     const result = await cluster.run(['bucket', 'show'])
@@ -192,7 +192,7 @@ describe('bucket show', () => {
     expectNoToken(result)
   })
 
-  test('of one that there is not exits with 1', async () => {
+  test('exits with 1 for an unknown bucket', async () => {
     const result = await cluster.run(['bucket', 'show', 'b1', 'b9'])
     expect(result).toEqual({
       code: 1,
@@ -201,7 +201,7 @@ describe('bucket show', () => {
     })
   })
 
-  test('cannot be imported again: masks are no tokens', async () => {
+  test('cannot be imported again: masks are not tokens', async () => {
     const acl = [{ user: '*', token: '********', flags: 1 }]
     const input = JSON.stringify({ buckets: { b1: { groups: [1, 2], acl } } })
     const { code, stderr } = await cluster.run(['bucket', 'import', '-'], { input })
@@ -212,7 +212,7 @@ describe('bucket show', () => {
 
 test('lists, statistics and status show no ACL', async () => {
   await importAll()
-  // `status` asks every server. These addresses need no name server, and refuse at once.
+  // `status` queries every server. These addresses need no DNS, and refuse connections at once.
   await cluster.edit(async (tree) => {
     for (const id of (await readCluster(tree)).servers.keys())
       await addServer(tree, { id, url: `http://127.0.0.1:${await freePort()}`, ifExists: 'update' })

@@ -18,7 +18,7 @@ export async function startCluster(zooKeeper?: ZooKeeperEnsemble, { servers = 2,
   const nodes = [...cluster.stores.values()] as [StoreNode, StoreNode, ...StoreNode[]]
   const place = zooKeeper ? ['--zookeeper', zooKeeper.connectString, '--root', root] : ['--file', treeFile]
   const run = (...args: string[]) => backpackCluster([...args, ...place])
-  /** Resolves when the shard was compared for the first time, so that nothing happens by itself. */
+  /** Resolves after the first repair of the shard, so that nothing else runs in the background. */
   const startReplicator = async () => {
     const replicator = await cluster.replicate({ repairEveryMs: 2 ** 40, repairLimits: { lookEveryMs: 100 } })
     const isKnown = () =>

@@ -1,4 +1,4 @@
-// `backpack-cluster doctor` on a cluster with real ZooKeeper, Redis and stores, of which some are not as they should be.
+// `backpack-cluster doctor` on a cluster with real ZooKeeper, Redis and stores, some of them unhealthy.
 // @module-tag redis
 // @module-tag zookeeper
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -32,7 +32,7 @@ afterAll(async () => {
   await zooKeeper.close()
 })
 
-test('each line says what is wrong and what to do; a script gets the same', async () => {
+test('each line gives the problem and its remedy; a script gets the same', async () => {
   const env = { BACKPACK_ZOOKEEPER: zooKeeper.connectString, BACKPACK_ROOT: '/photos' }
   const run = (...args: string[]) => backpackCluster(args, { env })
   const dead = `127.0.0.1:${await freePort()}`
@@ -71,7 +71,7 @@ test('each line says what is wrong and what to do; a script gets the same', asyn
   for (const { says } of of('copies')) expect(text).toContain(says)
 })
 
-test('every alarm is named once, and shards with one node too', () => {
+test('every alarm is reported once, as are shards with one node', () => {
   const remedy = 'Mend it.'
   const findings = judgeCondition({
     alarms: [
@@ -103,7 +103,7 @@ test('every alarm is named once, and shards with one node too', () => {
   ])
 })
 
-test('a Redis that forgets is a warning that says what to set', () => {
+test('a Redis without persistence gets a warning that says what to set', () => {
   const [forgetful, single] = judgeQueue([{ name: 'a:1', settings: ['appendonly yes'] }])
   expect(forgetful).toMatchObject({
     state: 'warn',
@@ -112,12 +112,12 @@ test('a Redis that forgets is a warning that says what to set', () => {
   expect(single).toMatchObject({ state: 'warn', says: 'The queue has one server' })
 })
 
-test('a Redis that does not answer must be started', () => {
+test('the remedy for an unreachable Redis is to start it', () => {
   const [away] = judgeQueue([{ name: 'a:1', trouble: 'does not answer' }])
   expect(away).toMatchObject({ state: 'fail', remedy: expect.stringMatching(/^Start it/) as string })
 })
 
-test('a slow ZooKeeper is a warning, and one that does not say how it is is none', () => {
+test('a slow ZooKeeper gets a warning, and one that does not report its state gets none', () => {
   const slow = stateIn(
     'Zookeeper version: 3.8.0\nLatency min/avg/max: 0/250.5/900\nConnections: 9\nMode: leader\n',
   )

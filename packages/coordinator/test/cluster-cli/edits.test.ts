@@ -32,7 +32,7 @@ async function setUpShard(): Promise<void> {
 }
 
 describe('the commands that change the model', () => {
-  test('say what they did', async () => {
+  test('report what they did', async () => {
     const said: string[] = []
     for (const args of [
       ['server', 'add', '1', 'http://one:10001'],
@@ -92,7 +92,7 @@ describe('the commands that change the model', () => {
     expect(code).toBe(1)
   })
 
-  test('do nothing with --dry-run but say what they would do', async () => {
+  test('with --dry-run change nothing and report what they would do', async () => {
     await setUpShard()
     const before = readFileSync(file, 'utf8')
     for (const args of [
@@ -122,7 +122,7 @@ describe('the commands that change the model', () => {
   })
 })
 
-describe('the commands that look at the model', () => {
+describe('the commands that read the model', () => {
   beforeEach(setUpShard)
 
   test('list servers and shards in tables', async () => {
@@ -167,30 +167,30 @@ describe('the commands that look at the model', () => {
     })
   })
 
-  test('show the totals for people', async () => {
+  test('show human-readable totals', async () => {
     const { stdout } = await run('stats')
     expect(stdout).toContain('1 shard, 0 of them writable, on 2 servers\n0 B of 100 GB used (0 %)')
   })
 })
 
-describe('which cluster it is about', () => {
-  test('is found by itself when it is embedded and in ./data', async () => {
+describe('the target cluster', () => {
+  test('is detected when it is embedded and in ./data', async () => {
     const { code, stdout } = await backpackCluster(['server', 'list'], { cwd: directory })
     expect({ code, stdout }).toEqual({ code: 0, stdout: 'server  address  shard\n0 servers\n' })
   })
 
-  test('can be said by the environment', async () => {
+  test('can be set in the environment', async () => {
     const { code } = await backpackCluster(['stats'], { env: { BACKPACK_FILE: file } })
     expect(code).toBe(0)
   })
 
-  test('has to be said when there is none', async () => {
+  test('must be specified when none is found', async () => {
     const { code, stderr } = await backpackCluster(['stats'], { cwd: join(directory, 'data') })
     expect(stderr).toMatch(/^Which cluster\? Give --zookeeper/)
     expect(code).toBe(2)
   })
 
-  test('is not made by looking at it', async () => {
+  test('is not created by a read', async () => {
     const missing = join(directory, 'nothing.json')
     const { code, stderr } = await backpackCluster(['stats', '--file', missing])
     expect(stderr).toContain(`${missing} does not exist.`)

@@ -45,7 +45,7 @@ test('without arguments it prints its usage and exits 1', async () => {
   }
 })
 
-test('--help has examples, the options that say which cluster, and the exit codes', async () => {
+test('--help has examples, the options that select the cluster, and the exit codes', async () => {
   const { code, stdout } = await backpackCluster(['--help'])
   expect(code).toBe(0)
   expect(stdout).toMatch(/Examples:\n {2}backpack-cluster status/)

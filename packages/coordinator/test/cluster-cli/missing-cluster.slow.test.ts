@@ -1,4 +1,4 @@
-// A root that has no cluster, most likely because it is mistyped: no command and no daemon takes it for an empty cluster.
+// A root that has no cluster, most likely because it is mistyped: no command and no daemon treats it as an empty cluster.
 // @module-tag zookeeper
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -27,13 +27,13 @@ test.each([
   ['queue', 'retry'],
   ['why', 'cat.jpg'],
   ['nginx', '--check'],
-])('%s says that there is no cluster, and what to do', async (...args) => {
+])('%s reports that there is no cluster, and what to do', async (...args) => {
   const { code, stdout, stderr } = await run('/mistyped', ...args)
   expect(stderr).toMatch(/not initialised.*\n.*Is the root right\?.*backpack-cluster init/)
   expect([code, stdout]).toEqual([1, ''])
 })
 
-test('a coordinator says so, and is ready as soon as there is a cluster', async () => {
+test('a coordinator reports it, and is ready as soon as there is a cluster', async () => {
   const daemon = startCommand('backpack-coordinator', [zooKeeper.connectString, '/later', '127.0.0.1', '0'])
   await daemon.printed(/There is no cluster at \/later on \S+: is the root right\?/)
   await daemon.printed(/backpack-cluster init .* --root \/later\n/)
@@ -42,7 +42,7 @@ test('a coordinator says so, and is ready as soon as there is a cluster', async 
   await daemon.printed(/coordinator is ready!\nListening to /)
 })
 
-test('a coordinator that waits for a cluster ends when it is asked to', async () => {
+test('a coordinator that waits for a cluster exits when told to stop', async () => {
   const daemon = startCommand('backpack-coordinator', [zooKeeper.connectString, '/never', '127.0.0.1', '0'])
   await daemon.printed(/There is no cluster at \/never/)
   daemon.kill('SIGTERM')

@@ -1,4 +1,4 @@
-// A model is saved to a file, and restored where nothing is left.
+// A model is saved to a file, and restored after a total loss.
 import { openTree, treePaths } from '@backpack/cluster-model'
 import type { CommandResult } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -74,7 +74,7 @@ test('a cluster with other servers is not changed', async () => {
   expect(await contents('new.json')).toEqual(before)
 })
 
-test('what an interrupted restore has written is completed', async () => {
+test('an interrupted restore is completed', async () => {
   await run('old.json', 'model', 'save', saved)
   await (await openTree({ file: join(directory, 'new.json') })).close()
   const { 'servers-map': servers = '' } = await contents('old.json')

@@ -25,7 +25,7 @@ beforeEach(async () => {
 
 const run = (words: string, input = '') => cluster.run(['bucket', ...words.split(' ')], { input })
 
-test('a bucket is made, grows, gets users and origins, and is in a copy of the model', async () => {
+test('a bucket is created, grows, gets users and origins, and is in a copy of the model', async () => {
   const token = 'the token of the writer'
   const commands = [
     'add photos --shards 1,2',
@@ -61,7 +61,7 @@ test('a bucket is made, grows, gets users and origins, and is in a copy of the m
   )
 })
 
-test('a bucket without shards lies over all that are enabled, also later', async () => {
+test('a bucket without shards spans all enabled shards, including later ones', async () => {
   await run('add all')
   await run('add some --shards 1')
   await cluster.edit((tree) => setShardWritable(tree, { id: '3', writable: true }))

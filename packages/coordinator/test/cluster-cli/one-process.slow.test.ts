@@ -101,7 +101,7 @@ test('doctor warns of everything that needs no key, and does not fail', async ()
   expect(await warnings()).toEqual(['Everybody can write to bucket photos, as user * without a signature'])
 })
 
-test('the commands sign from the model, and find the cluster secret beside it', async () => {
+test('the commands sign with keys from the model, and find the cluster secret beside it', async () => {
   const { run, json, status } = await startServer(root)
   const [source, target] = [temporaryDirectory(), temporaryDirectory()]
   writeFileSync(join(source, 'cat.jpg'), 'meow')
@@ -131,7 +131,7 @@ test('the commands sign from the model, and find the cluster secret beside it', 
     await run(words)
 })
 
-test('a server that is not running is to be started, and needs no other program', async () => {
+test('the remedy for a stopped server is to start it, and it needs no other program', async () => {
   const { server, attempt } = await startServer({ disks: [temporaryDirectory(), temporaryDirectory()] })
   await server.close()
   for (const words of [

@@ -149,7 +149,7 @@ test('an empty cluster is one screen too', () => {
   ])
 })
 
-test('says only after a comparison that all copies are there', () => {
+test('reports that all copies exist only after a comparison', () => {
   const copiesOf = (changed: Partial<ClusterStatus>) => {
     const lines = renderStatus({ ...status, underReplicated: 0, alarms: [], ...changed })
     return lines[lines.indexOf('Copies') + 1]

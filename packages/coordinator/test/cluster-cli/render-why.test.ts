@@ -1,4 +1,4 @@
-// What `why` says of limits that nobody can hold.
+// What `why` prints about limits that cannot be enforced.
 import { expect, test } from 'vitest'
 import type { CoordinatorResponse, ShardExplanation } from '../../src/admin/why/query-coordinators.js'
 import { renderShard } from '../../src/admin/why/render-why.js'
@@ -17,7 +17,7 @@ function answerWith(blobsOfNodes: Readonly<Record<string, number | null>>): Coor
 
 const warning = 'Warning: max-key-num, 1000, cannot be held on'
 
-test('a max-key-num is warned of where nodes do not say how many blobs they have', () => {
+test('a max-key-num gets a warning where nodes do not report their blob count', () => {
   const lines = renderShard({ id: '1', blobsMax: 1_000 }, [answerWith({ 11: 5, 12: null, 13: null })])
   expect(lines.at(-1)).toContain(`${warning} 12, 13: `)
 })
@@ -25,6 +25,6 @@ test('a max-key-num is warned of where nodes do not say how many blobs they have
 test.each([
   ['all say it', { id: '1', blobsMax: 1_000 }, { 11: 5, 12: 0 }],
   ['there is no limit', { id: '1', blobsMax: undefined }, { 11: null }],
-])('and not where %s', (_, shard, blobs) => {
+])('there is no warning where %s', (_, shard, blobs) => {
   expect(renderShard(shard, [answerWith(blobs)]).join('\n')).not.toContain('Warning')
 })

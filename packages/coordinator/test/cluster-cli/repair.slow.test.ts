@@ -12,7 +12,7 @@ beforeAll(async () => {
 afterAll(() => zooKeeper.close())
 
 describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) => {
-  test('says what differs, mends it, and says that the nodes are equal', async () => {
+  test('reports the differences, repairs them, and reports that the nodes are equal', async () => {
     const { nodes, run, startReplicator } = await startCluster(kind === 'file' ? undefined : zooKeeper)
     await startReplicator()
     const [one, two] = nodes
@@ -47,7 +47,7 @@ describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) =
   })
 })
 
-test('says at once that no replicator runs, and leaves no request behind', async () => {
+test('reports at once that no replicator runs, and leaves no request behind', async () => {
   const { tree, run } = await startCluster()
   expect(await run('repair')).toEqual({
     code: 1,

@@ -13,7 +13,7 @@ import { startCluster } from './cli-cluster.js'
 
 const version = 7n << 16n
 
-test('a new machine takes the place of a server and gets its photos', async () => {
+test('a new machine replaces a server and gets its photos', async () => {
   const { tree, nodes, run, startReplicator } = await startCluster()
   const [one, two] = nodes
   for (const node of nodes) await node.store.put('a', Buffer.from('a'), { version })
@@ -60,7 +60,7 @@ test('the disk of another server, and the only copy of a shard, are refused', as
   expect(only.stderr).toContain('Server 2 has the only copy of shard 1')
 })
 
-test('a server leaves when the others have all of its photos, also those uploaded meanwhile', async () => {
+test('a server leaves when the others have all of its photos, including those uploaded meanwhile', async () => {
   const { tree, queue, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
   const [one, , three] = nodes as [StoreNode, StoreNode, StoreNode]
   await startReplicator()
@@ -71,7 +71,7 @@ test('a server leaves when the others have all of its photos, also those uploade
   expect(planned.stdout).toContain('server 1 lacks 1 photo\n  server 2 lacks 1 photo\n')
   expect(await one.read('only here')).toBeUndefined()
 
-  // One node takes each photo at once. The others get it through the queue.
+  // One node gets each photo immediately. The others get it through the queue.
   const coordinator = await Coordinator.open({ cluster: tree, queue, copies: 1, limits: patientLimits })
   onTestFinished(() => coordinator.close())
   const names: string[] = []
@@ -107,7 +107,7 @@ test('a server leaves when the others have all of its photos, also those uploade
   expect(await run('server', 'remove', '3')).toMatchObject({ code: 0 })
 })
 
-test('a server that had begun to leave when the command was interrupted leaves at the next try', async () => {
+test('a server whose drain command was interrupted leaves at the next attempt', async () => {
   const { tree, nodes, run, startReplicator } = await startCluster(undefined, { servers: 3 })
   await startReplicator()
   await beginDrain(tree, { id: '3', copiesMin: 2 })
@@ -119,7 +119,7 @@ test('a server that had begun to leave when the command was interrupted leaves a
   expect(await run('server', 'remove', '3')).toMatchObject({ code: 0 })
 })
 
-test('a server stays if too few copies would be left, or if another server is away', async () => {
+test('a server stays if too few copies would be left, or if another server is unreachable', async () => {
   const { tree, nodes, run, startReplicator } = await startCluster()
   const few = await run('server', 'drain', '2')
   expect(few).toMatchObject({ code: 1, stdout: '' })
@@ -132,7 +132,7 @@ test('a server stays if too few copies would be left, or if another server is aw
   expect((await readCluster(tree)).shards.get('1')?.nodes.length).toBe(2)
 })
 
-test('the only server of a shard stays, and takes no more photos', async () => {
+test('the only server of a shard stays, and accepts no more photos', async () => {
   const { tree, run } = await startCluster(undefined, { servers: 1 })
   const { code, stderr } = await run('server', 'drain', '1')
   expect(code).toBe(1)
@@ -140,7 +140,7 @@ test('the only server of a shard stays, and takes no more photos', async () => {
   expect((await readCluster(tree)).shards.get('1')?.readOnly).toBe(true)
 })
 
-test('a store with a secret is asked with it whose disk it has', async () => {
+test('the disk of a store with a secret is identified with a signed request', async () => {
   const { run } = await startCluster()
   const clusterSecret = 'the secret of this cluster'
   const file = join(temporaryDirectory(), 'secret')
@@ -155,7 +155,7 @@ test('a store with a secret is asked with it whose disk it has', async () => {
   )
 })
 
-test('an update of a shard says that it ends a drain', async () => {
+test('an update of a shard reports that it ends a drain', async () => {
   const { tree, run } = await startCluster(undefined, { servers: 3 })
   await beginDrain(tree, { id: '3', copiesMin: 2 })
   expect((await run('shard', 'add', '1', '1,2', '1gb', '--update')).stderr).toContain(

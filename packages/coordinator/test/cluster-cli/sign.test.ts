@@ -8,7 +8,7 @@ import { backpackCluster } from './backpack-cluster.js'
 
 const cluster = new BucketCluster(commonTemporaryDirectory())
 
-/** As the manual's, and b2 has another token for the writer, b3 no ACL, b4 one that cannot be understood. */
+/** As in the manual, but b2 has another token for the writer, b3 no ACL, and b4 an unparsable one. */
 beforeAll(async () => {
   await cluster.initialise()
   const acl = [
@@ -27,7 +27,7 @@ beforeAll(async () => {
 const sign = (args: readonly string[], input?: string) =>
   cluster.run(['sign', ...args], input === undefined ? {} : { input })
 
-/** Takes a link apart as the gateway does, and checks it. */
+/** Parses a link as the gateway does, and verifies it. */
 function readLink(link: string, { method, token }: { method: string; token: string }) {
   const url = new URL(link.trimEnd(), 'http://base')
   const query = [...url.searchParams]
@@ -91,14 +91,14 @@ describe('sign', () => {
     expect(readLink(stdout, { method, token: writerToken })).toMatchObject({ path, valid: true })
   })
 
-  test.each(['pets/Zoë & 100%?#.jpg', '//a+b%41'])('of the name %j leads to it', async (name) => {
+  test.each(['pets/Zoë & 100%?#.jpg', '//a+b%41'])('for the name %j links to that name', async (name) => {
     const { stdout } = await sign(['--shard', 'b1', `--name=${name}`, '--user', 'writer', '--expires', '7d'])
     expect(stdout).toMatch(/^[!-~]+\n$/)
     const link = readLink(stdout, { method: 'GET', token: writerToken })
     expect(link).toMatchObject({ path: `/get/b1/${name}`, valid: true })
   })
 
-  test('has users of every script, and what stands before the link', async () => {
+  test('supports user names in any script, and a prefix for the link', async () => {
     const { stdout } = await sign([
       '--shard',
       'b2',
@@ -146,7 +146,7 @@ describe('sign', () => {
     }
   })
 
-  test('of an upload without a shard goes where there is room, with a token that all shards share', async () => {
+  test('for an upload without a shard leaves placement to the gateway, with a token that all shards share', async () => {
     const args = ['--upload', '--name', 'a/b.jpg', '--expires', '1h', '--user']
     const { stdout } = await sign([...args, 'Zoë & co'])
     expect(readLink(stdout, { method: 'PUT', token: writerToken })).toMatchObject({
@@ -192,7 +192,7 @@ describe('sign', () => {
     { args: ['--shard', 'b4', '--user', 'u'], says: /cannot be understood: nobody may use it/ },
     { args: ['--shard', 'b1', '--user', 'writer', '--name', 'a/../b'], says: /with \. or \.\./ },
     { args: ['--shard', 'b1', '--user', 'u', '--token-file', '/nowhere'], says: /no such file/ },
-  ])('makes no link for $args', async ({ args, says }) => {
+  ])('creates no link for $args', async ({ args, says }) => {
     const name = args.includes('--name') ? [] : ['--name', 'x']
     const { code, stdout, stderr } = await sign([...args, ...name, '--expires', '1h'])
     expect(stderr).toMatch(says)
@@ -210,13 +210,13 @@ describe('sign', () => {
       says: /^method: /,
     },
     { args: ['--name', 'x', '--user', 'u', '--expires', '1h', '--token', 'secret'], says: /token/ },
-  ])('$args is a wrong command line', async ({ args, says }) => {
+  ])('$args is a usage error', async ({ args, says }) => {
     const { code, stdout, stderr } = await sign(args)
     expect(stderr).toMatch(says)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
   })
 
-  test('shows no token: not in what it prints, not to who lists processes', async () => {
+  test('shows no token, either in its output or in the process list', async () => {
     const args = [
       'sign',
       '--shard',

@@ -1,4 +1,4 @@
-// What the commands ask of daemons that take signed requests only: stores with a cluster secret, a coordinator with
+// Commands against daemons that accept only signed requests: stores with a cluster secret, a coordinator with
 // administrators.
 import {
   addServer,
@@ -105,7 +105,7 @@ describe('why', () => {
     expect(await statesOf([], { env: { BACKPACK_CLUSTER_SECRET: clusterSecret } })).toEqual(found)
   })
 
-  test('says that they refuse without it, and with another one', async () => {
+  test('reports that the stores refuse without the secret, and with a wrong one', async () => {
     const refused = (code: string) => [`11 refused 403 ${code}`, '12 no answer']
     expect(await statesOf([])).toEqual(refused('SIGNATURE_REQUIRED'))
     const another = ['--cluster-secret-file', secretFile('the secret of another')]
@@ -114,7 +114,7 @@ describe('why', () => {
     expect(stdout).toContain('refused 403 SIGNATURE_INVALID')
   })
 
-  test('asks nobody when the secret cannot be read', async () => {
+  test('sends no request when the secret cannot be read', async () => {
     const { code, stderr } = await backpackCluster([
       ...['why', name, '--file', file, '--cluster-secret-file', '/does/not/exist'],
     ])

@@ -1,5 +1,5 @@
-// `status` and the queue commands against nodes and a coordinator that answer over real HTTP: an embedded cluster,
-// whose queue only its coordinator can be asked about.
+// `status` and the queue commands against nodes and a coordinator over real HTTP: an embedded cluster, whose queue
+// can be queried only through its coordinator.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { type CommandResult, startCommand } from '@backpack/test-cluster/run-command'
@@ -67,7 +67,7 @@ async function setUpShard(downUrl?: string): Promise<void> {
   await addShard(tree, { id: '1', nodes: ['1', '2', '3'], capacityBytes: 100, ifExists: 'refuse' })
 }
 
-/** What the coordinator of an embedded cluster answers; gives the bodies that /-/queue/retry was sent. */
+/** Mocks the coordinator of an embedded cluster; returns the bodies sent to /-/queue/retry. */
 async function startCoordinator(): Promise<string[]> {
   const retries: string[] = []
   const url = await listen((request, response) => {
@@ -96,7 +96,7 @@ test('status shows which nodes are up, the queue and the daemons', async () => {
   expect(stdout).toMatch(/coordinator .* http:\/\/127\.0\.0\.1:\d+ .* 1\.2\.3/)
 })
 
-test('status --json has the same for machines', async () => {
+test('status --json has the same data in machine-readable form', async () => {
   await setUpShard()
   const status = JSON.parse((await run('status', '--json')).stdout) as object
   expect(status).toMatchObject({
@@ -108,7 +108,7 @@ test('status --json has the same for machines', async () => {
   })
 })
 
-test('status works out what is wrong if no coordinator says it', async () => {
+test('status computes the problems itself if no coordinator reports them', async () => {
   await setUpShard()
   const { stdout } = await run('status')
   expect(stdout).toMatch(/^ {2}WARNING: Node 3 \(.*\) does not answer\n {4}Start the store/m)
@@ -117,7 +117,7 @@ test('status works out what is wrong if no coordinator says it', async () => {
   expect(underReplicated).toBeNull()
 })
 
-test('status says what a coordinator says', async () => {
+test('status shows what a coordinator reports', async () => {
   const alarm = { code: 'OF_LATER', severity: 'info', sinceMs: 0, message: 'It rains', remedy: 'Wait.' }
   const answer = {
     alarms: [alarm],
@@ -146,7 +146,7 @@ test('status --watch follows the cluster until Ctrl-C', async () => {
   expect((await running.ended()).code).toBe(0)
 })
 
-test('the queue of an embedded cluster is asked of its coordinator', async () => {
+test('the queue of an embedded cluster is queried through its coordinator', async () => {
   const retries = await startCoordinator()
   expect((await run('queue', 'show')).stdout).toMatch(
     /^Queue in the coordinator at .*\n7 tasks waiting: 4 due/,
@@ -161,7 +161,7 @@ test('the queue of an embedded cluster is asked of its coordinator', async () =>
   expect(retries).toEqual(['{}', JSON.stringify({ ids: [parkedTask.id] })])
 })
 
-test('of several tasks some are not parked any more: that is said, and exits 1', async () => {
+test('if some of several tasks are no longer parked, the command reports it and exits 1', async () => {
   await startCoordinator()
   const { code, stdout, stderr } = await run('queue', 'retry', 'a', 'b')
   expect(stdout).toBe('1 task due again\n')
@@ -169,7 +169,7 @@ test('of several tasks some are not parked any more: that is said, and exits 1',
   expect(code).toBe(1)
 })
 
-test('the queue of an embedded cluster that does not run cannot be asked', async () => {
+test('the queue of a stopped embedded cluster cannot be queried', async () => {
   const { code, stderr } = await run('queue', 'show')
   expect(stderr).toContain('inside of its process, and that is not running.\nStart it: backpack start')
   expect(code).toBe(1)

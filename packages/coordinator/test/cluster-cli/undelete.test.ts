@@ -21,7 +21,7 @@ async function embeddedCluster() {
   return { tree: cluster.tree, nodes: [...cluster.stores.values()], coordinator, run }
 }
 
-test('lists, chooses and brings back a photo of a shard that takes signed writes only', async () => {
+test('lists, selects and restores a photo of a shard that accepts only signed writes', async () => {
   const { tree, nodes, coordinator, run } = await embeddedCluster()
   await coordinator.listen({ host: '127.0.0.1', port: 0 })
   for (const text of ['first', 'the second']) {
@@ -59,7 +59,7 @@ test('lists, chooses and brings back a photo of a shard that takes signed writes
   expect(listed.stdout + chosen.stdout + again.stdout + missing.stderr).not.toContain(token)
 })
 
-test('brings back a photo of a bucket, for those who may write there', async () => {
+test('restores a photo of a bucket, for users who may write to it', async () => {
   const { tree, coordinator, run } = await embeddedCluster()
   const { url } = await coordinator.listen({ host: '127.0.0.1', port: 0 })
   await addBucket(tree, {
@@ -79,7 +79,7 @@ test('brings back a photo of a bucket, for those who may write there', async () 
   expect((await run('other/a')).stderr).toContain('There is no bucket other.')
 })
 
-test('says when no coordinator answers, or only one of an earlier release', async () => {
+test('reports when no coordinator responds, or only one of an earlier release', async () => {
   const { run } = await embeddedCluster()
   expect(await run('1:a')).toMatchObject({
     code: 1,

@@ -80,7 +80,7 @@ function why(...args: string[]): Promise<CommandResult> {
 }
 
 describe('of a shard', () => {
-  test('it prints its part, every term of its pain and its nodes', async () => {
+  test('it prints its share, every term of its cost and its nodes', async () => {
     const { code, stdout } = await why('1')
     expect(code).toBe(0)
     expect(stdout).toMatch(`Coordinator ${url}, an upload of 64 KB, soft limit 0.0 %, hard limit 0.0 %\n`)
@@ -90,14 +90,14 @@ describe('of a shard', () => {
     expect(stdout).toMatch(/^ {2}12 +up +\d+\.\d{3} +\d+\.\d % +\S+ \S+ +\S+ \S+ +1$/m)
   })
 
-  test('it says why one is excluded', async () => {
+  test('it explains why a shard is excluded', async () => {
     const { stdout } = await why('full')
     expect(stdout).toMatch(
       /Shard full gets no uploads: \d+ bytes would be more than its capacity, 10 \(no-room\)/,
     )
   })
 
-  test('as JSON it is what the coordinators answer about that shard', async () => {
+  test('as JSON it prints the responses of the coordinators for that shard', async () => {
     const { code, stdout } = await why('2', '--json', '--coordinator', `${url}/`, '--size', '1mb')
     expect(code).toBe(0)
     expect(JSON.parse(stdout)).toMatchObject({
@@ -110,7 +110,7 @@ describe('of a shard', () => {
 })
 
 describe('of a name', () => {
-  test('it prints who has it in the order of reads, and where a new one would go', async () => {
+  test('it prints the nodes that have it in read order, and where a new upload would go', async () => {
     const { code, stdout } = await why(name)
     expect(code).toBe(0)
     expect(stdout).toContain(`${name} is in these shards; nodes are asked in this order\n`)
@@ -140,7 +140,7 @@ describe('of a name', () => {
   })
 })
 
-test('coordinators that do not answer are said, and none at all is a failure', async () => {
+test('unreachable coordinators are reported, and it fails if none responds', async () => {
   const url = `http://127.0.0.1:${await freePort()}`
   const { code, stdout } = await why('1', '--coordinator', url)
   expect(stdout).toContain(`Coordinator ${url}: it does not answer`)

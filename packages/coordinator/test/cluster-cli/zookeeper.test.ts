@@ -42,7 +42,7 @@ test('edits and lists work as on a file', async () => {
   expect((await run('server', 'list')).stdout).toContain(url)
 })
 
-test('the queue is asked on Redis itself, also when one of its servers is away', async () => {
+test('the queue is queried directly on Redis, even when one of its servers is unreachable', async () => {
   const queue = openQueue()
   try {
     await queue.push([task])
@@ -60,7 +60,7 @@ test('the queue is asked on Redis itself, also when one of its servers is away',
   }
 })
 
-test('status shows the rest when the whole queue is away', async () => {
+test('status shows the rest when the whole queue is unreachable', async () => {
   await redis.kill()
   try {
     const { code, stdout } = await run('status')
@@ -74,7 +74,7 @@ test('status shows the rest when the whole queue is away', async () => {
 
 function openQueue(): RedisQueue {
   const [host = '', port] = redis.address.split(':')
-  // The server runs; a machine with other work may need longer for an answer than a queue waits for it.
+  // The server runs, but on a busy machine its response may exceed the timeout of the queue.
   const commandTimeoutMs = 30_000
   return RedisQueue.open({ key: 'backpack-queue', servers: [{ host, port: Number(port) }], commandTimeoutMs })
 }

@@ -8,7 +8,7 @@ const name = 'cat ?.jpg'
 const target = `/1:${encodeURIComponent(name)}`
 const path = '/cat%20%3F.jpg'
 
-/** Status of each node for the name, asked directly. */
+/** Status of each node for the name, requested directly. */
 async function statuses({ nodes }: SmallCluster): Promise<number[]> {
   return Promise.all(
     [...nodes.values()].map(async ({ url }) => (await send(Number(new URL(url).port), 'HEAD', path)).status),
@@ -16,7 +16,7 @@ async function statuses({ nodes }: SmallCluster): Promise<number[]> {
 }
 
 describe('a delete', () => {
-  test('puts the same tombstone on every node at once, copied there or not', async () => {
+  test('puts the same tombstone on every node at once, whether or not it has a copy', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3] })
     await send(cluster.port, 'PUT', path, { body: 'meow' })
     const answer = await send(cluster.port, 'DELETE', target)
@@ -33,7 +33,7 @@ describe('a delete', () => {
     expect((await dueTasks(cluster.queue)).filter(({ task }) => task.op === 'delete')).toEqual([])
   })
 
-  test('of what is not there is 404; a second one changes nothing', async () => {
+  test('of a missing photo is 404; a second one changes nothing', async () => {
     const cluster = await smallCluster()
     const missing = await send(cluster.port, 'DELETE', target)
     expect([missing.status, jsonOf(missing)['code']]).toEqual([404, 'NOT_FOUND'])
@@ -45,7 +45,7 @@ describe('a delete', () => {
     expect((await send(cluster.port, 'DELETE', `/9:${path.slice(1)}`)).status).toBe(404)
   })
 
-  test('reaches a node that is away through the queue', async () => {
+  test('reaches an unreachable node through the queue', async () => {
     const cluster = await smallCluster({ options: { copies: 2 } })
     await send(cluster.port, 'PUT', path, { body: 'meow' })
     await cluster.node('12').stop()
@@ -56,7 +56,7 @@ describe('a delete', () => {
     expect(tasks).toEqual([{ op: 'delete', shard: '1', path, version, from: ['11'], to: '12' }])
   })
 
-  test('does not wait for a node that is known to be away', async () => {
+  test('does not wait for a node that is known to be unreachable', async () => {
     const asked: string[] = []
     const sick = createServer((request, response) => {
       if (!request.url!.startsWith('/-/')) asked.push(request.url!)
@@ -74,7 +74,7 @@ describe('a delete', () => {
     expect(asked).toEqual([])
   })
 
-  test('of what a node knows as deleted is queued for one that is away: it may have what came after', async () => {
+  test('of a photo already deleted on one node is queued for an unreachable node, which may have a later upload', async () => {
     const cluster = await smallCluster({ options: { copies: 2 } })
     await send(cluster.port, 'PUT', path, { body: 'old' })
     await send(cluster.port, 'DELETE', target)
@@ -92,7 +92,7 @@ describe('a delete', () => {
   test('wins over an overwrite on another node whose clock is ahead', async () => {
     const cluster = await smallCluster({ options: { copies: 2 } })
     await send(cluster.port, 'PUT', path, { body: 'old' })
-    // On one node at a time, so that the other one is asked first in one of the two rounds.
+    // On one node at a time, so that the other one is tried first in one of the two rounds.
     for (const [id, aheadMs] of [
       ['11', 20_000],
       ['12', 40_000],

@@ -1,6 +1,6 @@
-// The choice of a shard under steady uploads: shards whose node is slow or fails are left, and get their part back when it
-// is well again; soft and hard limits of free space, with stores that really fill up.
-// The long form uploads in real time. The short form has a simulated clock, so that the speed of the machine decides nothing.
+// Placement under steady uploads: shards whose node is slow or fails are avoided, and regain their share when it
+// recovers; soft and hard limits of free space, with stores that really fill up. The long form uploads in real
+// time. The short form has a simulated clock, so that the speed of the machine does not matter.
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { codeOf } from '@backpack/protocol'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
@@ -15,22 +15,22 @@ import type { Coordinator } from '../../src/coordinator.js'
 import { delayingProxy, refusingProxy, type SickProxy } from '../helpers/sick-proxies.js'
 
 const photoBytes = 8_000
-/** What a store takes beside the blob's bytes, at most. */
+/** The maximum overhead of a blob in a store. */
 const needleBytesMax = 512
 const delayMs = 200
-/** What is promised of a machine that has nothing else to do: the long counts look at it. */
+/** The guarantee on an otherwise idle machine; the long form checks it. */
 const leftWithinMs = 15_000
 const backWithinMs = 60_000
-/** A part is counted over so many first copies of a shard that is well, by what came in during so long at most. */
+/** A share is measured over this many first copies on a healthy shard, within a limited time. */
 const countedMin = fullFaults ? 150 : 40
-/** So many while they are sick: over all the tries whether they are still. */
+/** The same while shards are faulty: enough to span all probes of whether they have recovered. */
 const sickMin = fullFaults ? 5_000 : 100
 /** The simulated time between two uploads. */
 const stepMs = 200
 const rounds = fullFaults ? 3 : 1
 const limitMs = rounds * 600_000
 
-/** Uploads steadily until the healthy shard has `healthyMin` first copies. Gives the first copies by shard. */
+/** Uploads steadily until the healthy shard has `healthyMin` first copies. Returns the first copies by shard. */
 async function countUploads(coordinator: Coordinator, healthyMin: number): Promise<Map<string, number>> {
   const counts = new Map<string, number>()
   const upload = async () => {
@@ -45,7 +45,7 @@ async function countUploads(coordinator: Coordinator, healthyMin: number): Promi
   return counts
 }
 
-/** What each shard got for one first copy of the healthy shard. */
+/** The first copies of each shard, relative to the healthy shard. */
 async function parts(
   coordinator: Coordinator,
   healthyMin = countedMin,
@@ -61,7 +61,7 @@ async function parts(
 }
 
 test.each([1, 2])(
-  'shards with %i node(s), one slow and one failing, are left and get their part back',
+  'shards with %i node(s), one slow and one failing, are avoided and regain their share',
   { timeout: limitMs },
   async (nodesPerShard) => {
     const { coordinator, slow, failing } = await sickCluster(nodesPerShard)
@@ -100,7 +100,7 @@ test.each([1, 2])(
   },
 )
 
-/** Counts again and again; gives the time from the call to the end of the first count for which it holds. */
+/** Counts repeatedly; returns the time from the call to the end of the first count that meets the condition. */
 async function untilParts(
   coordinator: Coordinator,
   holds: (parts: { slow: number; failing: number }) => boolean,
@@ -119,7 +119,7 @@ function show(tookMs: number): string {
   return `${(tookMs / 1000).toFixed(1)} s`
 }
 
-/** Shard 1 is well; the first node of shard 2 can be made slow, that of shard 3 made to fail. */
+/** Shard 1 is healthy; the first node of shard 2 can be made slow, that of shard 3 made to fail. */
 async function sickCluster(nodesPerShard: number) {
   if (!fullFaults) {
     vi.useFakeTimers({ toFake: ['performance'] })
@@ -138,7 +138,7 @@ async function sickCluster(nodesPerShard: number) {
   return { coordinator, slow, failing }
 }
 
-/** While it is sick, each upload through it takes `delayMs` of simulated time. */
+/** While it is slow, each upload through it takes `delayMs` of simulated time. */
 async function clockAdvancingProxy({ port }: StoreNode): Promise<SickProxy> {
   let isSick = false
   const { url } = await TcpProxy.start(

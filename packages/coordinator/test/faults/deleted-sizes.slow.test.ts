@@ -1,4 +1,4 @@
-// Photos are deleted while their sizes are asked for.
+// Photos are deleted while their variants are requested.
 // @module-tag nginx
 import { signLink } from '@backpack/gateway'
 import { StoredVariants, StoreRequests } from '@backpack/store-client'
@@ -13,7 +13,7 @@ import { jpegOf, smallImages } from '../images/small-images.js'
 const cacheValidSeconds = 2
 const atOnce = 5
 
-test('no node or tier serves a size of a deleted photo, except the cache for its time', async () => {
+test('no node or tier serves a variant of a deleted photo, except the cache until its entry expires', async () => {
   const count = faultCount('photos deleted while their sizes are asked for', { short: 10, full: 1_000 })
   const { coordinator, photos, nodes, get, images } = await smallImages()
   const cache = await startTier({
@@ -53,7 +53,7 @@ test('no node or tier serves a size of a deleted photo, except the cache for its
   }
   for (let first = 0; first < count; first += atOnce)
     await Promise.all(Array.from({ length: atOnce }, (_, at) => live(first + at)))
-  // This time is what is promised.
+  // This is the guaranteed time.
   await setTimeout(cacheValidSeconds * 1000)
   for (const path of paths)
     for (const size of ['w=10', 'w=30'])

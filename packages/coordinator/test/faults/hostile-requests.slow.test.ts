@@ -18,7 +18,7 @@ const shownBytesMax = 1_500
 const outsideText = 'this stands outside of the root'
 const hiddenText = 'this is hidden in the root'
 
-/** A root with a file, and every way out of it that there is in a file system. */
+/** A root with a file, and every way that a file system offers to escape from it. */
 function makeRoot(): { root: string; outside: OutsideFile } {
   const directory = temporaryDirectory()
   const root = join(directory, 'root')
@@ -61,10 +61,10 @@ async function storedNames({ nodes }: SmallGateway): Promise<Set<string>> {
   return names
 }
 
-/** In words; undefined when all is well. */
+/** A description of the problem; undefined if there is none. */
 function faultOf({ received, statuses, overdue }: Exchange, { whole }: HostileRequest): string | undefined {
   if (overdue !== undefined) return `the ${overdue} is overdue`
-  // What is another version of HTTP than 1 is refused with this one.
+  // The status for HTTP versions other than 1.
   if (statuses.some((status) => status >= 500 && status !== 505))
     return `it was answered ${statuses.join(', ')}`
   if (received.includes(outsideText)) return 'it shows a file outside of the root'
@@ -74,7 +74,7 @@ function faultOf({ received, statuses, overdue }: Exchange, { whole }: HostileRe
 
 interface Tally {
   readonly faults: string[]
-  /** By the status of the first answer. */
+  /** By the status of the first response. */
   readonly answers: Map<string, number>
   slowestMs: number
   slowest: string
@@ -130,7 +130,7 @@ test.each<Listener>(['gateway', 'plain'])(
     )
     expect(surprises.map((name) => `${name}: ${JSON.stringify(hostile.hiding.get(name))}`)).toEqual([])
     expect(victims.filter((name) => !names.has(name))).toEqual([])
-    // Some of them did get in: else nothing of this would be worth much.
+    // Some requests were accepted; otherwise the test would prove little.
     expect(names.size).toBeGreaterThan(victims.length)
   },
 )

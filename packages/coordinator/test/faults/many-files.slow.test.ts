@@ -1,4 +1,4 @@
-// Large imports: in one run, and with a command that is ended and stores that start again.
+// Large imports: in one run, and with an interrupted command and stores that restart.
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -11,7 +11,7 @@ import type { Bucket } from '../../src/core/bucket/bucket.js'
 import { movingCluster, untilListed } from '../cluster-cli/transfer/moving-cluster.js'
 
 const perFolder = 1_000
-/** Each file with contents of its own takes 4 KB of memory or disk. So the others are hard links to these. */
+/** Each file with distinct contents takes 4 KB of memory or disk, so the others are hard links to these. */
 const distinctMax = 10_007
 
 const dataOf = (number: number) => `photo ${number % distinctMax}`
@@ -62,12 +62,12 @@ test('one run imports all files, and the nodes of each shard have equal digests'
   await expectAll(photos, count)
 })
 
-test('an import goes on after Ctrl-C and a kill, and waits for stores that start again', async () => {
+test('an import resumes after Ctrl-C and a kill, and waits for stores that restart', async () => {
   const count = faultCount('files in an interrupted import', { short: 600, full: 2_000 })
   const root = await makeFiles(count)
   const { env, photos, node } = await movingCluster({ nodesPerShard: [1] })
   const store = node('11')
-  // The store runs in this process, so the command cannot get far between two looks.
+  // The store runs in this process, so the command cannot get far between two polls.
   const importUntil = async (number: number) => {
     const running = startCommand('backpack-cluster', ['import', root, 'photos', '--parallel', '4'], { env })
     await until(

@@ -61,7 +61,7 @@ async function download(port: number, name: string): Promise<string> {
   return hash.digest('hex')
 }
 
-test('a large photo goes in, to two nodes, and out again within 150 MB above idle', async () => {
+test('a large photo is uploaded to two nodes and downloaded within 150 MB above idle', async () => {
   const sizeBytes = (fullFaults ? 1024 : 192) * mebibyte
   const directory = temporaryDirectory()
   const file = join(directory, 'tree.json')
@@ -85,7 +85,7 @@ test('a large photo goes in, to two nodes, and out again within 150 MB above idl
   onTestFinished(() => coordinator.stop())
   const port = Number((await coordinator.printed(/^(\d+)$/m))[1])
 
-  // One of each first, so that idle means a process that has seen work.
+  // One of each first, so that idle means a warmed-up process.
   expect(await upload(port, 'first', 8 * mebibyte)).toBe(await download(port, 'first'))
   const idleBytes = residentBytes(coordinator.pid).now
   forgetPeak(coordinator.pid)

@@ -1,4 +1,4 @@
-// Clients that keep a connection as long as they are let: each sends, or reads, one byte at a time.
+// Clients that hold a connection for as long as they can: each sends, or reads, one byte at a time.
 import { connect, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
 import { toBytes } from '@backpack/test-cluster/raw-http'
@@ -11,7 +11,7 @@ export interface SlowClient {
   tick(): void
 }
 
-/** Sends `begin` at once, then what `drip` gives, byte by byte, for ever. */
+/** Sends `begin` at once, then what `drip` returns, byte by byte, forever. */
 export function slowSender(port: number, begin: string, drip: string): SlowClient {
   const socket = held(connect({ port, host: '127.0.0.1', noDelay: true, allowHalfOpen: true }))
   socket.resume()
@@ -26,7 +26,7 @@ export function slowSender(port: number, begin: string, drip: string): SlowClien
   }
 }
 
-/** Sends a request and reads a byte of its answer at each tick. */
+/** Sends a request and reads one byte of the response at each tick. */
 export function slowReader(port: number, request: string): SlowClient {
   // Into a buffer of one byte, so that nothing is read ahead here.
   const onread = { buffer: Buffer.alloc(1), callback: () => false }

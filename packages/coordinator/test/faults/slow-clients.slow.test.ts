@@ -13,20 +13,20 @@ import { type SlowClient, slowReader, slowSender } from './slow-client.js'
 /** Thirty are enough for one of each kind. */
 const clients = fullFaults ? 500 : 30
 const mebibyte = 1024 * 1024
-/** More than the kernel takes on both sides; a store reads all of it before it answers, for every third client. */
+/** More than the kernel buffers on both sides; a store reads all of it before it responds, for every third client. */
 const largeBytes = 16 * mebibyte
 const small = patternBytes(64 * 1024)
 const normalRequests = fullFaults ? 200 : 10
 /** Only the long form measures the good client without a pause. */
 const goodPauseMs = fullFaults ? 0 : 50
 const tickMs = fullFaults ? 1_000 : 250
-/** Gigabytes are read before the last of them has an answer to be slow with: on a busy machine that takes minutes. */
+/** Gigabytes are read before the last client has a response to read slowly: on a busy machine that takes minutes. */
 const patienceMs = fullFaults ? 400_000 : 150_000
 const testMs = 2 * patienceMs
 
 const shortLimits: Partial<CoordinatorLimits> = {
   checkEveryMs: 100,
-  // The good client, too, has to be heard within it, by a process that five hundred others keep busy.
+  // The good client must also be read within this time, by a process that five hundred others keep busy.
   headersMs: 4_000,
   bodyWindowMs: 1_000,
   answerWindowMs: 2_000,
@@ -44,7 +44,7 @@ function authorized(method: string, path: string): string {
   return `Authorization: ${authorizationOf({ user: 'wendy', method, path })}`
 }
 
-/** Slow from the first line to the last before the end of the headers; some after a good request, some in silence. */
+/** Slow at any point from the request line to the last header; some after a good request, some silent. */
 function slowHeaders(port: number, at: number): SlowClient {
   const begin = lines('GET /ping HTTP/1.1', 'Host: a')
   if (at % 10 === 0) return slowSender(port, '', '')
@@ -52,7 +52,7 @@ function slowHeaders(port: number, at: number): SlowClient {
   return at % 10 === 2 ? slowSender(port, '', '\r\n') : slowSender(port, begin, 'X-A: b\r\n')
 }
 
-/** Bodies that are wanted, and bodies that nobody waits for. */
+/** Bodies that the server needs, and bodies that it does not wait for. */
 function slowBody(port: number, listener: Listener, at: number): SlowClient {
   const ofGateway = [
     head('PUT /upload/1/slow', authorized('PUT', '/upload/1/slow'), 'Content-Length: 100000'),
@@ -80,7 +80,7 @@ function slowAnswer(port: number, path: string): SlowClient {
   return slowReader(port, head(`GET ${path}`, authorized('GET', path)))
 }
 
-/** Requests one after the other, in ms each; every one must succeed. */
+/** Durations of sequential requests in ms; every one must succeed. */
 async function goodRequests(
   port: number,
   path: string,

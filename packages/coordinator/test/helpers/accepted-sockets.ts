@@ -1,4 +1,5 @@
-// Connections as the servers of this process have them: who does not read does not hear that the other side has closed.
+// Connections as the servers of this process see them: a client that does not read does not notice that the server
+// has closed.
 import { EventEmitter } from 'node:events'
 import { Server, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
@@ -10,14 +11,15 @@ export interface Accepted {
   readonly open: ReadonlySet<number>
 }
 
-/** From now on: gives the connections that were accepted at a port. */
+/** Starts recording, and returns the connections accepted on a port. */
 export function watchAccepted(): (port: number) => Accepted {
   const sockets: {
     readonly localPort: number | undefined
     readonly peer: number
     readonly socket: Socket
   }[] = []
-  // Before anybody else sees the socket: a fast lane moves its connection to another one, and it forgets its ports.
+  // Before any other listener sees the socket: the fast path moves its connection to another socket, and this one
+  // loses its ports.
   const emit = EventEmitter.prototype.emit
   Server.prototype.emit = function (this: Server, event: string | symbol, ...args: unknown[]) {
     const [socket] = args as [Socket]

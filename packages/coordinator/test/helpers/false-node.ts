@@ -1,10 +1,10 @@
-// A server that is no store, or a sick one: real HTTP, wrong behaviour.
+// A server that is not a store, or a faulty one: real HTTP, wrong behaviour.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { createServer as createHttpServer, type IncomingMessage, type RequestListener } from 'node:http'
 import { crc32 } from 'node:zlib'
 
-/** Answers as `handler` does, `/-/live` and `/-/stats` as a store does; gives its address. */
+/** Responds with `handler`, and like a store to `/-/live` and `/-/stats`; returns its address. */
 export async function falseNode(
   handler: RequestListener,
   { stats = '{"usedBytes":0}' }: { readonly stats?: string } = {},
@@ -32,12 +32,12 @@ export function endlessNode(): Promise<string> {
   })
 }
 
-/** The ETag with which a store answers an upload of this body. */
+/** The ETag that a store returns for an upload of this body. */
 export function etagOf({ headers }: IncomingMessage, body: string): string {
   return `"${String(headers['x-backpack-version'])}-${crc32(body).toString(16).padStart(8, '0')}"`
 }
 
-/** An address at which nothing listens. It is kept for this process, so nobody else can listen there later. */
+/** An address at which nothing listens. It is reserved for this process, so nobody else can listen there later. */
 export async function deadAddress(): Promise<string> {
   return `http://127.0.0.1:${await freePort()}`
 }

@@ -1,4 +1,4 @@
-// Shards, a model and measurements to choose by, written down instead of measured.
+// Shards, a model and fixed measurements for placement tests.
 import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
 import type { Measurements, NodeMeasurement } from '../../src/core/nodes/measurements.js'
 import { noFreeSpaceLimits } from '../../src/core/limits.js'

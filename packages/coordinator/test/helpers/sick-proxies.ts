@@ -1,4 +1,4 @@
-// What stands before a real store and makes it sick, until it is told to let it recover: real sockets, real HTTP.
+// Proxies that make a real store faulty until they are told to recover: real sockets, real HTTP.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { createServer, request as httpRequest } from 'node:http'
@@ -9,7 +9,7 @@ export interface SickProxy {
   setSick(sick: boolean): void
 }
 
-/** Every piece of an answer comes so much later, over TCP; without it the bytes pass as they come. */
+/** Delays every chunk of a response by this much, over TCP; without it the bytes pass undelayed. */
 export async function delayingProxy(target: string, delayMs: number): Promise<SickProxy> {
   let sick = false
   const port = Number(new URL(target).port)
@@ -17,7 +17,7 @@ export async function delayingProxy(target: string, delayMs: number): Promise<Si
     () => port,
     (client, store) => {
       client.pipe(store)
-      // One after the other, so that a piece never overtakes the one before it.
+      // In sequence, so that a chunk never overtakes the one before it.
       let sent: Promise<void> = Promise.resolve()
       store.on('data', (piece: Buffer) => {
         const arrives = new Promise<void>((resolve) => {
@@ -31,7 +31,7 @@ export async function delayingProxy(target: string, delayMs: number): Promise<Si
   return { url, setSick: (value) => (sick = value) }
 }
 
-/** Answers batches and every second PUT with 500 by itself, and passes on everything else. */
+/** Responds to batches and every second PUT with 500 itself, and forwards everything else. */
 export async function refusingProxy(target: string): Promise<SickProxy> {
   let sick = false
   let puts = 0

@@ -5,13 +5,13 @@ import { until } from '@backpack/test-cluster/until'
 import { aheadOf } from '../../src/core/nodes/clock-check.js'
 import { falseNode } from '../helpers/false-node.js'
 
-test('a clock differs only by what the time of the answer does not explain', () => {
+test('clock skew is only the difference that the response time does not explain', () => {
   const range = { fromMs: 1_000, toMs: 3_000 }
   const clocks = [500, 1_000, 2_000, 3_000, 3_700]
   expect(clocks.map((clockMs) => aheadOf(clockMs, range))).toEqual([500, 0, 0, 0, -700])
 })
 
-test('a coordinator says once which store has another time, and shows it in its metrics', async () => {
+test('a coordinator logs once which store has clock skew, and shows it in its metrics', async () => {
   const warnings: object[] = []
   const hourAgo = JSON.stringify({ usedBytes: 0, clockMs: Date.now() - 3_600_000 })
   const behind = await falseNode((_request, response) => void response.end(), { stats: hourAgo })

@@ -1,4 +1,4 @@
-// A store behind something that speaks TLS, as stunnel, HAProxy or nginx do. Its address in the model begins with https://.
+// A store behind a TLS proxy such as stunnel, HAProxy or nginx. Its address in the model begins with https://.
 // @module-tag openssl
 import { addServer, addShard, FileTree, initCluster, setShardWritable } from '@backpack/cluster-model'
 import { send } from '@backpack/test-cluster/http-request'
@@ -17,7 +17,7 @@ import { expect, onTestFinished, test } from 'vitest'
 const program = fileURLToPath(new URL('../helpers/coordinator-process.mjs', import.meta.url))
 const clusterSecret = 'the secret of this cluster'
 
-test('a store is written and read by HTTPS, with a certificate that the coordinator trusts', async () => {
+test('a store is written and read over HTTPS, with a certificate that the coordinator trusts', async () => {
   const directory = temporaryDirectory()
   const { certFile, keyFile } = makeCertificate(directory, 'store')
   const node = await StoreNode.start({ id: '1', daemon: { clusterSecret, refuseUnsignedReads: true } })

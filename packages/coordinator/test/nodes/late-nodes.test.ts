@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Stragglers } from '../../src/core/nodes/stragglers.js'
 
-test('a late node is tried by one upload per period, and by all once it was in time', () => {
+test('a straggler is tried by one upload per period, and by all once it has responded in time', () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   onTestFinished(() => void vi.useRealTimers())
   const nodes = new Stragglers(1_000)

@@ -11,11 +11,11 @@ describe('NodeHealth', () => {
     vi.useRealTimers()
   })
 
-  test('a node that nothing is known of is not down', () => {
+  test('an unknown node is not down', () => {
     expect(new NodeHealth().downSinceMs('1')).toBeUndefined()
   })
 
-  test('it is down since the first failure, and no other node is', () => {
+  test('a node is down from its first failure, and no other node is', () => {
     const health = new NodeHealth()
     health.noteFailure('1')
     vi.advanceTimersByTime(10_000)
@@ -24,7 +24,7 @@ describe('NodeHealth', () => {
     expect(health.downSinceMs('2')).toBeUndefined()
   })
 
-  test('a success ends that, and the next failure is a new beginning', () => {
+  test('a success marks it as up, and the next failure starts a new outage', () => {
     const health = new NodeHealth()
     health.noteFailure('1')
     health.noteSuccess('1')
@@ -34,7 +34,7 @@ describe('NodeHealth', () => {
     expect(health.downSinceMs('1')).toBe(startMs + 10_000)
   })
 
-  test('it knows whether somebody needed a node', () => {
+  test('it tracks whether a node was needed', () => {
     const health = new NodeHealth()
     health.noteFailure('1')
     expect(health.takeChosen()).toBe(false)

@@ -11,7 +11,7 @@ function idsFor(name: string, isUp: (node: ServerNode) => boolean = allUp): stri
 }
 
 test('a name has the same order in every process, whatever the order in the model', () => {
-  // Fixed for ever: coordinators of two versions must agree.
+  // Fixed forever: coordinators of two versions must agree.
   expect([...'abcdef'].map((name) => idsFor(name).join(''))).toEqual([
     '741',
     '471',
@@ -43,7 +43,7 @@ test('nodes that are down come last, the others keep their order', () => {
   }
 })
 
-test('a node that joins takes names over, and no others change places', () => {
+test('a node that joins takes over names, and no others change places', () => {
   const joined = [...nodes, { id: '9', host: 'h', port: 1, url: 'http://h:1' }]
   for (const name of names.slice(0, 1_000)) {
     const without = orderNodes(joined, name, allUp).filter(({ id }) => id !== '9')

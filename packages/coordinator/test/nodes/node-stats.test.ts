@@ -21,13 +21,13 @@ function untilKnown(cluster: SmallCluster, id: string): Promise<void> {
   return until(async () => (await nodeOf(cluster, id))?.usedBytes !== null, `node ${id} has answered`)
 }
 
-test('a node’s figures are its own: what it holds, what its disk takes, its blobs without deleted ones', async () => {
+test('a node reports its own statistics: bytes used, disk space available, blobs without deleted ones', async () => {
   const cluster = await smallCluster({ nodesPerShard: [1], limits: often })
   const { store } = cluster.node('11')
   for (const name of ['a', 'b', 'c']) await store.put(name, patternBytes(1_000))
   await store.delete('b')
   const { availableBytes } = await store.stats()
-  // An answer from the middle of the puts can have two blobs, too. The store writes its index log a little later.
+  // A response from between the puts can have two blobs, too. The store writes its index log a little later.
   await until(
     async () => (await nodeOf(cluster, '11'))?.usedBytes === (await store.stats()).usedBytes,
     'the last answer is in',
@@ -38,7 +38,7 @@ test('a node’s figures are its own: what it holds, what its disk takes, its bl
   expect(known?.availableBytes).toBeLessThan(2 * availableBytes)
 })
 
-test('uploads are counted at once, without waiting for the node to be asked again', async () => {
+test('uploads are counted at once, without waiting for the next poll of the node', async () => {
   const cluster = await smallCluster({ nodesPerShard: [1], limits: seldom })
   await untilKnown(cluster, '11')
   const before = (await nodeOf(cluster, '11'))!
@@ -51,7 +51,7 @@ test('uploads are counted at once, without waiting for the node to be asked agai
   expect(before.availableBytes! - after.availableBytes!).toBe(after.usedBytes! - before.usedBytes!)
 })
 
-test('copies made before the answer are counted and measured as first copies are', async () => {
+test('copies made before the response are counted and measured like first copies', async () => {
   const cluster = await smallCluster({ nodesPerShard: [2], limits: seldom })
   for (const id of ['11', '12']) await untilKnown(cluster, id)
   await cluster.coordinator.put('a', patternBytes(1_000), { copies: 2 })
@@ -62,7 +62,7 @@ test('copies made before the answer are counted and measured as first copies are
   }
 })
 
-test('of a node that stops answering nothing is known after some rounds', async () => {
+test('the statistics of a node that stops responding are dropped after some rounds', async () => {
   const cluster = await smallCluster({ nodesPerShard: [2], limits: often })
   await untilKnown(cluster, '12')
   await cluster.node('12').stop()
@@ -70,7 +70,7 @@ test('of a node that stops answering nothing is known after some rounds', async 
   expect(await nodeOf(cluster, '12')).toMatchObject({ up: false, blobs: null, availableBytes: null })
 })
 
-test('while nothing happens, nodes are asked seldom, until somebody uploads', async () => {
+test('idle nodes are polled rarely, until there is an upload', async () => {
   const limits = { sizesEveryMs: 20, statsQuietRounds: 3, restFactor: 100_000 }
   const cluster = await smallCluster({ nodesPerShard: [1], limits })
   const { store } = cluster.node('11')
@@ -87,7 +87,7 @@ test('while nothing happens, nodes are asked seldom, until somebody uploads', as
   await until(isCurrent, 'it asks again')
 })
 
-describe('an answer', () => {
+describe('a response', () => {
   test.each<[string, string, Partial<NodeExplanation>]>([
     [
       'of a store with a Redis key map has no count of blobs',
@@ -111,7 +111,7 @@ describe('an answer', () => {
     expect(await nodeOf(cluster, '11')).toMatchObject(expected)
   })
 
-  test('that is none of a store is as if there were none', async () => {
+  test('that is not from a store counts as no response', async () => {
     const url = await falseNode((_request, response) => response.end(), { stats: '{"usedBytes":-1}' })
     const cluster = await smallCluster({ nodesPerShard: [1, 1], otherNodes: { 11: url }, limits: often })
     await untilKnown(cluster, '21')

@@ -41,7 +41,7 @@ test('the size of a shard is that of its largest node, and follows it', async ()
   )
 })
 
-test('fields that are not ours stay, and a size that does not change is not written', async () => {
+test('unknown fields are preserved, and an unchanged size is not written', async () => {
   const cluster = await smallCluster({ limits: often, storeOptions })
   const path = '/shard-size-1'
   const before = (await cluster.tree.get(path))!
@@ -60,12 +60,12 @@ test('fields that are not ours stay, and a size that does not change is not writ
   )
   const after = (await cluster.tree.get(path))!
   expect(JSON.parse(after.data.toString())).toMatchObject({ comment: 'ours', capacity: 100 * 2 ** 30 })
-  // Nothing changes any more: so many rounds later the version is the same.
+  // Nothing changes any more: many rounds later the version is the same.
   for (let round = 0; round < 5; round++) await send(cluster.port, 'GET', '/-/cluster')
   expect((await cluster.tree.get(path))!.version).toBe(after.version)
 })
 
-test('a size that changes a little all the time is written when it has changed by 1 %, or rests', async () => {
+test('a size that keeps changing slightly is written when it has changed by 1 %, or settles', async () => {
   const { tree, coordinator } = await smallCluster({
     nodesPerShard: [1],
     limits: { sizesEveryMs: 3_600_000 },
@@ -91,7 +91,7 @@ test('a size that changes a little all the time is written when it has changed b
   expect(await publish(1_020_000)).toMatchObject({ current: 1_020_000 })
 })
 
-test('a shard none of whose nodes answers keeps its size', async () => {
+test('a shard whose nodes are all unreachable keeps its size', async () => {
   const cluster = await smallCluster({ nodesPerShard: [1, 1], limits: often, storeOptions })
   await cluster.node('11').store.put('x', patternBytes(1000))
   await until(
@@ -108,7 +108,7 @@ test('a shard none of whose nodes answers keeps its size', async () => {
   expect(await publishedBytes(cluster, '1')).toBe(before)
 })
 
-test('a second coordinator takes the turn when the first one leaves', async () => {
+test('a second coordinator takes over when the first one leaves', async () => {
   const cluster = await smallCluster({ nodesPerShard: [1], limits: often })
   const second = await Coordinator.open({
     cluster: cluster.tree,

@@ -1,4 +1,4 @@
-// Which store answers where stands in the model, so that every daemon signs for that store alone.
+// The model records which store is at which address, so that every daemon signs for that store alone.
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { send } from '@backpack/test-cluster/http-request'
@@ -21,7 +21,7 @@ test('the model learns the UUID of every store, and uploads are signed for it', 
   expect(put).toMatchObject({ status: 200, headers: { 'x-backpack-copies': '2' } })
 })
 
-test('a store with a new disk is recognised by the cluster secret, a stranger is not', async () => {
+test('a store with a new disk is recognised by the cluster secret, an unrelated store is not', async () => {
   const cluster = await smallCluster(plan)
   const former = cluster.node('12').store.uuid
   await untilKnown(cluster, '12', former)

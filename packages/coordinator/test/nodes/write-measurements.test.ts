@@ -8,7 +8,7 @@ interface Upload {
   readonly sizeBytes?: number
 }
 
-/** One upload after the other to node `n`, `everyMs` apart from `startMs`; gives the time of the last. */
+/** Sequential uploads to node `n`, `everyMs` apart from `startMs`; returns the time of the last. */
 function note(
   writes: WriteMeasurements,
   uploads: readonly Upload[],
@@ -27,31 +27,31 @@ function times(count: number, tookMs: Upload['tookMs']): Upload[] {
   return Array.from({ length: count }, () => ({ tookMs }))
 }
 
-/** What is measured, as the milliseconds of an upload of 64 KiB. */
+/** The measurement, as milliseconds for an upload of 64 KiB. */
 function measuredMs(writes: WriteMeasurements, nowMs: number): number {
   return ((writes.of('n', nowMs)?.usPerByte ?? Number.NaN) * photoBytes) / 1_000
 }
 
-test('a node that nothing was uploaded to is not measured', () => {
+test('a node without uploads is not measured', () => {
   const writes = new WriteMeasurements()
   expect(writes.of('n', 0)).toBeUndefined()
   expect([writes.failuresOf('n'), writes.usualUsPerByte(0)]).toEqual([0, 0])
 })
 
-test('steady uploads are measured as what they take', () => {
+test('steady uploads are measured at their actual duration', () => {
   const writes = new WriteMeasurements()
   const nowMs = note(writes, times(10, 20))
   expect(measuredMs(writes, nowMs)).toBeCloseTo(20)
   expect(writes.of('n', nowMs)?.confidence).toBe(1)
 })
 
-test('tiny uploads count as 16 KiB: a request that takes 2 ms is no slow disk', () => {
+test('tiny uploads count as 16 KiB: a request that takes 2 ms does not mean a slow disk', () => {
   const writes = new WriteMeasurements()
   writes.noteStored('n', { sizeBytes: 10, tookMs: 2, nowMs: 0 })
   expect(writes.of('n', 0)?.usPerByte).toBeCloseTo(2_000 / countedBytesMin)
 })
 
-test('the first slow upload counts nearly in full: half as the newest, the rest as the tendency', () => {
+test('the first slow upload counts nearly in full: half as the newest sample, the rest as the trend', () => {
   const writes = new WriteMeasurements()
   const before = note(writes, times(20, 2))
   const nowMs = note(writes, times(1, 202), { startMs: before + 100 })
@@ -59,7 +59,7 @@ test('the first slow upload counts nearly in full: half as the newest, the rest 
   expect(measuredMs(writes, nowMs)).toBeCloseTo(102 + 80)
 })
 
-test('uploads that become slower step by step are felt ahead of their mean, faster ones are not felt ahead', () => {
+test('a gradual slowdown is estimated ahead of the mean, a speedup is not', () => {
   const rising = new WriteMeasurements()
   let nowMs = note(rising, [...times(10, 10), { tookMs: 20 }, { tookMs: 30 }, { tookMs: 40 }])
   expect(measuredMs(rising, nowMs)).toBeGreaterThan(40)
@@ -83,7 +83,7 @@ describe('a node that fails every second upload', () => {
     expect(writes.failuresOf('n')).toBe(10)
   })
 
-  test('is well after a few uploads that did not fail', () => {
+  test('is healthy after a few successful uploads', () => {
     const writes = new WriteMeasurements()
     const nowMs = note(writes, [...times(10, 'failed'), ...times(10, 5)])
     expect(measuredMs(writes, nowMs)).toBeLessThan(10)
@@ -97,20 +97,20 @@ test('no measurement is worse than a second for 16 KiB', () => {
   expect(writes.of('n', 100)?.usPerByte).toBeCloseTo(1_000_000 / countedBytesMin)
 })
 
-describe('a measurement that nothing is added to', () => {
+describe('a measurement without new samples', () => {
   test.each([
     [0, 1],
     [12_000, 1],
     [16_000, 1 / 2],
     [20_000, 1 / 4],
     [52_000, 1 / 1024],
-  ])('counts after %i ms by %d', (afterMs, confidence) => {
+  ])('after %i ms has the weight %d', (afterMs, confidence) => {
     const writes = new WriteMeasurements()
     const nowMs = note(writes, times(3, 500))
     expect(writes.of('n', nowMs + afterMs)?.confidence).toBeCloseTo(confidence)
   })
 
-  test('is no burden for the next one: after a minute only what is new counts', () => {
+  test('does not affect the next one: after a minute only new samples count', () => {
     const writes = new WriteMeasurements()
     note(writes, times(10, 2), { node: 'well' })
     const before = note(writes, times(10, 'failed'))
@@ -122,7 +122,7 @@ describe('a measurement that nothing is added to', () => {
   })
 })
 
-describe('what is usual', () => {
+describe('the typical write time', () => {
   const usualMs = (tookMs: readonly number[]) => {
     const writes = new WriteMeasurements()
     for (const [at, each] of tookMs.entries()) note(writes, times(5, each), { node: String(at) })
@@ -134,11 +134,11 @@ describe('what is usual', () => {
     [[200, 7], 7],
     [[200, 7, 300], 7],
     [[200, 8, 300, 400, 7], 8],
-  ])('of %j ms is %i ms: of nodes that are well', (tookMs, expected) => {
+  ])('of %j ms is %i ms: that of the healthy nodes', (tookMs, expected) => {
     expect(usualMs(tookMs)).toBeCloseTo(expected)
   })
 
-  test('does not count nodes that nobody uploads to', () => {
+  test('ignores nodes without uploads', () => {
     const writes = new WriteMeasurements()
     note(writes, times(5, 1), { node: 'idle' })
     note(writes, times(5, 9), { startMs: 30_000 })

@@ -1,4 +1,4 @@
-// Small uploads of one moment go to the same shard, unless it does not suit them.
+// Small uploads at the same moment go to the same shard, unless it is unsuitable for them.
 import { setShardWritable } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { smallCluster } from '@backpack/test-cluster/small-cluster'
@@ -8,7 +8,7 @@ import type { Coordinator } from '../../src/coordinator.js'
 const uploads = 8
 const moment = { sameShardMs: 3_600_000, sameShardUploadsMax: uploads }
 
-/** Draws the first and the last shard in turns, however quick they are. */
+/** Draws the first and the last shard alternately, however fast they are. */
 function inTurns() {
   let draws = 0
   return { random: () => (draws++ % 2) * (1 - Number.EPSILON) }
@@ -32,7 +32,7 @@ test('each group has its own shard, and over time all shards get some', async ()
   expect(seen.size).toBe(2)
 })
 
-test('large photos are no part of a group', async () => {
+test('large photos are not part of a group', async () => {
   const { coordinator } = await smallCluster({
     nodesPerShard: [1, 1],
     limits: { ...moment, sameShardBytesMax: 10 },
@@ -41,7 +41,7 @@ test('large photos are no part of a group', async () => {
   expect(new Set(await shardsOf(coordinator, 11)).size).toBe(2)
 })
 
-test('a group ends when its shard takes no more uploads, and does not count for who wants more copies', async () => {
+test('a group ends when its shard accepts no more uploads, and does not apply to uploads that want more copies', async () => {
   const { coordinator, tree } = await smallCluster({
     nodesPerShard: [1, 2],
     limits: moment,

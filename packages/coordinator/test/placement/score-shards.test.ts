@@ -58,20 +58,17 @@ describe('weights', () => {
   test.each([
     ['used 50, 50 and 0 %', [50, 50, 0], [0, 0, 0], [0.25, 0.25, 0.5]],
     ['with half of one in flight', [0, 0, 0], [50, 0, 0], [0.2, 0.4, 0.4]],
-  ])(
-    'of shards %s follow their free ratio while nothing else tells them apart',
-    (_, used, inFlight, shares) => {
-      const random = printedRandom('picks')
-      const shards = used.map((gigabytes, at) => shardOf(String(at), { currentBytes: gigabytes * gigabyte }))
-      const inFlightBytes = new Map(inFlight.map((gigabytes, at) => [String(at), gigabytes * gigabyte]))
-      const counts = [0, 0, 0]
-      for (let pick = 0; pick < 10_000; pick++) {
-        const id = pickOnce(shards, measured({ inFlightBytes, random: () => random.next() }))
-        counts[Number(id)]!++
-      }
-      expect(chiSquare(counts, shares), `counts ${counts.join(', ')}`).toBeLessThan(chiSquareMax)
-    },
-  )
+  ])('of shards %s follow their free ratio when all else is equal', (_, used, inFlight, shares) => {
+    const random = printedRandom('picks')
+    const shards = used.map((gigabytes, at) => shardOf(String(at), { currentBytes: gigabytes * gigabyte }))
+    const inFlightBytes = new Map(inFlight.map((gigabytes, at) => [String(at), gigabytes * gigabyte]))
+    const counts = [0, 0, 0]
+    for (let pick = 0; pick < 10_000; pick++) {
+      const id = pickOnce(shards, measured({ inFlightBytes, random: () => random.next() }))
+      counts[Number(id)]!++
+    }
+    expect(chiSquare(counts, shares), `counts ${counts.join(', ')}`).toBeLessThan(chiSquareMax)
+  })
 
   test('are ratios: a small empty shard is picked as often as a large one', () => {
     const shards = [shardOf('small', { capacityBytes: gigabyte }), shardOf('large')]
@@ -80,35 +77,35 @@ describe('weights', () => {
   })
 })
 
-describe('pain', () => {
-  test('of an empty shard that nothing is known against is 5,000 per node', () => {
+describe('cost', () => {
+  test('of an empty shard without known problems is 5,000 per node', () => {
     expect(rated(shardOf('1', {}, 3))).toMatchObject({ pain: 15_000, weight: 1 / 15_000, softlyFull: false })
   })
 
-  test('has for each node the measured time per byte, times the bytes', () => {
+  test('includes for each node the measured time per byte, times the bytes', () => {
     const nodes = { 11: writing(0.5), 12: writing(1.5) }
     const measurements = measured({ usualUsPerByte: 1.5, nodes })
     expect(rated(shardOf('1', {}, 2), measurements, 100_000).factors.writePain).toBeCloseTo(200_000)
   })
 
-  test('grows with the square of how much slower than usual a node is', () => {
+  test('grows with the square of how much slower than typical a node is', () => {
     const painOf = (usPerByte: number, usualUsPerByte: number) => {
       const measurements = measured({ usualUsPerByte, nodes: { 11: writing(usPerByte) } })
       return rated(shardOf('1'), measurements, 100_000).factors.writePain
     }
     expect(painOf(10, 1)).toBeCloseTo(1_000_000 * 10)
     expect(painOf(1, 1)).toBeCloseTo(100_000)
-    // What takes less than 5 ms is not slow, whatever the others need.
+    // Less than 5 ms is never slow, however fast the others are.
     expect(painOf(0.05, 0.001)).toBeCloseTo(5_000)
     expect(painOf(0.1, 0.001)).toBeCloseTo(10_000 * 2)
   })
 
-  test('takes the smallest uploads for 16 KiB: a request costs what it costs', () => {
+  test('counts the smallest uploads as 16 KiB: a request has a fixed cost', () => {
     const measurements = measured({ usualUsPerByte: 1, nodes: { 11: writing(1) } })
     expect(rated(shardOf('1'), measurements, 1).factors.writePain).toBe(16 * 1024)
   })
 
-  test('of a node that nobody uploaded to lately is more and more the usual one', () => {
+  test('of a node without recent uploads converges to the typical cost', () => {
     const painAt = (confidence: number) => {
       const nodes = { 11: { write: { usPerByte: 9, confidence } } }
       return rated(shardOf('1'), measured({ usualUsPerByte: 1, nodes }), 100_000).factors.writePain
@@ -118,7 +115,7 @@ describe('pain', () => {
     expect(rated(shardOf('1'), never, 100_000).factors.writePain).toBe(100_000)
   })
 
-  test('is huge for a node that does not answer, and for one that nothing is known of', () => {
+  test('is huge for an unreachable node, and for an unknown one', () => {
     const away = rated(shardOf('1', {}, 2), measured({ nodes: { 12: { up: false } } }))
     const unknown = rated(shardOf('1', {}, 2), measured({ nodes: { 12: { figures: undefined } } }))
     expect(away.pain).toBeGreaterThan(unknown.pain)
@@ -135,7 +132,7 @@ describe('pain', () => {
     expect(rated(shardOf('1', {}, 2), measured({ nodes })).factors.imbalancePain).toBe(pain)
   })
 
-  test('of a shard under repair leaves it two thirds of the part that it would have', () => {
+  test('of a shard under repair leaves it two thirds of its normal share', () => {
     const nodes = { 11: nodeWith({ blobs: 10_000_000 }), 12: nodeWith({ blobs: 0 }) }
     const whole = rated(shardOf('1', {}, 2))
     const lagging = rated(shardOf('1', {}, 2), measured({ nodes }))
@@ -158,7 +155,7 @@ describe('a shard is excluded', () => {
     expect(pickOnce([shardOf('1', fields)], measured(), photoBytes)).toBeUndefined()
   })
 
-  test('when what is in flight leaves no room', () => {
+  test('when uploads in flight leave no room', () => {
     const inFlightBytes = new Map([['1', 100 * gigabyte]])
     expect(exclusion(shardOf('1'), measured({ inFlightBytes }))).toBe('no-room')
   })
@@ -168,7 +165,7 @@ describe('a shard is excluded', () => {
     expect(exclusion(shardOf('1', {}, 2), measured({ nodes }))).toBe('no-room')
   })
 
-  test('when a node’s disk has no room but its reserve, with what is on its way', () => {
+  test('when a node’s disk has only its reserve left, counting uploads in flight', () => {
     const nodes = { 12: nodeWith({ availableBytes: photoBytes }) }
     expect(exclusion(shardOf('1', {}, 2), measured({ nodes }))).toBeUndefined()
     expect(exclusion(shardOf('1', {}, 2), measured({ nodes }), photoBytes + 1)).toBe('disk-reserve')
@@ -176,7 +173,7 @@ describe('a shard is excluded', () => {
     expect(exclusion(shardOf('1', {}, 2), measured({ nodes, inFlightBytes }))).toBe('disk-reserve')
   })
 
-  test('when a node has as many blobs as it may have', () => {
+  test('when a node has reached its blob limit', () => {
     const nodes = { 12: nodeWith({ blobs: 7 }) }
     expect(exclusion(shardOf('1', { blobsMax: 8 }, 2), measured({ nodes }))).toBeUndefined()
     expect(exclusion(shardOf('1', { blobsMax: 7 }, 2), measured({ nodes }))).toBe('max-key-num')
@@ -186,12 +183,12 @@ describe('a shard is excluded', () => {
     )
   })
 
-  test('not by a node that says neither how much it takes nor how many it has', () => {
+  test('not by a node that reports neither its free space nor its blob count', () => {
     const figures = { usedBytes: 0, availableBytes: undefined, blobs: undefined }
     expect(exclusion(shardOf('1', { blobsMax: 1 }), measured({ nodes: { 11: { figures } } }))).toBeUndefined()
   })
 
-  test('with a sentence that says by how much', () => {
+  test('with a message that says by how much', () => {
     const score = scoreOf(shardOf('1', { capacityBytes: 1000, currentBytes: 999 }), measured(), 10)
     expect(score).toMatchObject({
       excluded: { reason: '1009 bytes would be more than its capacity, 1000' },
@@ -203,7 +200,7 @@ describe('with a soft limit of 20 and a hard one of 15 %', () => {
   const freeSpaceLimits = { soft: 0.2, hard: 0.15 }
   const used = (id: string, gigabytes: number) => shardOf(id, { currentBytes: gigabytes * gigabyte })
 
-  test('a shard below soft is not picked while there is a better one', () => {
+  test('a shard below the soft limit is not picked while there is a better one', () => {
     const shards = [used('1', 81), used('2', 79), used('3', 83)]
     const random = printedRandom('soft limit')
     const picks = Array.from({ length: 1_000 }, () => {
@@ -212,13 +209,13 @@ describe('with a soft limit of 20 and a hard one of 15 %', () => {
     expect(new Set(picks)).toEqual(new Set(['2']))
   })
 
-  test('shards below soft share the uploads when nothing better exists', () => {
+  test('shards below the soft limit share the uploads when nothing better exists', () => {
     const shards = [used('1', 81), used('2', 82), used('3', 86)]
     expect(pickOnce(shards, measured({ freeSpaceLimits, random: () => 0 }))).toBe('1')
     expect(pickOnce(shards, measured({ freeSpaceLimits, random: () => 0.999 }))).toBe('2')
   })
 
-  test('a shard is never written below hard, the upload itself counted', () => {
+  test('a shard is never written below the hard limit, counting the upload itself', () => {
     const shard = shardOf('1', { capacityBytes: 1_000, currentBytes: 800 })
     expect(exclusion(shard, measured({ freeSpaceLimits }), 50)).toBeUndefined()
     expect(exclusion(shard, measured({ freeSpaceLimits }), 51)).toBe('hard-limit')
@@ -236,7 +233,7 @@ test('without shards there is nothing to pick', () => {
   expect(pickOnce([])).toBeUndefined()
 })
 
-test('what is left over by a random number just below 1 goes to the last shard', () => {
+test('the remainder of a random number just below 1 goes to the last shard', () => {
   const shards = [shardOf('1'), shardOf('2'), shardOf('3', { readOnly: true })]
   expect(pickOnce(shards, measured({ random: () => 1 - Number.EPSILON / 2 }))).toBe('2')
   expect(pickOnce(shards, measured({ random: () => 0 }))).toBe('1')
@@ -279,7 +276,7 @@ describe('for any cluster', () => {
     random: fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }),
   })
 
-  test('the pick is a shard that is not excluded, keeps the limits, and is better than nothing', () => {
+  test('the picked shard is not excluded, stays within the limits, and is better than nothing', () => {
     fc.assert(
       fc.property(cluster, ({ shards, nodes, soft, hard, sizeBytes, random }) => {
         const all = shards.map(({ nodeCount, inFlightBytes: _, ...fields }, at) => {

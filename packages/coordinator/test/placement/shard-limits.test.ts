@@ -1,4 +1,5 @@
-// Limits of a shard hold for what its nodes will have once all copies are made, between two rounds of statistics too.
+// The limits of a shard apply to what its nodes will have once all copies are made, even between two rounds of
+// statistics.
 import { treePaths } from '@backpack/cluster-model'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
@@ -9,10 +10,10 @@ import { send } from '@backpack/test-cluster/http-request'
 const sizeBytes = 50_000
 const uploads = 40
 const never = 3_600_000
-/** So many nodes that each has a third of the uploads, until somebody copies them: here nobody does. */
+/** Enough nodes that each has a third of the uploads until they are replicated, which never happens here. */
 const nodesPerShard = [3]
 
-/** The statuses of uploads of which the most do not fit, eight at a time. */
+/** The statuses of uploads, eight at a time, most of which do not fit. */
 async function uploadAll({ port }: SmallCluster): Promise<number[]> {
   const waiting = Array.from({ length: uploads }, (_, at) => `/photo-${at}`)
   const statuses: number[] = []
@@ -46,7 +47,7 @@ async function runAskedOnce(capacityBytes: number): Promise<SmallCluster> {
   return cluster
 }
 
-test('a capacity is filled, and not passed', async () => {
+test('a capacity is filled, and not exceeded', async () => {
   const capacityBytes = 20 * sizeBytes
   const cluster = await runAskedOnce(capacityBytes)
   const statuses = await uploadAll(cluster)

@@ -11,7 +11,7 @@ function task(path: string): Task {
   return { op: 'copy', shard: '1', path, version: undefined, from: ['1'], to: '2' }
 }
 
-/** A queue that takes each push when it is told to; nothing else of it is used here. */
+/** A queue that completes each push when told to; nothing else of it is used here. */
 function heldQueue() {
   const pushes: { paths: string[]; take: () => void; refuse: (error: Error) => void }[] = []
   const push = (tasks: readonly Task[]) =>
@@ -19,7 +19,7 @@ function heldQueue() {
   return { pushes, queue: { push } as unknown as ReplicationQueue }
 }
 
-test('tasks that come while a push is under way go together with the next one', async () => {
+test('tasks that arrive while a push is in flight are batched into the next one', async () => {
   const { pushes, queue } = heldQueue()
   const link = new QueueLink(queue, { limits: { ...coordinatorLimits, pushesPerBatchMax: 3 }, log })
   const taken = ['a', 'b', 'c', 'd', 'e'].map((path) => link.push([task(path)]))
@@ -33,7 +33,7 @@ test('tasks that come while a push is under way go together with the next one', 
   expect(await taken[4]).toBe(true)
 })
 
-test('all of a batch learn that no queue server took it, and the next batch is tried', async () => {
+test('all callers of a batch learn that no queue server accepted it, and the next batch is tried', async () => {
   const { pushes, queue } = heldQueue()
   const link = new QueueLink(queue, { limits: coordinatorLimits, log })
   const taken = ['a', 'b', 'c'].map((path) => link.push([task(path)]))
@@ -49,7 +49,7 @@ test('all of a batch learn that no queue server took it, and the next batch is t
   expect(link.away).toBe(false)
 })
 
-test('any other refusal is thrown to all of the batch', async () => {
+test('any other error is thrown to all callers of the batch', async () => {
   const { pushes, queue } = heldQueue()
   const link = new QueueLink(queue, { limits: coordinatorLimits, log })
   const taken = link.push([task('a')])

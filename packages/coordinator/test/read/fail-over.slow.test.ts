@@ -1,4 +1,4 @@
-// Nodes that are stopped, silent, full or sick: uploads and reads go on elsewhere.
+// Nodes that are stopped, silent, full or faulty: uploads and reads fail over.
 import { dueTasks, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
 import { describe, expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
@@ -7,7 +7,7 @@ import { deadAddress, falseNode } from '../helpers/false-node.js'
 
 const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
 
-/** What a store says when its disk is full. */
+/** The response of a store whose disk is full. */
 const fullNode = () =>
   falseNode((request, response) => {
     request.resume()
@@ -30,7 +30,7 @@ describe('an upload', () => {
     expect(tasks).toEqual(names.map(() => '11 → 12'))
   })
 
-  test('that is large is sent again from its beginning', async () => {
+  test('that is large is resent from the start', async () => {
     const { port, node } = await smallCluster({
       otherNodes: {
         12: await falseNode((request) => {
@@ -45,7 +45,7 @@ describe('an upload', () => {
     }
   })
 
-  test('goes to another shard when all nodes of one are away', async () => {
+  test('goes to another shard when all nodes of one are unreachable', async () => {
     const cluster = await smallCluster({ nodesPerShard: [2, 2] })
     await cluster.node('11').stop()
     await cluster.node('12').stop()
@@ -55,7 +55,7 @@ describe('an upload', () => {
     }
   })
 
-  test('is answered with 500 and an error, as in 2013, when no node takes it', async () => {
+  test('gets 500 and an error, as in 2013, when no node accepts it', async () => {
     const { port, queue } = await smallCluster({ otherNodes: { 11: await fullNode(), 12: await fullNode() } })
     const answer = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
     expect(answer.status).toBe(500)
@@ -63,7 +63,7 @@ describe('an upload', () => {
     expect(await dueTasks(queue)).toEqual([])
   })
 
-  test('is answered with 500 and an error, as in 2013, when no shard is writable', async () => {
+  test('gets 500 and an error, as in 2013, when no shard is writable', async () => {
     const { port } = await smallCluster({ nodesPerShard: [] })
     const answer = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
     expect(answer.status).toBe(500)
@@ -71,7 +71,7 @@ describe('an upload', () => {
     expect(jsonOf(answer)).toEqual({ error, code: 'NO_WRITABLE_SHARD' })
   })
 
-  test('larger than what is free goes nowhere, into the shard that was asked for neither', async () => {
+  test('larger than the free space is stored nowhere, not even in the requested shard', async () => {
     const { port } = await smallCluster({ capacityBytes: 1000 })
     const body = patternBytes(1001)
     expect((await send(port, 'PUT', '/a', { body })).status).toBe(500)
@@ -92,7 +92,7 @@ describe('an upload', () => {
 })
 
 describe('a read', () => {
-  test('goes to the node that has the blob, whichever it is, also while another is away', async () => {
+  test('goes to the node that has the blob, whichever it is, even while another is unreachable', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3] })
     for (const name of names) await cluster.node('13').store.put(name, Buffer.from(name))
     const readAll = async () => {
@@ -106,7 +106,7 @@ describe('a read', () => {
     await readAll()
   })
 
-  test('is answered with 503 when not all nodes could be asked, with 404 when all say that it is not there', async () => {
+  test('gets 503 when some nodes are unreachable, and 404 when all report the blob as missing', async () => {
     const cluster = await smallCluster()
     expect((await send(cluster.port, 'GET', '/1:cat.jpg')).status).toBe(404)
     await cluster.node('11').stop()
@@ -128,7 +128,7 @@ describe('a read', () => {
     }
     const statuses = new Set<number>()
     for (const name of names) statuses.add((await send(port, 'GET', `/1:${name}`)).status)
-    // By the order of its name, a blob is asked for at the one node first or at the other.
+    // The name of a blob determines which node is tried first.
     expect(statuses).toEqual(new Set([200, 410]))
     const gone = await send(
       port,
@@ -155,7 +155,7 @@ describe('a read', () => {
     }
   })
 
-  test('moves on when a node fails between its headers and its first byte', async () => {
+  test('fails over when a node fails between its headers and its first byte', async () => {
     const { port, node } = await smallCluster({
       otherNodes: {
         12: await falseNode((request, response) => {
@@ -171,7 +171,7 @@ describe('a read', () => {
     }
   })
 
-  test('whose node fails in the middle ends the connection: never a short 200', async () => {
+  test('whose node fails midway closes the connection: never a truncated 200', async () => {
     let cutNode = () => undefined as void
     const address = await falseNode((request, response) => {
       response.writeHead(200, { 'Content-Length': '1000' })

@@ -1,4 +1,4 @@
-// Readers get the headers that a photo keeps, and no cache keeps it beyond its end.
+// Readers get the stored headers of a photo, and no cache keeps it beyond its expiry.
 import { type Answer, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { setMaxAge } from '@backpack/cluster-model'
@@ -84,7 +84,7 @@ describe('a photo with headers', () => {
   })
 })
 
-describe('how long a photo may be kept', () => {
+describe('the cache lifetime of a photo', () => {
   const told = async (port: number, target: string) =>
     (await send(port, 'GET', target)).headers['cache-control']
 
@@ -110,7 +110,7 @@ describe('how long a photo may be kept', () => {
   })
 
   it.each([{}, { headers: { 'Cache-Control': 'public, max-age=999999' } }])(
-    'never goes beyond its end, with the configuration %j',
+    'never exceeds its expiry, with the configuration %j',
     async (proxy) => {
       const gateway = await smallGateway({ nodesPerShard: [1], proxy })
       const expiresAtMs = Math.ceil(Date.now() / 1000) * 1000 + hourMs / 2

@@ -28,7 +28,7 @@ test.each([
   for (const text of shown) expect((text as Buffer | string).toString()).not.toMatch(/store\.internal|\/var/)
 })
 
-test('the holder of a link learns why a store refuses, and only the log says which store', async () => {
+test('the holder of a link learns why a store refuses, and only the log names the store', async () => {
   const lines: string[] = []
   const note = ({ err }: { err?: Error }) => void lines.push(String(err?.message))
   const { ask } = await smallS3({ options: { log: { info: note, warn: note, error: note } } })
@@ -40,7 +40,7 @@ test('the holder of a link learns why a store refuses, and only the log says whi
   expect(lines.join()).toContain('11 (http://127.0.0.1:')
 })
 
-test('a full cluster does not tell clients of S3 its capacity', async () => {
+test('a full cluster does not reveal its capacity to S3 clients', async () => {
   const { ask } = await smallS3({ capacityBytes: 4_321 })
   const { outcome, text } = await ask('PUT /photos/a', { body: Buffer.alloc(5_000), expiresIn: 60 })
   expect(outcome).toBe('507 InsufficientStorage')

@@ -1,4 +1,4 @@
-// A read that finds a copy missing or damaged has a new one made.
+// A read that finds a copy missing or damaged triggers its repair.
 import { pathOfName } from '@backpack/protocol'
 import { send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
@@ -90,7 +90,7 @@ test.each([
   const proxy = { 'redirect-port': 8081, 'redirect-token': 'the token of the redirect links' }
   const cluster = await smallGateway({ limits, proxy })
   await cluster.node('11').store.put('a', Buffer.from('photo'))
-  // A redirect asks the nodes in random order.
+  // A redirect tries the nodes in random order.
   await until(async () => {
     expect((await send(cluster.gatewayPort, 'GET', `/${route}/1/a`)).status).toBe(status)
     return (await cluster.queue.figures()).total > 0

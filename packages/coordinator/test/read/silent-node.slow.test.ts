@@ -36,7 +36,7 @@ test('uploads give up on a silent node, and later ones skip it', async () => {
 test('reads give up on a silent node, and later ones skip it', async () => {
   const { port, node, requests } = await clusterWithSilentNode()
   for (const name of names) await node('11').store.put(name, Buffer.from(name))
-  // The manual promises that a silent node costs at most 5 s.
+  // The manual guarantees that a silent node costs at most 5 s.
   expect(coordinatorLimits.readSilenceMsMax).toBeLessThanOrEqual(4_500)
   const readAll = async () => {
     const responses = await Promise.all(names.map((name) => send(port, 'GET', `/1:${name}`)))

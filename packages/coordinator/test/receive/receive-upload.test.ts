@@ -19,7 +19,7 @@ const mebibyte = 1024 * 1024
 interface Rig {
   readonly receiver: UploadReceiver
   readonly spoolDirectory: string
-  /** Sends a request and gives what the receiver made of it; `end` false leaves it open. */
+  /** Sends a request and returns the result of the receiver; `end` false leaves it open. */
   send(body: Buffer, options?: { chunked?: boolean; announce?: number; end?: boolean }): Sent
 }
 
@@ -132,7 +132,7 @@ describe.each([
     await expectNothingLeft(it)
   })
 
-  test('above 1 MiB goes to a file without a name, and can be read several times at once', async () => {
+  test('above 1 MiB goes to an unnamed file, and can be read several times at once', async () => {
     const it = await rig()
     const body = patternBytes(mebibyte + 1)
     const received = await it.send(body, { chunked }).received
@@ -145,7 +145,7 @@ describe.each([
     await expectNothingLeft(it)
   })
 
-  test('goes to a file when the memory of all bodies is taken, instead of waiting', async () => {
+  test('goes to a file instead of waiting when the memory for bodies is used up', async () => {
     const it = await rig({ bodyMemoryBytesMax: 1000 })
     const holder = it.send(Buffer.alloc(10), { announce: 1000, end: false })
     await until(() => it.receiver.memoryBytes === 1000, 'the memory is taken')
@@ -158,13 +158,13 @@ describe.each([
     await expectNothingLeft(it)
   })
 
-  test('of more than a blob may have is refused', async () => {
+  test('above the maximum blob size is refused', async () => {
     const it = await rig({ blobBytesMax: 2 * mebibyte })
     expect(await codeOf(it.send(patternBytes(2 * mebibyte + 1), { chunked }).received)).toBe('BLOB_TOO_LARGE')
     await expectNothingLeft(it)
   })
 
-  test('of no bytes is refused', async () => {
+  test('of zero bytes is refused', async () => {
     const it = await rig()
     expect(await codeOf(it.send(Buffer.alloc(0), { chunked }).received)).toBe('LENGTH_REQUIRED')
     await expectNothingLeft(it)
@@ -173,7 +173,7 @@ describe.each([
   test.each([
     ['in memory', 100_000],
     ['in a file', 3 * mebibyte],
-  ])('leaves nothing when its client goes (%s)', async (__, sizeBytes) => {
+  ])('leaves nothing when its client disconnects (%s)', async (__, sizeBytes) => {
     const it = await rig()
     const { received, client } = it.send(patternBytes(sizeBytes / 2), {
       chunked,
@@ -189,7 +189,7 @@ describe.each([
   test.each([
     ['in memory', 100_000],
     ['in a file', 3 * mebibyte],
-  ])('that comes too slowly is ended (%s)', async (__, sizeBytes) => {
+  ])('that arrives too slowly is aborted (%s)', async (__, sizeBytes) => {
     const it = await rig({ bodyWindowMs: 100, bodyBytesPerSecondMin: 100_000_000 })
     const { received } = it.send(patternBytes(sizeBytes / 2), { chunked, announce: sizeBytes, end: false })
     expect(await codeOf(received)).toBe('BODY_TOO_SLOW')
@@ -197,7 +197,7 @@ describe.each([
   })
 })
 
-describe('a body given by a program', () => {
+describe('a body passed to the library', () => {
   test('as bytes is used as it is', async () => {
     const { receiver } = await rig()
     const bytes = new Uint8Array([1, 2, 3])
@@ -206,7 +206,7 @@ describe('a body given by a program', () => {
     expect((body as Buffer).buffer).toBe(bytes.buffer)
   })
 
-  test('as a stream that breaks is refused with its own error, and leaves nothing', async () => {
+  test('as a stream that fails is refused with the stream error, and leaves nothing', async () => {
     const it = await rig()
     async function* breaking() {
       yield patternBytes(2 * mebibyte)
@@ -216,7 +216,7 @@ describe('a body given by a program', () => {
     await expectNothingLeft(it)
   })
 
-  test.each([99, 101])('of 100 bytes where %i were promised is refused', async (promised) => {
+  test.each([99, 101])('of 100 bytes where %i were declared is refused', async (promised) => {
     const it = await rig()
     async function* source() {
       yield patternBytes(100)
@@ -227,7 +227,7 @@ describe('a body given by a program', () => {
   })
 })
 
-test('of bodies that fit on the disk one by one, but not together, some get there and the others are refused', async () => {
+test('of bodies that fit on the disk one by one, but not together, some are spooled and the others are refused', async () => {
   const it = await rig({}, 10 * mebibyte)
   const half = Buffer.alloc(1.5 * mebibyte)
   const sent = Array.from({ length: 6 }, () => it.send(half, { announce: 2 * half.length, end: false }))

@@ -8,7 +8,7 @@ import { until } from '@backpack/test-cluster/until'
 import { guardSpool } from '../../src/core/receive/spool-space.js'
 import { prepareSpool, SpoolFile } from '../../src/core/receive/spool-file.js'
 
-test('a directory is made when missing, and what a killed coordinator left in it is removed, nothing else', async () => {
+test('a missing directory is created, and only the leftovers of a killed coordinator are removed from it', async () => {
   const directory = join(temporaryDirectory(), 'a/b')
   await prepareSpool(directory)
   writeFileSync(join(directory, `backpack-upload-${'0a'.repeat(12)}.spool`), 'left')
@@ -17,7 +17,7 @@ test('a directory is made when missing, and what a killed coordinator left in it
   expect(readdirSync(directory)).toEqual(['backpack-upload-mine.spool'])
 })
 
-test('a spool that is no directory, or cannot be one, is refused at the start', async () => {
+test('a spool that is not a directory, or cannot be one, is refused at startup', async () => {
   const path = join(temporaryDirectory(), 'file')
   writeFileSync(path, '')
   for (const bad of [path, join(path, 'below'), '/proc/none']) {
@@ -25,7 +25,7 @@ test('a spool that is no directory, or cannot be one, is refused at the start', 
   }
 })
 
-test('what was appended is read from the beginning, as often as wanted', async () => {
+test('appended data is read from the beginning, any number of times', async () => {
   const directory = temporaryDirectory()
   const spool = new SpoolFile(directory, guardSpool(directory, 0))
   for (const part of ['one ', 'two ', 'three']) await spool.append(Buffer.from(part))
@@ -39,7 +39,7 @@ test('what was appended is read from the beginning, as often as wanted', async (
   expect((await thrownBy(() => spool.append(Buffer.from('late')))).code).toBe('SPOOL_FAILED')
 })
 
-test('who follows a file gets what has come, and the last bytes only when they are let go', async () => {
+test('a reader that follows a file gets the data so far, and the last bytes only when they are released', async () => {
   const directory = temporaryDirectory()
   const bytes = Buffer.alloc(1024 * 1024, 'abc')
   for (const end of ['letGo', 'cutOff', 'close'] as const) {
@@ -72,7 +72,7 @@ test('who follows a file gets what has come, and the last bytes only when they a
   }
 })
 
-test('parts of all sizes stay in their order', async () => {
+test('chunks of all sizes stay in order', async () => {
   const directory = temporaryDirectory()
   const spool = new SpoolFile(directory, guardSpool(directory, 0))
   const sizes = [1, 16_383, 1, 16_384, 5, 16_385, 300_000, 7, 16_380]
@@ -80,7 +80,7 @@ test('parts of all sizes stay in their order', async () => {
   for (const part of parts) {
     const given = Buffer.from(part)
     await spool.append(given)
-    // Whoever appends may use the bytes again.
+    // The caller of append may reuse the bytes.
     given.fill(0)
   }
   const whole = Buffer.concat(parts)
@@ -89,7 +89,7 @@ test('parts of all sizes stay in their order', async () => {
   await spool.close()
 })
 
-test('a client that sends byte after byte causes few writes, and no file at first', async () => {
+test('a client that sends byte by byte causes few writes, and no file at first', async () => {
   const directory = temporaryDirectory()
   const space = guardSpool(directory, 0)
   const claim = vi.spyOn(space, 'claim')

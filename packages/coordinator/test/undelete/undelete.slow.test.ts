@@ -1,4 +1,4 @@
-// Photos that come back on all nodes of their shard, over HTTP and from a program.
+// Restoring photos on all nodes of their shard, over HTTP and through the library.
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
@@ -34,7 +34,7 @@ async function put({ port }: SmallCluster, body: string, headers = {}): Promise<
 }
 
 describe('an undelete', () => {
-  test('brings a deleted photo back on every node, with the same version, type and headers', async () => {
+  test('restores a deleted photo on every node, with the same version, type and headers', async () => {
     const cluster = await smallCluster()
     await put(cluster, 'meow', { 'Content-Type': 'image/gif', 'Cache-Control': 'max-age=7' })
     await send(cluster.port, 'DELETE', target)
@@ -70,7 +70,7 @@ describe('an undelete', () => {
     expect(await onNodes(cluster)).toEqual(['first', 'first'])
   })
 
-  test('asks the node that has the photo, and queues it for the one that has lost it', async () => {
+  test('uses the node that has the photo, and queues a copy for the one that has lost it', async () => {
     const cluster = await smallCluster()
     for (const [holder, loser] of [
       ['11', '12'],
@@ -90,7 +90,7 @@ describe('an undelete', () => {
     }
   })
 
-  test('finds what only a node has that missed the delete', async () => {
+  test('finds a photo that exists only on a node that missed the delete', async () => {
     const cluster = await smallCluster({ options: { copies: 2 } })
     await put(cluster, 'meow')
     await cluster.node('12').stop()
@@ -106,7 +106,7 @@ describe('an undelete', () => {
     expect((await cluster.node('12').read(name))?.toString()).toBe('meow')
   })
 
-  test('of a large photo and from a program is the same', async () => {
+  test('works the same for a large photo and through the library', async () => {
     const { coordinator, nodes } = await smallCluster({ options: { copies: 2 } })
     const data = patternBytes(1_100_000)
     await coordinator.put('large', data)
@@ -118,7 +118,7 @@ describe('an undelete', () => {
     for (const node of nodes.values()) expect((await node.read('large'))?.equals(data)).toBe(true)
   })
 
-  test('wins over a delete by a clock that is ahead', async () => {
+  test('wins over a delete from a clock that is ahead', async () => {
     const cluster = await smallCluster()
     await put(cluster, 'meow')
     const version = BigInt(Date.now() + 60_000) << 16n
@@ -141,7 +141,7 @@ describe('an undelete', () => {
 })
 
 describe('is refused and changes nothing', () => {
-  test('when there is nothing, with what that means', async () => {
+  test('when there is nothing to restore, with an explanation', async () => {
     const cluster = await smallCluster({ storeOptions: { keepDeletedMs: 48 * 3_600_000 } })
     for (const address of [`/-/undelete/1:never-there`, '/-/undelete/9:cat']) {
       const answer = await send(cluster.port, 'POST', address)
@@ -151,7 +151,7 @@ describe('is refused and changes nothing', () => {
     expect(error).toContain('for 48 h (--keep-deleted)')
   })
 
-  test('while a node is away that may have the photo', async () => {
+  test('while a node that may have the photo is unreachable', async () => {
     const cluster = await smallCluster()
     await cluster.node('12').stop()
     const answer = await send(cluster.port, 'POST', undelete)
@@ -209,7 +209,7 @@ describe('is refused and changes nothing', () => {
     const answer = await send(port, method, `/-/undelete/${address}`, options)
     expect([answer.status, jsonOf(answer)['code']]).toEqual([status, code])
   })
-  test('the client of a body that is much too long gets its answer', async () => {
+  test('the client of a body that is much too long gets its response', async () => {
     const { port } = await emptyCluster()
     const answer = await send(port, 'POST', '/-/undelete/1:cat', { body: ' '.repeat(5_000_000) })
     expect([answer.status, jsonOf(answer)['code']]).toEqual([400, 'BAD_REQUEST'])

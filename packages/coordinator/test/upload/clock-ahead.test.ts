@@ -1,11 +1,11 @@
-// Photos that were taken while all clocks ran ahead, after the clocks were set right.
+// Photos that were stored while all clocks ran ahead, after the clocks were corrected.
 import { dueTasks, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 
 const dayMs = 24 * 3_600_000
 
-/** Runs `work` with all clocks of this process ahead. Its timers go on as always. */
+/** Runs `work` with all clocks of this process ahead. Timers are not affected. */
 async function withClocksAhead<T>(work: () => Promise<T>): Promise<T> {
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 30 * dayMs })
   onTestFinished(() => void vi.useRealTimers())

@@ -1,4 +1,4 @@
-// Copies that are waited for, and copies made because no queue would take their tasks.
+// Copies that are waited for, and copies made because no queue would accept their tasks.
 import { type ReplicationQueue } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { dueTasks, type SmallCluster, smallCluster, untilSeen } from '@backpack/test-cluster/small-cluster'
@@ -8,7 +8,7 @@ import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { deadAddress } from '../helpers/false-node.js'
 
-/** The same queue behind a switch: while it is off, push() fails as it does when no server of a queue answers. */
+/** The same queue behind a switch: while it is off, push() fails as it does when all queue servers are unreachable. */
 function switched() {
   const state = { away: true }
   const wrapQueue = (queue: ReplicationQueue): ReplicationQueue =>
@@ -35,7 +35,7 @@ describe.each([
 ])('with %s', (_, sizeBytes) => {
   const body = patternBytes(sizeBytes)
 
-  test('as many copies as asked for are there at the answer, the rest is queued', async () => {
+  test('the requested number of copies exists at the response, the rest is queued', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3] })
     const answer = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
     expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '2'])
@@ -53,7 +53,7 @@ describe.each([
     expect(await dueTasks(cluster.queue)).toEqual([])
   })
 
-  test('a copy that one node does not take is made at another', async () => {
+  test('a copy that one node does not accept is made on another', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3], otherNodes: { 12: await deadAddress() } })
     const answer = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
     expect(answer.status).toBe(200)
@@ -61,7 +61,7 @@ describe.each([
     expect((await dueTasks(cluster.queue)).map(({ task }) => task.to)).toEqual(['12'])
   })
 
-  test('fewer copies than asked for are 503 with their number, and the rest is queued all the same', async () => {
+  test('fewer copies than requested give 503 with their number, and the rest is still queued', async () => {
     const cluster = await smallCluster({ otherNodes: { 12: await deadAddress() } })
     const answer = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
     expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'COPIES_MISSING'])
@@ -69,7 +69,7 @@ describe.each([
     expect((await dueTasks(cluster.queue)).map(({ task }) => task.to)).toEqual(['12'])
   })
 
-  test('while no queue takes tasks all copies are made before the answer', async () => {
+  test('while no queue accepts tasks, all copies are made before the response', async () => {
     const { wrapQueue } = switched()
     const cluster = await smallCluster({ nodesPerShard: [3], wrapQueue })
     const answer = await send(cluster.port, 'PUT', '/a', { body })
@@ -78,7 +78,7 @@ describe.each([
   })
 })
 
-test('while no queue takes tasks and a node is away, an upload is 503: never a single copy that counts', async () => {
+test('while no queue accepts tasks and a node is unreachable, an upload is 503: a single copy never counts', async () => {
   const { wrapQueue, state } = switched()
   const otherNodes = { 12: await deadAddress() }
   const cluster = await smallCluster({ otherNodes, wrapQueue, limits: { queueAwayMs: 50 } })
@@ -93,7 +93,7 @@ test('while no queue takes tasks and a node is away, an upload is 503: never a s
   expect((await dueTasks(cluster.queue)).map(({ task }) => task.to)).toEqual(['12'])
 })
 
-test('while no queue is known to take tasks and every shard has a node away, nothing is stored', async () => {
+test('while no queue is known to accept tasks and every shard has an unreachable node, nothing is stored', async () => {
   const { wrapQueue } = switched()
   const cluster = await smallCluster({
     nodesPerShard: [2, 2],
@@ -109,12 +109,12 @@ test('while no queue is known to take tasks and every shard has a node away, not
     expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'QUEUE_AWAY'])
     copies.push(answer.headers['x-backpack-copies'])
   }
-  // Only the first one had to find it out.
+  // Only the first upload had to detect it.
   expect(copies).toEqual(['1', '0', '0'])
   for (const name of ['b', 'c']) expect(await etagsOf(cluster, name)).toEqual([])
 })
 
-test('while no queue takes tasks, shards with a node away are left out', async () => {
+test('while no queue accepts tasks, shards with an unreachable node are skipped', async () => {
   const { wrapQueue } = switched()
   const cluster = await smallCluster({
     nodesPerShard: [2, 2],
@@ -132,7 +132,7 @@ test('while no queue takes tasks, shards with a node away are left out', async (
   }
 })
 
-test('more copies than any shard has nodes are 400 before anything is stored', async () => {
+test('requesting more copies than any shard has nodes gives 400 before anything is stored', async () => {
   const cluster = await smallCluster({ nodesPerShard: [2, 2] })
   for (const headers of [
     { 'X-Backpack-Copies': '3' },

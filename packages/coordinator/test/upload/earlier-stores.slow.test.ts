@@ -1,4 +1,5 @@
-// Stores of an earlier release lose the headers and the end of a photo. During an upgrade such photos go to the other stores.
+// Stores of an earlier release lose the headers and the expiry of a photo. During an upgrade such photos go to the
+// other stores.
 import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
@@ -20,7 +21,7 @@ describe.each([{ says: false }, { says: true }])('a store that drops headers, %j
     }
     const tasks = (await dueTasks(cluster.queue)).map(({ task }) => [task.path, task.from, task.to])
     expect(tasks.sort()).toEqual(names.map((name) => [`/${name}`, ['12'], '11']).sort())
-    // Only a store that claims to keep headers is tried.
+    // Only a store that claims to store headers is tried.
     expect(earlier.sent.length > 0).toBe(says)
   })
 })
@@ -42,7 +43,7 @@ it('such a store takes photos without headers as before, and all photos after it
 it('a shard of such stores is left as it was when another one takes the upload', async () => {
   const earlier = await EarlierStore.start()
   let deletes = 0
-  // What may be left here is deleted after what may be left on the first shard.
+  // A possible orphan here is deleted after the one on the first shard.
   const sick = await falseNode(
     (request, response) => {
       if (request.method === 'DELETE') deletes++

@@ -1,4 +1,5 @@
-// Large photos are sent to their nodes while they arrive. No node can have one that did not come whole, or was refused at its end.
+// Large photos are streamed to their nodes while they arrive. No node may have one that arrived incomplete, or was
+// refused after its last byte.
 import { dueTasks, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
@@ -61,7 +62,7 @@ async function namesOn({ nodes }: SmallCluster, ...others: StoreNode[]): Promise
   return stats.map(({ keyMap }) => keyMap.names)
 }
 
-test('nodes get the first half before the second one is sent, and have the photo at the answer', async () => {
+test('nodes get the first half before the second one is sent, and have the photo at the response', async () => {
   const watched = await watchedStore('12')
   const cluster = await smallCluster({ otherNodes: { 12: watched.url } })
   const upload = beginUpload(cluster.port, '/a')
@@ -77,7 +78,7 @@ test('nodes get the first half before the second one is sent, and have the photo
   expect(readdirSync(cluster.spoolDirectory)).toEqual([])
 })
 
-test('so they do with a cluster secret, and get nothing of a photo that is refused at its end', async () => {
+test('nodes do the same with a cluster secret, and get nothing of a photo that is refused after its last byte', async () => {
   const clusterSecret = 'the secret of this cluster'
   const watched = await watchedStore('11', { clusterSecret })
   const cluster = await smallCluster({
@@ -100,7 +101,7 @@ test('so they do with a cluster secret, and get nothing of a photo that is refus
   expect(await watched.store.read('damaged')).toBeUndefined()
 })
 
-test('of a client that goes away, and of a damaged photo, no node has anything', async () => {
+test('no node stores anything of a damaged photo, or from a client that disconnects', async () => {
   const watched = await watchedStore('12')
   const cluster = await smallCluster({ otherNodes: { 12: watched.url } })
   const gone = beginUpload(cluster.port, '/gone')
@@ -112,7 +113,7 @@ test('of a client that goes away, and of a damaged photo, no node has anything',
   expect(await namesOn(cluster, watched.store)).toEqual([0, 0])
 })
 
-test('who loses the right to write while a photo comes has not written it', async () => {
+test('a photo is not stored if its user loses write access during the upload', async () => {
   const watched = await watchedStore('11')
   const gateway = await smallGateway({
     nodesPerShard: [1],
@@ -129,7 +130,7 @@ test('who loses the right to write while a photo comes has not written it', asyn
   expect(await namesOn(gateway, watched.store)).toEqual([0])
 })
 
-test('a photo that comes while a server leaves its shard is not stored there', async () => {
+test('a photo that arrives while a server leaves its shard is not stored there', async () => {
   const watched = await watchedStore('12')
   const cluster = await smallCluster({ otherNodes: { 12: watched.url } })
   const upload = beginUpload(cluster.port, '/a')
@@ -143,26 +144,23 @@ test('a photo that comes while a server leaves its shard is not stored there', a
   expect((await cluster.node('11').read('a'))?.equals(body)).toBe(true)
 })
 
-test.each([1, 2])(
-  'a photo whose node fails half-way is stored all the same, with %i shard(s)',
-  async (shards) => {
-    const watched = await watchedStore('11')
-    const cluster = await smallCluster({
-      nodesPerShard: Array.from({ length: shards }, () => 1),
-      otherNodes: { 11: watched.url },
-      // The first shard is drawn.
-      options: { random: () => 0 },
-    })
-    const upload = beginUpload(cluster.port, '/a')
-    await watched.untilHalf()
-    watched.cut()
-    await untilMetric(cluster, 'node_write_failures{node="11"} 1')
-    const answer = await endOf(upload)
-    expect(answer.statusCode).toBe(200)
-    const kept = await cluster.coordinator.head(String(answer.headers['x-backpack-shard']), 'a')
-    expect([kept?.sizeBytes, kept?.etag]).toEqual([body.length, answer.headers.etag])
-  },
-)
+test.each([1, 2])('a photo whose node fails half-way is still stored, with %i shard(s)', async (shards) => {
+  const watched = await watchedStore('11')
+  const cluster = await smallCluster({
+    nodesPerShard: Array.from({ length: shards }, () => 1),
+    otherNodes: { 11: watched.url },
+    // The first shard is drawn.
+    options: { random: () => 0 },
+  })
+  const upload = beginUpload(cluster.port, '/a')
+  await watched.untilHalf()
+  watched.cut()
+  await untilMetric(cluster, 'node_write_failures{node="11"} 1')
+  const answer = await endOf(upload)
+  expect(answer.statusCode).toBe(200)
+  const kept = await cluster.coordinator.head(String(answer.headers['x-backpack-shard']), 'a')
+  expect([kept?.sizeBytes, kept?.etag]).toEqual([body.length, answer.headers.etag])
+})
 
 test('a node that waits for its copy is not told to delete what an interrupted upload left', async () => {
   const watched = await watchedStore('11')
@@ -201,7 +199,7 @@ test('beyond the limit a photo is received before it is sent', async () => {
   expect((await cluster.coordinator.head('1', 'second'))?.sizeBytes).toBe(body.length)
 })
 
-test('quick photos stay in memory, as long as half of it is left for small ones', async () => {
+test('fast uploads stay in memory, as long as half of it is left for small ones', async () => {
   const cluster = await smallCluster({
     limits: { quickBodyMs: 600_000, bodyMemoryBytesMax: 4 * body.length },
   })
@@ -212,7 +210,7 @@ test('quick photos stay in memory, as long as half of it is left for small ones'
   await untilMetric(cluster, 'body_memory_bytes 0')
 })
 
-test('photos that use the same memory one after the other keep their own bytes', async () => {
+test('photos that reuse the same memory keep their own bytes', async () => {
   const cluster = await smallCluster({ limits: { quickBodyMs: 600_000, furtherCopiesMs: 600_000 } })
   const sendSome = async (first: number) => {
     for (let number = first; number < first + 4; number++) {

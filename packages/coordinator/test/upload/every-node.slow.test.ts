@@ -1,4 +1,4 @@
-// Every node of the shard gets an upload at once. The queue gets only what a node did not take.
+// Every node of the shard gets an upload at once. The queue gets only what a node did not accept.
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import {
   dueTasks,
@@ -30,7 +30,7 @@ async function targetsOf({ queue }: SmallCluster): Promise<string[]> {
   return (await dueTasks(queue)).map(({ task }) => `${task.path} from ${task.from.join()} to ${task.to}`)
 }
 
-/** A node that answers everything at once, but uploads only after recover(). */
+/** A node that responds to everything at once, but to uploads only after recover(). */
 async function stuckNode() {
   let recover = () => undefined as void
   const recovered = new Promise<void>((resolve) => (recover = resolve))
@@ -47,7 +47,7 @@ async function stuckNode() {
 test.each([
   ['small', 1_000],
   ['large', 1_100_000],
-])('a %s photo is on every node at the answer, and the queue gets nothing', async (_, sizeBytes) => {
+])('a %s photo is on every node at the response, and the queue gets nothing', async (_, sizeBytes) => {
   const cluster = await smallCluster({ nodesPerShard: [3] })
   const body = patternBytes(sizeBytes)
   const answer = await send(cluster.port, 'PUT', '/a', { body })
@@ -59,19 +59,19 @@ test.each([
   expect(await targetsOf(cluster)).toEqual([])
 })
 
-test('a node that is known to be down gets a task without a try', async () => {
+test('a node that is known to be down gets a task without an attempt', async () => {
   let uploads = 0
   const away = await falseNode((request, response) => {
     if (request.method === 'PUT') uploads++
     request.resume()
     response.writeHead(503).end()
   })
-  // Its probes fail, too: nobody asks this one for its health.
+  // Its probes fail, too: this server gets no health checks.
   const cluster = await smallCluster({
     otherNodes: { 12: away },
     limits: { probeFailedEveryMs: 3_600_000, sizesEveryMs: 3_600_000 },
   })
-  // An answer with its statistics would count as a sign of life.
+  // A response with its statistics would count as a sign of life.
   const explained = async () => String((await send(cluster.port, 'GET', '/-/explain')).body)
   await until(async () => !(await explained()).includes('"usedBytes":null'), 'the statistics have come')
   expect(await put(cluster, 'first')).toEqual([200, '1'])
@@ -81,7 +81,7 @@ test('a node that is known to be down gets a task without a try', async () => {
   expect(await targetsOf(cluster)).toEqual(['/first from 11 to 12', '/second from 11 to 12'])
 })
 
-/** Node 12 was too late with the upload `/first`, but responds to probes. */
+/** Node 12 became a straggler on the upload `/first`, but responds to probes. */
 async function clusterWithLateNode(lateNodeTriedEveryMs: number) {
   const slow = await stuckNode()
   const cluster = await smallCluster({
@@ -100,14 +100,14 @@ test('a node that is much slower than another one gets tasks instead of uploads'
   expect(await targetsOf(cluster)).toHaveLength(4)
 })
 
-test('a slow node that has recovered gets one upload after the other again', async () => {
+test('a straggler that has recovered gets every upload again', async () => {
   const { slow, cluster } = await clusterWithLateNode(200)
   slow.recover()
   const isOnBoth = async (name: string) => (await put(cluster, name))[1] === '2'
   await expect.poll(async () => (await isOnBoth('later')) && isOnBoth('last')).toBe(true)
 })
 
-test('who asks for two copies waits for a slow node', async () => {
+test('an upload that requests two copies waits for a slow node', async () => {
   const slow = await stuckNode()
   const cluster = await smallCluster({
     otherNodes: { 12: slow.url },
@@ -140,7 +140,7 @@ test('an upload replaces what one node has from a clock that ran ahead, on all n
   expect(await textsOf(cluster, 'a')).toEqual(['x', 'x', 'x'])
 })
 
-test('two coordinators that overwrite a name at once leave the same photo on all nodes', async () => {
+test('two coordinators that overwrite a name concurrently leave the same photo on all nodes', async () => {
   const cluster = await smallCluster({ nodesPerShard: [3] })
   const { tree, queue, coordinator, spoolDirectory } = cluster
   const other = await Coordinator.open({ cluster: tree, queue, spoolDirectory, limits: patientLimits })
@@ -160,13 +160,14 @@ test('two coordinators that overwrite a name at once leave the same photo on all
   expect(await targetsOf(cluster)).toEqual([])
 })
 
-test('all versions that an upload gave to a shard are deleted when another shard takes it', async () => {
+test('all versions that an upload sent to a shard are deleted when another shard accepts it', async () => {
   const newerMs = Date.now() + 60_000
   const newer = `${newerMs.toString(16).padStart(12, '0')}0000`
   const deleted: unknown[] = []
   let first: string | undefined
   let sent = 0
-  // One node takes the first version, the other one has something newer. Of the next version, both say that they are broken.
+  // One node accepts the first version, the other one has something newer. Both respond to the next version with a
+  // server error.
   const fails: RequestListener = (request, response) => {
     request.resume().on('end', () => response.writeHead(request.method === 'PUT' ? 500 : 404).end())
   }

@@ -7,7 +7,7 @@ import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { falseNode } from '../helpers/false-node.js'
 
-/** Takes no task, so that a shard with a node away cannot keep an upload. */
+/** Accepts no task, so that a shard with an unreachable node cannot complete an upload. */
 function takesNoTask(queue: ReplicationQueue): ReplicationQueue {
   return new Proxy(queue, {
     get(target, property) {
@@ -23,7 +23,7 @@ async function statusAt({ nodes }: SmallCluster, id: string, path: string): Prom
   return (await send(Number(new URL(nodes.get(id)!.url).port), 'GET', path)).status
 }
 
-test('the copy on the first shard is deleted when a second shard takes the upload', async () => {
+test('the orphan on the first shard is deleted when a second shard accepts the upload', async () => {
   const sick = await falseNode((request, response) => {
     request.resume().on('end', () => response.writeHead(500).end())
   })
@@ -42,7 +42,7 @@ test('the copy on the first shard is deleted when a second shard takes the uploa
   expect(await statusAt(cluster, '11', '/other')).toBe(200)
 })
 
-test('a node that took an upload but did not answer gets its delete when it is back', async () => {
+test('a node that stored an upload but did not respond gets its delete when it is back', async () => {
   const seen: string[] = []
   let version: unknown
   const forgetful = await falseNode((request, response) => {

@@ -1,4 +1,5 @@
-// A server may be taken out of its shard while it gets a photo. Nobody copies from it after that, so it must not have the only copy.
+// A server may be removed from its shard while it receives a photo. Nothing copies from it after that, so it must
+// not have the only copy.
 import { beginDrain, replaceServer } from '@backpack/cluster-model'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
@@ -8,7 +9,7 @@ import { expect, test } from 'vitest'
 import { orderNodes } from '../../src/core/nodes/node-order.js'
 
 test.each(['has left', 'was replaced'])(
-  'a photo that only a server got that %s is stored again, on those that stay',
+  'a photo that reached only a server that %s is stored again on the remaining ones',
   async (how) => {
     const leaving = await StoreNode.start({ id: '12' })
     let release: () => void = () => undefined

@@ -1,4 +1,4 @@
-// What an upload says of its photo reaches every node: headers that the photo keeps, and its end.
+// The metadata of an upload reaches every node: the stored headers of the photo, and its expiry.
 import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
 import type { SmallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, it } from 'vitest'
@@ -42,7 +42,7 @@ const doors: readonly [
   ],
 ]
 
-it.each(doors)('every node gets the headers and the same end through %s', async (_, put) => {
+it.each(doors)('every node gets the headers and the same expiry through %s', async (_, put) => {
   const gateway = await smallGateway(twoCopies)
   const beforeMs = Date.now()
   const { status } = await put(gateway, { ...said, 'X-Backpack-Expire-After': '1h' })
@@ -55,7 +55,7 @@ it.each(doors)('every node gets the headers and the same end through %s', async 
   expect(expiresAtMs).toBeLessThanOrEqual(Date.now() + hourMs + 1_000)
 })
 
-it.each(doors)('what cannot be kept is 400 and stores nothing through %s', async (_, put) => {
+it.each(doors)('metadata that cannot be stored gives 400 and stores nothing through %s', async (_, put) => {
   const gateway = await emptyGateway()
   const at = new Date(Date.now() + hourMs).toUTCString()
   for (const headers of [
@@ -104,7 +104,7 @@ it('of a form only what is about the file is kept', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1] })
   const form = new FormData()
   form.set('photo', new File(['meow'], 'cat.jpg', { type: 'image/jpeg' }))
-  // A browser says max-age=0 with every form.
+  // A browser sends max-age=0 with every form.
   const headers = { 'Cache-Control': 'max-age=0', 'X-Amz-Meta-By': 'me', 'X-Backpack-Expire-After': '1h' }
   const answer = await fetch(`${gateway.gatewayUrl}/upload/1/a`, { method: 'POST', body: form, headers })
   expect(answer.status).toBe(200)

@@ -33,7 +33,7 @@ async function startEdge(cacheOptions: Partial<NginxOptions> = {}): Promise<Edge
 const statusOf = ({ headers }: Awaited<ReturnType<typeof ask>>) => headers['x-backpack-cache']
 
 describe('nothing is cached twice', () => {
-  test('each URL is kept by one of two caches and fetched once, however often it is asked for', async () => {
+  test('each URL is cached by one of two caches and fetched once, however often it is requested', async () => {
     const { node, caches, frontend } = await startEdge()
     const names = Array.from({ length: namesMax }, (_, index) => `photo//${index}?of=${index}:x%2F..`)
     for (const name of names) await putOn(node, `/${name}`, Buffer.from(name))
@@ -46,7 +46,7 @@ describe('nothing is cached twice', () => {
     expect(node.store.gets.count).toBe(namesMax)
   })
 
-  test('a photo that a hundred clients ask for at once is fetched once', async () => {
+  test('a photo that a hundred clients request at once is fetched once', async () => {
     const { node, caches, frontend } = await startEdge()
     await putOn(node, '/a', Buffer.alloc(100_000, 'x'))
     const answers = await Promise.all(Array.from({ length: 100 }, () => ask(frontend.port, '/1:a')))
@@ -57,7 +57,7 @@ describe('nothing is cached twice', () => {
     await expect.poll(() => caches.flatMap(keysOf)).toEqual(['/1:a'])
   })
 
-  test('GET, HEAD, ranges and conditions are met from one copy', async () => {
+  test('GET, HEAD, ranges and conditions are served from one copy', async () => {
     const { node, caches, frontend } = await startEdge()
     await putOn(node, '/a', Buffer.from('0123456789'))
     const part = await ask(frontend.port, '/1:a', { headers: { Range: 'bytes=3-5' } })
@@ -72,7 +72,7 @@ describe('nothing is cached twice', () => {
     await expect.poll(() => caches.flatMap(keysOf)).toEqual(['/1:a'])
   })
 
-  test('a cache that comes takes only its share from the others', async () => {
+  test('a new cache takes only its share from the others', async () => {
     const { node, storage, caches } = await startEdge()
     const third = await startTier({ tier: 'cache', storage: [storage.address] })
     const names = Array.from({ length: namesMax }, (_, index) => `photo-${index}`)
@@ -88,7 +88,7 @@ describe('nothing is cached twice', () => {
     const moved = await askAll([...caches, third])
     expect(moved).toBeGreaterThan(0)
     expect(moved).toBeLessThan(namesMax * 0.7)
-    // What is kept twice now is what moved to the third; between the first two nothing moved.
+    // Only what moved to the third cache is now cached twice; nothing moved between the first two.
     await expect.poll(() => caches.flatMap(keysOf).sort()).toEqual(names.map((name) => `/1:${name}`).sort())
     await expect.poll(() => keysOf(third)).toHaveLength(moved)
   })
@@ -104,7 +104,7 @@ test('a cache is down: its share goes to the other one, no client sees an error'
   await expect.poll(() => keysOf(caches[1]).length).toBe(namesMax)
 })
 
-test('storage is away: what is cached is given, though it is past its time', async () => {
+test('storage is unreachable: cached photos are served, even if stale', async () => {
   const { node, storage, frontend } = await startEdge({ cacheValidSeconds: 1 })
   await putOn(node, '/a', Buffer.from('here'))
   await ask(frontend.port, '/1:a')
@@ -114,7 +114,7 @@ test('storage is away: what is cached is given, though it is past its time', asy
   expect((await ask(frontend.port, '/1:b')).status).toBe(502)
 })
 
-test('all nodes of a shard are away: that is no reason to leave the caches or edges of the others alone', async () => {
+test('all nodes of a shard are unreachable: caches and edges stay in use for the other shards', async () => {
   const [node, dead] = [await StoreNode.start(), await StoreNode.start()]
   await putOn(node, '/a', Buffer.from('here'))
   await dead.stop()
@@ -129,7 +129,7 @@ test('all nodes of a shard are away: that is no reason to leave the caches or ed
   expect((await ask(frontend.port, '/1:a')).status).toBe(200)
 })
 
-test('past its time a photo is asked for again: unchanged, overwritten, deleted, or missing before', async () => {
+test('a stale photo is revalidated: unchanged, overwritten, deleted, or missing before', async () => {
   const { node, storage, frontend } = await startEdge({ cacheValidSeconds: 1 })
   // A 404 expires after a few seconds even in a cache that keeps photos for minutes. They pass during the steps below.
   const lasting = await startTier({ tier: 'cache', storage: [storage.address] })
@@ -154,7 +154,7 @@ test('past its time a photo is asked for again: unchanged, overwritten, deleted,
   await expect.poll(async () => (await ask(lasting.port, '/1:late')).status).toBe(200)
 })
 
-test('all four tiers: a resized photo is made once and kept by one cache', async () => {
+test('all four tiers: a variant is created once and cached by one cache', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a?b.jpg', readFileSync(photo))
   const storage = await startTier({}, snapshotOf({ 1: [node] }))
@@ -173,7 +173,7 @@ test('all four tiers: a resized photo is made once and kept by one cache', async
   expect((await ask(frontend.port, '/1:a?b.jpg', { method: 'PUT' })).status).toBe(403)
 })
 
-test('originals do not pass by the resizers, if the cache knows the storage edges', async () => {
+test('originals bypass the resizers if the cache knows the storage edges', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a.jpg', readFileSync(photo))
   const storage = await startTier({}, snapshotOf({ 1: [node] }))
@@ -185,7 +185,7 @@ test('originals do not pass by the resizers, if the cache knows the storage edge
   expect((await ask(cache.port, '/1:a.jpg?w=200')).status).toBe(502)
 })
 
-test('a photo is made and kept once for all the sizes that become the same one', async () => {
+test('a variant is created and cached once for all sizes that round to the same one', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a.jpg', readFileSync(photo))
   const storage = await startTier({}, snapshotOf({ 1: [node] }))

@@ -1,4 +1,4 @@
-// The edge before stores of which one is down, sick, or does not have the photo.
+// The edge in front of stores of which one is down, faulty, or does not have the photo.
 // @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -8,10 +8,10 @@ import { startTier } from './start-tier.js'
 import { ask, deleteFrom, putOn } from './blob-requests.js'
 import { startAnswering, startSilent } from './strange-server.js'
 
-/** More than a failing server may fail before it is left alone, over all worker processes. */
+/** More failures than it takes to mark a server as down, across all worker processes. */
 const rounds = 20
 
-test('a node is down: every request is answered by the next one', async () => {
+test('a node is down: every request is served by the next one', async () => {
   const [first, second] = [await StoreNode.start(), await StoreNode.start()]
   for (const node of [first, second]) await putOn(node, '/a', Buffer.from('here'))
   const edge = await startTier({}, snapshotOf({ 1: [first, second] }))
@@ -56,7 +56,7 @@ test('a photo that only one of three nodes has is found', async () => {
   }
 })
 
-test('a photo that no node has: 404, and no node is left alone for it', async () => {
+test('a photo that no node has: 404, and no node is marked as down for it', async () => {
   const nodes = [await StoreNode.start(), await StoreNode.start()]
   const edge = await startTier({}, snapshotOf({ 1: nodes }))
   for (let round = 0; round < rounds; round++) {
@@ -66,7 +66,7 @@ test('a photo that no node has: 404, and no node is left alone for it', async ()
   }
 })
 
-test('410 is final: the next node, which still has the photo, is not asked', async () => {
+test('410 is final: the next node, which still has the photo, is not tried', async () => {
   const [first, second] = [await StoreNode.start(), await StoreNode.start()]
   for (const node of [first, second]) await putOn(node, '/a', Buffer.from('here'))
   await deleteFrom(first, '/a')
@@ -75,7 +75,7 @@ test('410 is final: the next node, which still has the photo, is not asked', asy
   expect(second.store.gets.count).toBe(0)
 })
 
-test.each([502, 504])('a node answers %i: the next one is asked', async (status) => {
+test.each([502, 504])('a node responds with %i: the next one is tried', async (status) => {
   const sick = await startAnswering(status)
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('here'))
@@ -84,7 +84,7 @@ test.each([502, 504])('a node answers %i: the next one is asked', async (status)
   expect(sick.asked).toEqual(['/a'])
 })
 
-test.each([500, 503])('a node answers %i: that is the answer', async (status) => {
+test.each([500, 503])('a node responds with %i: that response is final', async (status) => {
   const sick = await startAnswering(status, { 'Retry-After': '7' })
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('here'))
@@ -94,7 +94,7 @@ test.each([500, 503])('a node answers %i: that is the answer', async (status) =>
   expect(node.store.gets.count).toBe(0)
 })
 
-test('a node takes the request and says nothing: the next one is asked', async () => {
+test('a node accepts the request and never responds: the next one is tried', async () => {
   const silent = await startSilent()
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('here'))

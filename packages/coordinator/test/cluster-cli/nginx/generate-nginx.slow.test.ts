@@ -21,7 +21,7 @@ function optionsIn(options: Partial<NginxOptions> = {}): NginxOptions {
   })
 }
 
-describe('nginx -t finds fine, without a warning', () => {
+describe('nginx -t passes without a warning', () => {
   const many = Object.fromEntries(Array.from({ length: 1_000 }, (_, index) => [String(index), some]))
   const named = Object.fromEntries(
     Array.from({ length: 300 }, (_, index) => [`shard-${index}_of-the-cluster`, some]),

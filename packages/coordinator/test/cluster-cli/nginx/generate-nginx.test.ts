@@ -1,4 +1,4 @@
-// The text itself, for models of every kind, some of them hostile.
+// The generated text, for models of every kind, some of them hostile.
 import { describe, expect, test } from 'vitest'
 import { generateNginx } from '../../../src/admin/nginx/generate-nginx.js'
 import { type NginxTier, nginxTiers } from '../../../src/admin/nginx/nginx-tiers.js'
@@ -55,20 +55,20 @@ describe('hostile values of the model', () => {
   )
 })
 
-test('the same model in another order gives the same text, nodes keep theirs', () => {
+test('the same model in another order gives the same text, and nodes keep their order', () => {
   const one = generateNginx(snapshotOf({ a10: some, a9: some, B: some, b: some }), nginxOptions()).text
   const shards = new Map(['b', 'a9', 'B', 'a10'].map((id) => [id, shardOf(id, some)]))
   expect(generateNginx({ shards }, nginxOptions()).text).toBe(one)
   expect(one.indexOf('127.0.0.1:9001')).toBeLessThan(one.indexOf('127.0.0.1:9002'))
 })
 
-test('sizes of shards and daemons that come and go do not change the text', () => {
+test('shard sizes and daemons that join and leave do not change the text', () => {
   const shard = { ...shardOf('1', some), capacityBytes: 5, currentBytes: 4, readOnly: true }
   const text = generateNginx({ shards: new Map([['1', shard]]) }, nginxOptions()).text
   expect(text).toBe(generateNginx(snapshotOf({ 1: some }), nginxOptions()).text)
 })
 
-test('the numbers of the recipe are in it', () => {
+test('the text contains the numbers of the recipe', () => {
   const { text } = generateNginx(snapshotOf({ 1: some }), nginxOptions())
   for (const part of [
     'upstream backpack-shard-1 {',
@@ -82,7 +82,7 @@ test('the numbers of the recipe are in it', () => {
   }
 })
 
-test('with a work directory all that nginx writes is below it, without one it is where nginx has it', () => {
+test('nginx writes only below the work directory if there is one, and to its default paths otherwise', () => {
   const options = {
     cacheDirectory: '/edge/cache',
     imageFilterModule: undefined,
@@ -111,7 +111,7 @@ test('with a work directory all that nginx writes is below it, without one it is
   }
 })
 
-test.each(nginxTiers)('the worker processes of the tier %s share what they know of each server', (tier) => {
+test.each(nginxTiers)('the worker processes of the tier %s share the state of each server', (tier) => {
   const snapshot = snapshotOf({ 1: some, 2: some })
   const { text } = generateNginx(snapshot, nginxOptions({ tier, ...addressesFor(tier) }))
   const groups = text.match(/^ *upstream .*\{\n.*/gm) ?? []
@@ -119,7 +119,7 @@ test.each(nginxTiers)('the worker processes of the tier %s share what they know 
   for (const group of groups) expect(group).toMatch(/\n *zone \S+ \S+;$/)
 })
 
-test('each tier waits longer than the one behind it may take for all its tries', () => {
+test('each tier waits longer than the one behind it may take for all its attempts', () => {
   const read = (tier: NginxTier) => {
     const { text } = generateNginx(snapshotOf({}), nginxOptions({ tier, ...addressesFor(tier) }))
     return Number(/proxy_read_timeout (\d+)s;/.exec(text)?.[1])
@@ -127,12 +127,12 @@ test('each tier waits longer than the one behind it may take for all its tries',
   const { text } = generateNginx(snapshotOf({}), nginxOptions())
   const tries = Number(/proxy_next_upstream_timeout (\d+)s;/.exec(text)?.[1])
   const waits = [tries + read('storage'), read('resizer'), read('cache'), read('frontend')]
-  // The connection to one that is dead comes before.
+  // Connecting to a dead server comes first.
   for (const [index, wait] of waits.slice(1).entries())
     expect(wait).toBeGreaterThanOrEqual((waits[index] ?? 0) + 5)
 })
 
-test('warnings say which shard has no nodes, and that there is no shard', () => {
+test('warnings report a shard without nodes, and a cluster without shards', () => {
   expect(generateNginx(snapshotOf({ 1: some, 7: [] }), nginxOptions()).warnings).toEqual([
     'Shard 7 has no nodes: its photos are answered with 503',
   ])
@@ -142,7 +142,7 @@ test('warnings say which shard has no nodes, and that there is no shard', () => 
 })
 
 test.each(['frontend', 'cache', 'resizer'] as const)(
-  'the tier %s without addresses behind it throws TypeError',
+  'the tier %s without upstream addresses throws TypeError',
   (tier) => {
     expect(() => generateNginx(snapshotOf({}), nginxOptions({ tier }))).toThrow(TypeError)
   },

@@ -1,4 +1,4 @@
-// Photos with an access list behind caches: generated tiers before a gateway, before stores, and a cache that others made.
+// Photos with an access list behind caches: generated tiers in front of a gateway or stores, and a third-party cache.
 // @module-tag nginx
 import { pathOfName, Secret, signedText, signText } from '@backpack/protocol'
 import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
@@ -37,7 +37,7 @@ async function guardedGateway(): Promise<
   return { ...gateway, address: { host: '127.0.0.1', port: gateway.gatewayPort } }
 }
 
-/** The same link in other words, for the gateway. */
+/** Other spellings that the gateway treats as the same link. */
 function spellingsOf(link: string): string[] {
   return [
     link,
@@ -47,7 +47,7 @@ function spellingsOf(link: string): string[] {
   ]
 }
 
-test('a signed link opens nothing any more once its user may not read, however it is spelled', async () => {
+test('a signed link stops working once its user may not read, however it is spelled', async () => {
   const gateway = await guardedGateway()
   const cache = await startTier({ tier: 'cache', storage: [gateway.address] })
   const links = spellingsOf(linkOf(mary))
@@ -62,7 +62,7 @@ test('a signed link opens nothing any more once its user may not read, however i
   expect(keysOf(cache)).toEqual([])
 })
 
-test('HEAD, ranges and conditions of a signed link reach the gateway, and its refusals the client', async () => {
+test('HEAD, ranges and conditions of a signed link reach the gateway, and its error responses the client', async () => {
   const gateway = await guardedGateway()
   const cache = await startTier({ tier: 'cache', storage: [gateway.address] })
   const link = linkOf(mary)
@@ -94,7 +94,7 @@ test('open photos of the same gateway are cached', async () => {
   }
 })
 
-test('what a resizer makes of a signed link, or says about it, is not kept either', async () => {
+test('variants and error responses of a resizer for a signed link are not cached either', async () => {
   const gateway = await guardedGateway()
   await gateway.node('11').store.put('text.txt', Buffer.from('no picture'))
   const resizer = await startTier({ tier: 'resizer', storage: [gateway.address] })
@@ -121,7 +121,7 @@ test('what a resizer makes of a signed link, or says about it, is not kept eithe
   expect(keysOf(cache)).toEqual([])
 })
 
-test("a store's link is asked for anew each time, through all tiers", async () => {
+test("a store's link is fetched again each time, through all tiers", async () => {
   const redirectToken = 'the token of redirects'
   const node = await StoreNode.start({ daemon: { redirectToken, refuseUnsignedReads: true } })
   await node.store.put(key, photo)
@@ -143,7 +143,7 @@ test("a store's link is asked for anew each time, through all tiers", async () =
   expect(keysOf(cache)).toEqual([])
 })
 
-test('a cache that keeps all it may gives nobody what a signature opened, nor a refusal to who may read', async () => {
+test('a cache that stores all it may never shares a signed response, or serves a denial to an authorized reader', async () => {
   const gateway = await guardedGateway()
   const cache = await NginxProcess.start(
     ({ directory, port }) => `pid "${directory}/nginx.pid"; events {}

@@ -71,7 +71,7 @@ async function startEdge() {
   return { first, second, edge, kept: new InstalledConfiguration(edge.configPath, options, undefined) }
 }
 
-test('the running nginx follows the model: a shard comes, moves, and goes, without a failed request', async () => {
+test('the running nginx follows the model: a shard is added, moved and removed without a failed request', async () => {
   const { first, second, edge, kept } = await startEdge()
   const watch = new HandMadeWatch(modelOf({ 1: [first] }))
   const ending = new AbortController()
@@ -101,7 +101,7 @@ test('the running nginx follows the model: a shard comes, moves, and goes, witho
   expect(readdirSync(edge.directory).filter((name) => name.endsWith('.new'))).toEqual([])
 })
 
-test('many changes at once make one reload, changes of sizes none', async () => {
+test('many changes at once cause one reload, size changes none', async () => {
   const { first, edge, kept } = await startEdge()
   const watch = new HandMadeWatch(modelOf({ 1: [first] }))
   const ending = new AbortController()
@@ -127,11 +127,11 @@ test('many changes at once make one reload, changes of sizes none', async () => 
   ending.abort()
   await following
   expect(said.filter((text) => text === `${edge.configPath} is written.`)).toHaveLength(1)
-  // The other one is at the start, for a file that was written and not read before.
+  // The other reload is at startup, for a file that was written but not loaded before.
   expect(said.filter((text) => text === 'nginx reloads.')).toHaveLength(2)
 })
 
-test('what nginx refuses does not replace the file, and is said once', async () => {
+test('a configuration that nginx rejects does not replace the file, and is logged once', async () => {
   const { first, edge, kept } = await startEdge()
   expect(await kept.bringUpTo(modelOf({ 1: [first] }))).toBe(true)
   const before = readFileSync(edge.configPath, 'utf8')
@@ -145,7 +145,7 @@ test('what nginx refuses does not replace the file, and is said once', async () 
   expect(said.join('\n')).toContain('host not found in upstream')
 })
 
-test('a model without shards does not replace a file that is there', async () => {
+test('a model without shards does not replace an existing file', async () => {
   const { first, edge, kept } = await startEdge()
   await kept.bringUpTo(modelOf({ 1: [first] }))
   const before = readFileSync(edge.configPath, 'utf8')
@@ -154,7 +154,7 @@ test('a model without shards does not replace a file that is there', async () =>
   expect(said).toContain(`${edge.configPath} is kept: the model has no shards.`)
 })
 
-test('nginx is not running: the file is written, the reload is tried again', async () => {
+test('nginx is not running: the file is written, the reload is retried', async () => {
   const { second, edge, kept } = await startEdge()
   await edge.stop()
   expect(await kept.bringUpTo(modelOf({ 1: [second] }))).toBe(false)
@@ -165,7 +165,7 @@ test('nginx is not running: the file is written, the reload is tried again', asy
   expect(said.at(-1)).toBe('nginx reloads.')
 })
 
-test('a reload command is run by a shell instead, and its failure is said', async () => {
+test('a reload command is run by a shell instead, and its failure is logged', async () => {
   const directory = temporaryDirectory()
   const path = join(directory, 'nginx.conf')
   const mark = join(directory, 'mark')
@@ -179,7 +179,7 @@ test('a reload command is run by a shell instead, and its failure is said', asyn
   expect(said.at(-1)).toBe('nginx cannot be told to reload:\nwhy it failed')
 })
 
-test('warnings are said once for as long as they hold', async () => {
+test('warnings are logged once for as long as they apply', async () => {
   const { first, kept } = await startEdge()
   const lacking = {
     ...modelOf({ 1: [first], 2: [] }),
@@ -199,7 +199,7 @@ test('a file that cannot be written is an error that names it', async () => {
   expect(existsSync('/no/such/directory')).toBe(false)
 })
 
-test('a half-written candidate of a killed process is not taken for the file', async () => {
+test('a half-written candidate of a killed process is not mistaken for the file', async () => {
   const { first, edge, kept } = await startEdge()
   writeFileSync(`${edge.configPath}.1.new`, 'half')
   expect(await kept.bringUpTo(modelOf({ 1: [first] }))).toBe(true)

@@ -10,7 +10,7 @@ import { ask, putOn } from './blob-requests.js'
 import { addShardOn, describeCluster, run } from './run-nginx-command.js'
 import { unresolvableHost } from './snapshots.js'
 
-test('what it writes is served, with everything of nginx in the work directory', async () => {
+test('the written configuration is served, with all nginx files in the work directory', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a?b', Buffer.from('here'))
   const { file } = await describeCluster([node])
@@ -32,7 +32,7 @@ test('what it writes is served, with everything of nginx in the work directory',
   expect((await ask(nginx.port, '/1:a?b')).body.toString()).toBe('here')
 })
 
-test('--check: what nginx refuses is neither printed nor written', async () => {
+test('--check: a configuration that nginx rejects is neither printed nor written', async () => {
   const directory = temporaryDirectory()
   const output = join(directory, 'nginx.conf')
   writeFileSync(output, 'as it was')

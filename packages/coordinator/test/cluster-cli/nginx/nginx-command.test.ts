@@ -1,4 +1,4 @@
-// `backpack-cluster nginx` as it is typed: what it prints and refuses. Nothing here needs nginx.
+// `backpack-cluster nginx` on the command line: what it prints and refuses. Nothing here needs nginx.
 import { expect, test } from 'vitest'
 import { describeCluster, run } from './run-nginx-command.js'
 import { node } from './snapshots.js'
@@ -12,7 +12,7 @@ test('prints the configuration of the model, and nothing else on standard output
   expect(stdout).toContain('listen 8080;')
 })
 
-test('the tiers in front need no tree', async () => {
+test('the front tiers need no tree', async () => {
   const frontend = await run('--tier', 'frontend', '--caches', 'c1:8080,[::1]:8081', '--listen', '80,[::]:80')
   expect([frontend.exitCode, frontend.stderr]).toEqual([0, ''])
   expect(frontend.stdout).toContain('hash $request_uri consistent;')

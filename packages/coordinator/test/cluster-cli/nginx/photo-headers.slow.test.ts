@@ -1,4 +1,4 @@
-// The headers that a photo keeps pass through every tier, and no tier keeps it beyond its end.
+// The stored headers of a photo pass through every tier, and no tier caches it beyond its expiry.
 // @module-tag nginx
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'
@@ -29,7 +29,7 @@ function freezeDate(): void {
   onTestFinished(() => void vi.useRealTimers())
 }
 
-/** Frontend, cache, resizer and storage, each before the next. */
+/** Frontend, cache, resizer and storage, each in front of the next. */
 async function startTiers(
   node: StoreNode,
 ): Promise<Record<'frontend' | 'cache' | 'resizer' | 'storage', NginxProcess>> {
@@ -41,7 +41,7 @@ async function startTiers(
   return { frontend, cache, resizer, storage }
 }
 
-test('every tier gives the headers of a photo, whole, in part, to HEAD, smaller and from the cache', async () => {
+test('every tier returns the headers of a photo for full, range, HEAD, variant and cached responses', async () => {
   const node = await StoreNode.start()
   await node.store.put('a.jpg', photo, {
     headers: { ...kept, 'cache-control': own },
@@ -63,7 +63,7 @@ test('every tier gives the headers of a photo, whole, in part, to HEAD, smaller 
       expect(headers).toMatchObject({ ...kept, 'cache-control': own })
       expect(headers).not.toHaveProperty('x-backpack-cache-control')
     }
-    // The time of the shard is for photos that say nothing themselves.
+    // The cache time of the shard applies to photos that set none themselves.
     expect((await ask(port, '/1:plain.jpg')).headers['cache-control']).toBe('max-age=86400')
     expect((await ask(port, '/1:five-minutes.jpg')).headers['cache-control']).toBe('max-age=300')
     expect((await ask(port, '/1:ending.jpg')).headers['cache-control']).toMatch(/^max-age=300$|^no-cache$/)
@@ -73,7 +73,7 @@ test('every tier gives the headers of a photo, whole, in part, to HEAD, smaller 
   expect(imageSize(small.body).width).toBe(100)
 })
 
-test('through the edge, a photo with only an Expires is kept no longer than others', async () => {
+test('through the edge, a photo with only an Expires is cached no longer than others', async () => {
   const node = await StoreNode.start()
   await node.store.put('a.jpg', photo, { headers: { expires: kept.expires } })
   for (const { port } of Object.values(await startTiers(node))) {
@@ -90,7 +90,7 @@ test('through the edge, a photo with only an Expires is kept no longer than othe
   expect((await ask(cache.port, '/get/1/a.jpg')).headers['cache-control']).toBe('max-age=300')
 })
 
-test('a photo with as many headers as it may keep passes, with the longest name', async () => {
+test('a photo with the maximum of stored headers and the longest name passes', async () => {
   const node = await StoreNode.start()
   const own = Array.from({ length: 60 }, (_, at) => [`x-amz-meta-${at + 10}`, 'x'.repeat(120)])
   const headers: Record<string, string> = {
@@ -110,7 +110,7 @@ test('a photo with as many headers as it may keep passes, with the longest name'
   }
 })
 
-test('no tier keeps a photo beyond its end, nor its smaller pictures', async () => {
+test('no tier caches a photo or its variants beyond its expiry', async () => {
   const node = await StoreNode.start()
   const tiers = await startTiers(node)
   const { port } = tiers.frontend
@@ -128,7 +128,7 @@ test('no tier keeps a photo beyond its end, nor its smaller pictures', async () 
   for (const target of targets) await expect.poll(async () => (await ask(port, target)).status).toBe(410)
 })
 
-test('a photo with a later end is cached, and browsers ask for it each time', async () => {
+test('a photo with a later expiry is cached, and browsers request it each time', async () => {
   const node = await StoreNode.start()
   await node.store.put('a.jpg', photo, {
     expiresAtMs: Date.now() + hourMs,
@@ -145,7 +145,7 @@ test('a photo with a later end is cached, and browsers ask for it each time', as
   expect(node.store.gets.count).toBe(1)
 })
 
-test('a cache before a gateway keeps none beyond its end either', async () => {
+test('a cache in front of a gateway caches no photo beyond its expiry either', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1] })
   const cache = await startTier({
     tier: 'cache',

@@ -1,4 +1,4 @@
-// A small file can be a huge picture. With the limit of docs/edge.md a worker refuses it and goes on.
+// A small file can be a huge image. With the limit of docs/edge.md a worker refuses it and goes on.
 // @module-tag linux
 // @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
@@ -39,7 +39,7 @@ function chunk(type: string, data: Buffer): Buffer {
   return Buffer.concat([length, Buffer.from(type), data, checksum])
 }
 
-test('a picture that needs more memory than a worker may take gets 415, and the next ones are made', async () => {
+test('an image that exceeds the memory limit of a worker gets 415, and later ones are resized', async () => {
   const mebibytes = Number(/^LimitDATA=(\d+)M$/m.exec(docs)?.[1])
   const node = await StoreNode.start()
   const huge = blackPng(16_000)

@@ -1,4 +1,4 @@
-// Real photos made smaller on the fly: client → resizer → storage edge → stores.
+// Real photos resized on the fly: client → resizer → storage edge → stores.
 // @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
@@ -28,7 +28,7 @@ async function startEdge(sizes: readonly number[] = defaultSizes): Promise<Edge>
   return { node, storage, resizer }
 }
 
-test('a photo is made as small as asked, its sides in proportion', async () => {
+test('a photo is scaled down as requested, keeping its aspect ratio', async () => {
   const { node, resizer } = await startEdge([1, 10, 50, 90, 100, 2000])
   await putOn(node, '/a.jpg', jpeg)
   const { width, height } = imageSize(jpeg)
@@ -48,7 +48,7 @@ test('a photo is made as small as asked, its sides in proportion', async () => {
   expect((await sizeOf('?w=1&h=2000')).width).toBe(1)
 })
 
-test('a side that is not on the list becomes the next larger one that is, or the largest', async () => {
+test('a dimension that is not on the list is rounded up to the next listed one, or becomes the largest', async () => {
   const { node, resizer } = await startEdge([7, 64, 100, 305])
   await putOn(node, '/a.jpg', jpeg)
   const sideOf = async (query: string, side: 'width' | 'height') => {
@@ -96,7 +96,7 @@ test('a resized photo has no metadata, and one that already fits is the unchange
   }
 })
 
-test('a photo is never made larger', async () => {
+test('a photo is never enlarged', async () => {
   const { node, resizer } = await startEdge()
   await putOn(node, '/a.png', png)
   const answer = await ask(resizer.port, `/1:a.png?w=${resizeSideMax}&h=${resizeSideMax}`)
@@ -128,7 +128,7 @@ test('other sizes are refused with 400, and nothing is fetched for them', async 
   expect(node.store.gets.count).toBe(0)
 })
 
-test('a query that is no size is part of the name', async () => {
+test('a query that is not a size is part of the name', async () => {
   const queries = [
     '?w=',
     '?w=1.5',
@@ -151,7 +151,7 @@ test('a query that is no size is part of the name', async () => {
   expect((await ask(resizer.port, '/1:a.png')).status).toBe(404)
 })
 
-test('odd names are resized too, also one that ends in a size itself', async () => {
+test('unusual names are resized too, including one that itself ends in a size', async () => {
   const { node, resizer } = await startEdge()
   for (const name of ['a//b/../c%2Fd:e?f?', 'x?w=5', encodeURIComponent('кот 😀?.jpg'), 'p'.repeat(1000)]) {
     await putOn(node, `/${name}`, jpeg)
@@ -163,14 +163,14 @@ test('odd names are resized too, also one that ends in a size itself', async () 
   expect(imageSize(twice.body).width).toBe(100)
 })
 
-test('what is no picture is passed on as it is, and refused with 415 when it is to be resized', async () => {
+test('a non-image is passed through unchanged, and refused with 415 when it is to be resized', async () => {
   const { node, resizer } = await startEdge()
   await putOn(node, '/a.txt', Buffer.from('text'))
   expect((await ask(resizer.port, '/1:a.txt')).body.toString()).toBe('text')
   expect((await ask(resizer.port, '/1:a.txt?w=10')).status).toBe(415)
 })
 
-test('an original above 32 MiB is not taken into memory: 415', async () => {
+test('an original above 32 MiB is not loaded into memory: 415', async () => {
   const { node, resizer } = await startEdge()
   await putOn(node, '/below', Buffer.concat([jpeg, Buffer.alloc(31 * 2 ** 20)]))
   await putOn(node, '/above', Buffer.concat([jpeg, Buffer.alloc(32 * 2 ** 20)]))
@@ -178,7 +178,7 @@ test('an original above 32 MiB is not taken into memory: 415', async () => {
   expect((await ask(resizer.port, '/1:above?w=10')).status).toBe(415)
 })
 
-test('what the storage says when it has no photo is said, not 415', async () => {
+test('the storage response for a missing photo is passed on, not replaced with 415', async () => {
   const { node, storage, resizer } = await startEdge()
   await putOn(node, '/deleted', jpeg)
   await deleteFrom(node, '/deleted')
@@ -191,7 +191,7 @@ test('what the storage says when it has no photo is said, not 415', async () => 
   expect((await ask(resizer.port, '/1:none?w=10')).status).toBe(502)
 })
 
-test('a resized photo has a weak ETag, and is not sent again to who has it', async () => {
+test('a resized photo has a weak ETag, and is not resent to a client that has it', async () => {
   const { node, resizer } = await startEdge()
   await putOn(node, '/a.jpg', jpeg)
   const original = await ask(resizer.port, '/1:a.jpg')
@@ -213,7 +213,7 @@ test('HEAD and ranges of a resized photo', async () => {
   expect([ranged.status, ranged.body.length]).toEqual([200, body.length])
 })
 
-test('the place inside where photos are resized cannot be asked for', async () => {
+test('the internal resize location cannot be requested', async () => {
   const { resizer } = await startEdge()
   expect((await ask(resizer.port, '/-/resized')).status).toBe(404)
 })

@@ -12,7 +12,7 @@ export interface Run {
   readonly stderr: string
 }
 
-/** Runs the command in this process to its end. */
+/** Runs the command to completion in this process. */
 export async function run(...args: string[]): Promise<Run> {
   const printed = { stdout: '', stderr: '' }
   const spies = (['stdout', 'stderr'] as const).map((stream) =>

@@ -1,4 +1,4 @@
-// Models made by hand, and the options of a configuration with the defaults of the command.
+// Fixed models, and configuration options with the defaults of the command.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import type { Address, NginxOptions } from '../../../src/admin/nginx/nginx-options.js'
 import type { NginxTier } from '../../../src/admin/nginx/nginx-tiers.js'
@@ -6,7 +6,7 @@ import { defaultSizes } from '../../../src/admin/nginx/default-sizes.js'
 
 export const imageFilterModule = '/usr/lib/nginx/modules/ngx_http_image_filter_module.so'
 
-/** Its first label is too long for DNS, so the lookup fails at once and no name server is asked. */
+/** Its first label is too long for DNS, so the lookup fails at once without a DNS query. */
 export const unresolvableHost = `${'x'.repeat(64)}.invalid`
 
 /** Shards by id, each a list of its nodes' addresses. */
@@ -56,7 +56,7 @@ export const node = (port: number, host = '127.0.0.1'): Address => ({ host, port
 /** Addresses for configurations that are never served. */
 export const some = [node(9001), node(9002)]
 
-/** The addresses that a tier needs behind it. */
+/** The upstream addresses that a tier needs. */
 export function addressesFor(tier: NginxTier): Partial<NginxOptions> {
   if (tier === 'frontend') return { caches: some }
   if (tier === 'cache') return { resizers: some }

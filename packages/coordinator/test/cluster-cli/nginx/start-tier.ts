@@ -1,4 +1,4 @@
-// A real nginx with a generated configuration; gone when the test ends.
+// A real nginx with a generated configuration; stopped when the test ends.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// The edge right before real stores: which requests it takes, and which name it asks for.
+// The edge directly in front of real stores: which requests it accepts, and which name it requests.
 // @module-tag nginx
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
@@ -48,7 +48,7 @@ const oddNames = [
   'http://other/x',
 ]
 
-test('odd names survive the edge byte for byte', async () => {
+test('unusual names pass through the edge byte for byte', async () => {
   const node = await StoreNode.start()
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
   for (const name of oddNames) {
@@ -58,7 +58,7 @@ test('odd names survive the edge byte for byte', async () => {
   }
 })
 
-test('photos are kept as long as their shard says', async () => {
+test('photos are cached for as long as their shard specifies', async () => {
   const nodes = await Promise.all(['1', 'A', 'a'].map(() => StoreNode.start()))
   const shards = nodes.map((node, index) => shardOf(['1', 'A', 'a'][index] ?? '', [node]))
   const times: Readonly<Record<string, number>> = { 1: 3_600, A: 0 }
@@ -72,14 +72,14 @@ test('photos are kept as long as their shard says', async () => {
   expect(await told('/1:none')).toBe('max-age=5')
 })
 
-test('of a name that leads above the root nginx says 400, whatever the configuration', async () => {
+test('nginx responds with 400 to a name that leads above the root, whatever the configuration', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a/../../b', Buffer.from('reachable through the coordinator only'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
   expect((await ask(edge.port, '/1:a/../../b')).status).toBe(400)
 })
 
-test('HEAD is answered as GET is, without a body', async () => {
+test('HEAD gets the same response as GET, without a body', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('12345'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
@@ -131,7 +131,7 @@ test('a target that names no shard gets 404', async () => {
   for (const target of targets) expect((await ask(edge.port, target)).status, target).toBe(404)
 })
 
-test("a store's own pages are not shown outside", async () => {
+test("a store's own pages are not exposed", async () => {
   const names = [
     'stats',
     'stats?x=1',
@@ -169,7 +169,7 @@ test('ids of every kind lead to their own shard', async () => {
   expect((await ask(split.port, '/A:x')).body.toString()).toBe('of A')
 })
 
-test('a shard without nodes is answered with 503, the others are served', async () => {
+test('a shard without nodes gets 503, the others are served', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('here'))
   const shards = new Map([
@@ -181,7 +181,7 @@ test('a shard without nodes is answered with 503, the others are served', async 
   expect((await ask(edge.port, '/1:a')).status).toBe(200)
 })
 
-test('a target with scheme and host asks for the same photo (RFC 9112, 3.2.2)', async () => {
+test('a target with scheme and host requests the same photo (RFC 9112, 3.2.2)', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a//b?c', Buffer.from('here'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
@@ -199,7 +199,7 @@ test('ranges and conditions reach the store', async () => {
   expect((await ask(edge.port, '/1:a', { headers: { 'If-None-Match': etag } })).status).toBe(304)
 })
 
-test('other headers and a body stay outside', async () => {
+test('other headers and a body are not forwarded', async () => {
   const node = await startAnswering(200)
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
   const answer = await ask(edge.port, '/1:a', {

@@ -1,4 +1,4 @@
-// Stands where a node should be and does what a sick one does. Gone when the test ends.
+// Stands in for a faulty node. Stopped when the test ends.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
@@ -16,7 +16,7 @@ export interface AnsweringServer extends StrangeServer {
   readonly headers: readonly IncomingHttpHeaders[]
 }
 
-/** Answers every request with this status. */
+/** Responds to every request with this status. */
 export async function startAnswering(
   status: number,
   sent: Record<string, string> = {},
@@ -31,7 +31,7 @@ export async function startAnswering(
   return { host, port: await listenOnFreePort(server), asked, headers }
 }
 
-/** Takes connections and what comes on them, and never says anything. */
+/** Accepts connections and data, and never responds. */
 export async function startSilent(): Promise<StrangeServer> {
   const asked: string[] = []
   const server = createTcpServer((socket) => {

@@ -26,7 +26,7 @@ const pages = [
 ] as const
 const policy = /^sandbox; default-src 'none'/
 
-/** Frontend, cache, resizer and storage, each before the next. */
+/** Frontend, cache, resizer and storage, each in front of the next. */
 async function startTiers(node: StoreNode): Promise<readonly NginxProcess[]> {
   const storage = await startTier({}, snapshotOf({ 1: [node] }))
   const resizer = await startTier({ tier: 'resizer', storage: [storage.address] })
@@ -35,7 +35,7 @@ async function startTiers(node: StoreNode): Promise<readonly NginxProcess[]> {
   return [frontend, cache, resizer, storage]
 }
 
-test('every tier sends the policy of a page, whole, in part, to HEAD and from the cache', async () => {
+test('every tier sends the policy of a page with full, range, HEAD and cached responses', async () => {
   const node = await StoreNode.start()
   for (const [name, contentType, text] of pages) {
     await node.store.put(name, Buffer.from(text), { contentType })
@@ -58,7 +58,7 @@ test('every tier sends the policy of a page, whole, in part, to HEAD and from th
       }
       const unchanged = await ask(port, `/1:${name}`, { headers: { 'If-None-Match': etag } })
       expect(unchanged.status).toBe(304)
-      // What a browser already has keeps its policy, unless a 304 brings another one.
+      // A browser's cached copy keeps its policy, unless a 304 brings another one.
       expect(
         unchanged.headers['content-security-policy'] ?? whole.headers['content-security-policy'],
       ).toMatch(policy)
@@ -70,7 +70,7 @@ test('every tier sends the policy of a page, whole, in part, to HEAD and from th
   expect((await later()).headers['content-security-policy']).toMatch(policy)
 })
 
-test('Chromium runs no script of it through any tier, and shows an SVG as a picture', async () => {
+test('Chromium runs no script of the page through any tier, and shows an SVG as an image', async () => {
   const node = await StoreNode.start()
   for (const [name, contentType, text] of pages) {
     await node.store.put(name, Buffer.from(text), { contentType })
@@ -90,12 +90,12 @@ test('Chromium runs no script of it through any tier, and shows an SVG as a pict
   }
 })
 
-test('a page that an older store sent, or that a cache kept from it, gets the policy at the edge', async () => {
+test('a page from an older store, or cached from it, gets the policy at the edge', async () => {
   const type = { 'Content-Type': 'text/html', ETag: '"1"' }
   const old = await startAnswering(200, type)
   const photos = await startAnswering(200, { ...type, 'Content-Type': 'image/jpeg' })
   const storage = await startTier({}, snapshotOf({ 1: [old], 2: [photos] }))
-  // The cache fetches from the old store itself, as it did before the storage edge was renewed.
+  // The cache fetches directly from the old store, as it did before the storage edge was upgraded.
   const cache = await startTier({ tier: 'cache', storage: [old] })
   for (const { port } of [storage, cache, cache]) {
     expect((await ask(port, '/1:page')).headers['content-security-policy']).toMatch(policy)

@@ -56,7 +56,7 @@ test('a tree is imported with all copies, and the map says where each file is', 
   expect(changed.equal.checksum).not.toBe(again.equal.checksum)
 })
 
-test('any name, headers, ends and photos in parts go out and come back', async () => {
+test('any name, headers, expiry times and multipart photos survive export and import', async () => {
   const { move, photos, copy } = await movingCluster()
   const count = (await putOddPhotos(photos)) + 1
   await photos.put('ends.jpg', Buffer.from('soon'), { expiresAtMs: Date.now() + 86_400_000 })
@@ -71,7 +71,7 @@ test('any name, headers, ends and photos in parts go out and come back', async (
   expect((await move('export', 'photos', target)).counts).toMatchObject({ exported: 1, present: count - 1 })
 })
 
-test('an export mends a damaged file of its own, and replaces another one only if it is told to', async () => {
+test('an export repairs a damaged file that it wrote, and replaces any other only if told to', async () => {
   const { move, photos } = await movingCluster()
   for (const name of ['a.jpg', 'b.jpg']) await photos.put(name, Buffer.from('photo'))
   const target = makeTree({ 'a.jpg': 'yours' })
@@ -86,7 +86,7 @@ test('an export mends a damaged file of its own, and replaces another one only i
   expect([fs.readdirSync(target), fs.readFileSync(path, 'utf8')]).toEqual([['a.jpg'], 'photo'])
 })
 
-test('a file that cannot be stored is named, and the others are stored', async () => {
+test('a file that cannot be stored is reported, and the others are stored', async () => {
   const { run } = await movingCluster()
   const root = makeTree({ 'a.jpg': 'a', [`${'deep/'.repeat(210)}b.jpg`]: 'b' })
   const { code, stdout, stderr } = await run('import', root, 'photos')
@@ -162,7 +162,7 @@ test('a replaced file that may be from a camera is set aside, and is not importe
   expect((await move('import', target, 'copy')).counts).toMatchObject({ imported: 1, skipped: 1 })
 })
 
-test('--keep holds for names that cannot be paths', async () => {
+test('--keep applies to names that cannot be paths', async () => {
   const { move, photos, copy } = await movingCluster()
   const target = temporaryDirectory()
   for (const text of ['old', 'newer']) {
@@ -173,7 +173,7 @@ test('--keep holds for names that cannot be paths', async () => {
   expect(await copy.head('../a')).toMatchObject({ sizeBytes: 3 })
 })
 
-test('a photo that has lost a part is named, and the others are exported', async () => {
+test('a photo that has lost a part is reported, and the others are exported', async () => {
   const { run, photos, nodes } = await movingCluster()
   const upload = await photos.uploads.begin('a.mp4')
   await photos.uploads.complete(upload, [

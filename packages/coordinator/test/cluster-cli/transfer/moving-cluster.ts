@@ -23,7 +23,7 @@ const awsVariables = [
   'ENDPOINT_URL',
   'ENDPOINT_URL_S3',
 ]
-/** Whoever runs the tests may have an account. */
+/** The user who runs the tests may have an account. */
 const noAccount = Object.fromEntries(awsVariables.map((name) => [`AWS_${name}`, '']))
 
 export async function movingCluster(plan: ClusterPlan = {}) {
@@ -91,7 +91,7 @@ export async function putOddPhotos(bucket: Bucket): Promise<number> {
   return names.length + 3
 }
 
-/** Stores make their index of names at the first listing. On a busy machine that takes longer than a coordinator waits. */
+/** Stores build their name index at the first listing. On a busy machine that exceeds the timeout of a coordinator. */
 export function untilListed(bucket: Bucket): Promise<void> {
   return until(() => bucket.list({ limit: 1 }).then(Boolean), 'the bucket can be listed', 600_000)
 }

@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { contentsOf, movingCluster, putOddPhotos } from './moving-cluster.js'
 
-test('photos go to a folder of an S3 bucket and come back', async () => {
+test('photos are exported to a folder of an S3 bucket and imported again', async () => {
   const { tree, coordinator, env, run, move, photos, copy } = await movingCluster()
   const token = 'the token of the mover'
   await addBucket(tree, {
@@ -41,7 +41,7 @@ test('photos go to a folder of an S3 bucket and come back', async () => {
   for (const args of [out, back]) expect((await move(...args)).counts).toMatchObject({ present: count })
 })
 
-/** A service with MD5s as ETags and one object on a page. `fetched` are the objects that were asked for. */
+/** A service with MD5s as ETags and one object per page. `fetched` are the requested objects. */
 async function otherService(keys: readonly string[]) {
   const fetched: string[] = []
   const page = (at: number, key = keys[at] ?? '') =>
@@ -65,7 +65,7 @@ async function otherService(keys: readonly string[]) {
   return { fetched, args: ['--s3-endpoint', `http://127.0.0.1:${await listenOnFreePort(server)}`] }
 }
 
-test('from another service: pages, busy, gone and damaged objects, and nothing is fetched twice', async () => {
+test('an import from another service handles pages, busy, missing and damaged objects, and fetches nothing twice', async () => {
   const { run, photos } = await movingCluster()
   const { fetched, args } = await otherService(['a cat.jpg', 'busy', 'damaged', 'gone'])
   await photos.put('busy', Buffer.from('BUSY'))
@@ -90,7 +90,7 @@ interface S3Object {
   readonly headers?: Readonly<Record<string, string>>
   /** The ETag is only in the listing. */
   readonly hidesEtag?: boolean
-  /** What the object is after its first download. */
+  /** The object after its first download. */
   readonly laterBody?: Buffer
 }
 

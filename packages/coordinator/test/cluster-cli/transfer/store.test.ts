@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { makeTree, movingCluster } from './moving-cluster.js'
 
-test('a store is imported without what it has of buckets, and exported to again', async () => {
+test('a store is imported without its bucket data, and exported to again', async () => {
   const { move, photos } = await movingCluster()
   const { store, url } = await StoreNode.start()
   const names = ['+ first?', '-0', '7.jpg']
@@ -37,7 +37,7 @@ test('an export to a store writes into no bucket there', async () => {
   expect(await other.read('-/b/other/a')).toBeUndefined()
 })
 
-test('it says what to do about a store with a secret, a stopped one, and a coordinator', async () => {
+test('it prints a remedy for a store with a secret, a stopped store, and a coordinator', async () => {
   const { run, move, url } = await movingCluster()
   const clusterSecret = 'the secret of the old store'
   const old = await StoreNode.start({ daemon: { clusterSecret } })
@@ -55,7 +55,7 @@ test('it says what to do about a store with a secret, a stopped one, and a coord
   expect(await run('import', url, 'photos')).toMatchObject(refusal('s3://<bucket>'))
 })
 
-test('a type that was corrected at the source is copied, and one that says nothing is not', async () => {
+test('a content type corrected at the source is copied, and a generic one is not', async () => {
   const { move, photos } = await movingCluster()
   const { store, url } = await StoreNode.start()
   const types = []

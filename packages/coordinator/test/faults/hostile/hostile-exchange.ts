@@ -1,20 +1,20 @@
-// Sends raw bytes on a connection of their own and gives everything that comes back, until the server ends it.
+// Sends raw bytes on a new connection and returns everything received until the server closes it.
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { HostileRequest } from './hostile-requests.js'
 
-/** No answer may take longer. */
+/** The timeout for a response. */
 export const patienceMs = 10_000
 
 export interface Exchange {
   readonly received: Buffer
-  /** Of every answer, in order. */
+  /** Of every response, in order. */
   readonly statuses: readonly number[]
-  /** What was still awaited when the patience was at its end. */
+  /** What was still awaited at the timeout. */
   readonly overdue: 'answer' | 'end' | undefined
 }
 
-/** Never rejects for what the server does. */
+/** Never rejects because of the server's behaviour. */
 export async function exchange(port: number, { bytes, whole }: HostileRequest): Promise<Exchange> {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true, allowHalfOpen: true })
   await once(socket, 'connect')
@@ -27,7 +27,7 @@ export async function exchange(port: number, { bytes, whole }: HostileRequest): 
     }, patienceMs)
     socket.on('data', (part: Buffer) => {
       parts.push(part)
-      // From then on there is nothing more to come, and the server ends the connection when it has said everything.
+      // Nothing more is sent after this, and the server closes the connection after its last response.
       if (!socket.writableEnded) socket.end()
     })
     socket.on('end', () => socket.end())

@@ -1,4 +1,4 @@
-// Methods, header lines, beginnings and bodies that are odd, or none.
+// Unusual or invalid methods, header lines, request starts and bodies.
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { toBytes } from '@backpack/test-cluster/raw-http'
 

@@ -1,5 +1,5 @@
-// Raw requests that no honest client sends, drawn from a seed: smuggling, odd targets, methods, headers and bodies, cut
-// off, one behind the other, and with flipped bytes. Some are signed, so that they come far.
+// Raw requests that no honest client sends, drawn from a seed: smuggling, unusual targets, methods, headers and
+// bodies, truncated, pipelined, and with flipped bytes. Some are signed, so that they get far.
 import { pathOfName } from '@backpack/protocol'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { toBytes } from '@backpack/test-cluster/raw-http'
@@ -19,13 +19,13 @@ import {
 export interface HostileRequest {
   readonly kind: string
   readonly bytes: Buffer
-  /** An answer is due without anything more from the client. */
+  /** A response is due without further input from the client. */
   readonly whole: boolean
 }
 
 export type Listener = 'gateway' | 'plain'
 
-/** Blobs that are there before, and that nobody is allowed to delete. */
+/** Blobs that exist beforehand, and that nobody may delete. */
 export const victims = ['victim', 'sub/victim', 'a b'] as const
 
 const signedBody = 'meow meow meow'
@@ -34,9 +34,9 @@ export class HostileRequests {
   readonly #random: SeededRandom
   readonly #listener: Listener
   readonly #outside: OutsideFile
-  /** Names that somebody who may signed an upload of. */
+  /** Names whose upload an authorized user signed. */
   readonly uploadable = new Set<string>()
-  /** What a name was hidden in that nobody may store. */
+  /** For each name that must not be stored, the request in which it was hidden. */
   readonly hiding = new Map<string, string>()
   #count = 0
 
@@ -74,7 +74,7 @@ export class HostileRequests {
   }
 
   #smuggling(): Omit<HostileRequest, 'kind'> {
-    // It would be let in: that it must not be seen as a request at all is what is tested.
+    // It would be accepted, but the test is that it is never parsed as a request.
     const inner = this.#upload('smuggled/', { mayHappen: false })
     const outer = this.#upload('signed/', { mayHappen: true })
     const text = smuggled(this.#random, { inner, outer })
@@ -164,7 +164,7 @@ export class HostileRequests {
     return { bytes, whole: false }
   }
 
-  /** One that is let in. */
+  /** A request that is accepted. */
   #valid(): Buffer {
     const random = this.#random
     const upload = () => this.#upload('signed/', { mayHappen: true })

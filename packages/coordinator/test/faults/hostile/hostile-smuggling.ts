@@ -3,13 +3,13 @@
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 
 export interface SmugglingParts {
-  /** A whole request that must not be answered. */
+  /** A complete request that must get no response. */
   readonly inner: string
   /** A whole signed upload: its head is used. */
   readonly outer: string
 }
 
-/** What stands in the place of Content-Length, where the body is 4 bytes and the rest is the inner request. */
+/** Replacements for Content-Length, where the body is 4 bytes and the rest is the inner request. */
 const falseLengths = [
   'Content-Length: +4',
   'Content-Length: -4',
@@ -30,7 +30,7 @@ const falseLengths = [
   'Content-Length: 4, %',
 ] as const
 
-/** Beside a Content-Length of everything: the body ends at once for whoever goes by these. */
+/** Sent with a Content-Length that covers everything: a parser that follows these sees an empty body. */
 const chunkedBeside = [
   'Transfer-Encoding: chunked',
   'transfer-encoding: CHUNKED',
@@ -55,7 +55,7 @@ const chunkedBeside = [
   'Transfer_Encoding: chunked',
 ] as const
 
-/** What is not answered by storing a body: the body must be read, or end the connection. */
+/** Requests whose body is not stored: the server must read the body or close the connection. */
 const bodiless = [
   'GET /get/1/victim',
   'HEAD /get/1/victim',
@@ -106,7 +106,7 @@ export function smuggled(random: SeededRandom, { inner, outer }: SmugglingParts)
     },
     // A tunnel: what follows is not HTTP.
     () => `CONNECT photos:80 HTTP/1.1\r\nHost: photos:80\r\n\r\n${inner}`,
-    // What follows an end of the connection is not looked at.
+    // Data after a request that closes the connection is ignored.
     () => `GET /ping HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n${inner}`,
     () => `GET /1:x HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n${inner}`,
     () => `GET /1:x HTTP/1.1\r\nno colon\r\n\r\n${inner}`,

@@ -1,4 +1,4 @@
-// Request targets that somebody would try who wants a file, or a fault: out of the root, wrongly encoded, endless.
+// Request targets that try to get a file or cause a fault: outside the root, wrongly encoded, endless.
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 
 const dots = [
@@ -130,7 +130,7 @@ export function traversal(random: SeededRandom, { path, relative }: OutsideFile)
   )
 }
 
-/** Through what stands in the root and leads out of it. */
+/** Through entries in the root that lead out of it. */
 export function throughLink(random: SeededRandom): string {
   const link = random.pick([
     'escape/secret.txt',
