@@ -12,6 +12,6 @@ test.each([
   expect(durationArgument.parse(text)).toBe(milliseconds)
 })
 
-test.each(['', '6', 'h', '-1h', '6 h', '0h', '1w', 'x6h'])('%j is no duration', (text) => {
+test.each(['', '6', 'h', '-1h', '6 h', '0h', '1w', 'x6h'])('%j is not a duration', (text) => {
   expect(durationArgument.safeParse(text).success).toBe(false)
 })

@@ -1,4 +1,4 @@
-// What is said when a daemon cannot listen.
+// The error message when a daemon cannot listen.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { once } from 'node:events'
 import { createServer } from 'node:net'

@@ -1,4 +1,4 @@
-// What a command loads before it has anything to do: a static import too many costs every run of every command.
+// What a command loads at startup: one static import too many slows down every run of every command.
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -10,7 +10,7 @@ import { workspace } from './published-commands.js'
 /** One of each kind and package; those of 2013 take no options but --help. */
 const programs = ['backpack', 'backpack-cluster', 'backpack-coordinator', 'backpack-replicator']
 const commands = [...programs, 'backpack-list', 'backpack-coordinator-init', 'backpack-replicator-push']
-/** What yargs is made of, and what makes sizes readable. */
+/** The dependencies of yargs, and the library that formats byte sizes. */
 const librariesOfHelp = [
   'ansi-regex',
   'ansi-styles',
@@ -27,11 +27,11 @@ const librariesOfHelp = [
 interface Loaded {
   /** Relative to the workspace. */
   readonly files: readonly string[]
-  /** Libraries, those included that are bundled into the files. */
+  /** Libraries, including those bundled into the files. */
   readonly libraries: readonly string[]
 }
 
-/** Node writes down which scripts ran when it is asked for their coverage. */
+/** Node records which scripts ran when coverage is enabled. */
 async function loadedBy(command: string, ...args: string[]): Promise<Loaded> {
   const directory = temporaryDirectory()
   await runCommand(command, args, { env: { NODE_V8_COVERAGE: directory } })
@@ -41,7 +41,7 @@ async function loadedBy(command: string, ...args: string[]): Promise<Loaded> {
     }
     return result.flatMap(({ url }) => (url.startsWith('file:') ? [fileURLToPath(url)] : []))
   })
-  // The bundler names the source of each part.
+  // The bundler names the source file of each section.
   const sources = files.flatMap((file) => [
     file,
     ...(readFileSync(file, 'utf8').match(/^\/\/ .*\/node_modules\/.*$/gm) ?? []),
@@ -60,7 +60,7 @@ test.each(commands)('%s --version loads nothing but the launcher', async (comman
   ])
 })
 
-test.each(commands)('%s without arguments loads no library of weight', async (command) => {
+test.each(commands)('%s without arguments loads no heavy library', async (command) => {
   expect((await loadedBy(command)).libraries).toEqual(['bytes'])
 })
 

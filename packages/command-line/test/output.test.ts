@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { markDashes, unmarkDashes } from '../src/dash-arguments.js'
 import { countOf, formatBytes, formatTable, showName, toJson } from '../src/output.js'
 
-test('sizes and counts are written for people', () => {
+test('sizes and counts are human-readable', () => {
   expect([0, 1023, 1024, 1.5 * 2 ** 30, 3500 * 2 ** 20].map(formatBytes)).toEqual([
     '0 B',
     '1023 B',
@@ -22,7 +22,7 @@ test('a name that would control the terminal is shown escaped', () => {
   expect(showName('ünï 😀.png')).toBe('ünï 😀.png')
 })
 
-test('JSON takes versions, which are bigints', () => {
+test('JSON output supports versions, which are bigints', () => {
   expect(toJson({ version: 2n ** 63n })).toBe('{"version":"9223372036854775808"}')
 })
 
@@ -38,7 +38,7 @@ test('tables are aligned', () => {
   ).toEqual([' id  state', '  1  full', '200  has room'])
 })
 
-test('dashes that are no options survive the trip through yargs', () => {
+test('dashes that are not options survive parsing by yargs', () => {
   const marked = markDashes(['get', '--output', '-', '--', '-x', 'y', '--'])
   expect(marked.filter((each) => each.startsWith('-'))).toEqual(['--output'])
   expect(unmarkDashes({ all: marked, n: 1 })).toEqual({

@@ -5,7 +5,7 @@ import { Progress } from '../src/progress.js'
 let written = ''
 const terminal = process.stderr.isTTY
 
-// What is loaded already is there at once.
+// A module that is already loaded is available immediately.
 beforeAll(() => import('../src/progress-bar.js'))
 
 beforeEach(() => {
@@ -24,7 +24,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-/** Does a hundredth of the work every 100 ms, for so many of them. */
+/** Does 1% of the work every 100 ms, for the given number of steps. */
 async function work(progress: Progress, steps: number): Promise<void> {
   for (let step = 0; step < steps; step++) {
     vi.advanceTimersByTime(100)
@@ -42,7 +42,7 @@ test('work that is done within two seconds shows nothing', async () => {
   expect(written).toBe('')
 })
 
-test('longer work shows a line with an estimate every five seconds where there is no terminal', async () => {
+test('without a terminal, longer work prints a line with an estimate every five seconds', async () => {
   const progress = new Progress({ label: 'rebuilding', unit: 'bytes', total: 102_400, enabled: true })
   await work(progress, 71)
   const lines = written.trim().split('\n')
@@ -53,7 +53,7 @@ test('longer work shows a line with an estimate every five seconds where there i
   expect(written.trim().split('\n').at(-1)).toMatch(/71 %, 71 KB of 100 KB/)
 })
 
-test('on a terminal the bar is redrawn in its line, and the cursor comes back', async () => {
+test('on a terminal the bar is redrawn in place, and the cursor is restored', async () => {
   process.stderr.isTTY = true
   const progress = new Progress({ label: 'uploading', total: 100_000, enabled: true })
   await work(progress, 30)

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 
 export const workspace = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** The commands that the packages in these folders have. */
+/** The commands that the packages in these folders provide. */
 export function commandsOf(...folders: readonly string[]): string[] {
   return folders.flatMap((folder) => {
     const manifest = readFileSync(join(workspace, 'packages', folder, 'package.json'), 'utf8')

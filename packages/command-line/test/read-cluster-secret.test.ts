@@ -30,13 +30,13 @@ test.each([0o644, 0o640, 0o604])('a secret file of mode %o is used, with a warni
   expect(written).toHaveLength(2)
 })
 
-test.each([0o600, 0o400])('a secret file of mode %o is used without a word', async (mode) => {
+test.each([0o600, 0o400])('a secret file of mode %o is used without a warning', async (mode) => {
   const written = notes()
   expect((await readClusterSecret(secretFile(mode)))?.reveal()).toBe(text)
   expect(written).toEqual([])
 })
 
-test('a secret in the environment that was no text is refused, and it is said how to make one', async () => {
+test('a non-text secret in the environment is rejected with advice on generating one', async () => {
   vi.stubEnv('BACKPACK_CLUSTER_SECRET', Buffer.alloc(32, 0xff).toString('utf8'))
   onTestFinished(() => void vi.unstubAllEnvs())
   await expect(readClusterSecret(undefined)).rejects.toMatchObject({
@@ -44,7 +44,7 @@ test('a secret in the environment that was no text is refused, and it is said ho
   })
 })
 
-test('an empty variable is no secret, with a warning', async () => {
+test('an empty variable counts as no secret, with a warning', async () => {
   const written = notes()
   vi.stubEnv('BACKPACK_CLUSTER_SECRET', '')
   onTestFinished(() => void vi.unstubAllEnvs())

@@ -1,4 +1,4 @@
-// How a command logs in at Redis: by its options, else by its environment.
+// How a command authenticates to Redis: by its options, else by its environment.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,7 +23,7 @@ test('without options and variables there is neither a password nor TLS', async 
   expect(await readRedisAccess()).toEqual({ user: undefined, password: undefined, tls: false, ca: undefined })
 })
 
-test('options come before the environment', async () => {
+test('options take precedence over the environment', async () => {
   stub({ USER: 'env', PASSWORD: 'of env', TLS: '1', CA_FILE: fileOf(`${certificate}# env`) })
   const fromEnvironment = await readRedisAccess()
   expect(fromEnvironment).toMatchObject({ user: 'env', tls: true, ca: `${certificate}# env` })
@@ -38,7 +38,7 @@ test('options come before the environment', async () => {
   expect(await readRedisAccess({ redisTls: false })).toMatchObject({ tls: false, ca: undefined })
 })
 
-test('what cannot be used is refused with the reason', async () => {
+test('unusable settings are rejected with the reason', async () => {
   await expect(readRedisAccess({ redisUser: 'me' })).rejects.toThrow('needs --redis-password-file')
   const missing = '/does/not/exist'
   await expect(readRedisAccess({ redisPasswordFile: missing })).rejects.toThrow(/Redis password .*ENOENT/)

@@ -1,4 +1,4 @@
-// Whose fault a slow body is. The clock is the test's own, so that a busy machine changes nothing.
+// Which side is blamed for a slow body. The clock is fake, so that machine load has no effect.
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -10,11 +10,11 @@ const silenceMs = 80_000
 const partBytes = 1_000
 const limits = {
   ...serverLimits,
-  // Nobody else in this process has an interval of this length, so that its timer is the test's.
+  // No other interval in this process has this length, so the test controls its timer.
   checkEveryMs: 1_001,
   bodyWindowMs: windowMs,
   bodySilenceMs: silenceMs,
-  // One part in a window is too little, two are enough.
+  // One chunk per window is too little, two are enough.
   bodyBytesPerSecondMin: (2 * partBytes * 1_000) / windowMs,
 }
 
@@ -41,7 +41,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-test('the time that a part takes here is not held against its client', async () => {
+test('the time the server spends on a chunk does not count against the client', async () => {
   vi.advanceTimersByTime(3 * windowMs)
   const next = parts.next()
   vi.advanceTimersByTime(windowMs / 2)
@@ -49,7 +49,7 @@ test('the time that a part takes here is not held against its client', async () 
   expect((await next).value).toHaveLength(partBytes)
 })
 
-test('a client that goes on, but brings too little, is given up', async () => {
+test('a client that keeps sending, but too slowly, is dropped', async () => {
   for (const pauseMs of [70_000, 70_000]) {
     const next = parts.next()
     vi.advanceTimersByTime(pauseMs)
@@ -61,7 +61,7 @@ test('a client that goes on, but brings too little, is given up', async () => {
   await last
 })
 
-test('a client that was silent for a while may go on, one that is silent for long is given up', async () => {
+test('a client may continue after a short silence, and is dropped after a long one', async () => {
   const next = parts.next()
   vi.advanceTimersByTime(silenceMs - 5_000)
   send()

@@ -1,5 +1,5 @@
-// One client sends many requests at once, each on its own connection. The request of another client, which comes after all of
-// them, is served as one of the first.
+// One client sends many requests at once, each on its own connection. Another client's request, which arrives after all of
+// them, is among the first to be served.
 // @module-tag linux
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'

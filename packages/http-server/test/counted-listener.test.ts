@@ -1,4 +1,4 @@
-// Who gets a place when all are taken. The clients have addresses of their own.
+// Which client gets a connection at the connection limit. Each client has its own address.
 // @module-tag linux
 import { type ServerResponse } from 'node:http'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -16,11 +16,11 @@ const get = (path: string) => `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`
 interface Rig {
   readonly port: number
   readonly listener: CountedListener
-  /** Answers to /wait that were not sent yet. */
+  /** Pending responses to /wait. */
   readonly waiting: ServerResponse[]
-  /** A connection that has had an answer. */
+  /** A connection that has received a response. */
   idle(from: string): Promise<RawConnection>
-  /** A connection with a request under way. */
+  /** A connection with a request in flight. */
   busy(from: string): Promise<RawConnection>
   ask(from: string, path: string): Promise<RawResponse | undefined>
 }
@@ -75,8 +75,8 @@ async function rig(
   }
 }
 
-test('an idle connection of the client that has most gives way, the one that was silent for longest', async () => {
-  // Nobody else in this process has an interval of this length, so that its timer is the test's.
+test('the longest-idle connection of the client with the most connections is evicted', async () => {
+  // No other interval in this process has this length, so the test controls its timer.
   const checkEveryMs = 1_003
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   onTestFinished(() => void vi.useRealTimers())
@@ -100,7 +100,7 @@ test('an idle connection of the client that has most gives way, the one that was
   }
 })
 
-test('a client alone is served by as many connections as it opens: its own idle ones give way', async () => {
+test('a single client is served on every connection it opens: its own idle ones are evicted', async () => {
   const { ask, listener } = await rig(3)
   for (let count = 0; count < 10; count++) {
     await until(async () => (await ask(greedy, '/'))?.status === 200, 'there is room')
@@ -108,7 +108,7 @@ test('a client alone is served by as many connections as it opens: its own idle 
   expect(listener.connections).toBe(3)
 })
 
-test('connections that are about to say something are not ended for others', async () => {
+test('connections that are about to send a request are not evicted', async () => {
   const { port, listener } = await rig(100, { checkEveryMs: 3_600_000 })
   const all = await Promise.all(Array.from({ length: 100 }, () => RawConnection.open(port, { from: greedy })))
   await until(() => listener.connections === 100, 'all are connected')
@@ -118,7 +118,7 @@ test('connections that are about to say something are not ended for others', asy
   expect(answers.filter((answer) => answer?.status !== 200)).toEqual([])
 })
 
-test('when one client keeps all busy, the others are served, and its own health checks are answered', async () => {
+test('when one client keeps all connections busy, other clients and its own health checks are served', async () => {
   let headers: [string, string][] = [
     ['X-Everywhere', 'yes'],
     ['Cache-Control', 'max-age=600'],

@@ -8,7 +8,7 @@ import { serverLimits } from './server-limits.js'
 
 const mebibyte = 1024 * 1024
 
-// The time for which a refused connection lingers passes only when a test says so.
+// The linger time of a rejected connection passes only when a test advances it.
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
 afterEach(() => void vi.useRealTimers())
 
@@ -18,7 +18,7 @@ interface Refuser {
   readonly asked: string[]
 }
 
-/** Refuses every request as soon as it has its head, or the first piece of its body. */
+/** Rejects every request as soon as it has its head, or the first chunk of its body. */
 async function startRefuser({ readsFirst = false } = {}): Promise<Refuser> {
   const asked: string[] = []
   const server = makeServer((request, response) => {
@@ -33,14 +33,14 @@ async function startRefuser({ readsFirst = false } = {}): Promise<Refuser> {
   return { port: await listenOnFreePort(server), asked }
 }
 
-/** Its own side stays open when the other one ends. */
+/** Stays half-open when the peer ends its side. */
 function connected(port: number): Socket {
   const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true })
   onTestFinished(() => void socket.destroy())
   return socket
 }
 
-/** All that comes, until the other side ends the connection. */
+/** Everything received until the peer ends the connection. */
 async function textOf(socket: Socket): Promise<string> {
   const pieces: Buffer[] = []
   socket.on('data', (piece: Buffer) => pieces.push(piece))
@@ -54,20 +54,23 @@ test.each([
   ['announced', announced, false],
   ['announced, and begun', announced, true],
   ['in chunks', 'Transfer-Encoding: chunked\r\n\r\n', false],
-])('a client that sends all of a large body first sees its answer (%s)', async (kind, head, readsFirst) => {
-  const { port } = await startRefuser({ readsFirst })
-  const socket = connected(port).pause()
-  socket.write(`PUT /a HTTP/1.1\r\nHost: x\r\n${head}`)
-  for (let sentBytes = 0; sentBytes < 20 * mebibyte; sentBytes += mebibyte) {
-    if (kind === 'in chunks') socket.write(`${mebibyte.toString(16)}\r\n`)
-    if (!socket.write(Buffer.alloc(mebibyte))) await once(socket, 'drain')
-    if (kind === 'in chunks') socket.write('\r\n')
-  }
-  const text = await textOf(socket.resume())
-  expect(text).toMatch(/^HTTP\/1\.1 403 .*\r\nConnection: close\r\n/s)
-})
+])(
+  'a client that sends all of a large body first receives its response (%s)',
+  async (kind, head, readsFirst) => {
+    const { port } = await startRefuser({ readsFirst })
+    const socket = connected(port).pause()
+    socket.write(`PUT /a HTTP/1.1\r\nHost: x\r\n${head}`)
+    for (let sentBytes = 0; sentBytes < 20 * mebibyte; sentBytes += mebibyte) {
+      if (kind === 'in chunks') socket.write(`${mebibyte.toString(16)}\r\n`)
+      if (!socket.write(Buffer.alloc(mebibyte))) await once(socket, 'drain')
+      if (kind === 'in chunks') socket.write('\r\n')
+    }
+    const text = await textOf(socket.resume())
+    expect(text).toMatch(/^HTTP\/1\.1 403 .*\r\nConnection: close\r\n/s)
+  },
+)
 
-test('a small one is read, and the connection goes on', async () => {
+test('a small body is read, and the connection stays open', async () => {
   const { port, asked } = await startRefuser()
   const socket = connected(port)
   socket.write(`PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n${'x'.repeat(1_000)}`)

@@ -10,12 +10,12 @@ function runMeasured(work: 'busy' | 'at rest'): string {
   return execFileSync(process.execPath, [bundle, work], { encoding: 'utf8', timeout: 60_000 })
 }
 
-test('a process at rest is not woken to be measured', () => {
+test('an idle process is not woken to be measured', () => {
   // The timer of prom-client alone wakes it a hundred times.
   expect(Number(runMeasured('at rest'))).toBeLessThan(50)
 })
 
-test('a busy process says how late its event loop is', () => {
+test('a busy process reports its event loop lag', () => {
   const metrics = runMeasured('busy')
   const secondsOf = (kind: string) => {
     return Number(new RegExp(`^nodejs_eventloop_lag_${kind}_seconds (.*)$`, 'm').exec(metrics)?.[1])

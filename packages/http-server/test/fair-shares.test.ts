@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
 import { FairShares } from '../src/fair-shares.js'
 
-/** How many times a client gets something before it is refused. */
+/** How many times a client acquires a share before it is rejected. */
 function takeAll(shares: FairShares, client: string): number {
   let count = 0
   while (shares.take(client)) count++
   return count
 }
 
-test('a client alone may take everything, and still leaves something to each that comes later', () => {
+test('a single client may take everything, and each later client still gets a share', () => {
   const shares = new FairShares({ max: 512, spareRatio: 0.25 })
   expect(takeAll(shares, 'first')).toBe(512)
   const later = ['second', 'third', 'fourth', 'fifth'].map((client) => takeAll(shares, client))
@@ -16,7 +16,7 @@ test('a client alone may take everything, and still leaves something to each tha
   expect(shares.total).toBeLessThanOrEqual(640)
 })
 
-test('what one gives back goes to those that have less', () => {
+test('what one client releases goes to those that have less', () => {
   const shares = new FairShares({ max: 8, spareRatio: 0.5 })
   expect([takeAll(shares, 'first'), takeAll(shares, 'second')]).toEqual([8, 2])
   shares.give('first')
@@ -25,7 +25,7 @@ test('what one gives back goes to those that have less', () => {
   expect(takeAll(shares, 'first')).toBe(1)
 })
 
-test('of the smallest limit there is something for a second client, too', () => {
+test('even the smallest limit leaves a share for a second client', () => {
   const shares = new FairShares({ max: 1, spareRatio: 0.25 })
   expect([takeAll(shares, 'first'), takeAll(shares, 'second')]).toEqual([1, 1])
 })

@@ -1,4 +1,4 @@
-// Many requests on one connection: all are answered in their order, and only a few at a time are in this process.
+// Many requests on one connection: all get their responses in order, and only a few are in flight at a time.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
@@ -32,7 +32,7 @@ async function run(serve: (request: IncomingMessage, response: ServerResponse) =
   return { port: await listenOnFreePort(server), parsed, sockets }
 }
 
-/** Answers with the target and the body. */
+/** Responds with the target and the body. */
 function echo(request: IncomingMessage, response: ServerResponse): void {
   const parts: Buffer[] = []
   request.on('data', (part: Buffer) => parts.push(part))
@@ -46,7 +46,7 @@ function get(target: string, ...headers: string[]): string {
 const count = 3_000
 const targets = Array.from({ length: count }, (_, at) => `/${at}`)
 
-test('only a few requests are taken while the first one is served', async () => {
+test('only a few requests are accepted while the first one is served', async () => {
   const answers: ServerResponse[] = []
   const { port, parsed, sockets } = await run((_request, response) => void answers.push(response))
   const connection = await RawConnection.open(port)
@@ -58,7 +58,7 @@ test('only a few requests are taken while the first one is served', async () => 
   await until(() => parsed.length === 2 + pipelinedMax, 'another one is taken')
 })
 
-test('all are answered in their order, also when the client ends its side behind them', async () => {
+test('all requests get responses in order, even if the client half-closes after them', async () => {
   const { port } = await run(echo)
   const connection = await RawConnection.open(port)
   connection.socket.end(targets.map((target) => get(target)).join(''))
@@ -66,7 +66,7 @@ test('all are answered in their order, also when the client ends its side behind
   expect(await connection.ended()).toHaveLength(0)
 })
 
-test('bodies are not taken for requests, wherever the pieces end', async () => {
+test('bodies are not mistaken for requests, wherever the chunks end', async () => {
   const { port } = await run(echo)
   const blank = `${get('/no')}${get('/no')}`
   const chunked = `Transfer-Encoding: chunked\r\n\r\n${blank.length.toString(16)}\r\n${blank}\r\n0\r\n\r\n`
@@ -89,7 +89,7 @@ test('bodies are not taken for requests, wherever the pieces end', async () => {
   }
 })
 
-test('no body hides requests behind it', async () => {
+test('no body hides the requests that follow it', async () => {
   const fake = 'PUT /fake HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\n'
   const chunk = `${fake.length.toString(16)}\r\n${fake}\r\n`
   const bodies = [
@@ -110,7 +110,7 @@ test('no body hides requests behind it', async () => {
   }
 })
 
-test('a connection that always has a request does not keep the others waiting', async () => {
+test('a connection that always has a request does not starve the others', async () => {
   let served = 0
   const { port } = await run((_request, response) => {
     served++
@@ -123,7 +123,7 @@ test('a connection that always has a request does not keep the others waiting', 
   expect(served).toBeLessThan(count)
 })
 
-test('a client that reads no answers is not read either', async () => {
+test('the server stops reading from a client that reads no responses', async () => {
   const body = Buffer.alloc(100_000)
   const { port, parsed, sockets } = await run((_request, response) => void response.end(body))
   const greedy = await RawConnection.open(port)

@@ -56,15 +56,15 @@ test.each([
   expect((await faultOf(head))?.code).toBe(code)
 })
 
-test('a head that does not end in time is too slow', async () => {
+test('a head that is not complete in time counts as too slow', async () => {
   expect((await faultOf('GET / HTTP/1.1\r\nHost: x\r\nX', 50))?.code).toBe('REQUEST_TOO_SLOW')
 })
 
-test('a connection that broke is no fault of a request', () => {
+test('a broken connection is not a request error', () => {
   expect(faultOfError(Object.assign(new Error('gone'), { code: 'ECONNRESET' }))).toBeUndefined()
 })
 
-test('only HTTP/1.1 knows expectations', () => {
+test('only HTTP/1.1 supports the Expect header', () => {
   const request = new IncomingMessage(new Socket())
   request.headers = { expect: '100-continue' }
   for (const [version, expects] of [

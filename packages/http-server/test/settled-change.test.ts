@@ -13,7 +13,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-test('is told once, when nothing more has come for a while', () => {
+test('a change is reported once, after a quiet period', () => {
   for (let step = 0; step < 5; step++) {
     change.note()
     vi.advanceTimersByTime(499)
@@ -28,7 +28,7 @@ test('is told once, when nothing more has come for a while', () => {
   expect(settled).toBe(2)
 })
 
-test('of what never comes to rest is told all the same, and again', () => {
+test('changes that never settle are still reported, repeatedly', () => {
   for (let passedMs = 0; passedMs < 10_100; passedMs += 100) {
     change.note()
     vi.advanceTimersByTime(100)
@@ -36,7 +36,7 @@ test('of what never comes to rest is told all the same, and again', () => {
   expect(settled).toBe(2)
 })
 
-test('is told no more after the end', () => {
+test('no change is reported after stopping', () => {
   change.note()
   change.close()
   vi.advanceTimersByTime(10_000)

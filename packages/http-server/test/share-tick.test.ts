@@ -8,7 +8,7 @@ function countTicks(): { count: number; stop: () => void } {
   return counted
 }
 
-test('all work of an interval shares one timer, until it is ended', () => {
+test('all jobs with the same interval share one timer until they are stopped', () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   onTestFinished(() => void vi.useRealTimers())
   const one = countTicks()

@@ -27,7 +27,7 @@ describe('the name of a target', () => {
     ['http://h/x', 'NAME_INVALID'],
     [`/${'x'.repeat(1025)}`, 'NAME_TOO_LONG'],
     [`/${'%C3%A4'.repeat(513)}`, 'NAME_TOO_LONG'],
-  ])('%s is refused with %s', async (target, code) => {
+  ])('%s is rejected with %s', async (target, code) => {
     expect((await thrownBy(async () => nameOfTarget(target))).code).toBe(code)
   })
 })
@@ -49,7 +49,7 @@ describe('the address of a target', () => {
     ['/:cat.jpg', 'ADDRESS_INVALID'],
     ['/1:', 'NAME_INVALID'],
     ['/1:%FF', 'NAME_INVALID'],
-  ])('%s is refused with %s', async (target, code) => {
+  ])('%s is rejected with %s', async (target, code) => {
     expect((await thrownBy(async () => addressOfTarget(target))).code).toBe(code)
   })
 })

@@ -1,4 +1,4 @@
-// What an upload says about its photo: headers that the photo keeps, and its end.
+// The metadata of an upload: stored headers and expiry.
 import { expect, it } from 'vitest'
 import { metadataOfUpload, headersOfMetadata, headersToStore } from '../src/index.js'
 

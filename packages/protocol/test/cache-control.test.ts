@@ -1,4 +1,4 @@
-// How long caches may keep a photo: it may say so itself, and no cache keeps it beyond its end.
+// How long caches may keep a photo: its stored headers may decide, and no cache keeps it past its expiry.
 import { describe, expect, it } from 'vitest'
 import { accelExpiresOf, cacheControlOf, cachedUntil, ownControlOf, photoCachingOf } from '../src/index.js'
 

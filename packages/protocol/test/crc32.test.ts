@@ -1,4 +1,4 @@
-// Checksums stand in volumes, so they must be those of zlib whoever computes them.
+// Checksums are stored in volumes, so every implementation must match zlib.
 import { createRequire } from 'node:module'
 import { crc32 as ofNode } from 'node:zlib'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
@@ -8,7 +8,7 @@ import { crc32 } from '../src/crc32.js'
 const isLoaded = () =>
   Object.keys(createRequire(import.meta.url).cache).some((path) => /crc32.*\.node$/.test(path))
 
-test('any part of any memory has the checksum of zlib, also by the optional package', () => {
+test('any slice of any buffer has the checksum of zlib, also with the optional package', () => {
   const random = printedRandom('checksums')
   const memory = Uint8Array.from({ length: 100_000 }, () => random.between(0, 255))
   const shared = Buffer.from(new SharedArrayBuffer(memory.length)).fill(memory)

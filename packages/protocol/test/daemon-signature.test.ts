@@ -1,4 +1,4 @@
-// What a daemon signed holds for that request alone, and for five minutes.
+// A daemon's signature is valid for that request only, and for five minutes.
 import { expect, it } from 'vitest'
 import {
   checkDaemonSignature,

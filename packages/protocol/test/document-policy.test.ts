@@ -13,7 +13,7 @@ describe('a blob that is opened as a page', () => {
     'application/pdf',
     'application/json',
     'application/octet-stream',
-  ])('opens as ever: %s', (type) => {
+  ])('opens normally: %s', (type) => {
     expect(documentPolicyFor(type)).toBeUndefined()
   })
 
@@ -34,14 +34,14 @@ describe('a blob that is opened as a page', () => {
     'text/javascript',
     'multipart/x-mixed-replace; boundary=x',
     'multipart/related',
-    // A browser takes the last type of several, and guesses what it cannot read.
+    // A browser uses the last of several types, and sniffs a type that it cannot parse.
     'image/png, text/html',
     'image/png; a="x", text/html',
     ' image/png',
     'image/',
     'image',
     '',
-  ])('runs nothing: %s', (type) => {
+  ])('runs no script: %s', (type) => {
     expect(documentPolicyFor(type)).toMatch(/^sandbox; default-src 'none'/)
   })
 })

@@ -6,7 +6,7 @@ const details = Buffer.from('cache-control: max-age=5\r\n')
 const photo = { status: 200, version: 5n, endSeconds: 7, contentType: 'image/png', details }
 const refused = { status: 500, place: 0, data: Buffer.from('{"code":"BLOB_DAMAGED"}') }
 
-test('the photos of an answer become a request with their names', () => {
+test('the photos of a batch response become a request with their names', () => {
   const answer = encodeBatch([
     { ...photo, place: 2, data: Buffer.from('of c') },
     refused,
@@ -26,7 +26,7 @@ test('the photos of an answer become a request with their names', () => {
   ])
 })
 
-test('what is no answer to the request is refused', () => {
+test('a response that does not match the request is rejected', () => {
   const passOn = (records: Parameters<typeof encodeBatch>[0]) =>
     passOnBatch(encodeBatch(records).bytes, names, new ReusedBuffers())
   expect(passOn([{ ...photo, place: 4 }])).toBe('record 0 is about nothing that was asked for')
@@ -34,6 +34,6 @@ test('what is no answer to the request is refused', () => {
   expect(passOnBatch(Buffer.alloc(0), names, new ReusedBuffers())).toBe('it does not begin as a batch does')
 })
 
-test('the status of each stored photo is found by its place', () => {
+test('the status of each stored photo is found by its position', () => {
   expect(statusesIn(encodeBatch([{ status: 201, place: 1 }, refused]).bytes)).toEqual([500, 201])
 })

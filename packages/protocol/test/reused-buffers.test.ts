@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ReusedBuffers } from '../src/index.js'
 
-test('memory that was given back is used for the next buffer of about its size', () => {
+test('released memory is reused for the next buffer of a similar size', () => {
   const buffers = new ReusedBuffers()
   const first = buffers.take(20_000)
   const second = buffers.take(20_000).fill(2)
@@ -18,7 +18,7 @@ test('small buffers share no memory', () => {
   expect(buffers.take(10).buffer).not.toBe(buffers.take(10).buffer)
 })
 
-test('only so much memory is kept', () => {
+test('the amount of pooled memory is bounded', () => {
   const buffers = new ReusedBuffers({ freeBytesMax: 3 * 8192, freeMax: 2 })
   const given = [8192, 8192, 8192, 4096, 16_384].map((bytes) => buffers.take(bytes))
   for (const each of given) buffers.giveBack(each)

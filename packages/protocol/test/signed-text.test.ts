@@ -1,4 +1,4 @@
-// The text and the signature of Backrunner, with its own vector.
+// Backrunner's signed text and signature, with its own test vector.
 import { expect, it } from 'vitest'
 import { formEncode, isSignatureOf, Secret, signedText, signText } from '../src/index.js'
 

@@ -4,7 +4,7 @@ import { endsTurn } from '../src/response-turns.js'
 
 const pieceBytes = 65_536
 
-test('of many downloads that have a piece at the same time, a few go on in each round of the event loop', async () => {
+test('of many downloads with a chunk ready at once, only a few proceed per event loop iteration', async () => {
   const pieces = new Map<number, number>()
   const pass = (download: number) => {
     const passed = (pieces.get(download) ?? 0) + 1
@@ -20,6 +20,6 @@ test('of many downloads that have a piece at the same time, a few go on in each 
   expect([...pieces.values()].every((each) => each === 3)).toBe(true)
 })
 
-test('small answers never wait', () => {
+test('small responses never wait', () => {
   for (let answer = 0; answer < 1_000; answer++) expect(endsTurn(2_000, () => undefined)).toBe(false)
 })

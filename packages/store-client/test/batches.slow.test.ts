@@ -1,4 +1,4 @@
-// Small photos for a busy store go there together. Whoever sends one sees no difference.
+// Small photos for a busy store are sent in batches. The caller sees no difference.
 import { DeadlineClock } from '@backpack/test-cluster/deadline-clock'
 import { Secret } from '@backpack/protocol'
 import { EarlierStore } from '@backpack/test-cluster/earlier-store'
@@ -42,7 +42,7 @@ async function outcomesOf(sent: readonly Promise<unknown>[], { url }: Node): Pro
   })
 }
 
-/** How many requests of this method the store has answered. */
+/** How many requests of this method the store has responded to. */
 async function answered({ url }: Pick<Node, 'url'>, method: string): Promise<number> {
   const text = await (await fetch(`${url}/-/metrics`)).text()
   const counts = text.matchAll(new RegExp(`^backpack_requests_total\\{method="${method}".* (\\d+)$`, 'gm'))
@@ -51,7 +51,7 @@ async function answered({ url }: Pick<Node, 'url'>, method: string): Promise<num
 
 let names = 0
 
-/** Sends the photos while another one is on its way. */
+/** Sends the photos while another one is in flight. */
 function putTogether(client: HttpNodeClient, node: Node, photos: readonly Photo[]) {
   const first = put(client, node, photo(`/first-${names++}`))
   const others = photos.map((each) => put(client, node, each))
@@ -60,7 +60,7 @@ function putTogether(client: HttpNodeClient, node: Node, photos: readonly Photo[
   return { all: () => Promise.all([first, ...others]), others }
 }
 
-/** The client finds out that the node takes batches. */
+/** The client detects that the node accepts batches. */
 async function untilBatches(client: HttpNodeClient, node: Node, answering: Pick<Node, 'url'> = node) {
   const some = () => [photo(`/begin-${names++}`), photo(`/begin-${names++}`), photo(`/begin-${names++}`)]
   await until(async () => {
@@ -83,7 +83,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
     return { node, client, target: { id, url, storeUuid: node.store.uuid } }
   }
 
-  test('they are stored as they are when each goes alone', async () => {
+  test('batched photos are stored just like photos sent singly', async () => {
     const { node, client, target } = await start()
     await untilBatches(client, target)
     expect(await client.keepsDetails(target)).toBe(true)
@@ -110,7 +110,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
     expect((await store.get('large'))?.data.equals(photos[5]!.body)).toBe(true)
   })
 
-  test('each gets the answer that it gets alone', async () => {
+  test('each batched photo gets the same response as when sent singly', async () => {
     const photos = [
       photo('/there'),
       photo('/there-newer'),
@@ -124,7 +124,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
       photo(`/${'long'.repeat(257)}`),
       photo('/late', { version: 'ffffffffffff0000' }),
       photo('/no-version', { version: 'x' }),
-      // Without a signature, a PUT says nothing of its checksum.
+      // An unsigned PUT carries no checksum.
       ...(secret === undefined ? [] : [photo('/wrong-sum', { checksum: '00000000' })]),
       photo('/type', { contentType: 'x'.repeat(300) }),
       photo('/line', { contentType: 'image/png\r\nA: b' }),
@@ -155,7 +155,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
   })
 })
 
-test('one photo for an idle store goes as a PUT', async () => {
+test('a single photo for an idle store is sent as a PUT', async () => {
   const node = await StoreNode.start()
   const client = openClient()
   await untilBatches(client, node)
@@ -165,7 +165,7 @@ test('one photo for an idle store goes as a PUT', async () => {
   expect([await answered(node, 'PUT'), await answered(node, 'POST')]).toEqual([before[0]! + 2, before[1]])
 })
 
-test('a store that refuses signatures refuses each of them', async () => {
+test('a store that rejects signatures rejects each photo', async () => {
   const node = await StoreNode.start({ daemon: { clusterSecret: secretText } })
   const client = openClient({ clusterSecret: new Secret('the secret of another cluster') })
   const photos = Array.from({ length: 20 }, (_, at) => photo(`/${at}`))
@@ -179,7 +179,7 @@ test('a store that refuses signatures refuses each of them', async () => {
   }
 })
 
-test('a store of an earlier release gets them one by one, and together after its upgrade', async () => {
+test('a store of an earlier release gets photos one by one, and in batches after its upgrade', async () => {
   const earlier = await EarlierStore.start()
   const node = { id: '1', url: earlier.url }
   const client = openClient()
@@ -190,12 +190,12 @@ test('a store of an earlier release gets them one by one, and together after its
   }
   expect(await answered(earlier.node, 'POST')).toBe(0)
   earlier.upgrade()
-  // The client asks again after five seconds.
+  // The client checks again after five seconds.
   await new DeadlineClock().advance(5_000)
   await untilBatches(client, node, earlier.node)
 })
 
-test('a store that was replaced by one of an earlier release gets them all the same', async () => {
+test('a store that was replaced by one of an earlier release still gets the photos', async () => {
   const node = await StoreNode.start()
   const earlier = await EarlierStore.start()
   let port = node.port
@@ -213,7 +213,7 @@ test('a store that was replaced by one of an earlier release gets them all the s
   for (const { path } of photos) expect(await earlier.node.read(path.slice(1))).toEqual(meow)
 })
 
-test('when the connection breaks, each photo is told that the node is away, and can be sent again', async () => {
+test('when the connection breaks, each photo fails as unreachable and can be sent again', async () => {
   const node = await StoreNode.start()
   let isDeaf = false
   const proxy = await TcpProxy.start(
@@ -238,7 +238,7 @@ test('when the connection breaks, each photo is told that the node is away, and 
   expect(again.every((each) => each.outcome === 'stored')).toBe(true)
 })
 
-test('behind a proxy that takes no large bodies, they go one by one', async () => {
+test('behind a proxy that rejects large bodies, photos are sent one by one', async () => {
   const seen: (string | undefined)[] = []
   const node = await httpNode((request, response) => {
     seen.push(request.method)
@@ -256,7 +256,7 @@ test('behind a proxy that takes no large bodies, they go one by one', async () =
   }, 'a batch was tried')
 })
 
-test('who gives up does not wait, and the others get theirs', async () => {
+test('a caller that aborts does not wait, and the others get their responses', async () => {
   const node = await StoreNode.start()
   const client = openClient()
   await untilBatches(client, node)

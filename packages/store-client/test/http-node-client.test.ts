@@ -1,4 +1,4 @@
-// What each answer of a node means, and what is sent to it. Against node:http; with real stores in the coordinator's tests.
+// How node responses are interpreted, and what is sent. Against node:http; the coordinator's tests use real stores.
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
@@ -12,7 +12,7 @@ const version = '0196f0a1b2c30001'
 const etag = `"${version}-89abcdef"`
 const answered = { ETag: etag, 'X-Backpack-Version': version }
 
-describe('what an answer means', () => {
+describe('interpreting responses', () => {
   test('a 200 is a blob with its version, size and type', async () => {
     const node = await httpNode((_request, response) => {
       response.setHeader('ETag', etag).setHeader('Content-Type', 'image/png').setHeader('Content-Length', 5)
@@ -65,7 +65,7 @@ describe('what an answer means', () => {
     expect(await openClient().delete(node, '/a', version)).toEqual(result)
   })
 
-  test('a 503 is a node that is away; any other status is a refusal with the code of the store', async () => {
+  test('a 503 means the node is unreachable; any other status is an error with the code of the store', async () => {
     const node = await httpNode((request, response) => {
       const status = Number(request.url?.slice(1))
       response.writeHead(status).end(JSON.stringify({ error: 'The disk is full', code: 'DISK_FULL' }))
@@ -97,7 +97,7 @@ describe('what an answer means', () => {
     expect(asked).toEqual(['/a'])
   })
 
-  test('a 200 that is not of a store is a refusal', async () => {
+  test('a 200 that does not come from a store is an error', async () => {
     const node = await httpNode((_request, response) => response.end('<html>It works!</html>'))
     const client = openClient()
     await expect(client.get(node, '/a')).rejects.toMatchObject({ code: 'NODE_REFUSED' })
@@ -117,7 +117,7 @@ describe('what is sent', () => {
     '/a:b',
     '/%F0%9F%90%88',
     '/a;b=c',
-  ])('the target %s arrives as it is', async (path) => {
+  ])('the target %s arrives unchanged', async (path) => {
     const asked: (string | undefined)[] = []
     const node = await httpNode((request, response) => {
       asked.push(`${request.method} ${request.url}`)
@@ -132,7 +132,7 @@ describe('what is sent', () => {
   })
 
   test.each(['a', '', '/a b', '/a\r\nX: y', '/\u00e9', '/\u{1f408}'])(
-    'the target %j is refused and not sent',
+    'the target %j is rejected and not sent',
     async (path) => {
       const node = await httpNode((_request, response) => response.end())
       const refused = { code: 'NODE_REFUSED', details: { status: 400 } }
@@ -141,7 +141,7 @@ describe('what is sent', () => {
     },
   )
 
-  test('a content type that is no header is refused', async () => {
+  test('a content type that is not a valid header value is rejected', async () => {
     const node = await httpNode((_request, response) => response.end())
     const put = openClient().put(node, '/a', Buffer.from('x'), { sizeBytes: 1, contentType: 'a/b\r\nX: y' })
     await expect(put).rejects.toMatchObject({ code: 'NODE_REFUSED', details: { status: 400 } })
@@ -160,7 +160,7 @@ describe('what is sent', () => {
       bytes: Buffer.alloc(3_000_000, 'y'),
       body: (bytes: Buffer) => () => Readable.from([bytes.subarray(0, 1), bytes.subarray(1)]),
     },
-  ])('$what goes out with its length, type and version', async ({ bytes, body }) => {
+  ])('$what is sent with its length, type and version', async ({ bytes, body }) => {
     let received: Awaited<ReturnType<typeof receive>> | undefined
     const node = await httpNode((request, response) => {
       void receive(request).then((all) => {
@@ -179,7 +179,7 @@ describe('what is sent', () => {
     expect(received?.headers['transfer-encoding']).toBeUndefined()
   })
 
-  test('connections are used again, behind HEADs and refusals too', async () => {
+  test('connections are reused, also after HEADs and error responses', async () => {
     const node = await httpNode((request, response) => {
       request.resume().on('end', () => {
         response.writeHead(request.method === 'PUT' ? 507 : 404).flushHeaders()
@@ -198,8 +198,8 @@ describe('what is sent', () => {
     expect(node.connections()).toBe(2)
   })
 
-  // A store has a fast way for photos, which a connection leaves with the first request for anything else.
-  test('photos go on connections that have nothing else', async () => {
+  // A store has a fast path for photos, which a connection leaves with the first request for anything else.
+  test('photos use dedicated connections', async () => {
     const kinds = new Map<unknown, Set<string>>()
     const node = await httpNode((request, response) => {
       const { method = '', url = '', socket } = request
@@ -218,7 +218,7 @@ describe('what is sent', () => {
     expect([...kinds.values()].map((each) => [...each].join()).sort()).toEqual(['other', 'photo'])
   })
 
-  test('more requests than connections wait for their turn', async () => {
+  test('requests beyond the number of connections are queued', async () => {
     const node = await httpNode((_request, response) => setImmediate(() => response.writeHead(404).end()))
     const client = openClient({ connectionsPerNodeMax: 3 })
     const results = await Promise.all(Array.from({ length: 100 }, () => client.get(node, '/a')))
@@ -226,7 +226,7 @@ describe('what is sent', () => {
     expect(node.connections()).toBe(3)
   })
 
-  test('nobody listens: every one of many requests says so', async () => {
+  test('when nothing listens, each of many requests reports it', async () => {
     const node = nodeAt(await freePort(), {})
     const client = openClient({ connectionsPerNodeMax: 2 })
     const asked = await Promise.allSettled(Array.from({ length: 20 }, () => client.get(node, '/a')))
@@ -235,7 +235,7 @@ describe('what is sent', () => {
     }
   })
 
-  test('a closed client says that the node is away, also to what is under way', async () => {
+  test('a closed client reports the node as unreachable, also for requests in flight', async () => {
     const node = await httpNode(() => undefined)
     const client = openClient()
     const asked = client.get(node, '/a')

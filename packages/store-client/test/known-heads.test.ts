@@ -1,4 +1,4 @@
-// Heads for clients that are used again are the same as those that are made for each answer.
+// Cached response heads for clients equal those that are built for each response.
 import { expect, test } from 'vitest'
 import { readResponseHead } from '../src/plain/response-head.js'
 import { KnownHeads } from '../src/plain/known-heads.js'
@@ -34,7 +34,7 @@ function responseTo(text: string): string {
   return `HTTP/1.1 200 OK\r\n${lines.map(([name, value]) => `${name}: ${value}\r\n`).join('')}Date: ${dateNow()}\r\n\r\n`
 }
 
-/** Returns the answer if it was made from an earlier one. */
+/** Returns the response if it was built from a cached head. */
 function found(heads: KnownHeads, text: string, maxAgeSeconds?: number): string | undefined {
   const memory = Buffer.from(`....${text}body`)
   const known = heads.find(memory, { start: 4, end: memory.length }, maxAgeSeconds)
@@ -49,7 +49,7 @@ function note(heads: KnownHeads, text: string, maxAgeSeconds?: number): void {
   if (head !== undefined) heads.note(head, Buffer.from(responseTo(text)), maxAgeSeconds)
 }
 
-test('an answer like an earlier one gets its head with the new values', () => {
+test('a response like an earlier one reuses its head with the new values', () => {
   const heads = new KnownHeads(dateNow)
   const kinds = [{}, { type: 'image/webp' }, { sizeText: '100' }, { more: 'X-Amz-Meta-A: b\r\n' }]
   for (const kind of kinds) {
@@ -73,21 +73,21 @@ test.each<[string, string]>([
   ['a value with a line end', headOf({ etag: '"\r\n:ab' })],
   ['a length that is no number', headOf({ sizeText: '2x' })],
   ['another status', headOf({}).replace('200', '206')],
-])('%s makes another answer', (_, text) => {
+])('%s counts as a different response', (_, text) => {
   const heads = new KnownHeads(dateNow)
   note(heads, headOf({}))
   expect(found(heads, headOf({}))).toBeDefined()
   expect(found(heads, text)).toBeUndefined()
 })
 
-test('the shard decides how long caches keep an answer', () => {
+test('the shard decides how long caches keep a response', () => {
   const heads = new KnownHeads(dateNow)
   note(heads, headOf({}), 60)
   expect(found(heads, headOf({}))).toBeUndefined()
   expect(found(heads, headOf({}), 60)).toBeDefined()
 })
 
-test('a head is used again only with a part of its body', () => {
+test('a cached head is reused only if some of the body arrives with it', () => {
   const heads = new KnownHeads(dateNow)
   const text = headOf({})
   note(heads, text)
@@ -97,7 +97,7 @@ test('a head is used again only with a part of its body', () => {
   expect(heads.find(memory, { start: 0, end: text.length + 1 }, undefined)).toBeDefined()
 })
 
-test('heads that occur once do not add up', () => {
+test('heads that occur once do not accumulate', () => {
   const heads = new KnownHeads(dateNow)
   for (let count = 0; count < 1_000; count++) note(heads, headOf({ type: `a/${count}` }))
   expect(found(heads, headOf({ type: 'a/999' }))).toBeDefined()

@@ -1,4 +1,4 @@
-// Peers as a node client meets them, good and bad: real sockets on a free port, gone when the test ends.
+// Well-behaved and faulty peers for a node client: real sockets on a free port, closed when the test ends.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer as createHttpServer, type RequestListener } from 'node:http'
 import { createServer as createNetServer, type Server, type Socket } from 'node:net'
@@ -11,12 +11,12 @@ export interface ListeningNode extends StoreNode {
   ended(): number
 }
 
-/** Speaks HTTP as `listener` says. */
+/** Serves HTTP with `listener`. */
 export async function httpNode(listener: RequestListener): Promise<ListeningNode> {
   return listen(createHttpServer(listener))
 }
 
-/** Does with a bare connection whatever the test wants. */
+/** Hands each raw connection to the test. */
 export async function socketNode(onConnection: (socket: Socket) => void): Promise<ListeningNode> {
   return listen(createNetServer(onConnection))
 }

@@ -6,7 +6,7 @@ import { httpNode } from './listening-node.js'
 
 const minuteMs = 60_000
 
-test('a pool that was not used for a minute is closed when another is asked for; what is under way ends well', async () => {
+test('a pool unused for a minute is closed when another is requested; requests in flight complete', async () => {
   const answers: (() => void)[] = []
   const node = await httpNode((_request, response) => answers.push(() => response.end('late')))
   const pools = new NodePools({ connectionsPerNodeMax: 2, connectMs: 10_000 })

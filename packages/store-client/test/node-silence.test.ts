@@ -1,4 +1,4 @@
-// Nodes that stop in the middle of something, sources that are slow, requests that are given up.
+// Nodes that stall midway, slow sources, and aborted requests.
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { until } from '@backpack/test-cluster/until'
 import { once } from 'node:events'
@@ -10,9 +10,9 @@ import type { HttpNodeClient } from '../src/http-node-client.js'
 import { httpNode, socketNode } from './listening-node.js'
 import { openClient } from './open-client.js'
 
-/** For nodes that never say anything. */
+/** For nodes that never respond. */
 const idleMs = 50
-/** For nodes that say something first, and for those that end it themselves: a busy machine is no silence. */
+/** For nodes that send something first or close the connection themselves: machine load must not cause a timeout. */
 const longMs = 60_000
 const etag = '"0196f0a1b2c30001-89abcdef"'
 const away = { code: 'NODE_AWAY', details: { nodeId: '4' } }
@@ -24,7 +24,7 @@ async function bodyOf(client: HttpNodeClient, node: Parameters<HttpNodeClient['g
   return got.body
 }
 
-/** Gives a piece whenever `next` resolves, then ends. */
+/** Yields a chunk whenever `next` resolves, then ends. */
 function pieces(count: number, bytes: number, next: () => Promise<unknown>): Readable {
   return Readable.from(
     (async function* () {
@@ -37,7 +37,7 @@ function pieces(count: number, bytes: number, next: () => Promise<unknown>): Rea
 }
 
 describe('a node that', () => {
-  test('accepts and never answers is away, whatever it was asked', async () => {
+  test('accepts and never responds is unreachable, for every kind of request', async () => {
     const clock = new DeadlineClock()
     let requests = 0
     const node = await socketNode((socket) => socket.once('data', () => requests++))
@@ -59,19 +59,19 @@ describe('a node that', () => {
     await until(() => node.ended() >= 6, 'the connections are ended')
   })
 
-  test('never answers holds up those that wait for its one connection no longer than itself', async () => {
+  test('never responds delays requests queued for its one connection no longer than the first', async () => {
     const node = await socketNode((socket) => socket.resume())
     const client = openClient({ idleMs, connectionsPerNodeMax: 1 })
     const asked = await Promise.allSettled(Array.from({ length: 10 }, () => client.get(node, '/a')))
     for (const result of asked) expect(result).toMatchObject({ status: 'rejected', reason: away })
   })
 
-  test('resets the connection is away', async () => {
+  test('resets the connection is unreachable', async () => {
     const node = await socketNode((socket) => socket.once('data', () => socket.resetAndDestroy()))
     await expect(openClient({ idleMs: longMs }).get(node, '/a')).rejects.toMatchObject(away)
   })
 
-  test('answers with something else than HTTP is away', async () => {
+  test('responds with something other than HTTP is unreachable', async () => {
     const node = await socketNode((socket) => socket.end('SSH-2.0-OpenSSH_9.2\r\n'))
     await expect(openClient({ idleMs: longMs }).get(node, '/a')).rejects.toMatchObject(away)
   })
@@ -94,7 +94,7 @@ describe('a node that', () => {
     await expect(buffer(body)).rejects.toMatchObject(away)
   })
 
-  test('fails while nobody reads its body yet does not end the process', async () => {
+  test('fails before its body is read does not crash the process', async () => {
     const node = await socketNode((socket) => {
       socket.once('data', () =>
         socket.write(`${head(100)}half`, () => setTimeout(() => socket.destroy(), 20)),
@@ -105,7 +105,7 @@ describe('a node that', () => {
     await expect(buffer(body)).rejects.toThrow()
   })
 
-  test('sends slowly, but never stops, is waited for', async () => {
+  test('sends slowly but steadily does not time out', async () => {
     const clock = new DeadlineClock()
     const node = await socketNode((socket) => socket.once('data', () => socket.write(`${head(10)}x`)))
     let received = 0
@@ -117,7 +117,7 @@ describe('a node that', () => {
     expect(received).toBe(10)
   })
 
-  test('is ready before its reader is not blamed for the reader', async () => {
+  test('is faster than its reader is not blamed for the delay', async () => {
     const bytes = 4_000_000
     const node = await httpNode((_request, response) => {
       response.writeHead(200, { ETag: etag, 'Content-Length': bytes }).end(Buffer.alloc(bytes))
@@ -130,7 +130,7 @@ describe('a node that', () => {
   })
 })
 
-test('what a node said while this process was busy counts', async () => {
+test('data that a node sent while this process was busy counts', async () => {
   let sendRest: () => void = () => undefined
   const node = await httpNode((_request, response) => {
     response.writeHead(200, { ETag: etag, 'Content-Length': 10 }).write('hello')
@@ -139,7 +139,7 @@ test('what a node said while this process was busy counts', async () => {
   const clock = new DeadlineClock()
   const body = await bodyOf(openClient({ idleMs: deadlineMs }), node)
   const read = buffer(body)
-  // From here on, this runs in the phase of timers, as a real deadline does: the socket is read next.
+  // From here on, this runs in the timers phase, as a real deadline does: the socket is read next.
   await delay(1)
   expect(clock.pending).toBe(1)
   sendRest()
@@ -150,7 +150,7 @@ test('what a node said while this process was busy counts', async () => {
 describe('a body to send', () => {
   const sizeBytes = 20_000_000
 
-  test('that the node does not take fails, and its source ends', async () => {
+  test('that the node does not read fails, and its source ends', async () => {
     const node = await socketNode((socket) => socket.once('data', () => socket.pause()))
     const clock = new DeadlineClock()
     const client = openClient({ idleMs: deadlineMs })
@@ -181,7 +181,7 @@ describe('a body to send', () => {
     expect(await put).toMatchObject({ outcome: 'stored', created: true })
   })
 
-  test('whose source fails throws what the source threw', async () => {
+  test('whose source fails throws the error of the source', async () => {
     const node = await socketNode((socket) => socket.resume())
     const failure = new Error('no such spool file')
     const source = () => pieces(3, 10, () => Promise.reject(failure))
@@ -193,7 +193,7 @@ describe('a body to send', () => {
     await until(() => node.ended() > 0, 'the connection is ended')
   })
 
-  test('whose source never gives anything can be given up, and the source ends', async () => {
+  test('whose source never yields can be aborted, and the source ends', async () => {
     const node = await socketNode((socket) => socket.resume())
     const source = new Readable({ read: () => undefined })
     const abort = new AbortController()
@@ -228,7 +228,7 @@ describe('a body to send', () => {
     expect(received).toEqual([])
   })
 
-  test('that the node refuses before its end is given up', async () => {
+  test('that the node rejects before its end is aborted', async () => {
     const node = await httpNode((_request, response) => response.writeHead(507).end('{}'))
     let source: Readable | undefined
     const open = () => (source = pieces(1000, 100_000, () => delay(1)))
@@ -241,7 +241,7 @@ describe('a body to send', () => {
   })
 })
 
-describe('a request that is given up', () => {
+describe('a request that is aborted', () => {
   const reason = new Error('the client went away')
 
   test('before it began is not sent', async () => {
@@ -250,7 +250,7 @@ describe('a request that is given up', () => {
     expect(node.connections()).toBe(0)
   })
 
-  test('while it waits for an answer, or behind another for a connection, ends with the reason', async () => {
+  test('while it waits for a response, or is queued for a connection, ends with the reason', async () => {
     const node = await socketNode((socket) => socket.resume())
     const client = openClient({ connectionsPerNodeMax: 1, idleMs: longMs })
     const abort = new AbortController()
@@ -272,7 +272,7 @@ describe('a request that is given up', () => {
     await until(() => node.ended() > 0, 'the connection is ended')
   })
 
-  test('by destroying its body frees the connection, and others go on', async () => {
+  test('by destroying its body frees the connection, and others continue', async () => {
     const node = await httpNode((request, response) => {
       if (request.url !== '/a') response.writeHead(404).end()
       else response.writeHead(200, { ETag: etag, 'Content-Length': 1e9 }).write(Buffer.alloc(1e6))

@@ -1,4 +1,4 @@
-// StoreRequests.get(): bodies in reused memory, and streams that one side leaves.
+// StoreRequests.get(): bodies in reused memory, and streams that one side abandons.
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -30,7 +30,7 @@ test.each([0, 20_000, 100_000, 1_000_000])(
   },
 )
 
-test.each([20_000, 1_000_000])('a body of %i bytes that breaks off is an error', async (sizeBytes) => {
+test.each([20_000, 1_000_000])('a truncated body of %i bytes is an error', async (sizeBytes) => {
   const get = await storeThat((_request, response) => {
     response
       .writeHead(200, { 'Content-Length': sizeBytes })
@@ -39,7 +39,7 @@ test.each([20_000, 1_000_000])('a body of %i bytes that breaks off is an error',
   await expect(get('/a').then(buffer)).rejects.toMatchObject({ code: 'NODE_AWAY' })
 })
 
-test('the store is let go when the reader leaves', async () => {
+test('the connection to the store is released when the reader aborts', async () => {
   let closed: Promise<unknown> | undefined
   const get = await storeThat((_request, response) => {
     closed = once(response, 'close')

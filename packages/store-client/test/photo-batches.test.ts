@@ -1,4 +1,4 @@
-// Photos that go from one store to another in batches, past nodes and proxies of all kinds.
+// Photos copied from one store to another in batches, through nodes and proxies of all kinds.
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { Secret } from '@backpack/protocol'
 import { StoreNode } from '@backpack/test-cluster/store-node'
@@ -51,7 +51,7 @@ test.each([undefined, 'the secret of this cluster'])('with the secret %s', async
   await expectAll(target)
 })
 
-test('a proxy may answer in chunks', async () => {
+test('a proxy may send a chunked response', async () => {
   const [source, target] = [await filledStore(), await StoreNode.start()]
   const proxy = await httpNode((incoming, response) => {
     const { method, url: path, headers } = incoming
@@ -90,7 +90,7 @@ test('a connection that the node has closed is replaced', async () => {
   await expectAll(target)
 })
 
-test('a silent node is away, also in the middle of its answer', async () => {
+test('a silent node is unreachable, also in the middle of its response', async () => {
   const clock = new DeadlineClock()
   for (const said of ['', 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nPBAT']) {
     const node = await socketNode((socket) => socket.once('data', () => socket.write(said)))
@@ -107,12 +107,12 @@ test.each([
   ['damaged heads', 'HTTP/1.1 200 OK\r\nContent-Length: 16\r\n\r\nPBAT\u0001\0\0\0\0\0\0\0\0\0\0\0'],
   ['an empty body', 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'],
   ['a refusal', 'HTTP/1.1 503 Busy\r\nContent-Length: 2\r\n\r\n{}'],
-])('%s: the node is away', async (_, said) => {
+])('%s: the node is unreachable', async (_, said) => {
   const node = await socketNode((socket) => socket.on('data', () => socket.write(said)))
   await expect(openClient().batches.fetch(node, wanted)).rejects.toMatchObject({ code: 'NODE_AWAY' })
 })
 
-test('who gives up ends the connection', async () => {
+test('aborting closes the connection', async () => {
   const node = await socketNode((socket) => socket.resume())
   const abort = new AbortController()
   const fetched = openClient().batches.fetch(node, wanted, abort.signal)

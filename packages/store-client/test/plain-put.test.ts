@@ -1,4 +1,4 @@
-// Uploads from memory to a node that says how long its answers are. They take another way than the rest, with the same results.
+// Uploads from memory to a node whose responses have a Content-Length. They use a separate code path, with the same results.
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { until } from '@backpack/test-cluster/until'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -13,7 +13,7 @@ const version = '0196f0a1b2c30001'
 const etag = `"${version}-89abcdef"`
 const stored = { outcome: 'stored', created: true, version, etag }
 const away = { code: 'NODE_AWAY', details: { nodeId: '4' } }
-/** For nodes that end it themselves: a busy machine is no silence. */
+/** For nodes that close the connection themselves: machine load must not cause a timeout. */
 const longMs = 60_000
 
 type Listener = (request: IncomingMessage, response: ServerResponse, body: Buffer) => void
@@ -21,7 +21,7 @@ type Listener = (request: IncomingMessage, response: ServerResponse, body: Buffe
 const take: Listener = (_request, response) =>
   response.writeHead(201, { ETag: etag, 'Content-Length': 0 }).end()
 
-/** The node has taken one upload before it does what `listener` says. */
+/** The node accepts one upload before `listener` takes over. */
 async function start(listener: Listener, options: HttpNodeClientOptions = { idleMs: longMs }) {
   let listens: Listener = take
   const node = await httpNode((request, response) => {
@@ -42,7 +42,7 @@ async function start(listener: Listener, options: HttpNodeClientOptions = { idle
   return { node, put }
 }
 
-test.each([0, 20_000, 3_000_000])('%d bytes arrive as they are, one after the other', async (bytes) => {
+test.each([0, 20_000, 3_000_000])('%d bytes arrive unchanged, one upload after the other', async (bytes) => {
   const seen: unknown[] = []
   const { node, put } = await start((request, response, body) => {
     const { 'content-length': length, 'content-type': type } = request.headers
@@ -67,7 +67,7 @@ test.each([
   expect(node.connections()).toBe(2)
 })
 
-test('a refusal has the code of the store', async () => {
+test('an error response has the code of the store', async () => {
   const text = JSON.stringify({ error: 'The disk is full', code: 'DISK_FULL' })
   let status = 507
   const { put } = await start((_request, response) => {
@@ -79,7 +79,7 @@ test('a refusal has the code of the store', async () => {
   await expect(put()).rejects.toMatchObject({ code: 'NODE_AWAY', details: { ...details, status } })
 })
 
-test('a refusal before the end of the body ends the connection, and the next upload gets another one', async () => {
+test('an error response before the end of the body closes the connection, and the next upload gets a new one', async () => {
   const node = await socketNode((socket) => {
     socket.on('data', (bytes: Buffer) => {
       if (bytes.toString('latin1', 0, 4) === 'PUT ')
@@ -93,7 +93,7 @@ test('a refusal before the end of the body ends the connection, and the next upl
   }
 })
 
-test('a connection that the node has closed meanwhile costs no upload', async () => {
+test('no upload fails because the node has closed an idle connection', async () => {
   const { node, put } = await start(take)
   for (let count = 0; count < 3; count++) {
     expect(await put()).toEqual(stored)
@@ -102,14 +102,14 @@ test('a connection that the node has closed meanwhile costs no upload', async ()
   expect(node.connections()).toBe(4)
 })
 
-test('an answer that breaks off is a failure of the node', async () => {
+test('a truncated response is a node failure', async () => {
   const { put } = await start((_request, response) => {
     response.writeHead(507, { 'Content-Length': 10 }).write('{', () => response.destroy())
   })
   await expect(put()).rejects.toMatchObject(away)
 })
 
-test('a node that falls silent is away, and is asked once', async () => {
+test('a node that stops responding is unreachable, and is not retried', async () => {
   const asked: IncomingMessage[] = []
   const clock = new DeadlineClock()
   const { put } = await start((request) => asked.push(request), { idleMs: deadlineMs })
@@ -120,12 +120,12 @@ test('a node that falls silent is away, and is asked once', async () => {
   const takesNothing = put(Buffer.alloc(20_000_000), { version: undefined })
   await until(() => asked.length > 1, 'the node has the head of the upload')
   await expect(clock.expire(takesNothing)).rejects.toMatchObject(away)
-  // A socket that is not read does not notice its end.
+  // A socket that is not read does not notice that it was closed.
   for (const request of asked) request.on('error', () => undefined).resume()
   await until(() => asked.every(({ socket }) => socket.destroyed), 'the connections have ended')
 })
 
-test('whoever gives up gets the reason, and the connection ends', async () => {
+test('an aborted upload rejects with the reason, and the connection is closed', async () => {
   const { node, put } = await start(() => undefined)
   const reason = new Error('the client went away')
   await expect(put(undefined, { signal: AbortSignal.abort(reason) })).rejects.toBe(reason)
@@ -137,7 +137,7 @@ test('whoever gives up gets the reason, and the connection ends', async () => {
   await until(() => node.ended() > 0, 'the connection has ended')
 })
 
-test('a header that is none is refused, and not sent', async () => {
+test('an invalid header is rejected and not sent', async () => {
   let seen = 0
   const { put } = await start(() => seen++)
   const refused = { code: 'NODE_REFUSED', details: { status: 400 } }
@@ -146,18 +146,18 @@ test('a header that is none is refused, and not sent', async () => {
   expect(seen).toBe(0)
 })
 
-test('a node that begins to answer in chunks still gets every upload', async () => {
+test('a node that switches to chunked responses still gets every upload', async () => {
   let seen = 0
   const { put } = await start((_request, response) => {
     seen++
     response.writeHead(201, { ETag: etag }).end()
   })
   for (let count = 0; count < 3; count++) expect(await put()).toEqual(stored)
-  // Only the first one came twice.
+  // Only the first one was sent twice.
   expect(seen).toBe(4)
 })
 
-test('more uploads than connections wait for their turn', async () => {
+test('uploads beyond the number of connections are queued', async () => {
   const sockets = new Set<unknown>()
   const { put } = await start(
     (request, response, body) => {
@@ -167,6 +167,6 @@ test('more uploads than connections wait for their turn', async () => {
     { connectionsPerNodeMax: 3 },
   )
   expect(await Promise.all(Array.from({ length: 100 }, () => put()))).toEqual(Array(100).fill(stored))
-  // As many again are those of undici.
+  // undici has the same number again.
   expect(sockets.size).toBeLessThanOrEqual(6)
 })

@@ -1,4 +1,4 @@
-// Plain reads from nodes that answer in odd ways, or break off.
+// Plain reads from nodes that send unusual or truncated responses.
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { until } from '@backpack/test-cluster/until'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
@@ -45,7 +45,7 @@ const head = (sizeBytes: number, status = '200 OK') =>
   `HTTP/1.1 ${status}\r\nContent-Type: image/png\r\nContent-Length: ${sizeBytes}\r\n\r\n`
 const whole = { outcome: 'sent', whole: true }
 
-test('an answer in single bytes is put together', async () => {
+test('a response that arrives byte by byte is reassembled', async () => {
   const node = await nodeThat((socket) => {
     const bytes = [...`${head(4)}meow`]
     const next = () => {
@@ -61,13 +61,13 @@ test('an answer in single bytes is put together', async () => {
   expect(node.connections()).toBe(1)
 })
 
-test('an answer without a body, and one to HEAD, end with their heads', async () => {
+test('a response without a body, and one to HEAD, end with their heads', async () => {
   const node = await nodeThat((socket, before) => socket.write(head(before === 0 ? 0 : 7)))
   expect(await read(node)).toEqual({ end: whole, text: '200 image/png ', isBroken: false })
   expect(await read(node, 'HEAD')).toEqual({ end: whole, text: '200 image/png ', isBroken: false })
 })
 
-test('a connection that its node has closed meanwhile costs no answer', async () => {
+test('no read fails because the node has closed an idle connection', async () => {
   const node = await nodeThat((socket, before) => {
     if (before === 0) socket.write(`${head(4)}meow`)
     else socket.destroy()
@@ -78,7 +78,7 @@ test('a connection that its node has closed meanwhile costs no answer', async ()
   }
 })
 
-test('a node that falls silent is asked once', async () => {
+test('a node that stops responding is not retried', async () => {
   const clock = new DeadlineClock()
   let isSilent = false
   const node = await nodeThat((socket, before) => {
@@ -92,7 +92,7 @@ test('a node that falls silent is asked once', async () => {
   expect(node.connections()).toBe(1)
 })
 
-test('an answer that breaks off is a failure of the node before its first byte, and breaks the answer after it', async () => {
+test('truncation is a node failure before the first byte, and aborts the response after it', async () => {
   const node = await nodeThat((socket) => socket.end(`${head(4)}`))
   expect(await read(node)).toMatchObject({
     end: { outcome: 'failed', status: 200 },
@@ -113,19 +113,19 @@ test.each([
   ['with a header twice', 'HTTP/1.1 200 OK\r\nA: 1\r\nA: 2\r\nContent-Length: 0\r\n\r\n'],
   ['that is not final', `HTTP/1.1 103 Early Hints\r\n\r\n${head(0)}`],
   ['with a large head', `HTTP/1.1 200 OK\r\nA: ${'a'.repeat(4_000)}\r\nContent-Length: 0\r\n\r\n`],
-])('an answer %s is left to a whole HTTP client', async (_, bytes) => {
+])('a response %s falls back to the full HTTP client', async (_, bytes) => {
   const node = await nodeThat((socket) => socket.write(bytes))
   expect(await read(node)).toEqual({ end: undefined, text: '', isBroken: false })
 })
 
-test('a node that says nothing, and one that sends too much, have failed', async () => {
+test('a node that sends nothing, and one that sends too much, count as failed', async () => {
   const silent = await nodeThat(() => undefined, 50)
   expect((await read(silent)).end).toMatchObject({ outcome: 'failed', status: undefined })
   const talkative = await nodeThat((socket) => socket.write(`${head(4)}meow meow`))
   expect((await read(talkative)).end).toMatchObject({ outcome: 'failed', status: 200 })
 })
 
-test('a node explains which photo is damaged', async () => {
+test('a node reports which photo is damaged', async () => {
   const text = '{"code":"BLOB_DAMAGED"}'
   const node = await nodeThat((socket) => socket.write(`${head(text.length, '500 Oh')}${text}`))
   expect((await read(node)).end).toMatchObject({ outcome: 'failed', status: 500, damaged: true })

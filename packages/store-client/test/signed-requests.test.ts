@@ -1,4 +1,4 @@
-// What a client with the cluster secret sends, and whom it never asks.
+// What a client with the cluster secret sends, and which hosts it never contacts.
 import { checkDaemonSignature, Secret, daemonSignatureHeader } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
@@ -16,7 +16,7 @@ const bytes = Buffer.alloc(600_000, 'abc')
 const checksum = crc32(bytes).toString(16).padStart(8, '0')
 const options = { sizeBytes: bytes.length, contentType: ' image/gif ', version, checksum }
 
-/** A node of a release without UUIDs that says of every request whether its signature is right, and which checksum it holds. */
+/** A node of a release without UUIDs. It reports for every request whether its signature is valid, and its signed checksum. */
 async function checkingNode(): Promise<{ node: ListeningNode; seen: string[] }> {
   const seen: string[] = []
   const node = await httpNode((request, response) => {
@@ -77,7 +77,7 @@ describe('a client with the cluster secret', () => {
     },
   )
 
-  test('waits for the end of an arriving body if the store knows no seal behind it', async () => {
+  test('waits for the end of a streamed body if the store does not support a trailing MAC', async () => {
     const { node, seen } = await checkingNode()
     const arriving = { ...options, checksum: '', isArriving: true }
     await openClient({ clusterSecret }).put(node, '/a', () => Readable.from([bytes]), arriving)
@@ -97,7 +97,7 @@ describe('a store whose UUID is not in the model', () => {
   const old = { status: 200, body: '{"usedBytes":0}' }
   const current = { status: 200, body: JSON.stringify({ usedBytes: 0, uuid }) }
 
-  /** `validAt` says of each DELETE where its signature is valid. Without a status, the statistics never come. */
+  /** `validAt` says for each DELETE where its signature is valid. Without a status, the statistics request hangs. */
   async function storeWith(stats: { status: number | undefined; body: string }) {
     const store = { stats, queries: 0, validAt: [] as string[] }
     const node = await httpNode((request, response) => {
@@ -130,7 +130,7 @@ describe('a store whose UUID is not in the model', () => {
     expect(store).toMatchObject({ queries: 1, validAt: [validAt, validAt, validAt] })
   })
 
-  test('gets nothing signed while it is starting, and the next request as soon as it is ready', async () => {
+  test('gets no signed request while it is starting, and the next request as soon as it is ready', async () => {
     const { store, remove } = await storeWith({ status: 503, body: '' })
     await expect(remove()).rejects.toMatchObject({ code: 'NODE_AWAY' })
     store.stats = current
@@ -189,7 +189,7 @@ test('without a secret nothing is signed', async () => {
 describe('requests to stores', () => {
   const limits = { connectionsPerNodeMax: 1, connectMs: 10_000, silenceMsMax: 10_000 }
 
-  test('sign what goes through them when they have the secret', async () => {
+  test('are signed when the secret is set', async () => {
     const { node, seen } = await checkingNode()
     const signing = new StoreRequests({ ...limits, clusterSecret })
     const plain = new StoreRequests(limits)
@@ -205,28 +205,31 @@ describe('requests to stores', () => {
   })
 })
 
-describe('a node that answers with another address', () => {
-  test.each([301, 302, 303, 307, 308])('of a %i is refused, and nobody else is asked', async (status) => {
-    const { node: other, seen } = await checkingNode()
-    const asked: string[] = []
-    const node = await httpNode((request, response) => {
-      if (request.url !== '/-/stats') asked.push(`${request.method} ${request.url}`)
-      request.resume().on('end', () => response.writeHead(status, { Location: `${other.url}/b` }).end())
-    })
-    const client = openClient({ clusterSecret })
-    const requests = [
-      () => client.head(node, '/a'),
-      () => client.get(node, '/a'),
-      () => client.put(node, '/a', bytes, options),
-      () => client.delete(node, '/a', version),
-      () => client.getJson(node, '/-/ready'),
-      () => client.getStream(node, '/-/digest?before=1'),
-    ]
-    for (const ask of requests)
-      await expect(ask()).rejects.toMatchObject({ code: 'NODE_REFUSED', details: { status } })
-    expect(asked).toHaveLength(requests.length)
-    expect({ seen, connections: other.connections() }).toEqual({ seen: [], connections: 0 })
-  })
+describe('a node that responds with another address', () => {
+  test.each([301, 302, 303, 307, 308])(
+    'in a %i is an error, and no other host is contacted',
+    async (status) => {
+      const { node: other, seen } = await checkingNode()
+      const asked: string[] = []
+      const node = await httpNode((request, response) => {
+        if (request.url !== '/-/stats') asked.push(`${request.method} ${request.url}`)
+        request.resume().on('end', () => response.writeHead(status, { Location: `${other.url}/b` }).end())
+      })
+      const client = openClient({ clusterSecret })
+      const requests = [
+        () => client.head(node, '/a'),
+        () => client.get(node, '/a'),
+        () => client.put(node, '/a', bytes, options),
+        () => client.delete(node, '/a', version),
+        () => client.getJson(node, '/-/ready'),
+        () => client.getStream(node, '/-/digest?before=1'),
+      ]
+      for (const ask of requests)
+        await expect(ask()).rejects.toMatchObject({ code: 'NODE_REFUSED', details: { status } })
+      expect(asked).toHaveLength(requests.length)
+      expect({ seen, connections: other.connections() }).toEqual({ seen: [], connections: 0 })
+    },
+  )
 
   test.each([
     ['an absolute target', (url: string) => `${url}/a`],

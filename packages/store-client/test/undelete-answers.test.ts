@@ -1,4 +1,4 @@
-// What a store's answers about deleted photos mean, early and late ones. Against node:http; with real stores in the coordinator's tests.
+// How early and late responses about deleted photos are interpreted. Against node:http; the coordinator's tests use real stores.
 import { needsUpgrade } from '../src/metadata-support.js'
 import { describe, expect, test } from 'vitest'
 import { httpNode } from './listening-node.js'
@@ -10,7 +10,7 @@ const etag = `"${newVersion}-89abcdef"`
 const path = '/pets/../a%20cat%3F.jpg'
 
 describe('an undelete', () => {
-  test('names the photo as it is, and both versions', async () => {
+  test('sends the name of the photo unchanged, and both versions', async () => {
     const asked: unknown[] = []
     const node = await httpNode((request, response) => {
       const { method, url, headers } = request
@@ -28,20 +28,25 @@ describe('an undelete', () => {
     { status: 404, code: 'VERSION_GONE', result: { outcome: 'missing' } },
     { status: 503, code: 'STORE_BUSY', error: 'NODE_AWAY' },
     { status: 507, code: 'DISK_FULL', error: 'NODE_REFUSED' },
-  ])('that ends with $code says the same early and late', async ({ status, code, result, error }) => {
-    const early = await httpNode((_request, response) => {
-      response.writeHead(status, { 'X-Backpack-Version': version }).end(JSON.stringify({ error: 'no', code }))
-    })
-    const late = await httpNode((_request, response) => {
-      response.writeHead(200).end(`\n\n${JSON.stringify({ error: 'no', code, status, version })}\n`)
-    })
-    const client = openClient()
-    for (const node of [early, late]) {
-      const asked = client.undelete(node, path, { version, newVersion })
-      if (error === undefined) expect(await asked).toEqual(result)
-      else await expect(asked).rejects.toMatchObject({ code: error, details: { status, code } })
-    }
-  })
+  ])(
+    'that ends with $code has the same result in an early and a late response',
+    async ({ status, code, result, error }) => {
+      const early = await httpNode((_request, response) => {
+        response
+          .writeHead(status, { 'X-Backpack-Version': version })
+          .end(JSON.stringify({ error: 'no', code }))
+      })
+      const late = await httpNode((_request, response) => {
+        response.writeHead(200).end(`\n\n${JSON.stringify({ error: 'no', code, status, version })}\n`)
+      })
+      const client = openClient()
+      for (const node of [early, late]) {
+        const asked = client.undelete(node, path, { version, newVersion })
+        if (error === undefined) expect(await asked).toEqual(result)
+        else await expect(asked).rejects.toMatchObject({ code: error, details: { status, code } })
+      }
+    },
+  )
 })
 
 test('a store of an earlier release needs an upgrade', async () => {
@@ -56,7 +61,7 @@ test('a store of an earlier release needs an upgrade', async () => {
   }
 })
 
-test('what is no answer of a store is refused', async () => {
+test('a response that does not come from a store is rejected', async () => {
   const node = await httpNode((_request, response) => response.end('<html>'))
   await expect(openClient().deletedVersions(node, path)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
 })

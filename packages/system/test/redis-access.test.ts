@@ -13,7 +13,7 @@ test('a login has only what was given', () => {
   })
 })
 
-test('an old server repeats a command that it does not know, and the password is not shown', () => {
+test('the password is not shown when an old server echoes an unknown command', () => {
   const message = "ERR unknown command 'AUTH', with args beginning with: 'bob' 'open sesame'"
   const error = Object.assign(new Error(message), { command: { name: 'auth', args: ['bob', 'open sesame'] } })
   const { why, cause, isRefusal } = explainRedisError(error, { password: new Secret('open sesame') })
@@ -22,7 +22,7 @@ test('an old server repeats a command that it does not know, and the password is
   expect(JSON.stringify({ ...cause })).toBe('{}')
 })
 
-test('a password that is a word of the message hides no reason', () => {
+test('a password that occurs as a word in the message does not hide the reason', () => {
   const error = new Error('WRONGPASS invalid username-password pair or user is disabled.')
   for (const text of ['WRONGPASS', 'password', 'A']) {
     expect(explainRedisError(error, { password: new Secret(text) }).why).toMatch(/^refuses the password of/)
@@ -34,7 +34,7 @@ test.each([
   ['ERR_TLS_CERT_ALTNAME_INVALID', /Use an address that the certificate names/],
   ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', /tls-auth-clients no/],
   ['ERR_SSL_WRONG_VERSION_NUMBER', /use its TLS port/],
-])('%s is a refusal that says what to do', (code, advice) => {
+])('%s is an error that says what to do', (code, advice) => {
   const error = Object.assign(new Error('it failed'), { code })
   expect(explainRedisError(error, { tls: true })).toMatchObject({
     isRefusal: true,

@@ -1,4 +1,4 @@
-// A secret shows itself nowhere by accident.
+// A secret is never printed by accident.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFileSync } from 'node:child_process'
 import { closeSync, constants, openSync, writeFileSync } from 'node:fs'
@@ -36,7 +36,7 @@ it('comes from a file of its own, not from a pipe, a directory or a large file',
   const directory = temporaryDirectory()
   const pipe = join(directory, 'pipe')
   execFileSync('mkfifo', [pipe])
-  // Whoever waits for it is let go.
+  // Releases anything that waits for it.
   onTestFinished(() => closeSync(openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK)))
   const large = join(directory, 'large')
   writeFileSync(large, `${text}${'\n'.repeat(64 * 1024)}`)

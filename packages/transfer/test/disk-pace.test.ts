@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { DiskThrottle } from '../src/client/disk-throttle.js'
 
-test('most calls block while the disk is quick, and few while it is slow', () => {
+test('most calls are synchronous while the disk is fast, and few while it is slow', () => {
   let nowMs = 0
   const pace = new DiskThrottle(() => nowMs)
   const blockingOf650 = (eachMs: number) =>

@@ -19,7 +19,7 @@ test('names that are plain relative paths are their own paths', () => {
   }
 })
 
-test('names that would leave the target, or are no path, get a path that does not', () => {
+test('names that would escape the target, or are not paths, get a path inside it', () => {
   const names = [
     '..',
     '.',

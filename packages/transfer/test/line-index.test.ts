@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { LineIndex } from '../src/export/line-index.js'
 
-test('it keeps the last place of each path while it grows, also behind 4 GiB', () => {
+test('the index keeps the last offset of each path while it grows, also beyond 4 GiB', () => {
   const index = new LineIndex((path) => hash('sha256', path, 'buffer'))
   const places = Array.from({ length: 20_000 }, (_, number) => number * 1_000_003)
   for (const place of places) index.set(`${place}.jpg`, 7)

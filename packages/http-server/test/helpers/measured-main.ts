@@ -1,4 +1,4 @@
-// A process with the metrics of a daemon, at rest or busy. It prints how often it was woken, or its metrics.
+// A process with the metrics of a daemon, idle or busy. It prints how often it was woken, or its metrics.
 import { setTimeout as delay } from 'node:timers/promises'
 import { MetricsRegistry } from '../../src/metrics-registry.js'
 

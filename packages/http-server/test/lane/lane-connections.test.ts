@@ -1,4 +1,4 @@
-// What a client sends while its request is under way: it waits, whoever answers that request.
+// Data that a client sends while its request is in flight waits, whichever path handles that request.
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
@@ -14,7 +14,7 @@ interface Begun {
   readonly request: Buffer
 }
 
-/** The lane begins every request and leaves the answer to the test. */
+/** The fast path accepts every request and leaves the response to the test. */
 async function run() {
   const begun: Begun[] = []
   const server = createServer((request, response) => response.end(`slow ${request.url}`))
@@ -45,7 +45,7 @@ async function bytesRead(begun: readonly Begun[], count: number): Promise<void> 
   await until(() => begun[0]?.connection.socket.bytesRead === count, 'the server has read everything')
 }
 
-test('a request behind another one begins after its answer', async () => {
+test('a pipelined request starts after the response to the previous one', async () => {
   const { port, begun, connections } = await run()
   const client = await RawConnection.open(port)
   client.write(get('/1'))
@@ -64,7 +64,7 @@ test('a request behind another one begins after its answer', async () => {
   }
 })
 
-test('node:http gets a request with everything behind it', async () => {
+test('node:http receives a request with all data that follows it', async () => {
   const { port, begun, connections } = await run()
   const client = await RawConnection.open(port)
   client.write(get('/1'))
@@ -79,19 +79,22 @@ test('node:http gets a request with everything behind it', async () => {
   expect(await client.ended()).toHaveLength(0)
 })
 
-test.each(['fast', 'slow'])('a client that has ended its side gets its answer (%s)', async (lane) => {
-  const { port, begun, connections } = await run()
-  const client = await RawConnection.open(port)
-  client.write(get('/1'))
-  await until(() => begun.length === 1, 'the request is under way')
-  client.socket.end()
-  // Another connection is served meanwhile, so the end has come, too.
-  const other = await RawConnection.open(port)
-  other.write(get('/2'))
-  await until(() => begun.length === 2, 'another request is under way')
-  const { connection, request } = begun[0] as Begun
-  if (lane === 'fast') connections.write(connection, answer)
-  connections.finish(connection, lane === 'fast' ? undefined : request)
-  expect((await client.read())?.body.toString()).toBe(lane === 'fast' ? 'fast' : 'slow /1')
-  expect(await client.ended()).toHaveLength(0)
-})
+test.each(['fast', 'slow'])(
+  'a client that has half-closed the connection gets its response (%s)',
+  async (lane) => {
+    const { port, begun, connections } = await run()
+    const client = await RawConnection.open(port)
+    client.write(get('/1'))
+    await until(() => begun.length === 1, 'the request is under way')
+    client.socket.end()
+    // Another connection is served meanwhile, so the FIN has arrived too.
+    const other = await RawConnection.open(port)
+    other.write(get('/2'))
+    await until(() => begun.length === 2, 'another request is under way')
+    const { connection, request } = begun[0] as Begun
+    if (lane === 'fast') connections.write(connection, answer)
+    connections.finish(connection, lane === 'fast' ? undefined : request)
+    expect((await client.read())?.body.toString()).toBe(lane === 'fast' ? 'fast' : 'slow /1')
+    expect(await client.ended()).toHaveLength(0)
+  },
+)
