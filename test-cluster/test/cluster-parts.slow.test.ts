@@ -1,4 +1,4 @@
-// What needs neither coordinators nor replicators: stores, Redis and ZooKeeper as groups.
+// Tests that need neither coordinators nor replicators: stores, Redis and ZooKeeper as groups.
 // @module-tag linux
 // @module-tag redis
 // @module-tag zookeeper
@@ -84,11 +84,11 @@ describe('a cluster of two servers', () => {
   })
 })
 
-describe('the end of a cluster', () => {
+describe('stopping a cluster', () => {
   let temporary: string
   let before: string | undefined
 
-  // What it makes lies here, so that nothing of other tests is counted.
+  // The cluster's files are created here, so that nothing of other tests is counted.
   beforeAll(() => {
     before = process.env['TMPDIR']
     temporary = mkdtempSync(join(tmpdir(), 'backpack-end-'))
@@ -135,7 +135,7 @@ describe('the end of a cluster', () => {
   })
 })
 
-describe('options that make no cluster', () => {
+describe('invalid cluster options', () => {
   it.each([
     { servers: 4 },
     { shardCount: 4 },

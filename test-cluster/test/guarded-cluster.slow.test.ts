@@ -1,5 +1,5 @@
-// The whole cluster as processes, with all that keeps strangers out: a secret among the daemons, an ACL, signed links. Chromium
-// is the stranger.
+// The whole cluster as processes, with all access controls: a cluster secret, an ACL, signed links. Chromium
+// is the untrusted client.
 // @module-tag chromium
 // @module-tag linux
 // @module-tag redis
@@ -34,7 +34,7 @@ afterAll(async () => {
   await guarded?.close()
 })
 
-/** In a browser of its own, which remembers nothing. */
+/** In a fresh browser without any state. */
 async function withPage<Result>(use: (page: Page) => Promise<Result>): Promise<Result> {
   const context = await browser.newContext()
   try {

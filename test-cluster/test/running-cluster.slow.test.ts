@@ -49,7 +49,7 @@ describe('a cluster of two servers under uploads', () => {
     await cluster.command('backpack-coordinator-disable-shard', '1')
     for (const id of [1, 2])
       await expect.poll(() => cluster.statsOf(id)).toMatchObject({ writable_shards: 1 })
-    // Those under way may have chosen before.
+    // Uploads in flight may have chosen their shard earlier.
     const knownAtMs = performance.now()
     await uploads.untilMore(30)
     await uploads.stop()

@@ -1,5 +1,5 @@
 // The walk-through of the 2013 coordinator README, command for command: six stores on two servers, three shards, two
-// coordinators, two replicators. Mended are its slips (shard 3 has id 3, store 6 a port of its own); hosts and ports are ours.
+// coordinators, two replicators. Its typos are fixed (shard 3 has id 3, store 6 its own port); hosts and ports are ours.
 // @module-tag redis
 // @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// The life of a photo in the smallest real cluster: ZooKeeper, Redis, two stores, a coordinator and a replicator.
+// The lifecycle of a photo in the smallest real cluster: ZooKeeper, Redis, two stores, a coordinator and a replicator.
 // @module-tag redis
 // @module-tag zookeeper
 import { rmSync } from 'node:fs'

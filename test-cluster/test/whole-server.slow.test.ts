@@ -1,4 +1,4 @@
-// One server of three goes with all that is on it: store, ZooKeeper, Redis, coordinator, replicator.
+// One of three servers fails with all its processes: store, ZooKeeper, Redis, coordinator, replicator.
 // @module-tag linux
 // @module-tag redis
 // @module-tag zookeeper
@@ -13,7 +13,7 @@ import { isAlive } from './servers/process-states.js'
 const copiedMs = fullFaults ? 900_000 : 180_000
 const slowestMsMax = 10_000
 
-test('two servers take uploads and reads while the one that led ZooKeeper is away, and it gets its copies', async () => {
+test('two servers serve uploads and reads while the former ZooKeeper leader is unreachable, and it gets its copies', async () => {
   await using cluster = await TestCluster.start({ servers: 3, shardCount: fullFaults ? 3 : 1 })
   const { shardId } = await cluster.put('before.txt', 'before')
   await cluster.untilCopied(shardId, 'before.txt')

@@ -1,4 +1,4 @@
-// Which imports the tidy command reports as a circle.
+// Which imports the tidy command reports as a cycle.
 import { describe, expect, test } from 'vitest'
 import { findCircles } from '../tidy/import-circles.mjs'
 
@@ -14,7 +14,7 @@ function circlesOf(imports: Readonly<Record<string, readonly string[]>>): string
 }
 
 describe('imports', () => {
-  test('that run one way are fine, back to files beside a folder too', () => {
+  test('in one direction are fine, also back to files beside a folder', () => {
     const imports = {
       'store.ts': ['./volume/volume.js', './errors.js'],
       'volume/volume.ts': ['./needle.js', '../errors.js'],
@@ -22,14 +22,14 @@ describe('imports', () => {
     expect(circlesOf(imports)).toEqual([])
   })
 
-  test('of two files that need each other are a circle, named at its last import', () => {
+  test('between two files that need each other are a cycle, reported at its last import', () => {
     const imports = { 'a.ts': ['./b.js'], 'b.ts': ['./c.js', './a.js'] }
     expect(circlesOf(imports)).toEqual([
       `${source}/b.ts:2 imports run in a circle: a.ts → b.ts → a.ts in ${source}`,
     ])
   })
 
-  test('of folders that need each other are a circle, though no two of their files are', () => {
+  test('between folders that need each other are a cycle, even if no two of their files are', () => {
     const imports = { 'a/one.ts': ['../b/one.js'], 'b/two.ts': ['../a/two.js'] }
     expect(circlesOf(imports)).toEqual([
       `${source}/b/two.ts:1 imports run in a circle: a → b → a in ${source}`,

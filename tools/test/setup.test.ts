@@ -20,7 +20,7 @@ test.each([
   expect(exitCode).toBe(1)
 })
 
-test('run() gives the exit code and the output of a program that fails, and 127 if it is missing', async () => {
+test('run() returns the exit code and the output of a program that fails, and 127 if it is missing', async () => {
   const script = "console.error('reason'); process.exit(3)"
   expect(await run(process.execPath, ['-e', script])).toEqual({ exitCode: 3, output: 'reason\n' })
   expect((await run('backpack-no-such-program', [])).exitCode).toBe(127)

@@ -8,7 +8,7 @@ import { findProblems } from '../tidy/rules.mjs'
 
 const tidyMain = join(dirname(dirname(fileURLToPath(import.meta.url))), 'tidy', 'main.mjs')
 
-// These are put together here, so that the rules do not find them in this file.
+// These strings are assembled here, so that the rules do not match them in this file.
 const postponed = ['TO', 'DO'].join('')
 const registryUrl = `https://${'registry'}.example.org/x`
 const homePath = ['', 'root', 'store'].join('/')

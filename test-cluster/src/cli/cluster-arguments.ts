@@ -21,7 +21,7 @@ export type ClusterArguments = Pick<
   'servers' | 'zookeepers' | 'redises' | 'shardCapacity' | 'gateway' | 'logDirectory'
 >
 
-/** 'help' when that is asked for. Throws TypeError with a sentence for the user. */
+/** Returns 'help' when help is requested. Throws TypeError with a message for the user. */
 export function parseClusterArguments(args: readonly string[]): ClusterArguments | 'help' {
   const { values } = parseArgs({
     args: [...args],

@@ -7,7 +7,7 @@ import { TemporaryDirectory } from '../servers/temporary-directory.js'
 import { until } from '../helpers/until.js'
 import { photoPath } from './describe-cluster.js'
 
-/** The other shards stay open for the other trials. */
+/** The other shards stay open for the other sample commands. */
 const shardId = '3'
 const user = 'mary'
 const mayWrite = 2

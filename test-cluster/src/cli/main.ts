@@ -1,4 +1,4 @@
-// `npm run cluster`: starts a cluster, shows a photo on its stores, and stays until Ctrl-C. If this process is killed, everything
+// `npm run cluster`: starts a cluster, shows a photo on its stores, and runs until Ctrl-C. If this process is killed, everything
 // that it started ends too.
 import { once } from 'node:events'
 import { TestCluster } from '../cluster/test-cluster.js'

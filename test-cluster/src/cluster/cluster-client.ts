@@ -19,7 +19,7 @@ export interface HttpQuestion {
 }
 
 export class ClusterClient {
-  // Connections are not kept, because they would be dead after a restart of the server.
+  // No keep-alive, because connections would be dead after a restart of the server.
   readonly #agent = new Agent({
     pipelining: 0,
     connect: { timeout: connectMs },
@@ -27,7 +27,7 @@ export class ClusterClient {
     bodyTimeout: answerMs,
   })
 
-  /** Rejects when nobody answers. */
+  /** Rejects when there is no response. */
   async ask(url: string, { method = 'GET', path, body, headers = {} }: HttpQuestion): Promise<HttpAnswer> {
     const answer = await this.#agent.request({
       origin: url,

@@ -1,4 +1,4 @@
-// Decides which store is on which server, and which stores make a shard. Pure.
+// Decides which store is on which server, and which stores form a shard. Pure.
 
 export interface ClusterLayout {
   /** Ids of the stores of each server: [[1, 2, 3], [4, 5, 6]]. */
@@ -24,7 +24,7 @@ export function layOut({ servers, shardCount }: { servers: number; shardCount: n
   return { storesOfServers, shards }
 }
 
-/** The server (from 1) that gets part `id` (from 1) when the parts go to the servers in turn. */
+/** The server (from 1) that gets process `id` (from 1) when processes are assigned round-robin. */
 export function serverOf(id: number, servers: number): number {
   return ((id - 1) % servers) + 1
 }

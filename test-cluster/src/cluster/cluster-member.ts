@@ -14,7 +14,7 @@ export interface ClusterMember {
   restart(): Promise<void>
 }
 
-/** One whose disk can be lost. */
+/** A member whose disk can be wiped. */
 export interface LosingMember extends ClusterMember {
   /** Kills the process and removes its data. It can be started again. */
   loseData(): Promise<void>

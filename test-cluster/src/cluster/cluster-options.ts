@@ -43,11 +43,11 @@ export interface TestClusterOptions {
   readonly env?: Readonly<Record<string, string>>
   /** 'none': starts only ZooKeeper, Redis and stores, and leaves ZooKeeper empty. Default: 'enabled'. */
   readonly shards?: 'enabled' | 'read-only' | 'none'
-  /** 'shared': all commands run in turn in one process. 'separate': each has its own, as for an admin. Default: 'shared'. */
+  /** 'shared': all commands run sequentially in one process. 'separate': each has its own, as for an admin. Default: 'shared'. */
   readonly commands?: 'shared' | 'separate'
   /** Each server's output goes to a file of its name in this directory. The directory is created when missing, and stays. */
   readonly logDirectory?: string
-  /** Ends a start that is under way. Everything is stopped again, and start() rejects with the signal's reason. */
+  /** Aborts a start in progress. Everything is stopped again, and start() rejects with the signal's reason. */
   readonly signal?: AbortSignal
   /** Called when a step of the start begins. */
   readonly onStep?: (step: string) => void

@@ -1,4 +1,4 @@
-// The processes of a cluster. They are started one by one, found by their number, and ended together.
+// The processes of a cluster. They are started one by one, looked up by number, and stopped together.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { freePort } from '../servers/free-port.js'
@@ -110,7 +110,7 @@ export class ClusterParts {
     return daemon
   }
 
-  /** Kills everything and removes its files. A process that was being started meanwhile ends with the next call. */
+  /** Kills everything and removes its files. A process that was starting meanwhile is killed by the next call. */
   async close(): Promise<void> {
     this.#closed = true
     await Promise.all(this.servers.map((server) => server.kill()))
@@ -137,7 +137,7 @@ export class ClusterParts {
   async #startRedis(id: number): Promise<void> {
     const name = `Redis ${id}`
     const logPath = this.#logPath(name)
-    // By default, a server at rest wakes up ten times a second.
+    // By default, an idle server wakes up ten times a second.
     const args = ['--hz', '1']
     const redis = await RedisProcess.start({ name, parentDirectory: this.#directory.path, logPath, args })
     this.redises.set(id, redis)
@@ -203,7 +203,7 @@ function urlOf(port: number): string {
   return `http://127.0.0.1:${port}`
 }
 
-/** Throws TypeError when there is no such part. */
+/** Throws TypeError when there is no such process. */
 export function found<Part>(part: Part | undefined, what: string): Part {
   if (part === undefined) throw new TypeError(`There is no ${what}`)
   return part

@@ -1,4 +1,4 @@
-/** What a coordinator answers to an upload. */
+/** A coordinator's response to an upload. */
 export interface Uploaded {
   readonly shardId: string
   readonly version: string

@@ -14,7 +14,7 @@ export interface DaemonSettings {
   readonly programs: readonly [string, string]
   readonly args: readonly string[]
   readonly env: NodeJS.ProcessEnv
-  /** These URLs answer 200 when it serves. */
+  /** These URLs return 200 when it is ready. */
   readonly readyUrls: readonly string[]
   readonly logPath: string | undefined
 }
@@ -58,18 +58,18 @@ export class Daemon implements ClusterMember {
     return this.#process?.running === true
   }
 
-  /** The end of its output since its last start. */
+  /** The tail of its output since its last start. */
   get output(): string {
     return this.#process?.output ?? ''
   }
 
-  /** Resolves when its output since its last start matches. Rejects when it ends before that, or after a while. */
+  /** Resolves when its output since its last start matches. Rejects when it exits before that, or on timeout. */
   async printed(pattern: RegExp): Promise<RegExpExecArray> {
     if (this.#process === undefined) throw new TypeError(`${this.name} was never started`)
     return this.#process.printed(pattern)
   }
 
-  /** Also for the first start. Rejects with its output when it does not begin to serve. */
+  /** Also for the first start. Rejects with its output when it does not become ready. */
   async restart(): Promise<void> {
     await this.kill()
     const { name, args, env, logPath, readyUrls } = this.#settings
@@ -84,7 +84,7 @@ export class Daemon implements ClusterMember {
     await this.restart()
   }
 
-  /** The way back. It does not start. */
+  /** Reverts upgrade(), without starting the daemon. */
   async downgrade(): Promise<void> {
     await this.stop()
     this.#program = this.#settings.programs[0]
@@ -95,12 +95,12 @@ export class Daemon implements ClusterMember {
     await this.#process?.ended()
   }
 
-  /** Sends SIGTERM, so that it finishes what is under way. Resolves when it has ended. */
+  /** Sends SIGTERM, so that it finishes requests in flight. Resolves when it has exited. */
   async stop(): Promise<void> {
     await this.#process?.stop()
   }
 
-  /** Stops the process without ending it. Its connections stay, but nothing is answered. */
+  /** Suspends the process. Its connections stay open, but it does not respond. */
   freeze(): void {
     this.#process?.kill('SIGSTOP')
   }

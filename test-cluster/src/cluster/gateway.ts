@@ -1,4 +1,4 @@
-/** A listener of a coordinator beside the API of 2013. */
+/** A listener of a coordinator in addition to the API of 2013. */
 export interface Gateway {
   /** `gateway 1`, with the number of its coordinator. */
   readonly name: string

@@ -5,8 +5,8 @@ const pauseMsMax = 500
 const pauseRatio = 0.2
 
 /**
- * As until(), for conditions that cost requests. The pause grows with the time waited, so that a long wait does not take the
- * processor from the servers.
+ * Like until(), for conditions that cost requests. The interval grows with the time waited, so that a long wait does not take
+ * CPU time from the servers.
  */
 export function pollUntil(
   holds: () => boolean | Promise<boolean>,

@@ -1,10 +1,10 @@
-// Runs the commands of one cluster in turn in a single process. Most of the cost of a short command is the start of Node.
+// Runs the commands of one cluster sequentially in a single process. Most of the cost of a short command is the start of Node.
 import { join } from 'node:path'
 import { LineProcess } from '../helpers/line-process.js'
 import type { ProgramResult } from '../servers/run-program.js'
 import { workspaceFolder } from './workspace-programs.js'
 
-/** Only ends a command that hangs. */
+/** Only guards against a command that hangs. */
 const commandMsMax = 120_000
 
 interface HostResponse {
@@ -30,7 +30,7 @@ export class SharedCommandProcess {
     return result
   }
 
-  /** Kills the running command, and rejects those that wait. Idempotent. */
+  /** Kills the running command, and rejects the queued ones. Idempotent. */
   async close(): Promise<void> {
     this.#closed = true
     await this.#process?.end()

@@ -14,7 +14,7 @@ import type { Gateway } from './gateway.js'
 import { pollUntil } from './poll-until.js'
 import type { ServerGroup } from './server-group.js'
 
-/** These limits only end what hangs. They are long, because a busy machine takes its time. */
+/** These limits only guard against hangs. They are long, because a busy machine is slow. */
 const copiedMs = 120_000
 const noticedMs = 60_000
 
@@ -87,7 +87,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#parts.coordinators
   }
 
-  /** By the number of their coordinator. Empty unless they were asked for. */
+  /** By the number of their coordinator. Empty unless they were requested. */
   get gateways(): ReadonlyMap<number, Gateway> {
     return this.#parts.gateways
   }
@@ -101,7 +101,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#shards
   }
 
-  /** The ZooKeeper server that leads now. Undefined: none does. */
+  /** The current ZooKeeper leader. Undefined if there is none. */
   zookeeperLeader(): Promise<number | undefined> {
     return this.#parts.ensemble.leader()
   }
@@ -139,7 +139,7 @@ export class TestCluster implements AsyncDisposable {
     return found(this.#shards.get(shardId), `shard ${shardId}`)
   }
 
-  /** Uploads through a coordinator (default: the first). Rejects with its answer unless that is 200. */
+  /** Uploads through a coordinator (default: the first). Rejects with its response unless that is 200. */
   async put(
     name: string,
     body: Buffer | string,
@@ -153,17 +153,17 @@ export class TestCluster implements AsyncDisposable {
     return { shardId, version: String(version), etag: String(etag), copies: Number(copies) }
   }
 
-  /** A store's answer for this name. */
+  /** A store's response for this name. */
   getFrom(storeId: number, name: string): Promise<HttpAnswer> {
     return this.ask(this.store(storeId), { path: pathOf(name) })
   }
 
-  /** A coordinator's answer (default: the first) to `/<shard>:<name>`. */
+  /** The response of a coordinator (default: the first) to `/<shard>:<name>`. */
   read(shardId: string, name: string, { through = 1 }: { through?: number } = {}): Promise<HttpAnswer> {
     return this.ask(this.coordinator(through), { path: `/${shardId}:${pathOf(name).slice(1)}` })
   }
 
-  /** Sends any request, with its path exactly as given. Rejects when nobody answers. */
+  /** Sends any request, with its path exactly as given. Rejects when there is no response. */
   ask({ url }: { readonly url: string }, question: HttpQuestion): Promise<HttpAnswer> {
     return this.#client.ask(url, question)
   }

@@ -1,9 +1,9 @@
-// Chromium, without a window, for tests of what a browser lets pages do.
+// Headless Chromium, for tests of what a browser lets pages do.
 import { execFileSync } from 'node:child_process'
 import { type Browser, chromium } from 'playwright-core'
 import { onTestFinished } from 'vitest'
 
-/** The caller closes it. `hosts` are names that lead to 127.0.0.1 in this browser. */
+/** The caller closes it. `hosts` are names that resolve to 127.0.0.1 in this browser. */
 export function launchBrowser(hosts: readonly string[] = []): Promise<Browser> {
   const rules = hosts.map((host) => `MAP ${host} 127.0.0.1`).join(', ')
   return chromium.launch({
@@ -12,7 +12,7 @@ export function launchBrowser(hosts: readonly string[] = []): Promise<Browser> {
   })
 }
 
-/** As launchBrowser(), but it ends with the test. */
+/** Like launchBrowser(), but it is closed when the test ends. */
 export async function openBrowser(hosts: readonly string[] = []): Promise<Browser> {
   const browser = await launchBrowser(hosts)
   onTestFinished(() => browser.close())

@@ -1,4 +1,4 @@
-// Lets a test decide when one kind of deadline passes, while all other timers stay real. vi.useFakeTimers() does not fit beside real
+// Lets a test decide when one kind of deadline passes, while all other timers stay real. vi.useFakeTimers() does not work with real
 // clients: undici keeps one timer for the whole process, and a fake one would stay there for later test files.
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { onTestFinished, vi } from 'vitest'
@@ -56,7 +56,7 @@ export class DeadlineClock {
     await nextTurn()
   }
 
-  /** Lets deadlines pass until `work` settles, and settles as it does. */
+  /** Fires deadlines until `work` settles, and settles with its result. */
   async expire<Result>(work: Promise<Result>): Promise<Result> {
     let isSettled = false
     const settle = () => (isSettled = true)

@@ -1,5 +1,5 @@
-// A real store that does what an earlier release does: it drops the headers and the ends of photos, keeps all
-// tombstones, and takes photos only one by one.
+// A real store that behaves like an earlier release: it drops the headers and the expiry of photos, keeps all
+// tombstones, and accepts no batches.
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -34,7 +34,7 @@ export class EarlierStore {
     this.#says = says
   }
 
-  /** Runs on a free port until the test ends. If it `says` so, its statistics claim that it keeps headers. */
+  /** Runs on a free port until the test ends. With `says`, its statistics claim that it stores headers. */
   static async start({ says = false, node }: EarlierStoreOptions = {}): Promise<EarlierStore> {
     const store = new EarlierStore(node ?? (await StoreNode.start()), says)
     const server = createServer((incoming, response) => {
@@ -54,7 +54,7 @@ export class EarlierStore {
     return this.#seen
   }
 
-  /** From now on it is the store itself. */
+  /** From now on it behaves like the current release. */
   upgrade(): void {
     this.#isUpgraded = true
   }

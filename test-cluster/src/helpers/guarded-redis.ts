@@ -1,4 +1,4 @@
-// A real redis-server that asks for a password, and speaks TLS at a second port.
+// A real redis-server that requires a password, and serves TLS on a second port.
 import { Redis } from 'ioredis'
 import { readFileSync } from 'node:fs'
 import { freePort } from '../servers/free-port.js'
@@ -12,12 +12,12 @@ export interface GuardedRedis {
   readonly tlsPort: number
   /** Of the default user. */
   readonly password: string
-  /** May do what a daemon needs, and no more. */
+  /** Has only the permissions that a daemon needs. */
   readonly user: { readonly name: string; readonly password: string }
   /** The certificate of the server's authority, and its file. */
   readonly ca: string
   readonly caFile: string
-  /** A connection that may do everything. */
+  /** A connection with all permissions. */
   readonly client: Redis
 }
 

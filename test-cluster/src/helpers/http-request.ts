@@ -1,4 +1,4 @@
-// Sends one HTTP request with its target exactly as given, and reads the whole answer.
+// Sends one HTTP request with its target exactly as given, and reads the whole response.
 import { type IncomingHttpHeaders, request as httpRequest } from 'node:http'
 
 export interface Answer {
@@ -10,11 +10,11 @@ export interface Answer {
 export interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: Buffer | string
-  /** The client's address. All that begin with 127 belong to this machine. */
+  /** The client's address. All of 127.0.0.0/8 is local. */
   readonly from?: string
 }
 
-/** Rejects when the connection ends before the answer is complete. */
+/** Rejects when the connection closes before the response is complete. */
 export function send(
   port: number,
   method: string,

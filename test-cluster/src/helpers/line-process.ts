@@ -1,11 +1,11 @@
-// A child process that reads orders as lines from its standard input, and prints lines. It must end when its input ends.
+// A child process that reads commands as lines from its standard input, and prints lines. It must exit when its input ends.
 import type { ChildProcess } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { spawnClean } from '../servers/spawn-clean.js'
 
 export class LineProcess {
-  /** The lines that it printed and nobody has taken yet. */
+  /** The printed lines that have not been consumed yet. */
   readonly lines: string[] = []
   readonly #child: ChildProcess
   readonly #closed: Promise<unknown[]>
@@ -35,7 +35,7 @@ export class LineProcess {
     this.#child.stdin?.write(`${JSON.stringify(order)}\n`)
   }
 
-  /** Sends an order and returns the answer, which is also a line of JSON. */
+  /** Sends a command and returns the response, which is also a line of JSON. */
   async ask<Answer>(order: object): Promise<Answer> {
     this.tell(order)
     return JSON.parse(await this.next('{')) as Answer

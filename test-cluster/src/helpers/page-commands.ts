@@ -7,7 +7,7 @@ import { workspaceFolder } from '../cluster/workspace-programs.js'
 import { builtCommand } from './built-command.js'
 import { environmentOf } from './run-command.js'
 
-/** Only ends what hangs. */
+/** Only guards against hangs. */
 const commandMsMax = 180_000
 
 /** The commands of each section, by its heading. */
@@ -34,9 +34,9 @@ function blocksIn(section: string): string[] {
 const mountpoint = 'mountpoint() { test -d "$1" && test "${1%/}" != "$UNMOUNTED"; }'
 
 export interface PageSurroundings {
-  /** Below this, the paths of the page are: /var/lib, /backup, /mnt and /opt. */
+  /** The root for the page's paths: /var/lib, /backup, /mnt and /opt. */
   readonly root: string
-  /** What stands on the page, such as an address, and what it is here. */
+  /** Maps text on the page, such as an address, to its replacement in the test. */
   readonly here?: ReadonlyMap<string, string>
   readonly env?: Readonly<Record<string, string>>
 }

@@ -1,8 +1,8 @@
-// A server behind a network that loses a direction, or both. As with TCP, nothing is lost for good: it arrives when the network is whole.
+// A server behind a network partition in one direction or both. As with TCP, no data is lost: it arrives when the partition heals.
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 
-/** 'refused': connections end at once. The others are silent. */
+/** 'refused': connections are closed at once. The other modes are silent. */
 export type Partition = 'none' | 'both ways' | 'requests lost' | 'answers lost' | 'refused'
 
 interface Pair {

@@ -1,4 +1,4 @@
-/** Bytes that differ from place to place, and from start to start. */
+/** Bytes that vary with the offset and with the start value. */
 export function patternBytes(sizeBytes: number, start = 0): Buffer {
   const bytes = Buffer.allocUnsafe(sizeBytes)
   for (let at = 0; at < sizeBytes; at++) bytes[at] = ((at + start) * 7 + ((at + start) >> 8)) % 251

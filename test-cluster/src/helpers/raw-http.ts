@@ -11,7 +11,7 @@ export interface RawResponse {
 }
 
 const headEnd = '\r\n\r\n'
-/** Only ends what hangs: on a busy machine a thousand connections take a while. */
+/** Only guards against hangs: on a busy machine a thousand connections take a while. */
 const patienceMs = 60_000
 
 export function headerOf({ headers }: RawResponse, name: string): string | undefined {
@@ -43,8 +43,8 @@ export class RawConnection {
   }
 
   /**
-   * The connection stays open until the test ends, unless it is closed before. `from` is the client's address: all that begin with
-   * 127 belong to this machine.
+   * The connection stays open until the test ends, unless it is closed before. `from` is the client's address: all of
+   * 127.0.0.0/8 is local.
    */
   static async open(port: number, { from }: { from?: string } = {}): Promise<RawConnection> {
     const connection = new RawConnection(await connectTo(port, from))
@@ -160,7 +160,7 @@ function parseChunked(parts: RawResponse, bytes: Buffer, bodyStart: number): Par
   }
 }
 
-/** Sends one request on its own connection and returns the answer. Throws when there is none. */
+/** Sends one request on its own connection and returns the response. Throws when there is none. */
 export async function requestOnce(
   port: number,
   bytes: Buffer | string,

@@ -5,7 +5,7 @@ import { onTestFinished } from 'vitest'
 import { ProcessOutput } from '../servers/process-output.js'
 import { builtCommand } from './built-command.js'
 
-/** Only ends what hangs. */
+/** Only guards against hangs. */
 const limitMs = 180_000
 
 export interface CommandOptions {

@@ -6,7 +6,7 @@ import { temporaryDirectory } from './temporary-directory.js'
 
 export interface StoreNodeOptions {
   readonly id?: string
-  /** By default the whole disk may be used, and writes do not wait for it. */
+  /** By default the whole disk may be used, and writes are not synced. */
   readonly store?: Partial<StoreOptions>
   readonly daemon?: Partial<DaemonOptions>
 }
@@ -29,7 +29,7 @@ export class StoreNode {
   /** Runs on a free port until the test ends. */
   static async start(options: StoreNodeOptions = {}): Promise<StoreNode> {
     const node = new StoreNode(options)
-    // Nobody else may take it while the node is stopped.
+    // No other process may take the port while the node is stopped.
     node.#port = await freePort()
     await node.restart()
     return node

@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from 'node:net'
 import { listenOnFreePort } from './listen-on-free-port.js'
 
-/** Passes data on between the two sockets, and may change it. */
+/** Forwards data between the two sockets, and may change it. */
 export type PassOn = (client: Socket, server: Socket) => void
 
 /** A proxy in front of a server of this machine. It runs until the test ends. */
@@ -31,7 +31,7 @@ export class TcpProxy {
     return `http://127.0.0.1:${this.port}`
   }
 
-  /** Ends all connections with a reset. With `refuse` it also ends new ones at once, until accept(). */
+  /** Resets all connections. With `refuse` it also closes new ones at once, until accept(). */
   cut({ refuse = false } = {}): void {
     this.#refuses = refuse
     for (const socket of this.#sockets) socket.resetAndDestroy()

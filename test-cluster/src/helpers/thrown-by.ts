@@ -1,4 +1,4 @@
-/** What all errors of our packages have. */
+/** The fields that all errors of our packages share. */
 export interface CodedError extends Error {
   readonly code: string
   readonly details: Readonly<Record<string, unknown>>

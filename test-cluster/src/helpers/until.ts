@@ -1,8 +1,8 @@
 const lookAgainMs = 5
 
 /**
- * Resolves when `holds` is true. Rejects after `limitMs`, with the last error of `holds` as its cause. The limit only ends what
- * hangs.
+ * Resolves when `holds` is true. Rejects after `limitMs`, with the last error of `holds` as its cause. The limit only guards
+ * against hangs.
  */
 export async function until(
   holds: () => boolean | Promise<boolean>,

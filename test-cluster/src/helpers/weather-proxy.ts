@@ -1,11 +1,11 @@
-// A proxy before a store, which can do to connections what networks do to them.
+// A proxy in front of a store that injects network faults.
 import type { Socket } from 'node:net'
 import { TcpProxy } from './tcp-proxy.js'
 
 export interface Weather {
-  /** Called for each connection: after how many bytes it is cut, both ways together; undefined: never. */
+  /** Called for each connection: after how many bytes it is cut, counting both directions; undefined: never. */
   cutAfterBytes?: () => number | undefined
-  /** Connections are taken, but nothing passes. */
+  /** Connections are accepted, but no data is forwarded. */
   silent?: boolean
   /** Changes what the store sends. */
   onAnswer?: (chunk: Buffer) => Buffer
@@ -13,7 +13,7 @@ export interface Weather {
 
 export class WeatherProxy {
   weather: Weather = {}
-  /** What went to the store. */
+  /** The data sent to the store. */
   toStoreBytes = 0
   #proxy: TcpProxy | undefined
 
@@ -29,7 +29,7 @@ export class WeatherProxy {
     return this.#proxy?.port ?? 0
   }
 
-  /** Ends every connection there is. */
+  /** Closes all connections. */
   cut(): void {
     this.#proxy?.cut()
   }

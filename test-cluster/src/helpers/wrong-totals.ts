@@ -1,4 +1,4 @@
-/** The metrics in a text for Prometheus that count since the start and are no counters, or the other way round. */
+/** The metrics in a Prometheus text that are cumulative but not typed as counters, or vice versa. */
 export function wrongTotals(text: string): string[] {
   const families = [...text.matchAll(/^# HELP (backpack_\S+) (.*)\n# TYPE \S+ (\S+)$/gm)]
   return families.flatMap(([, name = '', help = '', type]) => {

@@ -16,7 +16,7 @@ let tried = 0
 export async function freePort(): Promise<number> {
   for (let tries = 0; tries < ports; tries++) {
     const port = firstPort + ((process.pid * portsBetweenProcesses + tried++) % ports)
-    // In this order: to try a port takes it for a moment, and its owner may be starting a server there.
+    // In this order: probing a port binds it for a moment, and its owner may be starting a server there.
     if ((await reserve(port)) && (await isFree(port))) return port
   }
   throw new Error(`Somebody listens on each port from ${firstPort} to ${firstPort + ports - 1}`)

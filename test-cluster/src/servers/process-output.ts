@@ -7,7 +7,7 @@ const charactersMax = 4 * 1024 * 1024
 const patienceMs = 60_000
 
 export class ProcessOutput {
-  /** Only the end of the output is kept, also of `stderr`. */
+  /** Only the tail of the output is kept, also of `stderr`. */
   stdout = ''
   stderr = ''
   #ended = false

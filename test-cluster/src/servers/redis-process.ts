@@ -34,7 +34,7 @@ export class RedisProcess {
     this.#args = args
   }
 
-  /** Resolves when it answers. */
+  /** Resolves when it responds. */
   static async start(options: RedisOptions = {}): Promise<RedisProcess> {
     for (let tries = 1; ; tries++) {
       const redis = new RedisProcess(await freePort(), options)
@@ -84,7 +84,7 @@ export class RedisProcess {
     rmSync(join(this.#directory.path, 'appendonlydir'), { recursive: true, force: true })
   }
 
-  /** Stops the process without ending it. Its connections stay, but nothing is answered. */
+  /** Suspends the process. Its connections stay open, but it does not respond. */
   freeze(): void {
     this.#process?.kill('SIGSTOP')
   }
@@ -119,7 +119,7 @@ export class RedisProcess {
   }
 }
 
-/** Compares the pid, because another server may have taken the port and answer. */
+/** Compares the pid, because another server may have taken the port and respond. */
 function isAnsweredBy(pid: number, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write('INFO server\r\n'))

@@ -10,7 +10,7 @@ import { spawnGuarded } from './spawn-clean.js'
 /** A busy machine may take long. */
 const startMs = 60_000
 const stopMs = 15_000
-/** Asking more often takes the processor from the server that starts. */
+/** Polling more often takes CPU time from the starting server. */
 const askAgainMs = 20
 
 export interface ServerProcessOptions {
@@ -50,7 +50,7 @@ export class ServerProcess {
     return this.#child.exitCode
   }
 
-  /** Only the end of the output is kept, also of `stderr`. */
+  /** Only the tail of the output is kept, also of `stderr`. */
   get stdout(): string {
     return this.#output.stdout
   }

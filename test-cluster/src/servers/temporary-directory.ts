@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { ChildProcess } from 'node:child_process'
 import { spawnClean } from './spawn-clean.js'
 
-// Servers that were just killed may still write. So this repeats until the directory stays away.
+// Servers that were just killed may still write. So this repeats until the directory stays deleted.
 const removeWhenOwnerEnds = [
   'while read -r _; do :; done',
   'for _ in {1..50}; do',
@@ -32,7 +32,7 @@ export class TemporaryDirectory {
     try {
       rmSync(this.path, { recursive: true, force: true, maxRetries: 3 })
     } catch (error) {
-      // A server that was just killed wrote into it meanwhile. The keeper goes on until the directory stays away.
+      // A server that was just killed wrote into it meanwhile. The cleanup process retries until the directory stays deleted.
       if ((error as NodeJS.ErrnoException).code !== 'ENOTEMPTY') throw error
     } finally {
       this.#keeper?.stdin?.end()

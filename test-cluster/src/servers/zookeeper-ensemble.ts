@@ -80,7 +80,7 @@ export class ZooKeeperEnsemble {
     return this.#processes.get(id)?.running === true
   }
 
-  /** The id of the server that leads now. Undefined: none does. A single server leads itself. */
+  /** The id of the current leader. Undefined if there is none. A single server is its own leader. */
   async leader(): Promise<number | undefined> {
     for (const { id, port } of this.#members) {
       const mode = await askMode(port)

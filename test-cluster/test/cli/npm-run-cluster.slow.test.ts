@@ -20,7 +20,7 @@ describe('npm run cluster', () => {
   let temporary: string
   let server: ServerProcess | undefined
 
-  // Everything the cluster writes lies here, and so names it in its command lines.
+  // Everything the cluster writes is below this directory, so its path appears in the command lines.
   beforeEach(() => {
     temporary = mkdtempSync(join(tmpdir(), 'backpack-run-cluster-'))
   })

@@ -1,5 +1,5 @@
 // Any process of three servers is killed, or a whole server, while photos change and stores compact. Nothing acknowledged is lost,
-// and all copies become equal without anybody's help.
+// and all copies converge without intervention.
 // @module-tag redis
 // @module-tag zookeeper
 import { expect, onTestFinished, test } from 'vitest'
@@ -17,13 +17,13 @@ const limitMs = fullFaults ? 7_200_000 : 600_000
 const equalMsMax = 120_000
 const changesPerKill = 40
 const clients = 6
-/** The first kills take one of each kind. */
+/** The first kills hit one process of each kind. */
 const kinds = ['server', 'ZooKeeper', 'Redis', 'store', 'replicator', 'coordinator']
 const wholeServerEvery = 25
-/** While a process starts, it needs the processor more than the clients do. */
+/** While a process starts, it needs the CPU more than the clients do. */
 const restMs = 300
 
-test('no kill takes what was acknowledged, and all copies become equal', { timeout: limitMs }, async () => {
+test('no kill loses an acknowledged write, and all copies converge', { timeout: limitMs }, async () => {
   const random = printedRandom('any kills')
   const kills = faultCount('kills of a process or a server', { short: kinds.length, full: 500 })
   const storeArguments = ['--reserve-bytes', '0', '--compact-grace', '1s']
@@ -77,7 +77,7 @@ function chooseVictim(cluster: TestCluster, random: SeededRandom, kill: number) 
   return { kind, victim, members: [victim] }
 }
 
-/** Repeats `step`, so many at once, until `work` has ended. */
+/** Repeats `step` with the given concurrency until `work` has ended. */
 async function repeatDuring<T>(work: Promise<T>, count: number, step: () => Promise<void>): Promise<T> {
   let isOver = false
   const repeating = Array.from({ length: count }, async () => {

@@ -1,4 +1,4 @@
-// A store loses its directory, or gets last week's, while the cluster is used. Its refill is killed again and again.
+// A store is wiped, or restored from last week's backup, while the cluster is in use. Its refill is killed repeatedly.
 // @module-tag redis
 // @module-tag zookeeper
 import { cpSync, rmSync } from 'node:fs'
@@ -20,7 +20,7 @@ const limitMs = fullFaults ? 900_000 : 180_000
 const copyAgeMs = 1_100
 const missedPhotoBytes = fullFaults ? 20_000 : 100_000
 const [deletedCount, keptCount] = fullFaults ? [20, 40] : [4, 4]
-/** Between two requests of a client, so that processes that start get the processor. */
+/** Pause between two requests of a client, so that starting processes get CPU time. */
 const restMs = fullFaults ? 5 : 100
 
 describe('a store of a cluster in use', () => {
@@ -95,7 +95,7 @@ describe('a store of a cluster in use', () => {
       await missed.several(count)
       // What only this store has would be lost with its directory.
       await untilEqual(cluster, limitMs)
-      // Copies need not take exactly the room that the originals took.
+      // Copies need not take exactly as much space as the originals.
       const wholeBytes = (await usedBytes()) - (count * missedPhotoBytes) / 10
 
       let isOver = false

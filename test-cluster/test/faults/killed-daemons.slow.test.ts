@@ -1,4 +1,4 @@
-// Coordinators and replicators killed in the middle of uploads: what was acknowledged ends on all nodes, nothing stays behind.
+// Coordinators and replicators are killed during uploads: every acknowledged upload reaches all nodes, and nothing is left behind.
 // @module-tag redis
 // @module-tag zookeeper
 import { readdirSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { printedRandom } from '../../src/helpers/seeded-random.js'
 
 const limitMs = fullFaults ? 1_800_000 : 240_000
 const copiedMs = 120_000
-/** Until the model has the sizes. Beside other tests, it only ends what hangs. */
+/** Until the model has the sizes. When run with other tests, it only guards against hangs. */
 const sizesMs = fullFaults ? 10_000 : 60_000
 
 interface ClusterAnswer {
@@ -43,7 +43,7 @@ describe('a cluster whose daemons are killed', () => {
     uploads.start(3)
     for (let kill = 0; kill < kills; kill++) {
       await uploads.untilMore(random.between(5, 10))
-      // The first kills take each daemon once.
+      // The first kills hit each daemon once.
       const victim = daemons[kill] ?? random.pick(daemons)
       await victim.kill()
       await victim.restart()

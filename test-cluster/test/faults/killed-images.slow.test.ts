@@ -1,4 +1,4 @@
-// Stores, the image server and its child processes are killed while sizes are made. Each size has one right answer, byte for byte.
+// Stores, the image server and its child processes are killed while variants are rendered. Each has one byte-exact correct result.
 // @module-tag linux
 // @module-tag redis
 // @module-tag zookeeper
@@ -17,7 +17,7 @@ import { passed } from '../helpers/at-once.js'
 
 const sizes = ['w=100', 'w=300&fm=webp', 'w=500&fit=clip&fm=png']
 
-test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () => {
+test('no partial image is ever served or stored', { timeout: 1_800_000 }, async () => {
   const kills = faultCount('kills while sizes are made', { short: 4, full: 60 })
   const random = printedRandom('kills of images')
   const cluster = await TestCluster.start({ shardCount: 1, redises: 1, coordinators: 1, replicators: 1 })
@@ -56,7 +56,7 @@ test('nothing half is ever served or stored', { timeout: 1_800_000 }, async () =
   let isRestarting = false
   const load = (async () => {
     for (let number = 0; !isOver; number++) {
-      // A process that starts needs the processor more than this client does.
+      // A starting process needs the CPU more than this client does.
       if (isRestarting && !fullFaults) await passed(500)
       if (!(await upload(String(number)))) continue
       names.push(String(number))

@@ -1,4 +1,4 @@
-// Large files, slow clients, too many of them, and a node that takes connections and never says a word.
+// Large files, slow clients, too many clients, and a node that accepts connections and never responds.
 // @module-tag linux
 // @module-tag redis
 // @module-tag zookeeper
@@ -21,7 +21,7 @@ const largeBytes = (fullFaults ? 1024 : 128) * mebibyte
 /** Above idle, for each process. */
 const memoryBytesMax = 150 * mebibyte
 const slowClients = 100
-/** More than a coordinator has places for. */
+/** More than a coordinator admits at once. */
 const connections = fullFaults ? 2_000 : 1_500
 const answerMs = 8_000
 
@@ -104,7 +104,7 @@ describe('a coordinator under load', () => {
     for (let client = 0; client < connections; client++) {
       const socket = open('GET /stats HTTP/1.1\r\nHost: x\r\n\r\n')
       socket.on('data', (data) => answers.push(data.toString()))
-      // A connection that has said nothing for a second gives way unanswered. So the first ones must not wait until all are open.
+      // A connection that is silent for a second is evicted without a response. So the first ones must not wait until all are open.
       if (client % 50 === 49) await once(socket, 'connect')
     }
     await until(() => answers.length >= connections, 'every connection was answered', limitMs)
@@ -119,7 +119,7 @@ describe('a coordinator under load', () => {
   })
 })
 
-describe('a shard with a node that accepts and never answers', () => {
+describe('a shard with a node that accepts and never responds', () => {
   let silent: Server
   const taken = new Set<Socket>()
 

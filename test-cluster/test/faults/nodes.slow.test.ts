@@ -1,4 +1,4 @@
-// Stores that are gone, stand still, or lost what they had.
+// Stores that are down, frozen or wiped.
 // @module-tag redis
 // @module-tag zookeeper
 import { rmSync } from 'node:fs'
@@ -84,7 +84,7 @@ describe('a cluster of two servers', () => {
       )
     const parked = async () => (await cluster.admin('queue', 'parked', '--json')).split('\n').filter(Boolean)
     await untilNothingWaits()
-    // What only the wiped store had can be copied by nobody: it is set aside, with the sources named.
+    // Blobs that only the wiped store had cannot be copied: their tasks are parked, with the sources named.
     for (const line of await parked()) expect(line).toMatch(/404/)
     const afterwards = new AcknowledgedUploads(cluster, 'afterwards')
     await afterwards.several(5)

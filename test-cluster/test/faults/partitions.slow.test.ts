@@ -1,4 +1,4 @@
-// The network to a store, to a server of the queue or to ZooKeeper is lost in one direction, in both, or refuses. Nobody waits long for it.
+// The network to a store, a queue server or ZooKeeper is cut in one direction or both, or refuses connections. Nothing waits long.
 // @module-tag redis
 // @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -19,7 +19,7 @@ const sessionsEndMs = 10_000
 const equalMsMax = 60_000
 const partitions: readonly Partition[] = ['both ways', 'requests lost', 'answers lost', 'refused']
 
-describe('a cluster whose network is torn', () => {
+describe('a cluster with a network partition', () => {
   let cluster: TestCluster
   let zookeeper: PartitionProxy
   const proxies: PartitionProxy[] = []

@@ -1,6 +1,6 @@
-// The queue's Redis servers killed, emptied, back with old data and all away, under uploads through real daemons. A later
+// The queue's Redis servers are killed, wiped, restored or all unreachable, during uploads through real daemons. A later
 // server waits a minute for its turn, so most of it runs with full counts only; packages/replicator/test/faults/lost-queue.slow.test.ts
-// shows the same with shorter turns, and what becomes of a node that is away for a day.
+// shows the same with shorter turns, and what happens to a node that is unreachable for a day.
 // @module-tag redis
 // @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -29,8 +29,8 @@ afterAll(async () => {
   await cluster.close()
 })
 
-describe('with all Redis servers away', () => {
-  // A claim that a frozen server runs when it thaws is in nobody's hands until its lease of half a minute ends.
+describe('with all Redis servers unreachable', () => {
+  // A claim that a frozen server executes when it resumes has no owner until its lease of half a minute expires.
   it.each(fullFaults ? (['killed', 'frozen'] as const) : (['killed'] as const))(
     'uploads are copied before their answer, or refused: servers %s',
     { timeout: limitMs },

@@ -1,4 +1,4 @@
-// Copies, overwrites and deletes in a healthy cluster, and beside a node that comes back. That shards are picked by their
+// Copies, overwrites and deletes in a healthy cluster, and with a node that recovers. That shards are picked by their
 // free ratio (25, 25, 50 % of 10,000 picks) is shown by packages/coordinator/test/placement/score-shards.test.ts.
 // @module-tag redis
 // @module-tag zookeeper
@@ -13,11 +13,11 @@ import { untilQueueDelivers, untilQueueEmpty } from '../helpers/redis-tasks.js'
 import { printedRandom, type SeededRandom } from '../../src/helpers/seeded-random.js'
 
 const limitMs = fullFaults ? 1_800_000 : 180_000
-/** Longer than the lease of a claim whose answer came too late. */
+/** Longer than the lease of a claim whose response came too late. */
 const copiedMs = 90_000
 const drainedMs = 90_000
 const mebibyte = 1024 * 1024
-/** The second store of shard 1 goes and comes back. */
+/** The second store of shard 1 goes down and comes back. */
 const [shardId, lostStore] = ['1', 3] as const
 
 describe('a healthy cluster of two servers', () => {

@@ -1,4 +1,4 @@
-// A cluster of the first release is upgraded daemon by daemon, in two orders, while it is used, and rolled back. Nothing is refused or lost.
+// A cluster of the first release is upgraded daemon by daemon, in two orders, under load, and rolled back. Nothing is rejected or lost.
 // @module-tag redis
 // @module-tag zookeeper
 import { execFileSync } from 'node:child_process'

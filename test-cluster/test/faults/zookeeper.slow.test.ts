@@ -1,4 +1,4 @@
-// ZooKeeper's leader killed, all of it away, sessions that expired: photos come and go all the same.
+// ZooKeeper's leader is killed, the whole ensemble is unreachable, sessions expire: photos are still written and read.
 // @module-tag redis
 // @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -17,7 +17,7 @@ interface Status {
   readonly daemons: readonly { readonly kind: string; readonly pid: number }[]
 }
 
-describe('a cluster with three servers of ZooKeeper', () => {
+describe('a cluster with three ZooKeeper servers', () => {
   let cluster: TestCluster
 
   const daemonsOf = async (kind: string) => {

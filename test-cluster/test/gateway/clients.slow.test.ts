@@ -1,4 +1,4 @@
-// Programs that people use on a gateway's signed links: curl, wget, ffprobe, and nginx as a proxy before it.
+// Programs that people use on a gateway's signed links: curl, wget, ffprobe, and nginx as a reverse proxy.
 // @module-tag curl
 // @module-tag ffmpeg
 // @module-tag nginx
@@ -14,7 +14,7 @@ import { startProxy } from '../helpers/nginx-before.js'
 import { curl, runClient } from '../helpers/run-client.js'
 import { SeededRandom } from '../../src/helpers/seeded-random.js'
 
-/** What browsers, proxies and shells like to change. */
+/** Characters that browsers, proxies and shells tend to change. */
 const oddName = 'holidays/a b+c&d=e%2F?f#é.bin'
 const sizeBytes = 3_000_000
 const partBytes = 1_234_567
@@ -108,7 +108,7 @@ describe('ffprobe', () => {
   it('finds its way in an mp4 whose index stands at the end', async () => {
     const mp4 = guarded.path('film.mp4')
     const picture = ['-f', 'lavfi', '-i', 'testsrc2=size=640x360:rate=25', '-t', '4']
-    // Without -movflags +faststart ffmpeg writes the index (moov) behind the film.
+    // Without -movflags +faststart ffmpeg writes the index (moov) after the video data.
     await runClient('ffmpeg', ['-loglevel', 'error', ...picture, '-c:v', 'mpeg4', '-q:v', '1', '-y', mp4])
     const film = readFileSync(mp4)
     expect(film.indexOf('moov')).toBeGreaterThan(film.length / 2)
@@ -122,12 +122,12 @@ describe('ffprobe', () => {
       streams: [{ codec_name: 'mpeg4', width: 640 }],
       format: { duration: '4.000000', size: String(film.length) },
     })
-    // It went there by a range, and did not read the film.
+    // It fetched the index with a range request, and did not read the video data.
     expect(stderr).toMatch(/Range: bytes=[1-9]\d{3,}-/)
   })
 })
 
-describe('nginx before the gateway', () => {
+describe('nginx in front of the gateway', () => {
   it('passes signed links on as they are, by HTTP and by HTTPS', async () => {
     const certificate = makeCertificate(guarded.path(''), 'server')
     await using proxy = await startProxy(guarded.cluster.gateway(1).port, certificate)

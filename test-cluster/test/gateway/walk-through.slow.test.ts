@@ -1,4 +1,4 @@
-// The life of a user: taken over from a bucket file, uploads, gives a link away, loses the right. On every coordinator.
+// The lifecycle of a user: is imported from a bucket file, uploads, shares a link, loses access. On every coordinator.
 // @module-tag curl
 // @module-tag redis
 // @module-tag zookeeper
@@ -30,7 +30,7 @@ describe('a user of a shard', () => {
     }
     await cluster.untilCopied(guardedShard, name)
 
-    // The same link is good at every gateway: hosts are not signed.
+    // The same link is valid at every gateway: hosts are not signed.
     const linkOf = async (user: string) => {
       return (await guarded.link({ name, user })).slice(cluster.gateway(1).url.length)
     }
@@ -39,7 +39,7 @@ describe('a user of a shard', () => {
       expect(await curl(base + links.reader)).toEqual({ status: 200, printed: 'hello' })
       expect(await curl(base + links.writer)).toEqual({ status: 200, printed: 'hello' })
     }
-    // The reader signs an upload himself; he has no right to it.
+    // The read-only user signs an upload without having the permission.
     await expect(guarded.link({ upload: true, name, user: reader.user })).rejects.toThrow('may not write')
 
     await guarded.importUsers(reader)

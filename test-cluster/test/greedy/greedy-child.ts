@@ -1,4 +1,4 @@
-// What runs in a GreedyProcess: an order a line.
+// The main program of a GreedyProcess: one command per line.
 import { createInterface } from 'node:readline'
 import { GreedyConnections } from './greedy-client.js'
 import { greedyClients } from './greedy-clients.js'

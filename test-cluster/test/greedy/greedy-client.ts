@@ -1,4 +1,4 @@
-// What a greedy client is made of.
+// The building blocks of a greedy client.
 import { connect, type Socket } from 'node:net'
 import type { Listener } from './listener.js'
 
@@ -9,7 +9,7 @@ export interface GreedyClient {
   begin(listener: Listener, connections: GreedyConnections): Promise<void>
 }
 
-/** Daemons tell clients apart by their addresses. All that begin with 127 belong to this machine. */
+/** Daemons distinguish clients by address. All of 127.0.0.0/8 is local. */
 const greedyAddress = '127.0.0.2'
 
 /** The connections of one greedy client. */
@@ -22,7 +22,7 @@ export class GreedyConnections {
     this.#port = port
   }
 
-  /** The daemon may close it at any time. Answers are thrown away as they come, unless the socket is paused. */
+  /** The daemon may close it at any time. Responses are discarded as they arrive, unless the socket is paused. */
   async open(): Promise<Socket> {
     const socket = connect({
       ...{ port: this.#port, host: '127.0.0.1', localAddress: greedyAddress },
@@ -37,14 +37,14 @@ export class GreedyConnections {
     return socket
   }
 
-  /** Opens so many, and begins each with the same bytes. */
+  /** Opens this many connections, and first sends the same bytes on each. */
   async openMany(count: number, bytes: string): Promise<readonly Socket[]> {
     const sockets = await Promise.all(Array.from({ length: count }, () => this.open()))
     for (const socket of sockets) socket.write(bytes)
     return sockets
   }
 
-  /** On so many connections, sends the bytes as fast as the daemon takes them. A closed connection is opened again. */
+  /** On this many connections, sends the bytes as fast as the daemon reads them. A closed connection is reopened. */
   flood(count: number, bytes: string): void {
     this.#repeat(count, async (socket) => {
       while (socket.writable) {
@@ -54,7 +54,7 @@ export class GreedyConnections {
     })
   }
 
-  /** So many at once: sends a request that ends its connection, reads the answer, and does it again. */
+  /** With the given concurrency: sends a request that closes its connection, reads the response, and repeats. */
   ask(count: number, request: string): void {
     this.#repeat(count, async (socket) => {
       socket.write(request)

@@ -1,4 +1,4 @@
-// One client cannot stop the others: while a greedy one does its worst, an honest one gets all its answers.
+// One client cannot block the others: while a greedy one misbehaves, an honest one gets all its responses.
 // @module-tag linux
 // @module-tag redis
 // @module-tag zookeeper
@@ -10,7 +10,7 @@ import { GreedyProcess } from './greedy-process.js'
 import { behaveWell } from './honest-client.js'
 import { Listener, type ListenerName, listenerNames, type ListenerPlace } from './listener.js'
 
-/** The short form needs no exact figures. BACKPACK_GREEDY_SECONDS says how long each greedy client is let loose. */
+/** The short form needs no exact figures. BACKPACK_GREEDY_SECONDS sets how long each greedy client runs. */
 const measuredMs = Number(process.env['BACKPACK_GREEDY_SECONDS'] ?? (fullFaults ? 5 : 0.15)) * 1_000
 
 let cluster: TestCluster

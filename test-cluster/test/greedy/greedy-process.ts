@@ -4,7 +4,7 @@ import { bundleSource } from '../../src/helpers/bundle-source.js'
 import { LineProcess } from '../../src/helpers/line-process.js'
 import type { ListenerPlace } from './listener.js'
 
-/** Begins with a greedy client, or ends the one that was begun. */
+/** Starts a greedy client, or stops the running one. */
 export type GreedyOrder = { readonly begin: string; readonly at: ListenerPlace } | { readonly begin?: never }
 
 export interface GreedyReply {

@@ -1,7 +1,7 @@
 import type { Listener } from './listener.js'
 
 const photoBytes = 2_000
-/** The first requests of a kind run code that is not compiled yet, and a client that has just begun brings all its connections. */
+/** The first requests of a kind run code that is not compiled yet, and a client that has just started opens all its connections. */
 const warmUpRounds = 10
 const requestsMin = 20
 

@@ -1,11 +1,11 @@
-// The listeners that clients can reach, and what is asked of each.
+// The listeners that clients can reach, and the requests for each.
 import { ClusterClient, type HttpAnswer, type HttpQuestion } from '../../src/cluster/cluster-client.js'
 
 export const listenerNames = ['store', 'coordinator', 'gateway'] as const
 
 export type ListenerName = (typeof listenerNames)[number]
 
-/** As one process tells it to another. */
+/** The form that is passed between processes. */
 export interface ListenerPlace {
   readonly name: ListenerName
   /** Without a trailing slash. */
@@ -13,13 +13,13 @@ export interface ListenerPlace {
 }
 
 interface Kind {
-  /** Uploads go to this address with the name behind it. */
+  /** Uploads go to this address with the name appended. */
   readonly uploads: string
-  /** The target of a photo, from the answer to its upload. */
+  /** The target of a photo, from the response to its upload. */
   readonly photo: (name: string, answer: HttpAnswer) => string
   /** Deletes the photo at a target. */
   readonly removal: (target: string) => HttpQuestion
-  /** The longest answer that the daemon makes by itself. */
+  /** The longest response that the daemon generates itself. */
   readonly list: string
   /** How many connections one client may have. */
   readonly connectionsMax: number
@@ -97,7 +97,7 @@ export class Listener {
     await this.ask(kinds[this.#place.name].removal(target))
   }
 
-  /** Each request has a connection of its own. Rejects unless the answer is a success. */
+  /** Each request has its own connection. Rejects unless the response is a success. */
   async ask(question: HttpQuestion): Promise<HttpAnswer> {
     const answer = await this.#client.ask(this.#place.url, question)
     if (answer.status >= 300) {

@@ -1,4 +1,4 @@
-// Uploads that go on while things happen to a cluster: what was acknowledged is kept, to be looked for afterwards.
+// Uploads that continue while faults hit a cluster. Acknowledged ones are recorded, to be verified afterwards.
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect } from 'vitest'
 import { pathOf, type HttpAnswer } from '../../src/cluster/cluster-client.js'
@@ -7,18 +7,18 @@ import { fullFaults } from '../../src/helpers/fault-count.js'
 import { until } from '../../src/helpers/until.js'
 import { untilQueueDelivers } from './redis-tasks.js'
 
-/** With short counts, the pause of a client while no test waits for uploads. It leaves the processor to servers that start. */
+/** With short counts, the pause of a client while no test waits for uploads. It leaves CPU time to starting servers. */
 const idlePauseMs = 250
 
 export interface Acknowledged {
   readonly name: string
   readonly shardId: string
   readonly etag: string
-  /** Made before the answer, the first included. */
+  /** Made before the response, the first included. */
   readonly copies: number
   /** Undefined: its content is its name. */
   readonly bytes: number | undefined
-  /** When it was asked for, and when it was answered, on the clock of performance.now(). */
+  /** The times of the request and of the response, by performance.now(). */
   readonly askedAtMs: number
   readonly answeredAtMs: number
 }
@@ -29,7 +29,7 @@ export const oneCopy: Readonly<Record<string, string>> = { 'X-Backpack-Copies': 
 export interface UploadsOptions {
   /** Of each upload. Default: none, so that all nodes get it at once. */
   readonly headers?: () => Readonly<Record<string, string>>
-  /** Ids of the coordinators, in turn; default: all of them. */
+  /** Ids of the coordinators, used round-robin; default: all of them. */
   readonly through?: readonly number[]
   /** Default: the name is the content. */
   readonly sizeBytes?: () => number
@@ -38,10 +38,10 @@ export interface UploadsOptions {
 }
 
 export class AcknowledgedUploads implements AsyncDisposable {
-  /** Cut off before any answer. */
+  /** Cut off before any response. */
   broken = 0
   readonly acknowledged: Acknowledged[] = []
-  /** Answers other than 200, each with what it said. */
+  /** Responses other than 200, each with its text. */
   readonly refused: { readonly status: number; readonly text: string }[] = []
   readonly #cluster: TestCluster
   readonly #prefix: string
@@ -58,7 +58,7 @@ export class AcknowledgedUploads implements AsyncDisposable {
     this.#options = options
   }
 
-  /** So many at once until stop(), through the coordinators in turn. */
+  /** Uploads with the given concurrency until stop(), round-robin through the coordinators. */
   start(count: number): void {
     this.#stopped = false
     this.#uploading = Array.from({ length: count }, async () => {
@@ -69,7 +69,7 @@ export class AcknowledgedUploads implements AsyncDisposable {
     })
   }
 
-  /** After start(): uploads without pauses until `count` more are acknowledged. Others are under way when it resolves. */
+  /** After start(): uploads without pauses until `count` more are acknowledged. Others are in flight when it resolves. */
   async untilMore(count: number, limitMs?: number): Promise<void> {
     const goal = this.acknowledged.length + count
     this.#isAwaited = true
@@ -94,7 +94,7 @@ export class AcknowledgedUploads implements AsyncDisposable {
     for (let left = count; left > 0; left--) await this.one()
   }
 
-  /** A blob whose content is its name, again and again. */
+  /** A blob whose content is its name, repeated. */
   async one(headers = this.#options.headers?.() ?? {}): Promise<void> {
     const number = this.#count++
     const { through = [...this.#cluster.coordinators.keys()], sizeBytes, mayBreak = false } = this.#options
@@ -149,7 +149,7 @@ export class AcknowledgedUploads implements AsyncDisposable {
     }
   }
 
-  /** Those asked for in this time that were answered at all were answered with all copies made, and are there. */
+  /** Checks that uploads sent and acknowledged in this period had all their copies before the response, and are stored. */
   async expectCopiedDirectly(fromMs: number, toMs: number): Promise<number> {
     const direct = this.acknowledged.filter((each) => each.askedAtMs > fromMs && each.answeredAtMs < toMs)
     for (const each of direct) {

@@ -1,4 +1,4 @@
-/** Works off the items in their order, so many at once; rejects with the first failure once all work has ended. */
+/** Processes the items in order with the given concurrency; rejects with the first failure once all work has ended. */
 export async function atOnce<T>(
   count: number,
   items: readonly T[],
@@ -22,7 +22,7 @@ export async function atOnce<T>(
   if (failure !== undefined) throw failure.reason
 }
 
-/** For moments that chance decides. */
+/** For random timing. */
 export function passed(delayMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, delayMs))
 }

@@ -1,4 +1,4 @@
-// Clients that upload, overwrite, delete and read while a cluster is harmed, and a model of what each photo may be afterwards.
+// Clients that upload, overwrite, delete and read while faults hit a cluster, and a model of each photo's allowed states.
 import type { HttpAnswer, HttpQuestion } from '../../src/cluster/cluster-client.js'
 import type { TestCluster } from '../../src/cluster/test-cluster.js'
 import type { SeededRandom } from '../../src/helpers/seeded-random.js'
@@ -11,13 +11,13 @@ type Content = { readonly text: string; readonly sizeBytes: number } | 'deleted'
 interface Photo {
   readonly name: string
   readonly shardId: string
-  /** All that was asked for, in order. */
+  /** All requested changes, in order. */
   readonly contents: Content[]
-  /** The place of the last one that was acknowledged. Those after it may have happened or not. */
+  /** The index of the last acknowledged change. Later ones may or may not have been applied. */
   acknowledgedAt: number
 }
 
-/** Above 1 MiB a photo takes other ways through coordinators and stores. */
+/** Above 1 MiB a photo takes other code paths in coordinators and stores. */
 const largeBytes = 1_100_000
 
 export class ChangingPhotos {
@@ -43,7 +43,7 @@ export class ChangingPhotos {
   async step(): Promise<void> {
     const random = this.#random
     const { length } = this.#photos
-    // The copies of the latest photos may still be on their way.
+    // The copies of the latest photos may still be in flight.
     const from = random.chance(0.5) ? 0 : Math.max(0, length - 20)
     const [photo] = random.chance(0.4) ? [] : this.#photos.splice(random.between(from, length - 1), 1)
     if (photo === undefined) return this.#upload()
@@ -87,7 +87,7 @@ export class ChangingPhotos {
     this.counts[content === 'deleted' ? 'deletes' : 'overwrites']++
   }
 
-  /** A node that was away may still have an earlier version, so all of them are right here. */
+  /** A node that was unreachable may still have an earlier version, so all versions are accepted here. */
   async #read(photo: Photo): Promise<void> {
     const answer = await this.#ask({ path: `/${photo.shardId}:${photo.name}` })
     if (answer === undefined) return

@@ -3,7 +3,7 @@ import type { TestCluster } from '../../src/cluster/test-cluster.js'
 import { untilQueueDelivers } from './redis-tasks.js'
 
 const totalPath = `/-/digest?before=${2 ** 48}&total=1`
-/** A store makes one digest at a time, and replicators need some, too. */
+/** A store computes one digest at a time, and replicators request some, too. */
 const askEveryMs = 250
 
 /** Resolves when the nodes of each shard have the same photos and tombstones, acknowledged or not. Returns how many ms that took. */

@@ -1,4 +1,4 @@
-// A cluster with gateways whose shard 1 has an ACL, taken over from a bucket file as an admin does it.
+// A cluster with gateways whose shard 1 has an ACL, imported from a bucket file as an admin would.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { TemporaryDirectory } from '../../src/servers/temporary-directory.js'
@@ -22,9 +22,9 @@ export interface LinkWanted {
   readonly upload?: boolean
   readonly name: string
   readonly user?: string
-  /** From now on, as `30s` or `1h`. */
+  /** Relative to now, as `30s` or `1h`. */
   readonly expires?: string
-  /** What stands before it; default: gateway 1. */
+  /** The base URL of the link; default: gateway 1. */
   readonly base?: string
 }
 
@@ -63,7 +63,7 @@ export class GuardedCluster implements AsyncDisposable {
     return guarded
   }
 
-  /** For files of the test; goes with the cluster. */
+  /** For files of the test; removed with the cluster. */
   path(name: string): string {
     return join(this.#directory.path, name)
   }

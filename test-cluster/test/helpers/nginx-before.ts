@@ -1,4 +1,4 @@
-// nginx as people put it before a gateway: it takes HTTP and HTTPS, and passes on what it is asked.
+// nginx as a typical reverse proxy in front of a gateway: it accepts HTTP and HTTPS, and forwards the requests.
 import { join } from 'node:path'
 import { freePort } from '../../src/servers/free-port.js'
 import { NginxProcess } from '../../src/servers/nginx-process.js'

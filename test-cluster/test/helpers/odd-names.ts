@@ -35,7 +35,7 @@ export function oddNames(count: number, random: SeededRandom): string[] {
   return [...names]
 }
 
-/** The shortest spelling in a request target: only what may not stand there is escaped. */
+/** The shortest encoding in a request target: only characters that are not allowed there are escaped. */
 export function sparePathOf(name: string): string {
   return `/${encodeURI(name).replaceAll('#', '%23')}`
 }

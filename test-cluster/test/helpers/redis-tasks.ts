@@ -6,7 +6,7 @@ import type { TestCluster } from '../../src/cluster/test-cluster.js'
 import { fullFaults } from '../../src/helpers/fault-count.js'
 import type { RedisProcess } from '../../src/servers/redis-process.js'
 
-/** Only ends what hangs. */
+/** Only guards against hangs. */
 const responseMsMax = 60_000
 const advanceEveryMs = 2_000
 const advanceByMs = 60_000
@@ -49,7 +49,7 @@ export function untilQueueDelivers(
   return pollUntil(advanceAndCheck, what, limitMs)
 }
 
-/** The tasks on each server of the queue, whether due, leased or for later. Parked ones are not counted. */
+/** The tasks on each server of the queue, whether due, leased or delayed. Parked ones are not counted. */
 export function queuedTasks(cluster: TestCluster): Promise<number[]> {
   const { queueKey } = cluster
   const count = async (client: Redis) => {

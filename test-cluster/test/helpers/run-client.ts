@@ -1,6 +1,6 @@
 import { runProgram } from '../../src/servers/run-program.js'
 
-/** What a program of the machine printed; rejects, with what it said, when it fails. */
+/** The output of an installed program; rejects with its output when it fails. */
 export async function runClient(
   program: string,
   args: readonly string[],

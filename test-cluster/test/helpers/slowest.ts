@@ -1,6 +1,6 @@
 import type { AcknowledgedUploads } from './acknowledged-uploads.js'
 
-/** From asking to the answer, of the acknowledged upload that took longest. */
+/** The latency of the slowest acknowledged upload. */
 export function slowestMs({ acknowledged }: AcknowledgedUploads): number {
   return acknowledged.reduce((most, each) => Math.max(most, each.answeredAtMs - each.askedAtMs), 0)
 }

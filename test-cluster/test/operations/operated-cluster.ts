@@ -1,4 +1,4 @@
-// The cluster of docs/operations-cluster.md: its machines, units of systemd, directories and addresses, and photos to look for.
+// The cluster of docs/operations-cluster.md: its machines, systemd units, directories and addresses, and photos to verify.
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'
@@ -29,7 +29,7 @@ export class OperatedCluster {
   readonly cluster: TestCluster
   readonly photos: Photo[] = []
   readonly #directory = new TemporaryDirectory()
-  /** What stands on the page, such as `http://two:10004`, and what it is here. */
+  /** Maps text on the page, such as `http://two:10004`, to its replacement in the test. */
   readonly #here = new Map<string, string>()
   /** By the port on the page. */
   readonly #stores = new Map<number, Daemon>()
@@ -53,7 +53,7 @@ export class OperatedCluster {
     this.#directory.remove()
   }
 
-  /** Where a path of the page is. */
+  /** The real location of a path on the page. */
   path(path: string): string {
     return join(this.#directory.path, path)
   }
@@ -64,7 +64,7 @@ export class OperatedCluster {
     return store
   }
 
-  /** From now on, the page's `address` leads there. */
+  /** From now on, the page's `address` maps to the given one. */
   lead(address: string, there: string): void {
     this.#here.set(address, there)
   }
@@ -129,7 +129,7 @@ export class OperatedCluster {
     return Array.from(new Set(await Promise.all(statuses)))
   }
 
-  /** What the page calls the end of every procedure, and all photos on all nodes. */
+  /** Checks the state that the page requires after every procedure, and that all photos are on all nodes. */
   async expectAllWell(): Promise<void> {
     const isWell = async () => {
       const text = await this.status()

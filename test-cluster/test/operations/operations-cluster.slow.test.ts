@@ -13,10 +13,10 @@ import { OperatedCluster, sections } from './operated-cluster.js'
 const limitMs = 10 * 60_000
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 1_100
-/** Leaves the processor to the stores that start. */
+/** Leaves CPU time to starting stores. */
 const readPauseMs = 100
 
-/** As a new disk at this mount point. */
+/** Simulates a new disk at this mount point. */
 function empty(directory: string): void {
   rmSync(directory, { recursive: true })
   mkdirSync(directory)
@@ -51,7 +51,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     expect(await operated.run('Back up', save)).toBe('Saved 6 servers and 3 shards\n')
   }
 
-  test('all is well', async () => {
+  test('the cluster is reported healthy', async () => {
     await operated.upload('first')
     await operated.expectAllWell()
     const [status = '', doctor = ''] = sections.get('Is all well?') ?? []
@@ -59,7 +59,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await expect.poll(() => operated.runCommand(doctor)).toMatch(/^ok +model /m)
   })
 
-  test('a lost disk is filled again', async () => {
+  test('a lost disk is refilled', async () => {
     await operated.uploadEverywhere('before-a-lost-disk')
     const store = operated.store(10_004)
     await store.kill()
@@ -73,7 +73,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.expectAllWell()
   })
 
-  test('a disk is changed without a photo that lacks a copy', async () => {
+  test('a disk is replaced without any photo lacking a copy', async () => {
     const commands = sections.get('A lost disk') ?? []
     const copy = commands.indexOf('mountpoint /mnt/new')
     const stop = commands.indexOf('systemctl stop backpack-store@10004', copy)
@@ -107,7 +107,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     expect(await operated.run('A lost machine', elsewhere)).toContain('server 4 has everything')
     await operated.expectAllWell()
     await operated.runCommand('systemctl start backpack-store@10004')
-    // It still has the photos of server 4, so it may have its place again.
+    // It still has the photos of server 4, so it may take that role again.
     await operated.runCommand('npx backpack-cluster server replace 4 http://two:10004')
     await operated.runCommand('npx backpack-cluster repair --node 4 --watch')
   })
@@ -159,7 +159,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.expectAllWell()
   })
 
-  test('a node is put back from its backup', async () => {
+  test('a node is restored from its backup', async () => {
     const { cluster } = operated
     const gone = await operated.uploadEverywhere('deleted-after-the-backup')
     await backUp([10_001])
@@ -174,7 +174,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.expectAllWell()
   })
 
-  test('everything is put back', async () => {
+  test('the whole cluster is restored', async () => {
     const { cluster } = operated
     const gone = await operated.uploadEverywhere('deleted-after-the-backup-of-all')
     await backUp([10_001, 10_002, 10_003])
@@ -215,7 +215,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.expectAllWell()
   })
 
-  test('a cluster goes back to the release before', async () => {
+  test('a cluster is rolled back to the previous release', async () => {
     await operated.run('Roll back')
     await operated.expectAllWell()
     await operated.runCommand('# On two')
@@ -225,7 +225,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.expectAllWell()
   })
 
-  test('a new shard takes photos', async () => {
+  test('a new shard accepts photos', async () => {
     await operated.run('More room')
     expect(await operated.status()).toMatch(/^ +4 +rw/m)
     const isUsed = async () => (await operated.upload('more', 10)).some(({ shardId }) => shardId === '4')

@@ -1,7 +1,7 @@
 // Which processes there are, as /proc says.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
-/** A process that has ended and was not yet asked about by its parent (a zombie) does not run. */
+/** A process that has exited but was not yet reaped by its parent (a zombie) does not count as running. */
 export function isAlive(pid: number): boolean {
   const status = `/proc/${pid}/status`
   try {

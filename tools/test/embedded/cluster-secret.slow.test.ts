@@ -1,4 +1,4 @@
-// `npm start` with a cluster secret: its stores take writes only from its own coordinator and replicator.
+// `npm start` with a cluster secret: its stores accept writes only from its own coordinator and replicator.
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest'
 const bin = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'bin', 'embedded.cjs')
 const limitMs = 120_000
 
-test('with a secret uploads are copied, and the stores refuse everybody else', async () => {
+test('with a secret uploads are copied, and the stores reject all other clients', async () => {
   const directory = temporaryDirectory()
   const secretFile = join(directory, 'secret')
   writeFileSync(secretFile, 'correct horse battery staple\n')
@@ -36,7 +36,7 @@ test('with a secret uploads are copied, and the stores refuse everybody else', a
   expect((await fetch(`${url}1:hi.txt`, { method: 'DELETE' })).status).toBe(204)
 })
 
-test('for everybody on the network it says how to try it from this machine', async () => {
+test('when it listens on all interfaces, it prints how to try it from this machine', async () => {
   const directory = temporaryDirectory()
   const options = ['--port', '0', '--store-port', '0', '--host', '0.0.0.0']
   const server = new ServerProcess(process.execPath, [bin, directory, ...options])

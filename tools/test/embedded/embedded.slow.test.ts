@@ -64,7 +64,7 @@ describe('while it runs', () => {
     await help.printed(/--compact-garbage[^[]*\[string\]\s*\[default: "25"\]/, limitMs)
   })
 
-  test('the address of a size that the console names gives one', async () => {
+  test('the variant URL that the console prints returns a variant', async () => {
     const [, photo = '', size = ''] = await server.printed(
       /curl -T cat\.jpg (\S+).*In any size: (\S+)\n/s,
       limitMs,
@@ -77,7 +77,7 @@ describe('while it runs', () => {
     expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([400, 100])
   })
 
-  test('a second process on the same directory is refused with the pid of the first', async () => {
+  test('a second process on the same directory is rejected with the pid of the first', async () => {
     const { url } = await urlsOf(server)
     const second = start(directory)
     await second.ended()
@@ -87,7 +87,7 @@ describe('while it runs', () => {
   })
 })
 
-test('the bucket that the console names takes a photo, and has it after Ctrl-C and the next start', async () => {
+test('the bucket that the console prints accepts a photo, and still has it after Ctrl-C and a restart', async () => {
   const directory = temporaryDirectory()
   const addressIn = async (server: ServerProcess) =>
     (await server.printed(/curl -T cat\.jpg (\S+\/photos\/cat\.jpg)/, limitMs))[1]!
@@ -99,7 +99,7 @@ test('the bucket that the console names takes a photo, and has it after Ctrl-C a
   expect(await (await fetch(await addressIn(start(directory)))).text()).toBe('meow')
 })
 
-test('the console names the page, problems as they arise, and when they are over', async () => {
+test('the console reports the page, problems as they arise, and when they are resolved', async () => {
   const directory = temporaryDirectory()
   const server = start(directory, '--capacity', '100kb')
   const { url } = await urlsOf(server)
@@ -166,7 +166,7 @@ test.each([
   expect((await readCluster(tree)).buckets.size).toBe(0)
 })
 
-test('a directory that holds one single store is refused with what to do', async () => {
+test('a directory that holds a single store is rejected with advice', async () => {
   const directory = temporaryDirectory()
   mkdirSync(join(directory, 'volumes'))
   writeFileSync(join(directory, 'store.json'), '{}')

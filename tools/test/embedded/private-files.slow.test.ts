@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 const bin = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'bin', 'embedded.cjs')
 const limitMs = 120_000
 
-test('only its own user can read the data of `npm start`, also if everybody could', async () => {
+test('only its owner can read the data of `npm start`, even if it was world-readable before', async () => {
   const directory = join(temporaryDirectory(), 'data')
   for (const name of ['before', 'after']) {
     const server = new ServerProcess(process.execPath, [bin, directory, '--port', '0', '--store-port', '0'])

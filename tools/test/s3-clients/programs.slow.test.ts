@@ -47,7 +47,7 @@ test('restic backs up into a bucket, checks and restores', async () => {
   await reader.type('diff -r pictures restored/pictures')
 })
 
-test('a bucket comes back from the backup of rclone and restic', async () => {
+test('a bucket is restored from the backups of rclone and restic', async () => {
   const reader = await Reader.start()
   await reader.follow('rclone')
   for (const before of ['=', 'restored'])

@@ -1,4 +1,4 @@
-// Somebody who follows docs/works-with.md: the cluster of `npm start`, a key, and a home with the files of the page.
+// Simulates a reader of docs/works-with.md: the cluster of `npm start`, a key, and a home directory with the page's files.
 import { readPage, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -20,7 +20,7 @@ const foreignVariable = /^((AWS|RCLONE|RESTIC|S3CMD|XDG)_\w+|\w+_proxy)$/i
 
 export class Reader {
   readonly home = temporaryDirectory()
-  /** What stands on the page, and what it is here. */
+  /** Maps text on the page to its replacement in the test. */
   readonly here = new Map<string, string>()
   readonly #exports: string[] = []
 
@@ -64,7 +64,7 @@ export class Reader {
     fs.writeFileSync(path, contents)
   }
 
-  /** Types the commands of a section. Returns what they printed. */
+  /** Runs the commands of a section. Returns their output. */
   async follow(heading: string, name = page): Promise<string> {
     const commands = readPage(name).get(heading) ?? []
     expect(commands).not.toEqual([])

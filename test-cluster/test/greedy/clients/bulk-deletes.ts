@@ -1,6 +1,6 @@
 import type { GreedyClient } from '../greedy-client.js'
 
-/** Lists of keys to delete that never end. Only the gateway takes any. */
+/** Lists of keys to delete that never end. Only the gateway accepts such lists. */
 export const bulkDeletes: GreedyClient = {
   name: 'bulk deletes',
   async begin(_listener, connections) {

@@ -1,7 +1,7 @@
 import { fullFaults } from '../../../src/helpers/fault-count.js'
 import type { GreedyClient } from '../greedy-client.js'
 
-/** More connections than the daemon gives to one client. None of them ever says a word. */
+/** More connections than the daemon allows one client. None of them ever sends anything. */
 export const idleConnections: GreedyClient = {
   name: 'idle connections',
   async begin(listener, connections) {

@@ -1,6 +1,6 @@
 import type { GreedyClient } from '../greedy-client.js'
 
-/** Asks for the longest list again and again. */
+/** Requests the longest list repeatedly. */
 export const manyLists: GreedyClient = {
   name: 'many lists',
   async begin(listener, connections) {

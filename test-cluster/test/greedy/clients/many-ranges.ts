@@ -1,6 +1,6 @@
 import type { GreedyClient } from '../greedy-client.js'
 
-/** As many small parts of a photo as one header takes. */
+/** As many small ranges of a photo as fit in one header. */
 const ranges = Array.from({ length: 1_000 }, (_, at) => `${at * 2}-${at * 2}`).join(',')
 
 export const manyRanges: GreedyClient = {

@@ -1,6 +1,6 @@
 import type { GreedyClient } from '../greedy-client.js'
 
-/** Sends requests in a row on one connection, without a look at the answers. */
+/** Pipelines requests on one connection and ignores the responses. */
 export const pipelining: GreedyClient = {
   name: 'pipelining',
   async begin(listener, connections) {

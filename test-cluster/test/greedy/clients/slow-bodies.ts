@@ -1,6 +1,6 @@
 import type { GreedyClient } from '../greedy-client.js'
 
-/** More uploads than a daemon takes at once. They announce a megabyte and bring ten bytes a second. */
+/** More uploads than a daemon accepts at once. They announce a megabyte and send ten bytes a second. */
 export const slowBodies: GreedyClient = {
   name: 'slow bodies',
   async begin(listener, connections) {

@@ -7,13 +7,13 @@ import type { GreedyClient } from '../greedy-client.js'
  * for anybody.
  */
 const manyReaders = 340
-/** For the daemons that only pass a store's response on. */
+/** For the daemons that only forward a store's response. */
 const fewReaders = 32
-/** More than the kernel holds for a connection. */
+/** More than the kernel buffers for a connection. */
 const photoBytes = 12_000_000
 const bytesPerSecond = 2_048
 
-/** Readers of a large photo that take next to nothing of it. */
+/** Clients that request a large photo and read almost none of it. */
 export const slowReaders: GreedyClient = {
   name: 'slow readers',
   async begin(listener, connections) {
