@@ -1,4 +1,4 @@
-// What every command of the published packages says when it is run without arguments, in an empty directory.
+// What every command of the published packages prints when it is run without arguments, in an empty directory.
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFile } from 'node:child_process'
@@ -10,12 +10,12 @@ import { commandsOf, workspace } from './published-commands.js'
 
 const screen = { lines: 24, columns: 80 }
 const commands = commandsOf('store', 'coordinator', 'replicator')
-/** Those that need no daemon and no server. */
+/** The commands that need no daemon and no server. */
 const alone = ['add', 'list', 'dump-log', 'get-file-info', 'restore-from-log'].map(
   (name) => `backpack-${name}`,
 )
 
-/** Runs it as from a shell that has it in its path. */
+/** Runs the command as a shell with it on its PATH would. */
 async function introduce(command: string, cwd: string, env: Readonly<Record<string, string>> = {}) {
   const { code, stdout, stderr } = await runCommand(command, [], {
     cwd,
@@ -26,7 +26,7 @@ async function introduce(command: string, cwd: string, env: Readonly<Record<stri
 }
 
 test.each(commands)(
-  '%s says on one screen what it is and what to type next, and exits 1',
+  '%s prints on one screen what it is and what to type next, and exits 1',
   async (command) => {
     const directory = temporaryDirectory()
     const { code, stdout, stderr, toPaste } = await introduce(command, directory)
@@ -39,7 +39,7 @@ test.each(commands)(
   },
 )
 
-test.each(alone)('the lines that %s gives can be pasted as they are', async (command) => {
+test.each(alone)('the commands that %s suggests can be pasted unchanged', async (command) => {
   const cwd = temporaryDirectory()
   const { toPaste } = await introduce(command, cwd)
   const PATH = `${join(workspace, 'node_modules', '.bin')}:${process.env['PATH'] ?? ''}`
@@ -48,7 +48,7 @@ test.each(alone)('the lines that %s gives can be pasted as they are', async (com
   expect(stdout).not.toBe('')
 })
 
-test('whoever came through npx is given lines with npx', async () => {
+test('a command started through npx suggests commands with npx', async () => {
   const { toPaste } = await introduce('backpack', temporaryDirectory(), { npm_lifecycle_event: 'npx' })
   expect(toPaste.slice(0, 2)).toEqual([
     'npx backpack start',

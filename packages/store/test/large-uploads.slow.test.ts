@@ -1,4 +1,4 @@
-// Bodies above 1 MiB. If they come quickly, they are written once; otherwise they wait in a file.
+// Bodies above 1 MiB. If they arrive quickly, they are written once; otherwise they are spooled to a file.
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -17,7 +17,7 @@ import { patternBytes, request } from './server/corpus-request.js'
 
 const megabyte = 1_000_000
 
-/** Gives a body in parts, and waits for `goOn` in the middle. */
+/** Yields a body in chunks, and waits for `goOn` in the middle. */
 async function* inParts(data: Buffer, goOn?: () => Promise<void>) {
   const middle = Math.floor(data.length / 2)
   for (let at = 0; at < data.length; at += 50_000) {
@@ -26,7 +26,7 @@ async function* inParts(data: Buffer, goOn?: () => Promise<void>) {
   }
 }
 
-/** A store, and the files that wait in it. */
+/** A store, and its incoming files. */
 async function watchedStore(options: Parameters<typeof openStore>[0] = {}) {
   const path = temporaryDirectory()
   const store = await openStore({ path, ...options })
@@ -34,7 +34,7 @@ async function watchedStore(options: Parameters<typeof openStore>[0] = {}) {
   return { store, path, incoming }
 }
 
-test('the checksums of a body do not depend on how it comes', () => {
+test('the checksums of a body do not depend on how it arrives', () => {
   const random = new SeededRandom(7)
   for (const lengthBytes of [1, chunkBytes, 1024 * 1024, 1024 * 1024 + 1, 3 * megabyte]) {
     const data = random.bytes(lengthBytes)
@@ -55,7 +55,7 @@ test('the checksums of a body do not depend on how it comes', () => {
   }
 })
 
-test('a large body that comes quickly needs no file', async () => {
+test('a large body that arrives quickly needs no file', async () => {
   const { store, incoming } = await watchedStore()
   const data = patternBytes(3 * megabyte)
   const files: string[] = []
@@ -67,7 +67,7 @@ test('a large body that comes quickly needs no file', async () => {
   expect((await store.stats()).bodyMemoryBytes).toBe(0)
 })
 
-test('a large body that pauses goes on in a file, and gives its memory back', async () => {
+test('a large body that pauses is spooled to a file, and releases its memory', async () => {
   const skip = skippableTime('timers')
   const { store, path, incoming } = await watchedStore()
   const data = patternBytes(3 * megabyte)
@@ -86,7 +86,7 @@ test('a large body that pauses goes on in a file, and gives its memory back', as
   expect([incoming(), (await store.stats()).bodyMemoryBytes]).toEqual([[], 0])
 })
 
-test('a body that would take more than half of the memory goes through a file', async () => {
+test('a body that would take more than half of the memory is spooled to a file', async () => {
   const { store, incoming } = await watchedStore({ memoryBytesMax: 5 * megabyte })
   const data = patternBytes(3 * megabyte)
   const files: string[] = []
@@ -100,7 +100,7 @@ test('a body that would take more than half of the memory goes through a file', 
 test.each([
   ['before a file', false],
   ['in a file', true],
-])('a large body that breaks off %s leaves nothing', async (_, isLate) => {
+])('a large body that is interrupted %s leaves nothing', async (_, isLate) => {
   const skip = skippableTime('timers')
   const { store, incoming } = await watchedStore()
   const { usedBytes } = await store.stats()

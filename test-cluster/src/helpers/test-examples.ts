@@ -8,7 +8,7 @@ const run = promisify(execFile)
 const linesMax = 40
 
 /**
- * Tests the examples of a package. Each one must run, print what `outputs` says for its name, and stay short. They import the
+ * Tests the examples of a package. Each one must run, print the entry of `outputs` for its name, and stay short. They import the
  * built packages, as users do. The files in `shared` are not examples themselves.
  */
 export function testExamples(
@@ -19,7 +19,7 @@ export function testExamples(
   const folder = join(packageFolder, 'examples')
   const files = [...Object.keys(outputs), ...shared].sort()
 
-  test('every example is known here', () => {
+  test('every example is listed here', () => {
     expect(readdirSync(folder).sort()).toEqual(files)
   })
 

@@ -51,7 +51,7 @@ function hardeningOf(unit: string): string[] {
   return lines.split('\n')
 }
 
-/** The command refuses only the wrong log level that is added here, and starts nothing. */
+/** The command rejects only the invalid log level that is added here, and starts nothing. */
 async function expectAccepted(unit: string, variables: Variables): Promise<void> {
   const [command, args] = commandOf(unit, variables)
   const { code, stderr } = await runHosted(command, [...args, '--log-level', 'wrong'])
@@ -71,19 +71,19 @@ describe.each(units)('%s', (unit) => {
     expect(stderr.split('\n').filter((line) => line.includes('backpack'))).toEqual([])
   })
 
-  test('is as closed as the others', () => {
+  test('is hardened like the others', () => {
     const lines = hardeningOf(unit)
     expect(lines.length).toBeGreaterThan(20)
     expect(lines).toEqual(hardeningOf('backpack-store.service'))
   })
 
-  test('starts a command that its program takes', () => expectAccepted(unit, defaultsOf(unit)))
+  test('starts a command that its program accepts', () => expectAccepted(unit, defaultsOf(unit)))
 
   test('keeps running when the kernel kills a worker process, if it has any', () => {
     expect(read(unit).includes('\nOOMPolicy=continue\n')).toBe(unit !== 'backpack-replicator.service')
   })
 
-  test('refuses a comment after a value, and names the variable', async () => {
+  test('rejects a comment after a value, and names the variable', async () => {
     const defaults = defaultsOf(unit)
     // A path can contain #. With a comment it names no file, and the error says so.
     const names = Object.keys(defaults).filter((name) => /^BACKPACK_(?!.*_FILE$)/.test(name))
@@ -102,7 +102,7 @@ describe.each(units)('%s', (unit) => {
     }
   })
 
-  test('takes every line of its example for /etc/default', async () => {
+  test('accepts every line of its example for /etc/default', async () => {
     const example = unit.replace(/@?\.service$/, '.default')
     expect(existsSync(join(folder, example))).toBe(true)
     expect(read(unit)).toContain(`\nEnvironmentFile=-/etc/default/${example.replace('.default', '')}\n`)

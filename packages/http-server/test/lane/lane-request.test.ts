@@ -33,7 +33,7 @@ const wholes = [
 }))
 
 describe.each(wholes)('a $method', ({ method, whole, harmless }) => {
-  test('that is whole is taken and its name is decoded', () => {
+  test('that is complete is accepted and its name is decoded', () => {
     const parser = newParser()
     expect(parser.parse(whole)).toBe(true)
     expect(parser.nameText()).toBe('some name')
@@ -42,7 +42,7 @@ describe.each(wholes)('a $method', ({ method, whole, harmless }) => {
     expect(parser.contentType).toBe(method === 'PUT' ? 'image/png' : '')
   })
 
-  test('of which a part came is taken only if its head is whole, by a new parser and by one that knows its headers', () => {
+  test('that is partial is accepted only if its head is complete, by a new parser and by one that has cached its headers', () => {
     const knowing = newParser()
     knowing.parse(whole)
     const { bodyStart } = knowing
@@ -55,7 +55,7 @@ describe.each(wholes)('a $method', ({ method, whole, harmless }) => {
     }
   })
 
-  test('with more behind it is not taken', () => {
+  test('followed by more data is not accepted', () => {
     const knowing = newParser()
     knowing.parse(whole)
     for (const more of ['G', '\r', '\r\n', get('/x')]) {
@@ -65,7 +65,7 @@ describe.each(wholes)('a $method', ({ method, whole, harmless }) => {
     }
   })
 
-  test('with any flipped byte is as harmless as it was, or is not taken', () => {
+  test('with any flipped byte stays as harmless, or is not accepted', () => {
     for (let at = 0; at < whole.length; at++) {
       for (const flip of [0x01, 0x02, 0x20, 0x80]) {
         const bytes = Buffer.from(whole)

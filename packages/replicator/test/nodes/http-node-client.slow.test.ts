@@ -1,4 +1,4 @@
-// The client of the cluster's model against real stores: every answer that a store gives, as the port says it.
+// The cluster model's client against real stores: every store response, as the port presents it.
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { nameOfPath, pathOfName } from '@backpack/protocol'
 import { Readable } from 'node:stream'
@@ -50,13 +50,13 @@ test.each(names)('the name %j is put, found, read and deleted as itself', async 
   expect(await client.head(node, path)).toEqual({ outcome: 'deleted', version })
 })
 
-test('targets that are not what pathOfName makes reach the store as they are', async () => {
+test('request targets that pathOfName would not produce reach the store unchanged', async () => {
   const { node, store, client } = await begin()
   await client.put(node, '//a?b=1/../c', Buffer.from('x'), { sizeBytes: 1, ...image })
   expect((await store().get('/a?b=1/../c'))?.data.toString()).toBe('x')
 })
 
-test('a missing name is missing, for a delete too; a delete with a version is kept all the same', async () => {
+test('a missing name is reported as missing, also by a delete; a delete with a version is still stored', async () => {
   const { node, client } = await begin()
   expect(await client.get(node, '/no')).toEqual({ outcome: 'missing' })
   expect(await client.head(node, '/no')).toEqual({ outcome: 'missing' })
@@ -66,7 +66,7 @@ test('a missing name is missing, for a delete too; a delete with a version is ke
   expect(await client.head(node, '/no')).toEqual({ outcome: 'deleted', version })
 })
 
-test('a copy keeps its version, is stored once, and loses against what is newer', async () => {
+test('a copy keeps its version, is stored once, and loses to a newer version', async () => {
   const { node, client } = await begin()
   const [older, version, newer] = ['0180000000000001', '0180000000010001', '0180000000020001']
   const put = (text: string, of: string | undefined) =>
@@ -89,7 +89,7 @@ test('large bodies pass through whole, as streams and as bytes', async () => {
   expect((await store().get('stream'))?.data.equals(data)).toBe(true)
 })
 
-test('a store refuses with its code: an empty body, a reserved name, a version from the future, half a body', async () => {
+test('a store responds with its error code: an empty body, a reserved name, a version from the future, a truncated body', async () => {
   const { node, store, client } = await begin()
   const put = (path: string, options: { version?: string } = {}, body = Buffer.from('x')) =>
     client.put(node, path, body, { sizeBytes: body.length, ...image, ...options })
@@ -109,7 +109,7 @@ test('a store refuses with its code: an empty body, a reserved name, a version f
   expect(await store().head('a')).toBeUndefined()
 })
 
-test('a store says how it is; one that is stopped is away, and served again when it is back', async () => {
+test('a store reports its status; a stopped one is unreachable, and is used again when it is back', async () => {
   const { node, client } = await begin()
   expect(await client.getJson(node, '/-/ready')).toEqual({ ready: true })
   expect(await client.getJson(node, '/-/stats')).toMatchObject({ usedBytes: 0 })
@@ -119,7 +119,7 @@ test('a store says how it is; one that is stopped is away, and served again when
   expect(await client.head(node, '/a')).toEqual({ outcome: 'missing' })
 })
 
-test('many puts and gets at once go through few connections', async () => {
+test('many concurrent puts and gets go through few connections', async () => {
   const { node, client } = await begin()
   const numbers = Array.from({ length: 500 }, (_, number) => number)
   const options = { sizeBytes: 1000, ...image }

@@ -1,4 +1,4 @@
-// SIGTERM's way out: what is under way is finished, what is idle is closed, nothing new is taken.
+// Shutdown on SIGTERM: requests in flight finish, idle connections are closed, nothing new is accepted.
 import { isListening } from '@backpack/test-cluster/is-listening'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -8,7 +8,7 @@ import { lanes, runDaemon } from '../helpers/daemon.js'
 import { get, largeBytes, patternBytes, request } from './corpus-request.js'
 
 describe.each(lanes)('through the $lane', ({ fastLane }) => {
-  test('an upload and a download under way are finished, then their connections closed', async () => {
+  test('an upload and a download in flight are finished, then their connections closed', async () => {
     const { port, store, drain } = await runDaemon({ fastLane })
     const data = patternBytes(14_000_000)
     await store.put('large', data)
@@ -54,7 +54,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await Promise.all([unused.ended(), used.ended(), handedOver.ended()])
   })
 
-  test('a request behind an upload that is being drained is told that the daemon is not ready', async () => {
+  test('a request pipelined after an upload during a drain is told that the daemon is not ready', async () => {
     const { port, drain } = await runDaemon({ fastLane })
     expect((await requestOnce(port, get('/-/ready'))).body.toString()).toBe('{"ready":true}')
     const connection = await RawConnection.open(port)
@@ -71,7 +71,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await draining
   })
 
-  test('what does not end in time is cut off', async () => {
+  test('requests that do not finish in time are aborted', async () => {
     const { port, store, drain } = await runDaemon({ fastLane, limits: { drainMs: 100 } })
     const upload = await RawConnection.open(port)
     upload.write(request('PUT', '/never', 'Content-Length: 1000'))

@@ -1,4 +1,4 @@
-// A client that goes away in the middle of an upload leaves nothing behind.
+// A client that disconnects in the middle of an upload leaves nothing behind.
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ import { lanes, type RunningDaemon, runDaemon, untilDelivered } from '../helpers
 import { get, request } from './corpus-request.js'
 
 const megabyte = 1_000_000
-/** Too long to be what ends an upload in these tests. */
+/** Too long to expire during an upload in these tests. */
 const limits = { bodyWindowMs: 3_600_000, stalledMs: 3_600_000 }
 
 async function bodyMemoryBytes({ store }: RunningDaemon): Promise<number> {
@@ -29,7 +29,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
   test.each([
     ['in memory', 100_000],
     ['in a file', 8 * megabyte],
-  ])('a client gone in mid-upload leaves nothing (%s)', async (_, sizeBytes) => {
+  ])('a disconnect in mid-upload leaves nothing (%s)', async (_, sizeBytes) => {
     const daemon = await runDaemon({ fastLane, limits })
     const { usedBytes } = await daemon.store.stats()
     for (const leave of ['close', 'reset', 'end'] as const) {
@@ -47,7 +47,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect(stats.puts.count).toBe(0)
   })
 
-  test('a client gone in mid-overwrite leaves the old blob', async () => {
+  test('a disconnect in mid-overwrite leaves the old blob', async () => {
     const daemon = await runDaemon({ fastLane, limits })
     await daemon.store.put('kept', Buffer.from('old'))
     const { socket } = await beginUpload(daemon, 'kept', 4 * megabyte)
@@ -56,7 +56,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect((await requestOnce(daemon.port, get('/kept'))).body.toString()).toBe('old')
   })
 
-  test('a client gone while its upload waits for memory gives its turn away', async () => {
+  test('a client that disconnects while its upload waits for memory gives up its place in the queue', async () => {
     const storeOptions = { memoryBytesMax: 2 * 1024 * 1024, waitMsMax: 3_600_000 }
     const daemon = await runDaemon({ fastLane, limits, storeOptions })
     const holders = [await beginUpload(daemon, 'a', megabyte), await beginUpload(daemon, 'b', megabyte)]
@@ -75,7 +75,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect((await requestOnce(daemon.port, get('/c'))).status).toBe(404)
   })
 
-  test('a client gone in mid-download gives its memory back', async () => {
+  test('a disconnect in mid-download releases its memory', async () => {
     const daemon = await runDaemon({ fastLane, limits })
     await daemon.store.put('large', Buffer.alloc(14 * megabyte))
     const connection = await RawConnection.open(daemon.port)
@@ -86,7 +86,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await until(async () => (await bodyMemoryBytes(daemon)) === 0, 'the memory is free')
   })
 
-  test('clients gone at any moment of a download leave no memory taken', async () => {
+  test('disconnects at any moment of a download leak no memory', async () => {
     const daemon = await runDaemon({ fastLane, limits })
     await daemon.store.put('large', Buffer.alloc(3 * megabyte))
     const clients = faultCount('clients that leave a download', { short: 50, full: 500 })

@@ -1,4 +1,4 @@
-// The daemon's deadlines and bounds, shortened; each holds in both lanes.
+// The daemon's deadlines and limits, shortened; each applies on both paths.
 // @module-tag linux
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -8,20 +8,20 @@ import { lanes, runDaemon, untilDelivered } from '../helpers/daemon.js'
 import { get, put, request } from './corpus-request.js'
 import { openConnections } from './open-connections.js'
 
-/** Looks at deadlines often, so that the tests need not wait for them. */
+/** Checks deadlines often, so that the tests need not wait for them. */
 function run(fastLane: boolean, limits: Partial<HttpLimits>) {
   return runDaemon({ fastLane, limits: { checkEveryMs: 20, ...limits } })
 }
 
 describe.each(lanes)('through the $lane', ({ fastLane }) => {
-  test('a connection that says nothing is closed', async () => {
+  test('a connection that sends nothing is closed', async () => {
     const { port } = await run(fastLane, { headersMs: 200 })
     await (await RawConnection.open(port)).ended()
   })
 
-  test('headers that do not end in time get 408, though they go on coming', async () => {
+  test('headers that do not end in time get 408, though they keep arriving', async () => {
     const { port } = await run(fastLane, { headersMs: 300 })
-    // The fast lane closes a connection whose first byte is late. It goes by Date, and node:http does not.
+    // The fast path closes a connection whose first byte is late. It uses Date, and node:http does not.
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
     const connection = await RawConnection.open(port)
@@ -64,7 +64,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect((await requestOnce(daemon.port, get('/slow'))).status).toBe(404)
   })
 
-  test('a reader that stops reading is closed and gives its memory back', async () => {
+  test('a reader that stops reading is closed and releases its memory', async () => {
     const { port, store } = await run(fastLane, { stalledMs: 300 })
     await store.put('large', Buffer.alloc(14_000_000))
     await store.put('small', Buffer.alloc(1_000_000))
@@ -81,7 +81,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await until(async () => (await store.stats()).bodyMemoryBytes === 0, 'their memory is free')
   })
 
-  test('a reader that goes on, but too slowly, is closed', async () => {
+  test('a reader that continues too slowly is closed', async () => {
     const { port, store } = await run(fastLane, { answerBytesPerSecondMin: 100_000_000, answerWindowMs: 300 })
     await store.put('large', Buffer.alloc(30_000_000))
     const { socket } = await RawConnection.open(port)
@@ -92,7 +92,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await until(async () => (await openConnections(port)) === 0, 'it is closed')
   })
 
-  test('connections past the maximum get 503 if all are busy, health checks and other clients an answer', async () => {
+  test('connections past the maximum get 503 if all are busy, health checks and other clients a response', async () => {
     const daemon = await run(fastLane, { connectionsMax: 2 })
     const put = request('PUT', '/held', 'Content-Length: 4', 'Expect: 100-continue')
     const busy = [await RawConnection.open(daemon.port), await RawConnection.open(daemon.port)]
@@ -116,14 +116,14 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await daemon.drain()
   })
 
-  test('an idle connection gives way to a new one', async () => {
+  test('an idle connection is closed to make room for a new one', async () => {
     const { port, store } = await run(fastLane, { connectionsMax: 2 })
     await store.put('plain', Buffer.from('hello'))
     for (let count = 0; count < 5; count++) {
       const kept = await RawConnection.open(port)
       await until(async () => (await tryGet(port)) === 200, 'there is room')
       kept.write(get('/plain'))
-      // It was taken, gave way itself, or came while there was no room.
+      // It was accepted, was evicted itself, or arrived while there was no room.
       expect([200, undefined, 503]).toContain((await kept.read())?.status)
     }
   })
@@ -136,7 +136,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect([answer?.status, answer?.body.toString()]).toEqual([408, expect.stringContaining('BODY_TOO_SLOW')])
   })
 
-  test('an upload that waits for memory gets 503 when none comes free; another client has some left', async () => {
+  test('an upload that waits for memory gets 503 when none is released; another client has some left', async () => {
     const daemon = await runDaemon({
       fastLane,
       storeOptions: { memoryBytesMax: 2 * 1024 * 1024, waitMsMax: 50 },

@@ -1,5 +1,5 @@
-// Everything that is signed is good for one store, purpose, method, name, body and time. What was signed with any of them changed
-// is refused, in both lanes.
+// A signature is valid for one store, purpose, method, name, body and time. A request signed with any of them changed
+// is refused, on both paths.
 import {
   BodyMac,
   derivedKey,
@@ -134,11 +134,11 @@ test('a forged body has the CRC-32 of the signed one', () => {
 })
 
 describe.each(lanes)('in the $lane', ({ fastLane }) => {
-  test.each(things)('$what is good as it was signed, and for nothing else', async (thing) => {
+  test.each(things)('$what is valid as it was signed, and for nothing else', async (thing) => {
     const { method, by, body: sentBody, sign } = thing
     const daemon = await runDaemon({
       ...{ fastLane, refuseUnsignedReads: true },
-      // Both are being changed: the second line is good as well.
+      // Both are being rotated: the second line is valid as well.
       clusterSecret: `${clusterSecret}\n${newer}${clusterSecret}`,
       redirectToken: `${redirectToken}\n${newer}${redirectToken}`,
     })
@@ -173,7 +173,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
   })
 
   test.each([body, large])(
-    'a seal behind $length bytes is good for these, and for this request',
+    'a MAC after $length bytes is valid for those bytes and this request',
     async (data) => {
       const { store, port } = await runDaemon({ fastLane, clusterSecret })
       const secret = new Secret(clusterSecret)

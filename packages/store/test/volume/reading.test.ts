@@ -1,4 +1,4 @@
-// Every size of blob at which something in the engine changes, by every way of reading.
+// Every size of blob at which something in the engine changes, with every read method.
 import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
@@ -24,7 +24,7 @@ const sizes = [
 ]
 
 test.each(sizes)(
-  'a blob of %i bytes reads back by every way, before and after reopening',
+  'a blob of %i bytes reads back with every read method, before and after reopening',
   async (sizeBytes) => {
     const path = temporaryDirectory()
     let store = await openStore({ path })
@@ -73,7 +73,7 @@ test.each([
   })
 })
 
-test('a store that is closed says so, and closing again does no harm', async () => {
+test('a closed store reports that it is closed, and closing again does no harm', async () => {
   const store = await openStore()
   await store.put('x', Buffer.from('1'))
   await Promise.all([store.close(), store.close()])
@@ -87,7 +87,7 @@ test('a store that is closed says so, and closing again does no harm', async () 
   }
 })
 
-test('puts under way when the store is closed are either acknowledged and stored or refused', async () => {
+test('puts in flight when the store is closed are either acknowledged and stored or rejected', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path })
   const puts = Array.from({ length: 30 }, (_, at) => store.put(`${at}`, Buffer.from(`data ${at}`)))

@@ -40,7 +40,7 @@ interface TargetCase {
   open(): Promise<{ store: Store; target: ImportTarget }>
 }
 
-/** Both targets are to do the same. */
+/** Both targets must behave the same. */
 const targets: TargetCase[] = [
   {
     title: 'a data directory',
@@ -83,7 +83,7 @@ test.each(targets)('a tree is imported into $title with names, types and bytes',
 })
 
 test.each(targets)(
-  'a second import into $title leaves alone what is there and replaces what changed',
+  'a second import into $title skips existing blobs and replaces changed ones',
   async ({ open }) => {
     const { store, target } = await open()
     const root = makeTree()
@@ -112,7 +112,7 @@ test.each(targets)(
   },
 )
 
-test('links are skipped, names that cannot be are failures, the rest is imported, also what is empty', async () => {
+test('symlinks are skipped, invalid names fail, and the rest is imported, including empty files', async () => {
   const store = await openStore()
   const root = makeTree()
   symlinkSync(join(root, 'a.jpg'), join(root, 'link.jpg'))
@@ -140,13 +140,13 @@ test('links are skipped, names that cannot be are failures, the rest is imported
   expect((await store.get('empty'))?.data).toHaveLength(0)
 })
 
-test('a prefix stands before every name as it is', async () => {
+test('a prefix is prepended verbatim to every name', async () => {
   const store = await openStore()
   await runToEnd(new DirectorySource(makeTree(), { prefix: 'p-' }), new StoreTarget(store))
   expect((await store.get('p-a.jpg'))?.data.toString()).toBe('first')
 })
 
-test('an interrupted import stores whole blobs only, and the next one goes on', async () => {
+test('an interrupted import stores whole blobs only, and the next one resumes', async () => {
   const store = await openStore()
   const root = temporaryDirectory()
   for (let file = 0; file < 200; file++) writeFileSync(join(root, `f${file}`), Buffer.alloc(5_000, file))
@@ -176,7 +176,7 @@ test('an interrupted import stores whole blobs only, and the next one goes on', 
     expect(info.sizeBytes).toBe(info.name === 'a-large' ? 8_000_000 : 5_000)
   }
   const rest = await runToEnd(new DirectorySource(root), target, { verify: true })
-  // Small blobs that were under way are stored, though nobody counted them any more.
+  // Small blobs that were in flight are stored, though nobody counted them any more.
   expect(rest.summary.counts.present).toBeGreaterThanOrEqual(summary.counts.imported)
   expect(rest.summary.counts.present + rest.summary.counts.imported).toBe(201)
   expect(rest.summary.verified).toBe(201)
@@ -217,7 +217,7 @@ test('an error after which nothing could be stored ends the import at once', asy
   await expect(runToEnd(new DirectorySource(root), target)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
 })
 
-test('a file that is truncated while it is read is a failure of its own', async () => {
+test('a file that is truncated while it is read fails individually', async () => {
   const store = await openStore()
   const root = temporaryDirectory()
   writeFileSync(join(root, 'shrinks'), Buffer.alloc(2_000_000))
