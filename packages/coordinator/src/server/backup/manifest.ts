@@ -40,7 +40,7 @@ const contentsSchema = z.object({
     }),
   ),
   gaps: z.array(z.string()),
-  damage: z.array(z.string()),
+  damage: z.array(z.string()).default([]),
 })
 
 const fileSchema = z.union([
