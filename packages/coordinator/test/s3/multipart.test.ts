@@ -89,7 +89,8 @@ test('a page of ListParts reads about as many names as it has, and shows the las
   const requests = vi.spyOn(HttpNodeClient.prototype, 'getStream')
   onTestFinished(() => requests.mockRestore())
   expect(await page('max-parts=2&part-number-marker=9')).toBe('10 11 1 1 true')
-  const limits = requests.mock.calls.map(([, path]) => Number(/limit=(\d+)/.exec(path)?.[1]))
+  // The coordinator also requests statistics in the background.
+  const limits = requests.mock.calls.flatMap(([, path]) => /limit=(\d+)/.exec(path)?.[1] ?? []).map(Number)
   expect(limits).toHaveLength(1)
   expect(limits[0]).toBeLessThan(30)
   for (const text of ['xx', 'xxx', 'xxxx', 'xxxxx'])
