@@ -221,9 +221,6 @@ importers:
       '@backpack/command-line':
         specifier: workspace:*
         version: link:../command-line
-      '@backpack/gateway':
-        specifier: workspace:*
-        version: link:../gateway
       '@backpack/http-server':
         specifier: workspace:*
         version: link:../http-server
@@ -266,6 +263,9 @@ importers:
       '@types/cli-progress':
         specifier: ^3.11.6
         version: 3.11.6
+      '@types/mime-types':
+        specifier: ^3.0.1
+        version: 3.0.1
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
@@ -312,60 +312,6 @@ importers:
       zookeeper:
         specifier: ^7.3.0
         version: 7.3.0
-
-  packages/gateway:
-    devDependencies:
-      '@backpack/cluster-model':
-        specifier: workspace:*
-        version: link:../cluster-model
-      '@backpack/http-server':
-        specifier: workspace:*
-        version: link:../http-server
-      '@backpack/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@backpack/store-client':
-        specifier: workspace:*
-        version: link:../store-client
-      '@backpack/system':
-        specifier: workspace:*
-        version: link:../system
-      '@backpack/test-cluster':
-        specifier: workspace:*
-        version: link:../../test-cluster
-      '@fastify/send':
-        specifier: ^4.2.1
-        version: 4.2.1
-      '@types/mime-types':
-        specifier: ^3.0.1
-        version: 3.0.1
-      '@types/node':
-        specifier: ^20.19.0
-        version: 20.19.43
-      fast-check:
-        specifier: ^4.10.0
-        version: 4.10.2
-      fastify:
-        specifier: ^5.12.0
-        version: 5.12.8
-      file-type:
-        specifier: ^21.3.4
-        version: 21.3.4
-      mime-types:
-        specifier: ^3.0.2
-        version: 3.0.2
-      undici:
-        specifier: ~7.30.0
-        version: 7.30.2
-      vitest:
-        specifier: ~4.1.0
-        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
-      yaml:
-        specifier: ^2.9.1
-        version: 2.9.1
-      zod:
-        specifier: ^4.6.0
-        version: 4.6.7
 
   packages/http-server:
     devDependencies:

@@ -28,19 +28,9 @@ const siblingsAllowed = new Map([
   ['transfer', ['command-line', 'protocol', 'system', 'store-client']],
   ['store', ['command-line', 'http-server', 'protocol', 'system', 'store-client', 'transfer']],
   ['cluster-model', ['protocol', 'system']],
-  ['gateway', ['cluster-model', 'http-server', 'protocol', 'system', 'store-client']],
   [
     'coordinator',
-    [
-      'cluster-model',
-      'command-line',
-      'gateway',
-      'http-server',
-      'protocol',
-      'system',
-      'store-client',
-      'transfer',
-    ],
+    ['cluster-model', 'command-line', 'http-server', 'protocol', 'system', 'store-client', 'transfer'],
   ],
   ['replicator', ['cluster-model', 'command-line', 'http-server', 'protocol', 'system', 'store-client']],
 ])

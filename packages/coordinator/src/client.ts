@@ -4,8 +4,7 @@ export {
   GatewayClient,
   type GatewayClientOptions,
   type LinkOptions,
-  type LinkRequest,
-  signLink,
   type Uploaded,
   type UploadOptions,
-} from '@backpack/gateway'
+} from './client/gateway-client.js'
+export { type LinkRequest, signLink } from './client/sign-link.js'

@@ -27,7 +27,7 @@ import {
 } from './core/undelete/handle-undelete.js'
 import type { ShardVersions } from './core/undelete/merge-versions.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
-import type { GatewayListening } from '@backpack/gateway'
+import type { GatewayListening } from './api/gateway/start-gateway.js'
 import type { CoordinatorContext } from './core/context.js'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import type { ImageContext } from './api/images/image-context.js'

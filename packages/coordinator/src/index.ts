@@ -48,7 +48,7 @@ export type {
 export { Coordinator } from './coordinator.js'
 export type { ImageFacts, ImageLimits, ImageOptions } from './core/image-options.js'
 export type { PutBlobOptions } from './core/upload/put-options.js'
-export type { GatewayDoor, GatewayListening } from '@backpack/gateway'
+export type { GatewayDoor, GatewayListening } from './api/gateway/start-gateway.js'
 export type { DeleteReceipt } from './core/delete/handle-delete.js'
 export type { UndeleteReceipt } from './core/undelete/handle-undelete.js'
 export type { ShardVersion, ShardVersions } from './core/undelete/merge-versions.js'

@@ -13,7 +13,7 @@ import { chunkBytes } from '../src/engine/volume/needle-format.js'
 import { lanes, runDaemon } from './helpers/daemon.js'
 import { openStore } from './helpers/open-store.js'
 import { skippableTime } from './helpers/test-time.js'
-import { patternBytes, request } from './server/corpus-request.js'
+import { patternBytes, request } from './http/corpus-request.js'
 
 const megabyte = 1_000_000
 

@@ -1,13 +1,13 @@
 // Photos are deleted while their variants are requested.
 // @module-tag nginx
-import { signLink } from '@backpack/gateway'
+import { signLink } from '../../src/client/sign-link.js'
 import { StoredVariants, StoreRequests } from '@backpack/store-client'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { send } from '@backpack/test-cluster/http-request'
 import { setTimeout } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { keyOf, parseVariantText } from '../../src/api/images/variant.js'
-import { startTier } from '../cluster-cli/nginx/start-tier.js'
+import { startTier } from '../admin/nginx/start-tier.js'
 import { jpegOf, smallImages } from '../images/small-images.js'
 
 const cacheValidSeconds = 2

@@ -1,8 +1,8 @@
 // Every route of both listeners as the access table requests it, and how to detect whether it had an effect.
 import { readFileSync } from 'node:fs'
 import { send } from '@backpack/test-cluster/http-request'
-import { buildGateway } from '../../../gateway/src/build-gateway.js'
-import type { GatewayContext } from '../../../gateway/src/gateway-context.js'
+import { buildGateway } from '../../src/api/gateway/build-gateway.js'
+import type { GatewayContext } from '../../src/api/gateway/gateway-context.js'
 import { type AppContext, buildApp } from '../../src/api/status/own-routes.js'
 import { coordinatorLimits } from '../../src/core/limits.js'
 import type { SmallGateway } from './small-gateway.js'

@@ -17,7 +17,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { send } from '@backpack/test-cluster/http-request'
-import type { GatewayListening } from '@backpack/gateway'
+import type { GatewayListening } from '../../src/api/gateway/start-gateway.js'
 import { watchAccepted } from '../helpers/accepted-sockets.js'
 import { endlessNode } from '../helpers/false-node.js'
 

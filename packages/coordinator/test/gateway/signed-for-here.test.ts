@@ -1,7 +1,7 @@
 // A signature is valid for one photo of one bucket, for one purpose and time, at both listeners. The user has the same token in
 // every bucket here, so that nothing but the signed text can make a difference.
 import { send } from '@backpack/test-cluster/http-request'
-import { signLink } from '@backpack/gateway'
+import { signLink } from '../../src/client/sign-link.js'
 import { expect, test } from 'vitest'
 import { aclLine, smallGateway, tokenOf } from './small-gateway.js'
 

@@ -5,9 +5,7 @@ import { expect, test } from 'vitest'
 import { responseCatalogue } from '../../src/api/common/responses.js'
 
 /** The coordinator, and the private packages that throw for it. */
-const sources = ['coordinator', 'gateway', 'protocol'].map(
-  (name) => new URL(`../../../${name}/src/`, import.meta.url),
-)
+const sources = ['coordinator', 'protocol'].map((name) => new URL(`../../../${name}/src/`, import.meta.url))
 const docs = readFileSync(new URL('../../../../docs/coordinator.md', import.meta.url), 'utf8')
 const metrics = readFileSync(new URL('../../../../docs/coordinator-metrics.md', import.meta.url), 'utf8')
 

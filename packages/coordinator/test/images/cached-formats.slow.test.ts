@@ -2,7 +2,7 @@
 // @module-tag nginx
 import { send } from '@backpack/test-cluster/http-request'
 import { expect, test } from 'vitest'
-import { startTier } from '../cluster-cli/nginx/start-tier.js'
+import { startTier } from '../admin/nginx/start-tier.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
 
 test('the generated tiers cache each format of a variant separately', async () => {

@@ -1,5 +1,5 @@
 import { addBucket, allowUser, importBuckets } from '@backpack/cluster-model'
-import { signLink } from '@backpack/gateway'
+import { signLink } from '../../src/client/sign-link.js'
 import { Secret, signedText, signText } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import sharp from 'sharp'

@@ -1,5 +1,5 @@
 // No listener tells its clients where stores, ZooKeeper or files are.
-import { gatewayErrorResponseOf } from '../../../gateway/src/gateway-responses.js'
+import { gatewayErrorResponseOf } from '../../src/api/gateway/gateway-responses.js'
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { refusal } from '../../src/api/images/serve/handle-image-request.js'

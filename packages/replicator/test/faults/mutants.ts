@@ -5,7 +5,7 @@ import type { Mutant } from '@backpack/test-cluster/mutants'
 export const mutants: readonly Mutant[] = [
   {
     title: 'leaves tombstones out of digests',
-    suite: 'store/test/server/digest-routes.slow',
+    suite: 'store/test/http/digest-routes.slow',
     edits: [
       {
         file: 'store/src/replication/digest/store-digests.ts',
@@ -16,7 +16,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'takes every store for what it was',
-    suite: 'replicator/test/lineage/changed-nodes.slow',
+    suite: 'replicator/test/epochs/changed-nodes.slow',
     edits: [
       {
         file: 'replicator/src/epochs/judge-epochs.ts',

@@ -20,7 +20,7 @@ import {
   onDisk,
   served,
   sizeFiles,
-} from '../sizes/with-sizes.js'
+} from '../variants/with-sizes.js'
 
 skipDirectoryLocks()
 

@@ -15,7 +15,7 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
-import { signLink } from '@backpack/gateway'
+import { signLink } from '../../client/sign-link.js'
 import type { Secret } from '@backpack/protocol'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'

@@ -1,7 +1,7 @@
 // Decides whether a request for metrics or status comes from an administrator. The peer's address never counts: behind a proxy,
 // every request comes from this machine.
 import { aclFlags, type ClusterSnapshot, type ShardAccess } from '@backpack/cluster-model'
-import { plainRights } from '@backpack/gateway'
+import { plainRights } from './plain-access.js'
 import { codeOf, uncached } from '@backpack/protocol'
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'

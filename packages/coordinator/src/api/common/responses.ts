@@ -1,7 +1,7 @@
 // An error response has a status and {"error","code"} as JSON.
 import { endUnread, faultStatuses } from '@backpack/http-server'
 import type { ServerResponse } from 'node:http'
-import { withoutSignature } from '@backpack/gateway'
+import { withoutSignature } from './without-signature.js'
 import { missingCacheControl, errorResponseOf } from '@backpack/protocol'
 import { type DaemonLog, logFailure } from '@backpack/system'
 

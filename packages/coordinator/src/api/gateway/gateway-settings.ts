@@ -1,7 +1,7 @@
 // Settings of the whole coordinator that come from the gateway's configuration. That is read after the coordinator was
 // opened, and may change at any time.
 import type { ResolvedOptions } from '../../core/options.js'
-import type { LiveConfig } from '@backpack/gateway'
+import type { LiveConfig } from './config/live-config.js'
 
 export interface GatewaySettings {
   /** Undefined while there is no gateway. */

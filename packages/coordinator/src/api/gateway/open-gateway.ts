@@ -1,13 +1,8 @@
 // Connects a gateway with its coordinator: the gateway's requests run through the same code as those of the plain API. Only
 // coordinators with a gateway import this file, because the gateway's modules take a while to load.
-import {
-  type GatewayBody,
-  type GatewayCoordinator,
-  type GatewayListening,
-  type GatewayUpload,
-  LiveConfig,
-  startGateway,
-} from '@backpack/gateway'
+import type { GatewayBody, GatewayCoordinator, GatewayUpload } from './gateway-context.js'
+import { type GatewayListening, startGateway } from './start-gateway.js'
+import { LiveConfig } from './config/live-config.js'
 import { ClusterError } from '@backpack/protocol'
 import { buffer } from 'node:stream/consumers'
 import { handleDelete } from '../../core/delete/handle-delete.js'

@@ -2,7 +2,7 @@
 import { addressOfTarget, forwardedHeaders, pathOfName } from '@backpack/protocol'
 import { proxyRead } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { checkPlainRead } from '@backpack/gateway'
+import { checkPlainRead } from '../auth/plain-access.js'
 import type { CoordinatorContext } from '../../core/context.js'
 import { shardToRead } from '../../core/read/shard-to-read.js'
 import { sendCode } from '../common/responses.js'

@@ -1,6 +1,6 @@
 // The photo routes of the plain API. Plain node:http serves them, because here the CPU time per request matters.
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { checkPlainAccess } from '@backpack/gateway'
+import { checkPlainAccess } from '../auth/plain-access.js'
 import { addressOfTarget, refuseConditions, versionHeader } from '@backpack/protocol'
 import { handleDelete } from '../../core/delete/handle-delete.js'
 import type { CoordinatorContext } from '../../core/context.js'

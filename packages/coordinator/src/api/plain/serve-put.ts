@@ -13,7 +13,7 @@ import {
 } from '@backpack/protocol'
 import { clientOfAddress, expectsContinue } from '@backpack/http-server'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { checkPlainAccess, mayWritePlainly } from '@backpack/gateway'
+import { checkPlainAccess, mayWritePlainly } from '../auth/plain-access.js'
 import { handlePut, type PutReceipt } from '../../core/upload/handle-put.js'
 import type { ChoiceExplanation } from '../../core/placement/explain-choice.js'
 import { asIn2013 } from '../../core/placement/placement-errors.js'

@@ -10,7 +10,7 @@ import {
   versionPattern,
 } from '@backpack/protocol'
 import { logFailure, problemsOf } from '@backpack/system'
-import { checkPlainAccess } from '@backpack/gateway'
+import { checkPlainAccess } from '../auth/plain-access.js'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
 import { bucketOf } from '../../core/bucket/bucket-scope.js'

@@ -1,6 +1,6 @@
 // `GET /-/queue/parked` names blobs. So users see only the tasks of shards and buckets that they may read; administrators see all.
 import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/cluster-model'
-import { plainRights } from '@backpack/gateway'
+import { plainRights } from '../auth/plain-access.js'
 import { bucketOfPath } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
 import type { CoordinatorContext } from '../../core/context.js'

@@ -1,12 +1,11 @@
 // Chooses the shard for an upload in four steps: measure, exclude, score, draw.
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import { accessDenied } from '@backpack/gateway'
 import type { CoordinatorContext } from '../context.js'
 import { type Exclusion, exclusionOf } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
 import { measurementsOf } from './measurements-of.js'
-import { placementError } from './placement-errors.js'
+import { accessDenied, placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
 
 /** What the shards of a bucket already store under a name. */

@@ -65,3 +65,8 @@ export function asIn2013(error: unknown): unknown {
   const reasons = detailOf(error, 'reasons')
   return new ClusterError('NO_WRITABLE_SHARD', (error as Error).message, { cause: error, reasons })
 }
+
+/** Every denial except 'expired' has the same message, so that it reveals nothing. */
+export function accessDenied(why = 'This user may not do this, or the signature is wrong'): ClusterError {
+  return new ClusterError('ACCESS_DENIED', why)
+}

@@ -1,7 +1,8 @@
 // Resolves an address to a photo, and checks that the sender may read it. Access to an original includes its variants, so a signed
 // link stays valid when variant parameters are added. They may also be covered by the signature.
 import type { ShardAccess } from '@backpack/cluster-model'
-import { checkAccess, isPersonal, mayAccess, readCredentials } from '@backpack/gateway'
+import { checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
+import { readCredentials } from '../../auth/read-credentials.js'
 import { checkName, ClusterError } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
 import { bucketOf, storedNameOf } from '../../../core/bucket/bucket-scope.js'

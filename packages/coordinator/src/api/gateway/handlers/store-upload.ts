@@ -1,0 +1,97 @@
+// What both uploads share: receive the body, store it in a shard, report where the copies are.
+import { type Shard } from '@backpack/cluster-model'
+import {
+  announcedBytes,
+  ClusterError,
+  copiesHeader,
+  copiesWanted,
+  metadataOfUpload,
+  reasonFields,
+  recordChoice,
+  shardHeader,
+  versionHeader,
+} from '@backpack/protocol'
+import { expectsContinue } from '@backpack/http-server'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
+import type { GatewayContext, StoredUpload } from '../gateway-context.js'
+import { isSignedByUser } from '../../auth/check-access.js'
+import { firstOf } from '../../auth/read-credentials.js'
+import { refuse } from '../refuse.js'
+import { senderOf } from '../sender-of.js'
+import { lookupResultOf } from '../read/lookup-result.js'
+
+export interface UploadPlace {
+  readonly key: string
+  /** If undefined, the coordinator chooses among the shards that `mayUse` allows. */
+  readonly shardId: string | undefined
+  readonly mayUse: (shard: Shard) => boolean
+}
+
+/** Responds with 200 `{bucket,key,reply}` when the blob is safe, as the coordinator defines it. Throws like the coordinator. */
+export async function storeUpload(
+  context: GatewayContext,
+  { request, reply }: { request: FastifyRequest; reply: FastifyReply },
+  { key, shardId, mayUse }: UploadPlace,
+): Promise<FastifyReply> {
+  const { raw } = request
+  const { headers } = raw
+  refuseOffsets(request)
+  const sizeBytes = announcedBytes(headers)
+  if (sizeBytes === undefined || headers['content-length'] === undefined)
+    throw new ClusterError('REQUEST_INVALID', 'An upload needs a Content-Length')
+  const copies = copiesWanted(headers)
+  const details = metadataOfUpload(isForm(raw) ? fileHeaders(headers) : headers)
+  const choice = recordChoice(headers)
+  let stored: StoredUpload
+  try {
+    stored = await context.put({
+      name: key,
+      shardId,
+      mayUse,
+      request: raw,
+      sizeBytes,
+      sender: senderOf(context, raw),
+      contentType: headers['content-type'],
+      details,
+      copies,
+      beforeBody: () => {
+        if (expectsContinue(raw)) reply.raw.writeContinue()
+      },
+      onChoice: choice.onChoice,
+    })
+  } catch (error) {
+    const explained = choice.fields()
+    if (explained.explain === undefined) throw error
+    // The client asked for an explanation, which a line of text cannot contain.
+    return refuse(context, { request, reply }, error, { ...reasonFields(error), ...explained })
+  }
+  const { version, etag, nodes } = stored
+  reply.headers({
+    [shardHeader]: stored.shardId,
+    [versionHeader]: version,
+    ETag: etag,
+    [copiesHeader]: String(nodes.length),
+  })
+  const blob = { ...details, version, etag, sizeBytes: stored.sizeBytes }
+  const findings = nodes.map((node) => ({ node, blob }))
+  const access = context.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
+  const showsAddresses = isSignedByUser(access, request.credentials)
+  const found = lookupResultOf(key, findings, { showsAddresses })
+  return reply.send({ bucket: stored.shardId, key, reply: found, image: stored.image, ...choice.fields() })
+}
+
+function isForm({ method, headers }: IncomingMessage): boolean {
+  return method === 'POST' && /^multipart\/form-data\b/i.test(headers['content-type'] ?? '')
+}
+
+/** The other headers describe the form or the request: browsers add `Cache-Control: max-age=0` to a form. */
+function fileHeaders(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-')))
+}
+
+/** For Backrunner, the Range of an upload specified the write offset. Here blobs are always written whole. */
+function refuseOffsets({ raw, target }: FastifyRequest): void {
+  if (raw.headers.range === undefined && firstOf(target.query, 'offset') === undefined) return
+  throw new ClusterError('REQUEST_INVALID', 'An upload is written whole: no Range and no offset are taken')
+}

@@ -1,0 +1,102 @@
+// Serves GET and HEAD of a blob through the gateway: the whole blob, one range, or several.
+import { type Shard } from '@backpack/cluster-model'
+import { ClusterError, codeOf, detailOf, forwardedHeaders, pathOfName } from '@backpack/protocol'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { proxyRead } from '@backpack/store-client'
+import { firstOf } from '../../auth/read-credentials.js'
+import type { GatewayContext } from '../gateway-context.js'
+import type { GatewayTarget } from '../gateway-request.js'
+import { type BlobRead, errorResponseOfRead, shapeFor } from './blob-read.js'
+import {
+  type RequestedRange,
+  type RequestedSlice,
+  parseRangeHeader,
+  rangeHeaderOf,
+  rangeOfSlice,
+  rangesMax,
+  sliceOfQuery,
+} from './byte-ranges.js'
+import { serveSeveral } from './serve-several.js'
+
+export interface ReadOrder {
+  readonly shard: Shard
+  readonly name: string
+  readonly query: GatewayTarget['query']
+}
+
+/**
+ * Writes to `response`, or throws before anything is sent: REQUEST_INVALID, BLOB_MISSING (also if every copy is damaged),
+ * RANGE_INVALID, PRECONDITION_FAILED, NODE_REFUSED or NODES_AWAY.
+ */
+export async function serveRead(
+  context: GatewayContext,
+  { shard, name, query }: ReadOrder,
+  { request, response }: { request: IncomingMessage; response: ServerResponse },
+): Promise<void> {
+  const method = request.method === 'HEAD' ? 'HEAD' : 'GET'
+  const { range, ...conditions } = forwardedHeaders(request.headers)
+  const { contentTypes } = context.config()
+  const lifetime = { version: firstOf(query, 'v'), maxAgeSeconds: shard.maxAgeSeconds }
+  const read: BlobRead = { shard, name, method, conditions, contentTypes, lifetime }
+  const slice = sliceOfQuery(query)
+  try {
+    // A HEAD ignores Range (RFC 9110, 14.2).
+    if (method === 'HEAD') await serveOne(context, read, { response })
+    else if (slice !== undefined) await serveSlice(context, read, { slice, response })
+    else await serveRanges(context, read, { asked: parseRangeHeader(range), response })
+  } catch (error) {
+    if (codeOf(error) !== 'NODES_AWAY' || detailOf(error, 'damaged') !== true) throw error
+    throw new ClusterError('BLOB_MISSING', 'Every copy of the blob is damaged', { cause: error })
+  }
+}
+
+/** Ignores If-Range: a client that asks for a slice has no earlier part of the blob to compare. */
+function serveSlice(
+  context: GatewayContext,
+  read: BlobRead,
+  { slice, response }: { slice: RequestedSlice; response: ServerResponse },
+): Promise<void> {
+  const { 'if-range': _, ...conditions } = read.conditions
+  return serveOne(context, { ...read, conditions }, { range: rangeOfSlice(slice), slice, response })
+}
+
+async function serveRanges(
+  context: GatewayContext,
+  read: BlobRead,
+  { asked, response }: { asked: ReturnType<typeof parseRangeHeader>; response: ServerResponse },
+): Promise<void> {
+  if (asked === undefined || (asked !== 'malformed' && asked.length > rangesMax)) {
+    return serveOne(context, read, { response })
+  }
+  // A malformed Range counts as outside of the blob: the response is 416, as in Backrunner.
+  const ranges = asked === 'malformed' ? [] : asked
+  const [first, second] = ranges
+  if (first !== undefined && second === undefined) return serveOne(context, read, { range: first, response })
+  const rest = await serveSeveral(context, read, { asked: ranges, response })
+  if (rest !== 'answered')
+    await serveOne(context, read, { range: rest === 'whole' ? undefined : rest, response })
+}
+
+interface SingleResponse {
+  /** Undefined: the whole blob. */
+  readonly range?: RequestedRange | undefined
+  readonly slice?: RequestedSlice
+  readonly response: ServerResponse
+}
+
+async function serveOne(
+  context: GatewayContext,
+  read: BlobRead,
+  { range, slice, response }: SingleResponse,
+): Promise<void> {
+  const { method, conditions, name, lifetime } = read
+  const path = pathOfName(name)
+  const bufferBytesMax = context.limits.answerBufferBytesMax
+  const headers = range === undefined ? conditions : { ...conditions, range: rangeHeaderOf(range) }
+  const result = await context.readFromNodes(read, (node) => {
+    const stores = context.reads
+    const shape = shapeFor(read, { stores, node, path }, slice)
+    return proxyRead({ stores, node, method, path, headers, shape, bufferBytesMax, lifetime }, response)
+  })
+  if (result.outcome === 'missing' || result.outcome === 'refused') throw errorResponseOfRead(result)
+}
