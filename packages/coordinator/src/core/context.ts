@@ -57,7 +57,7 @@ export interface CoordinatorContext {
   readonly partLists: PartListCache
   /** Schedules the removal of an upload's parts, except those that its photo uses by then. */
   readonly releaseParts: (owner: PartsOwner) => void
-  readonly lateNodes: Stragglers
+  readonly stragglers: Stragglers
   readonly queue: QueueLink
   readonly readRepair: ReadRepair
   readonly alarms: AlarmWatch
@@ -68,7 +68,7 @@ export interface CoordinatorContext {
   readonly inFlight: InFlight
   readonly sharedDraw: SharedDraw
   readonly uploads: UploadCounters
-  readonly givenUp: OrphanCopies
+  readonly orphans: OrphanCopies
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
   /** How many nodes get an upload before its response, unless the upload specifies it. Undefined: all that are up. */

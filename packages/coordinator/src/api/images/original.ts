@@ -32,7 +32,7 @@ export async function findOriginal(
   { name, shardId = '' }: OriginalAddress,
 ): Promise<Original> {
   const bucketName = bucketOfName(name)
-  const scope = bucketName === undefined ? undefined : { parts: context, bucketName }
+  const scope = bucketName === undefined ? undefined : { context, bucketName }
   const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
   const finding = named && (await findIn(context, [named], name))
   const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name)

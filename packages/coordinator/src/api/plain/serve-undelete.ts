@@ -77,7 +77,7 @@ function photoAt(context: CoordinatorContext, target: string): RequestedPhoto {
   const inBucket = parseBucketAddress(decodeTarget(target))
   if (inBucket !== undefined) {
     const { bucketName, name } = inBucket
-    const scope = { parts: context, bucketName }
+    const scope = { context, bucketName }
     return {
       address: { bucket: bucketName, name },
       access: bucketOf(scope).access,

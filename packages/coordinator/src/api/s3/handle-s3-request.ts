@@ -89,7 +89,7 @@ async function operate(context: CoordinatorContext, sent: S3Request, target: Tar
   const request = claim?.isLink === true ? withHeadersOfLink(sent, target) : sent
   requirePathStyle(request, target)
   if (hasBody(request)) await checkBody(operation, request)
-  const call: Call = { parts: context, request, target, signature, right }
+  const call: Call = { context, request, target, signature, right }
   if (right !== undefined) allowedBucket(call)
   if (method !== 'GET' && method !== 'HEAD') {
     // CORS rules apply to objects. A page that they allow to upload may not change the rules.

@@ -4,12 +4,12 @@ import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/
 import type { CoordinatorContext } from '../context.js'
 
 export interface BucketScope {
-  readonly parts: CoordinatorContext
+  readonly context: CoordinatorContext
   readonly bucketName: string
 }
 
 /** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
-export function bucketOf({ parts: context, bucketName }: BucketScope): NamedBucket {
+export function bucketOf({ context, bucketName }: BucketScope): NamedBucket {
   const bucket = context.watch.snapshot.buckets.get(bucketName)
   if (bucket === undefined) {
     const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` makes one`

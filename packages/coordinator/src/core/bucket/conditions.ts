@@ -12,7 +12,7 @@ export function hasConditions({ ifMatch, ifNoneMatch }: WriteConditions): boolea
 }
 
 /** Throws COORDINATOR_BUSY and TREE_AWAY. */
-export async function lockName({ parts: { tree, limits } }: BucketScope, name: string): Promise<TreeLock> {
+export async function lockName({ context: { tree, limits } }: BucketScope, name: string): Promise<TreeLock> {
   const path = `${treePaths.nameLocks}/${hash('sha256', name)}`
   const lock = await takeLock(tree, { path, data: Buffer.from(randomUUID()), waitMs: limits.nameLockMs })
   if (lock !== undefined) return lock

@@ -79,7 +79,7 @@ export async function findName(scope: BucketScope, name: string, purpose?: Purpo
   let seen: string | undefined
   for (let round = 1; ; round++) {
     const { shards } = bucketOf(scope)
-    const finding = await findIn(scope.parts, shards, name, purpose)
+    const finding = await findIn(scope.context, shards, name, purpose)
     const { newest } = finding
     if (newest === undefined || isLive(newest) || shards.length === 1) return finding
     if (newest.version === seen || round === roundsMax) return finding

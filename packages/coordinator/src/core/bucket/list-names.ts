@@ -119,7 +119,7 @@ async function verify(
 }
 
 function mayHaveNewer(
-  { parts: context }: BucketScope,
+  { context }: BucketScope,
   node: ServerNode,
   { name, blob }: NameLine,
 ): Promise<boolean> {

@@ -83,7 +83,7 @@ async function queryPages(
   { prefix, delimiter, after = '', needs = 'every shard' }: NameQuery,
   limit: number,
 ): Promise<readonly NodeSaid<string>[]> {
-  const { nodes, limits } = scope.parts
+  const { nodes, limits } = scope.context
   const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
   const request = async (node: ServerNode) =>
     text(await nodes.getStream(node, `/-/names?${query.toString()}`))
@@ -91,7 +91,7 @@ async function queryPages(
   let wasSilent = false
   while (true) {
     const queriedAtMs = performance.now()
-    const responses = await queryShards(scope.parts, bucketOf(scope).shards, request)
+    const responses = await queryShards(scope.context, bucketOf(scope).shards, request)
     const { cause, away, answers } = responses
     const code = away.length === 0 ? undefined : detailOf(cause, 'code')
     if (code === 'NAME_INDEX_OFF') {

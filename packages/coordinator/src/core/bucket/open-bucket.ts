@@ -19,7 +19,7 @@ export function openBucket(
   bucketName: string,
   run: Run = (call) => call(),
 ): Bucket<BucketBody> {
-  const scope = { parts: context, bucketName }
+  const scope = { context, bucketName }
   return {
     name: bucketName,
     put: (name, body, options = {}) =>

@@ -25,7 +25,7 @@ export type PartList = z.output<typeof listSchema>
 /** Undefined if there is none of this name. Throws NODES_AWAY. */
 export async function readJson(scope: BucketScope, name: string): Promise<unknown> {
   const live = liveIn(await findName(scope, name))
-  const read = live && (await readNeedle(scope.parts, { shard: live.shard, name }))
+  const read = live && (await readNeedle(scope.context, { shard: live.shard, name }))
   return read && json(read.body)
 }
 
@@ -55,7 +55,7 @@ export async function readParts(
       const piece = { start: Math.max(0, start - offset), end: Math.min(sizeBytes - 1, end - offset) }
       const range = piece.end - piece.start + 1 === sizeBytes ? undefined : piece
       const shard = bucketOf(scope).shards.find((each) => each.id === shardId)
-      const read = shard && (await readNeedle(scope.parts, { shard, name: folder + id, range }))
+      const read = shard && (await readNeedle(scope.context, { shard, name: folder + id, range }))
       if (read === undefined) throw partMissing()
       yield read.body
     }
@@ -74,7 +74,7 @@ export async function readParts(
 
 async function placedParts(scope: BucketScope, pointer: PartsPointer): Promise<readonly PlacedPart[]> {
   const name = folderOfUpload(scope.bucketName, pointer.uploadId) + listPrefix + pointer.listId
-  const cached = scope.parts.partLists.get(name)
+  const cached = scope.context.partLists.get(name)
   if (cached !== undefined) return cached
   const placed: PlacedPart[] = []
   let offset = 0
@@ -82,7 +82,7 @@ async function placedParts(scope: BucketScope, pointer: PartsPointer): Promise<r
     placed.push({ id, shardId, offset, sizeBytes })
     offset += sizeBytes
   }
-  scope.parts.partLists.set(name, placed)
+  scope.context.partLists.set(name, placed)
   return placed
 }
 

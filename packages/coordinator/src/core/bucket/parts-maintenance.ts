@@ -65,7 +65,7 @@ export class PartsMaintenance {
     const due = this.#waiting.findLastIndex(({ dueAtMs }) => dueAtMs <= performance.now()) + 1
     for (const owner of this.#waiting.splice(0, due)) {
       if (this.#closed) return
-      const isDone = await removeUnusedParts({ parts: context, bucketName: owner.bucket }, owner).catch(
+      const isDone = await removeUnusedParts({ context, bucketName: owner.bucket }, owner).catch(
         this.#onFailure,
       )
       if (!isDone) this.release(owner, owner.tries + 1)
@@ -73,7 +73,7 @@ export class PartsMaintenance {
     if (!this.#leads() || performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs) return
     this.#sweptAtMs = performance.now()
     for (const bucketName of context.watch.snapshot.buckets.keys())
-      if (!this.#closed) await this.#sweep({ parts: context, bucketName }).catch(this.#onFailure)
+      if (!this.#closed) await this.#sweep({ context, bucketName }).catch(this.#onFailure)
   }
 
   async #sweep(scope: BucketScope): Promise<void> {

@@ -17,7 +17,7 @@ export async function putInParts(
   { name, body }: { readonly name: string; readonly body: PhotoBody },
   { sizeBytes = 0, client, ifMatch, ifNoneMatch, ...options }: PhotoOptions & BodyOptions & WriteConditions,
 ): Promise<ListedPhoto> {
-  const { blobBytesMax } = scope.parts.limits
+  const { blobBytesMax } = scope.context.limits
   if (sizeBytes > partsMax * blobBytesMax)
     throw new ClusterError('BLOB_TOO_LARGE', `A photo may have ${partsMax * blobBytesMax} bytes`)
   const upload = await beginUpload(scope, name, options)

@@ -40,7 +40,7 @@ export async function getPhoto(
 
 /** Undefined if all shards must be queried. One that was unreachable may still have a photo that has moved. */
 function likelyPlace(scope: BucketScope, name: string): WantedNeedle | undefined {
-  const { places, health, limits } = scope.parts
+  const { places, health, limits } = scope.context
   const { shards } = bucketOf(scope)
   const known = places.get(name)
   const shard: Shard | undefined =
@@ -54,16 +54,16 @@ function likelyPlace(scope: BucketScope, name: string): WantedNeedle | undefined
 export async function findLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
   const likely = likelyPlace(scope, name)
   if (likely?.versionMin !== undefined) {
-    const { newest } = await findIn(scope.parts, [likely.shard], name)
+    const { newest } = await findIn(scope.context, [likely.shard], name)
     if (isLive(newest) && newest.version >= likely.versionMin) return newest
   }
-  const versionMin = scope.parts.places.get(name)?.version ?? ''
+  const versionMin = scope.context.places.get(name)?.version ?? ''
   const finding = await findName(scope, name)
   const { newest, away } = finding
   // Its replacement is on a node that does not respond.
   if (isLive(newest) && newest.version < versionMin) requireEveryNode(finding)
   if (newest !== undefined && away.length === 0)
-    scope.parts.places.note(name, newest.shard.id, newest.version)
+    scope.context.places.note(name, newest.shard.id, newest.version)
   return liveIn(finding)
 }
 
@@ -72,7 +72,7 @@ async function openWhole(
   photoName: string,
   wanted: WantedNeedle,
 ): Promise<OpenPhoto | undefined> {
-  const read = await readNeedle(scope.parts, wanted)
+  const read = await readNeedle(scope.context, wanted)
   if (read === undefined) return undefined
   const photo = photoOf(photoName, wanted.shard.id, read.blob)
   const pointer = pointerIn(read.blob)
@@ -95,7 +95,7 @@ async function openRange(
   const pointer = pointerIn(blob)
   if (pointer !== undefined) return { photo, range, body: await readParts(scope, pointer, range) }
   const name = storedNameOf(scope, photoName)
-  const read = await readNeedle(scope.parts, {
+  const read = await readNeedle(scope.context, {
     shard,
     name,
     range,

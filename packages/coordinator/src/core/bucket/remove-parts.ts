@@ -62,7 +62,7 @@ async function surelyUsedIds(
       ? noneIfYoung(scope, uploadId)
       : await usedIds(scope, { uploadId, name }, { isSweep: given === undefined })
   const nodes = bucketOf(scope).shards.flatMap((shard) => shard.nodes)
-  const incomplete = await Promise.all(nodes.map(({ id }) => scope.parts.alarms.isIncomplete(id)))
+  const incomplete = await Promise.all(nodes.map(({ id }) => scope.context.alarms.isIncomplete(id)))
   return incomplete.includes(true) ? undefined : used
 }
 
@@ -70,7 +70,7 @@ async function surelyUsedIds(
  * For parts of whose photo there is no trace. If they are old, earlier sweeps must have found one: it may be in a shard that is being
  * restored from a backup.
  */
-function noneIfYoung({ parts: { limits } }: BucketScope, uploadId: string): Set<string> | undefined {
+function noneIfYoung({ context: { limits } }: BucketScope, uploadId: string): Set<string> | undefined {
   return Date.now() - msOfVersion(uploadId) < youngAge * limits.partUploadMs ? new Set() : undefined
 }
 
@@ -87,7 +87,7 @@ async function usedIds(
   upload: { readonly uploadId: string; readonly name: string },
   { isSweep }: { readonly isSweep: boolean },
 ): Promise<Set<string> | undefined> {
-  const isRecent = (version: string) => Date.now() - msOfVersion(version) < scope.parts.limits.partsGraceMs
+  const isRecent = (version: string) => Date.now() - msOfVersion(version) < scope.context.limits.partsGraceMs
   const { newest: record } = await findSurely(scope, recordNameOf(scope, upload))
   if ((record !== undefined && isRecent(record.version)) || isLive(record)) return undefined
   const { newest } = await findSurely(scope, storedNameOf(scope, upload.name))

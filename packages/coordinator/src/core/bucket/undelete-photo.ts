@@ -47,13 +47,13 @@ export async function undeletePhoto(
     await lock.requireHeld()
   }
   try {
-    const receipt = await restoreVersion(scope.parts, place, { version, prepare })
+    const receipt = await restoreVersion(scope.context, place, { version, prepare })
     await dropOlder(scope, name, receipt)
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
     return { ...receipt, etag, sizeBytes }
   } finally {
     for (const { uploadId } of touched.flatMap((each) => pointerIn(each) ?? []))
-      scope.parts.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId })
+      scope.context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId })
     await lock?.release()
   }
 }
@@ -61,7 +61,7 @@ export async function undeletePhoto(
 /** See Bucket.deletedVersions(). */
 export async function deletedVersionsOf(scope: BucketScope, photoName: string): Promise<ShardLook> {
   const look = await versionsAt(
-    scope.parts,
+    scope.context,
     placeOf(scope, storedNameOf(scope, photoName), bucketOf(scope).shards),
   )
   const own = look.versions.filter((each) => isOwn(scope, each))
@@ -85,10 +85,10 @@ async function undeleteParts(scope: BucketScope, pointer: PartsPointer): Promise
   const { shards } = bucketOf(scope)
   const undelete = async (id: string, among: readonly Shard[]) => {
     const name = folderOfUpload(scope.bucketName, pointer.uploadId) + id
-    const finding = await findIn(scope.parts, among, name)
+    const finding = await findIn(scope.context, among, name)
     // An unreachable node may have a tombstone, which would delete the part later.
     requireEveryNode(finding)
-    if (!isLive(finding.newest)) await restoreVersion(scope.parts, placeOf(scope, name, among))
+    if (!isLive(finding.newest)) await restoreVersion(scope.context, placeOf(scope, name, among))
   }
   await undelete(listPrefix + pointer.listId, shards)
   const { parts } = await readPartList(scope, pointer)

@@ -98,7 +98,7 @@ export async function completeUpload(
   const pointer = { uploadId, listId, ...whole }
   const { sizeBytes } = whole
   const givenMetadata = { headers: { ...begunOptions.headers, ...pointerHeader(pointer) }, expiresAtMs }
-  const { watcher } = scope.parts.images
+  const { watcher } = scope.context.images
   const body = () => readParts(scope, pointer, { start: 0, end: sizeBytes - 1 })
   const described = await watcher?.describe({
     body,

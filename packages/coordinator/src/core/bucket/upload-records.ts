@@ -47,7 +47,7 @@ export async function beginUpload(
     name: recordNameOf(scope, upload),
     body: Buffer.from(JSON.stringify(storedOptions)),
     contentType,
-    details: metadataOfPhoto({ expiresAtMs: Date.now() + scope.parts.limits.partUploadMs }),
+    details: metadataOfPhoto({ expiresAtMs: Date.now() + scope.context.limits.partUploadMs }),
   })
   return upload
 }
@@ -70,7 +70,7 @@ export async function requireOpen(scope: BucketScope, upload: UploadAddress): Pr
 /** Parts that no photo uses are removed some time later. Throws UPLOAD_UNKNOWN. */
 export async function closeUpload(scope: BucketScope, upload: UploadAddress): Promise<void> {
   await deleteNeedle(scope, recordNameOf(scope, upload), await requireOpen(scope, upload))
-  scope.parts.releaseParts({ bucket: scope.bucketName, name: upload.name, uploadId: upload.uploadId })
+  scope.context.releaseParts({ bucket: scope.bucketName, name: upload.name, uploadId: upload.uploadId })
 }
 
 /** See PartUploads.list(). The folders are made here, because the stores would look for the delimiter in the ids, too. */

@@ -20,7 +20,7 @@ export interface NeedleToWrite extends BodyOptions {
 }
 
 export function receiverOf(
-  { parts: context }: BucketScope,
+  { context }: BucketScope,
   { body, sizeBytes }: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
 ): PutRequest['receive'] {
   return typeof body === 'function' ? body : () => context.receiver.receiveFrom(body, sizeBytes)
@@ -29,8 +29,8 @@ export function receiverOf(
 /** Like handlePut(). */
 export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<PutReceipt> {
   const { writableAtMs } = bucketOf(scope)
-  const { copies } = scope.parts
-  return handlePut(scope.parts, {
+  const { copies } = scope.context
+  return handlePut(scope.context, {
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: undefined, version: undefined },
     isInternal: needle.predecessor === undefined,
@@ -48,7 +48,7 @@ export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<
 
 /** Returns the version of the tombstone. Throws like handleDelete(). */
 export function deleteNeedle(
-  { parts: context }: BucketScope,
+  { context }: BucketScope,
   name: string,
   { shard, version }: Pick<Needle, 'shard' | 'version'>,
 ): Promise<string> {
@@ -64,7 +64,7 @@ export async function dropOlder(
   name: string,
   written: { readonly shardId: string; readonly version: string },
 ): Promise<void> {
-  const { parts: context } = scope
+  const { context } = scope
   context.places.note(name, written.shardId, written.version)
   const { shards } = bucketOf(scope)
   const own = shards.find(({ id }) => id === written.shardId)

@@ -103,7 +103,7 @@ function unreachablePlace(
   return shard && { shard, version: formatVersion(0n) }
 }
 
-function releaseParts({ parts: context, bucketName }: BucketScope, name: string, { newest }: Finding): void {
+function releaseParts({ context, bucketName }: BucketScope, name: string, { newest }: Finding): void {
   const pointer = newest?.blob && pointerIn(newest.blob)
   if (pointer !== undefined) context.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId })
 }

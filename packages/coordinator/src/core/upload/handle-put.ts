@@ -165,7 +165,7 @@ async function storeSomewhere(
       // In this shard the photo replaces what is left. A delete would make a node that waits for its copy report that there is none.
       const elsewhere = orphans.filter((left) => left.shard.id !== shard.id)
       for (const left of elsewhere)
-        context.givenUp.add(left.shard, { path: blob.path, version: left.version })
+        context.orphans.add(left.shard, { path: blob.path, version: left.version })
       const { version, etag } = stored
       return { shardId: shard.id, version, etag, copies: nodes.length, nodes, sizeBytes }
     } catch (error) {

@@ -61,7 +61,7 @@ export async function sendToNodes(
     nodes.map(async (node) => {
       const outcome = await sendTo(context, node, { blob, version, signal: late?.signal })
       if (late !== undefined && outcome.outcome !== 'failed') {
-        context.lateNodes.noteInTime(node.id)
+        context.stragglers.noteInTime(node.id)
         timer ??= setTimeout(
           () => late.abort(tooLate()),
           performance.now() - Math.max(startedAtMs, blob.arrival?.wholeAtMs ?? 0) + (furtherMs ?? 0),
@@ -75,7 +75,7 @@ export async function sendToNodes(
     if (outcome.outcome !== 'failed') continue
     if (codeOf(outcome.error) === undefined) throw outcome.error
     if (late?.signal.aborted === true && outcome.error === late.signal.reason)
-      context.lateNodes.noteLate(outcome.node.id)
+      context.stragglers.noteLate(outcome.node.id)
   }
   return outcomes
 }

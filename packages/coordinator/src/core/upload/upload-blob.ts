@@ -61,7 +61,7 @@ async function sendVersion(
   { shard, blob, copies }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
-  const { isUp, lateNodes, limits } = context
+  const { isUp, stragglers: lateNodes, limits } = context
   const ordered = orderNodes(shard.nodes, blob.name, isUp)
   const ready = ordered.filter((node) => isUp(node) && lateNodes.mayTry(node.id))
   const waiting = [...ready, ...ordered.filter((node) => !ready.includes(node))]

@@ -77,7 +77,7 @@ function addressOf(
   if (shardId === undefined) {
     if (key === '')
       throw new ClusterError('BLOB_MISSING', 'The address of a photo is /<bucket>/<name> or /<shard>:<name>')
-    const scope = { parts: context, bucketName: bucket }
+    const scope = { context, bucketName: bucket }
     return { access: bucketOf(scope).access, name: storedNameOf(scope, key) }
   }
   checkName(name)

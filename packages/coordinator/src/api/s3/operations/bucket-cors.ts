@@ -31,7 +31,7 @@ export async function deleteBucketCors(call: Call): Promise<S3Response> {
 
 async function setRules(call: Call, cors: CorsRule[]): Promise<void> {
   try {
-    await setBucketCors(call.parts.tree, { name: call.target.bucket, cors, leavesReserve: true })
+    await setBucketCors(call.context.tree, { name: call.target.bucket, cors, leavesReserve: true })
   } catch (error) {
     // The cluster model validates the rules.
     throw codeOf(error) === 'EDIT_REFUSED' ? new S3Error('InvalidRequest', messageOf(error)) : error

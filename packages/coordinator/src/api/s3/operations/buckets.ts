@@ -24,7 +24,7 @@ const leftPartsMax = 10_000
 const deletesAtOnce = 32
 
 /** Returns the buckets that the sender may list. */
-export function listBuckets({ parts, signature, target: { query } }: Call): S3Response {
+export function listBuckets({ context: parts, signature, target: { query } }: Call): S3Response {
   const { snapshot } = parts.watch
   const seesAll = isAdmin(snapshot, signature)
   const visible = [...snapshot.buckets.values()].filter(
@@ -53,7 +53,7 @@ export function listBuckets({ parts, signature, target: { query } }: Call): S3Re
 
 /** checkBody() has read the body. */
 export async function createBucket(call: Call): Promise<S3Response> {
-  const { parts, signature } = call
+  const { context: parts, signature } = call
   const { snapshot } = parts.watch
   const name = call.target.bucket
   if (!isBucketName(name))
@@ -86,7 +86,7 @@ function alreadyExists({ signature }: Call, { name, access }: NamedBucket): S3Er
 
 export async function deleteBucket(call: Call): Promise<S3Response> {
   const name = call.target.bucket
-  const scope = { parts: call.parts, bucketName: name }
+  const scope = { context: call.context, bucketName: name }
   // Objects that exist only on an unreachable node would pass to the next owner of the name.
   const list = (kind: 'photo' | 'part', count: number) =>
     listNames(scope, { prefix: namespaceOf(name, kind), needs: 'every node' }, count)
@@ -101,7 +101,7 @@ export async function deleteBucket(call: Call): Promise<S3Response> {
     throw new S3Error('SlowDown', 'The parts of deleted objects are being removed: try again in some minutes')
   // An upload may have ended meanwhile.
   await requireEmpty()
-  await removeBucket(call.parts.tree, { name })
+  await removeBucket(call.context.tree, { name })
   // Nothing cleans up the parts of a removed bucket. Before the removal, an upload might still have needed them.
   while (left.length > 0) {
     const some = left.splice(0, deletesAtOnce)

@@ -13,7 +13,7 @@ import { S3Error } from '../wire/s3-error.js'
 import type { Target } from '../wire/target.js'
 
 export interface Call {
-  readonly parts: CoordinatorContext
+  readonly context: CoordinatorContext
   /** Its headers include those that a link has in its query. */
   readonly request: S3Request
   readonly target: Target
@@ -24,12 +24,12 @@ export interface Call {
 }
 
 /** Checks the sender's permission against the current model. Throws like checkRight(). */
-export function allowedBucket({ parts, signature, target, right = 'manage' }: Call): NamedBucket {
-  return checkRight(parts.watch.snapshot, signature, target.bucket, right)
+export function allowedBucket({ context, signature, target, right = 'manage' }: Call): NamedBucket {
+  return checkRight(context.watch.snapshot, signature, target.bucket, right)
 }
 
-export function bucketOf({ parts, target }: Call): ReturnType<typeof openBucket> {
-  return openBucket(parts, target.bucket)
+export function bucketOf({ context, target }: Call): ReturnType<typeof openBucket> {
+  return openBucket(context, target.bucket)
 }
 
 /** The body of PutObject or UploadPart. The bucket calls `receive` when it has admitted the upload. */
@@ -38,9 +38,9 @@ export function uploadOf(call: Call): { readonly payload: Payload; readonly rece
   if (!headers.has('content-length') && !headers.has('transfer-encoding'))
     throw new S3Error('MissingContentLength', 'An upload needs a Content-Length')
   const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY })
-  call.parts.receiver.checkSize(payload.sizeBytes)
+  call.context.receiver.checkSize(payload.sizeBytes)
   const receive: PutRequest['receive'] = async (onArriving) => {
-    const received = await payload.receive(call.parts.receiver, onArriving)
+    const received = await payload.receive(call.context.receiver, onArriving)
     try {
       // The user may have lost the permission while the body was arriving.
       allowedBucket(call)
@@ -63,7 +63,7 @@ let parsing: Promise<unknown> = Promise.resolve()
 
 /** Receives and checks the body like that of an upload, and parses it. */
 export async function documentOf(call: Call, root: string, rules: BodyRules): Promise<XmlElement> {
-  const received = await payloadOf(call, rules).receive(call.parts.receiver)
+  const received = await payloadOf(call, rules).receive(call.context.receiver)
   try {
     allowedBucket(call)
     const { body } = received
@@ -79,13 +79,13 @@ export async function documentOf(call: Call, root: string, rules: BodyRules): Pr
 }
 
 function payloadOf(call: Call, { bytesMax, ignoresChecksums = false }: BodyRules): Payload {
-  const { request, signature, parts } = call
+  const { request, signature, context } = call
   const signed = signature?.claim.payloadHash ?? 'UNSIGNED-PAYLOAD'
   const payloadHash =
     signed === 'UNSIGNED-PAYLOAD' ? (request.headers.get('x-amz-content-sha256') ?? signed) : signed
   const chain = () => {
     const entry =
-      verifiedIn(allowedBucket(call).access, signature) ?? verifiedAnywhere(parts.watch.snapshot, signature)
+      verifiedIn(allowedBucket(call).access, signature) ?? verifiedAnywhere(context.watch.snapshot, signature)
     return entry && signature && new SignatureChain(signature.claim, entry.token)
   }
   return new Payload(request, { payloadHash, chain, ignoresChecksums, bytesMax })

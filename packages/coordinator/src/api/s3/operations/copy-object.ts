@@ -65,7 +65,7 @@ export async function uploadPartCopy(call: Call): Promise<S3Response> {
 
 /** Returns the elements of the response. */
 async function copyFrom(
-  { parts, request, signature }: Call,
+  { context: parts, request, signature }: Call,
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
   store: (open: OpenPhoto) => Promise<Copy>,
 ): Promise<string> {

@@ -44,7 +44,7 @@ export async function deleteObjects(call: Call): Promise<S3Response> {
   }
   await Promise.all(Array.from({ length: deletedAtOnce }, work))
   if (failure !== undefined)
-    logFailure(call.parts.log, failure, { bucket: call.target.bucket }, 'delete failed')
+    logFailure(call.context.log, failure, { bucket: call.target.bucket }, 'delete failed')
   return xmlResponse('DeleteResult', ...results)
 }
 

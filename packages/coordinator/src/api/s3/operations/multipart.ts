@@ -26,10 +26,13 @@ export function partAddressOf(call: Call): UploadAddress & { readonly number: nu
 
 /** A part cannot set an expiry. Clients that add the header to every request of an upload have set it already. */
 export async function checkPartExpiry(call: Call): Promise<void> {
-  const { parts, request, target } = call
+  const { context: parts, request, target } = call
   const stated = statedExpiryOf(request.headers)
   if (stated === undefined) return
-  const options = await readUploadOptions({ parts, bucketName: target.bucket }, uploadAddressOf(call))
+  const options = await readUploadOptions(
+    { context: parts, bucketName: target.bucket },
+    uploadAddressOf(call),
+  )
   if (options === undefined) throw uploadUnknown()
   if ((stated === null) === (options.expiresAtMs === undefined)) return
   const message =

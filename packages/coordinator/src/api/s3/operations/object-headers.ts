@@ -65,7 +65,11 @@ export function objectHeaders(
   return headers
 }
 
-function addCaching(headers: ResponseHeaders, { signature, parts, target }: Call, photo: Photo): void {
+function addCaching(
+  headers: ResponseHeaders,
+  { signature, context: parts, target }: Call,
+  photo: Photo,
+): void {
   const { expiresAtMs } = photo
   const own = headers['Cache-Control']
   let control: string | undefined = uncached

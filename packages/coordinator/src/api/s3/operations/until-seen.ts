@@ -6,7 +6,7 @@ const waitMsMax = 5_000
 
 /** Also resolves on timeout: somebody else may have changed the bucket again. */
 export async function untilSeen(
-  { parts: { watch }, target }: Call,
+  { context: { watch }, target }: Call,
   isEdited: (bucket: NamedBucket | undefined) => boolean,
 ): Promise<void> {
   const isSeen = () => isEdited(watch.snapshot.buckets.get(target.bucket))
