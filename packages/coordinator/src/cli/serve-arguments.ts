@@ -9,7 +9,7 @@ import {
   sizeArgument,
   wholeNumberArgument,
 } from '@backpack/command-line'
-import { parseListenAddress } from '../api/gateway/config/listen-address.js'
+import { parseListenAddress } from '../api/common/listen-address.js'
 import * as z from 'zod'
 
 const statsdPort = 8125

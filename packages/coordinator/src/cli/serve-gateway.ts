@@ -3,7 +3,7 @@ import { isReachable, codeOf, detailOf, showAddress } from '@backpack/protocol'
 import { CliError, exitCodes, listenError, printLine, printNote } from '@backpack/command-line'
 import type { Coordinator } from '../coordinator.js'
 import type { GatewayListening } from '../api/gateway/start-gateway.js'
-import { isOverlapping } from '../api/gateway/config/listen-address.js'
+import { isOverlapping } from '../api/common/listen-address.js'
 
 /** Handles SIGHUP from the start, because the signal must not end a daemon that has not read its configuration yet. */
 export class GatewayCommand {

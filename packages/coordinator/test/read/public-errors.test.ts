@@ -3,8 +3,8 @@ import { gatewayErrorResponseOf } from '../../src/api/gateway/gateway-responses.
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { refusal } from '../../src/api/images/serve/handle-image-request.js'
-import type { S3Request } from '../../src/api/s3/wire/messages.js'
-import { asS3Error } from '../../src/api/s3/wire/s3-error.js'
+import type { S3Request } from '../../src/api/common/messages.js'
+import { asS3Error } from '../../src/api/common/api-error.js'
 import { smallS3 } from '../s3/small-s3.js'
 
 const internal = 'http://store.internal:10004 /var/lib/backpack'

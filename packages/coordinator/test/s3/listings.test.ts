@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { encodePath } from '../../src/api/s3/wire/target.js'
+import { encodePath } from '../../src/api/common/target.js'
 import { smallS3 } from './small-s3.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 

@@ -1,7 +1,7 @@
 // Reads, conditions, copies and deletes.
 import { documentPolicy } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
-import { encodePath } from '../../src/api/s3/wire/target.js'
+import { encodePath } from '../../src/api/common/target.js'
 import { crc32Of } from './signing.js'
 import { anonymous, smallS3 } from './small-s3.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'

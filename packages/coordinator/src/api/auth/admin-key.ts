@@ -6,12 +6,12 @@ import { codeOf, uncached } from '@backpack/protocol'
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { sendCode } from '../common/responses.js'
-import { readClaim } from '../s3/access/read-claim.js'
-import { isAdmin } from '../s3/access/rights.js'
-import { Signature } from '../s3/access/signature.js'
-import { headersOf } from '../s3/serve-http.js'
-import { S3Error } from '../s3/wire/s3-error.js'
-import { bucketOfHost, parseTarget } from '../s3/wire/target.js'
+import { readClaim } from './sigv4-claim.js'
+import { isAdmin } from './bucket-rights.js'
+import { Signature } from './sigv4.js'
+import { headersOf } from '../common/serve-http.js'
+import { S3Error } from '../common/api-error.js'
+import { bucketOfHost, parseTarget } from '../common/target.js'
 
 /** Supervisors call these without credentials, and under any host name. */
 export function isHealthCheck(target: string): boolean {

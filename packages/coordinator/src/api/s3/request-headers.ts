@@ -1,9 +1,9 @@
 // Processes the headers of a request before its operation sees them. Pure.
 import { faultOfWriteHeader } from '@backpack/http-server'
 import { crc32Header } from './body/checksums.js'
-import { asHeaderValue, type S3Request } from './wire/messages.js'
-import { S3Error } from './wire/s3-error.js'
-import type { Target } from './wire/target.js'
+import { asHeaderValue, type S3Request } from '../common/messages.js'
+import { S3Error } from '../common/api-error.js'
+import type { Target } from '../common/target.js'
 
 const movedHeader =
   /^x-amz-(?!(?:algorithm|credential|date|expires|signedheaders|signature|content-sha256)$)/i

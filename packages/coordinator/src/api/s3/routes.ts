@@ -1,5 +1,5 @@
 // Maps a request to its operation and the required permission. S3 tells operations apart by a word in the query: the subresource.
-import type { Right } from './access/rights.js'
+import type { Right } from '../auth/bucket-rights.js'
 import { checkBucketConfiguration, pathStyleRequired, refuseBody } from './body/unexpected-body.js'
 import { deleteBucketCors, getBucketCors, putBucketCors } from './operations/bucket-cors.js'
 import { createBucket, deleteBucket, listBuckets } from './operations/buckets.js'
@@ -12,9 +12,9 @@ import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { putObject } from './operations/put-object.js'
-import type { S3Response, S3Request } from './wire/messages.js'
-import { S3Error } from './wire/s3-error.js'
-import type { Target } from './wire/target.js'
+import type { S3Response, S3Request } from '../common/messages.js'
+import { S3Error } from '../common/api-error.js'
+import type { Target } from '../common/target.js'
 
 type Operation = (call: Call) => S3Response | Promise<S3Response>
 type Route = readonly [operation: Operation, right?: Right]

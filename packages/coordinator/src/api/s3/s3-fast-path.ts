@@ -16,7 +16,7 @@ import { ReadingClient } from '../common/reading-client.js'
 import type { CoordinatorContext } from '../../core/context.js'
 import { handleS3Request, logBrokenResponse } from './handle-s3-request.js'
 import { type FastPathHead, readFastPathHead } from './wire/fast-path-head.js'
-import type { HeldBytes, RequestBody, S3Response } from './wire/messages.js'
+import type { HeldBytes, RequestBody, S3Response } from '../common/messages.js'
 
 /** A slower body goes to node:http, where it holds memory only if its sender may write. */
 const bodyMsMax = 250

@@ -4,7 +4,7 @@ import { type Listening, type ListenOptions, openPort } from '../common/open-por
 import type { CoordinatorContext } from '../../core/context.js'
 import { handleS3Request } from './handle-s3-request.js'
 import { S3FastPath } from './s3-fast-path.js'
-import { serveHttp } from './serve-http.js'
+import { serveHttp } from '../common/serve-http.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
 
 const faultCodes: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@ import { secretBytesMax, secretBytesMin } from '@backpack/system'
 import { validateHeaderName, validateHeaderValue } from 'node:http'
 import { isIP } from 'node:net'
 import * as z from 'zod'
-import { isOverlapping, type ListenAddress, parseListenAddress } from './listen-address.js'
+import { isOverlapping, type ListenAddress, parseListenAddress } from '../../common/listen-address.js'
 import { isSection } from './section.js'
 
 const secondsMax = 86_400

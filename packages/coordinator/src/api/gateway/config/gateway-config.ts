@@ -4,7 +4,7 @@ import { ClusterError, codeOf, detailOf, type Secret, secretMask } from '@backpa
 import { resolve } from 'node:path'
 import type { z } from 'zod'
 import { fileSchema, inertProxyNames, omitBlankNames } from './config-schema.js'
-import { isSameAddress, type ListenAddress } from './listen-address.js'
+import { isSameAddress, type ListenAddress } from '../../common/listen-address.js'
 
 /** Parsed once and frozen. Paths are absolute. */
 export interface GatewayConfig {

@@ -1,5 +1,5 @@
 // Decides whether an S3 signature was made for reading the object that the image server would serve. Pure.
-import type { Target } from '../../s3/wire/target.js'
+import type { Target } from '../../common/target.js'
 import { variantParameters } from '../variant.js'
 
 /** `x-amz-` covers the signature itself and the headers that SDKs move into a link. */

@@ -5,8 +5,8 @@
 //
 // Data is passed on before its signature is checked, so no chunk waits in memory. Nothing may be stored unless end() returns.
 import { createHash, type Hash } from 'node:crypto'
-import type { SignatureChain } from '../access/signature.js'
-import { S3Error } from '../wire/s3-error.js'
+import type { SignatureChain } from '../../auth/sigv4.js'
+import { S3Error } from '../../common/api-error.js'
 
 const lineBytesMax = 256
 const trailerLinesMax = 16

@@ -7,10 +7,10 @@ import {
   type UploadReceiver,
   type UploadSender,
 } from '../../../core/receive/receive-upload.js'
-import type { SignatureChain } from '../access/signature.js'
-import type { ResponseHeaders, HeldBytes, RequestHeaders, S3Request } from '../wire/messages.js'
-import { S3Error } from '../wire/s3-error.js'
-import { wholeNumberIn } from '../wire/target.js'
+import type { SignatureChain } from '../../auth/sigv4.js'
+import type { ResponseHeaders, HeldBytes, RequestHeaders, S3Request } from '../../common/messages.js'
+import { S3Error } from '../../common/api-error.js'
+import { wholeNumberIn } from '../../common/target.js'
 import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
 import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
 

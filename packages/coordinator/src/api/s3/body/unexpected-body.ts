@@ -1,9 +1,9 @@
 // Refuses a body that an operation would not use. A 2xx response would tell the client that its content was stored.
 import { isPlaceholderBody, placeholderBytesMax, unexpectedBody } from '@backpack/http-server'
-import type { S3Request } from '../wire/messages.js'
+import type { S3Request } from '../../common/messages.js'
 import { parseXml } from '../wire/read-xml.js'
-import { S3Error } from '../wire/s3-error.js'
-import { wholeNumberIn } from '../wire/target.js'
+import { S3Error } from '../../common/api-error.js'
+import { wholeNumberIn } from '../../common/target.js'
 import { ChunkDecoder } from './chunk-decoder.js'
 
 /** Enough for a region and 50 tags. */

@@ -1,5 +1,5 @@
 // Compares the checksum of an object with those of its parts, without reading a byte. For the algorithms that stores do not record.
-import { S3Error } from '../wire/s3-error.js'
+import { S3Error } from '../../common/api-error.js'
 import { type ChecksumKind, decodeDigest } from './checksums.js'
 
 export interface SaidChecksums {

@@ -1,9 +1,9 @@
 // GetBucketCors, PutBucketCors and DeleteBucketCors.
 import { type CorsRule, setBucketCors } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
-import type { S3Response } from '../wire/messages.js'
+import type { S3Response } from '../../common/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
-import { S3Error } from '../wire/s3-error.js'
+import { S3Error } from '../../common/api-error.js'
 import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { allowedBucket, type Call, documentOf } from './call.js'
 import { untilSeen } from './until-seen.js'

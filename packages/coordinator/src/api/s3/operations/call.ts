@@ -4,13 +4,13 @@ import { buffer } from 'node:stream/consumers'
 import { openBucket } from '../../../core/bucket/open-bucket.js'
 import type { CoordinatorContext } from '../../../core/context.js'
 import type { PutRequest } from '../../../core/upload/handle-put.js'
-import { checkRight, type Right, verifiedAnywhere, verifiedIn } from '../access/rights.js'
-import { type Signature, SignatureChain } from '../access/signature.js'
+import { checkRight, type Right, verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
+import { type Signature, SignatureChain } from '../../auth/sigv4.js'
 import { Payload } from '../body/payload.js'
-import type { S3Request } from '../wire/messages.js'
+import type { S3Request } from '../../common/messages.js'
 import { parseXml, type XmlElement } from '../wire/read-xml.js'
-import { S3Error } from '../wire/s3-error.js'
-import type { Target } from '../wire/target.js'
+import { S3Error } from '../../common/api-error.js'
+import type { Target } from '../../common/target.js'
 
 export interface Call {
   readonly context: CoordinatorContext

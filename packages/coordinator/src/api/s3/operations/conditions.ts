@@ -1,8 +1,8 @@
 // The conditions and the range of a request (RFC 9110, 13 and 14). Clients of S3 often leave the quotes of an ETag out. Pure.
 import { parseHttpDate } from '@backpack/protocol'
 import type { ListedPhoto, PhotoRange, WriteConditions } from '../../../core/bucket/bucket.js'
-import type { RequestHeaders } from '../wire/messages.js'
-import { S3Error } from '../wire/s3-error.js'
+import type { RequestHeaders } from '../../common/messages.js'
+import { S3Error } from '../../common/api-error.js'
 
 type Validators = Pick<ListedPhoto, 'etag' | 'modifiedAtMs'>
 

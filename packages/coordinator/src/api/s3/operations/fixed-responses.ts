@@ -1,7 +1,7 @@
 // Bucket and object properties that tools query before they start, and that are the same for all buckets and objects here.
-import { may } from '../access/rights.js'
-import type { S3Response } from '../wire/messages.js'
-import { noSuchKey } from '../wire/s3-error.js'
+import { may } from '../../auth/bucket-rights.js'
+import type { S3Response } from '../../common/messages.js'
+import { noSuchKey } from '../../common/api-error.js'
 import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { allowedBucket, bucketOf, type Call } from './call.js'
 

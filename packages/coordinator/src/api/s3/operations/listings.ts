@@ -1,8 +1,8 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
 import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/bucket/bucket.js'
-import type { S3Response } from '../wire/messages.js'
-import { S3Error } from '../wire/s3-error.js'
-import { encodePath, type Target, wholeNumberIn } from '../wire/target.js'
+import type { S3Response } from '../../common/messages.js'
+import { S3Error } from '../../common/api-error.js'
+import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
 import { owner, ownerFields } from './fixed-responses.js'

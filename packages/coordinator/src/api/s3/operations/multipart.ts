@@ -1,9 +1,9 @@
 // A multipart upload, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
 import type { UploadAddress } from '../../../core/bucket/bucket.js'
 import { readUploadOptions, uploadUnknown } from '../../../core/bucket/upload-records.js'
-import type { S3Response } from '../wire/messages.js'
-import { S3Error } from '../wire/s3-error.js'
-import { wholeNumberIn } from '../wire/target.js'
+import type { S3Response } from '../../common/messages.js'
+import { S3Error } from '../../common/api-error.js'
+import { wholeNumberIn } from '../../common/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { owner, ownerFields } from './fixed-responses.js'

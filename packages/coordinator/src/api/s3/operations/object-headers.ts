@@ -10,9 +10,9 @@ import {
   uncached,
 } from '@backpack/protocol'
 import type { Photo } from '../../../core/bucket/bucket.js'
-import { verifiedIn } from '../access/rights.js'
-import { type ResponseHeaders, asHeaderValue } from '../wire/messages.js'
-import { S3Error } from '../wire/s3-error.js'
+import { verifiedIn } from '../../auth/bucket-rights.js'
+import { type ResponseHeaders, asHeaderValue } from '../../common/messages.js'
+import { S3Error } from '../../common/api-error.js'
 import { allowedBucket, type Call } from './call.js'
 
 const standard = [

@@ -2,7 +2,7 @@
 import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
 import type { PhotoOptions } from '../../../core/bucket/bucket.js'
 import { headersOfFacts } from '../../../core/image-options.js'
-import type { RequestHeaders, S3Response } from '../wire/messages.js'
+import type { RequestHeaders, S3Response } from '../../common/messages.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'
 

@@ -1,5 +1,5 @@
 // Reads the head of a request for the fast path. If in doubt, it is left to node:http. Pure.
-import type { S3Request } from './messages.js'
+import type { S3Request } from '../../common/messages.js'
 
 export interface FastPathHead extends Pick<S3Request, 'method' | 'target' | 'headers'> {
   readonly bodyStart: number

@@ -1,7 +1,7 @@
 // Reads the documents that clients send. They are flat lists, so everything beyond that is refused: a DOCTYPE, entities, deep nesting.
 import { setImmediate } from 'node:timers/promises'
 import sax from 'sax'
-import { S3Error } from './s3-error.js'
+import { S3Error } from '../../common/api-error.js'
 
 export interface XmlElement {
   /** Without the prefix of a namespace. */

@@ -1,5 +1,5 @@
 // Writes the documents of S3. Pure.
-import type { S3Response } from './messages.js'
+import type { S3Response } from '../../common/messages.js'
 
 const declaration = '<?xml version="1.0" encoding="UTF-8"?>\n'
 export const xmlType = 'application/xml'

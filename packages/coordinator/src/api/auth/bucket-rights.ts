@@ -6,8 +6,8 @@ import {
   type NamedBucket,
   type ShardAccess,
 } from '@backpack/cluster-model'
-import { S3Error } from '../wire/s3-error.js'
-import { type Signature, signatureMismatch } from './signature.js'
+import { S3Error } from '../common/api-error.js'
+import { type Signature, signatureMismatch } from './sigv4.js'
 
 /** To manage a bucket is to delete it or to change its CORS rules. */
 export type Right = 'read' | 'list' | 'write' | 'manage'

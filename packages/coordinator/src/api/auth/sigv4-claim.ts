@@ -1,9 +1,9 @@
 // Reads a signature from the Authorization header or from the query of a link, and checks everything about it that needs no token. Pure.
 import { parseHttpDate } from '@backpack/protocol'
-import type { RequestHeaders } from '../wire/messages.js'
-import { type S3Code, S3Error } from '../wire/s3-error.js'
-import type { Target } from '../wire/target.js'
-import { algorithm, type Claim, emptyHash } from './signature.js'
+import type { RequestHeaders } from '../common/messages.js'
+import { type S3Code, S3Error } from '../common/api-error.js'
+import type { Target } from '../common/target.js'
+import { algorithm, type Claim, emptyHash } from './sigv4.js'
 
 const skewMsMax = 15 * 60_000
 const linkSecondsMax = 7 * 86_400

@@ -5,8 +5,8 @@ import { WholeBody } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import type { CoordinatorContext } from '../../core/context.js'
-import { logBrokenResponse } from './handle-s3-request.js'
-import type { RequestBody, RequestHeaders, S3Response, S3Request } from './wire/messages.js'
+import { logBrokenResponse } from '../s3/handle-s3-request.js'
+import type { RequestBody, RequestHeaders, S3Response, S3Request } from './messages.js'
 
 /** Rejects only if `responseOf` does. */
 export async function serveHttp(

@@ -1,9 +1,9 @@
 // Verifies AWS Signature Version 4: of a request, and of the chunks and the trailer of its body. Pure.
 import type { Secret } from '@backpack/protocol'
 import { createHmac, createSecretKey, hash, type KeyObject, timingSafeEqual } from 'node:crypto'
-import type { S3Request } from '../wire/messages.js'
-import { S3Error } from '../wire/s3-error.js'
-import { encodeComponent, encodePath, type Target } from '../wire/target.js'
+import type { S3Request } from '../common/messages.js'
+import { S3Error } from '../common/api-error.js'
+import { encodeComponent, encodePath, type Target } from '../common/target.js'
 
 export const algorithm = 'AWS4-HMAC-SHA256'
 export const emptyHash = hash('sha256', '')

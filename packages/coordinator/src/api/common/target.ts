@@ -1,6 +1,6 @@
 // Reads the bucket, the key and the query from a request target. A key is not a path: dots and slashes stay as they are. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { S3Error } from './s3-error.js'
+import { S3Error } from './api-error.js'
 
 export interface Target {
   /** As it was sent. */

@@ -1,8 +1,8 @@
 // Applies the CORS rules of a bucket: to a preflight, to the headers of a response, and to cross-site writes. Pure.
 import type { CorsRule } from '@backpack/cluster-model'
 import { isForeignWrite } from '@backpack/http-server'
-import type { ResponseHeaders, RequestHeaders, S3Response, S3Request } from '../wire/messages.js'
-import { S3Error } from '../wire/s3-error.js'
+import type { ResponseHeaders, RequestHeaders, S3Response, S3Request } from '../common/messages.js'
+import { S3Error } from '../common/api-error.js'
 
 type CorsRequest = Pick<S3Request, 'method' | 'headers'>
 
