@@ -3,8 +3,8 @@ import { gatewayErrorResponseOf } from '../../src/api/gateway/gateway-responses.
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { refusal } from '../../src/api/images/serve/handle-image-request.js'
-import type { S3Request } from '../../src/api/common/messages.js'
-import { asS3Error } from '../../src/api/common/api-error.js'
+import type { ApiRequest } from '../../src/api/common/messages.js'
+import { asApiError } from '../../src/api/common/api-error.js'
 import { smallS3 } from '../s3/small-s3.js'
 
 const internal = 'http://store.internal:10004 /var/lib/backpack'
@@ -23,8 +23,8 @@ test.each([
   'NOT_CONFIGURED',
 ] as const)('S3, the image server and the gateway replace the message of %s', (code) => {
   const error = new ClusterError(code, internal, { nodeId: '4' })
-  const request = { target: '/photos/a', headers: new Map() } as unknown as S3Request
-  const shown = [asS3Error(error).message, refusal(error, request).body, gatewayErrorResponseOf(error).error]
+  const request = { target: '/photos/a', headers: new Map() } as unknown as ApiRequest
+  const shown = [asApiError(error).message, refusal(error, request).body, gatewayErrorResponseOf(error).error]
   for (const text of shown) expect((text as Buffer | string).toString()).not.toMatch(/store\.internal|\/var/)
 })
 

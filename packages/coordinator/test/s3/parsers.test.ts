@@ -7,7 +7,7 @@ import { Signature, SignatureChain } from '../../src/api/auth/sigv4.js'
 import { checksumKinds } from '../../src/api/s3/body/checksums.js'
 import { ChunkDecoder } from '../../src/api/s3/body/chunk-decoder.js'
 import { parseXml, textOf } from '../../src/api/s3/wire/read-xml.js'
-import { S3Error } from '../../src/api/common/api-error.js'
+import { ApiError } from '../../src/api/common/api-error.js'
 import { encodePath, parseTarget } from '../../src/api/common/target.js'
 import { element, fields } from '../../src/api/s3/wire/write-xml.js'
 import { prepare, tokenOf } from './signing.js'
@@ -57,7 +57,7 @@ test('the example of AWS is decoded, and no flipped bit gives other data', () =>
       try {
         return isDecoded(flipped)
       } catch (error) {
-        return error instanceof S3Error
+        return error instanceof ApiError
       }
     }),
   )
@@ -71,7 +71,7 @@ test('any chunks, split anywhere, decode to their data, and truncated ones do no
         [...chunks, ''].map((data) => `${data.length.toString(16)}\r\n${data}\r\n`).join(''),
       )
       expect(decode(framed, pieceBytes).toString()).toBe(chunks.join(''))
-      expect(() => decode(framed.subarray(0, cut % (framed.length - 2)), pieceBytes)).toThrow(S3Error)
+      expect(() => decode(framed.subarray(0, cut % (framed.length - 2)), pieceBytes)).toThrow(ApiError)
     }),
   )
 })
@@ -144,7 +144,7 @@ test('any markup is a document or MalformedXML', async () => {
   const isJudged = (text: string) =>
     parseXml(Buffer.from(text, 'latin1'), 'A').then(
       ({ name }) => name === 'A',
-      (error) => error instanceof S3Error,
+      (error) => error instanceof ApiError,
     )
   await fc.assert(fc.asyncProperty(fc.string({ unit }), isJudged), { numRuns: 1_000 })
 })

@@ -10,7 +10,7 @@ import { readClaim } from './sigv4-claim.js'
 import { isAdmin } from './bucket-rights.js'
 import { Signature } from './sigv4.js'
 import { headersOf } from '../common/serve-http.js'
-import { S3Error } from '../common/api-error.js'
+import { ApiError } from '../common/api-error.js'
 import { bucketOfHost, parseTarget } from '../common/target.js'
 
 /** Supervisors call these without credentials, and under any host name. */
@@ -28,7 +28,7 @@ export function hasAdminKey(snapshot: ClusterSnapshot, request: IncomingMessage)
     return plainRights(request)('admin', adminAccess) || hasAdminSigV4(snapshot, request)
   } catch (error) {
     // The signature or the target is malformed.
-    if (error instanceof S3Error || codeOf(error) !== undefined) return false
+    if (error instanceof ApiError || codeOf(error) !== undefined) return false
     throw error
   }
 }

@@ -6,7 +6,7 @@ import {
   type NamedBucket,
   type ShardAccess,
 } from '@backpack/cluster-model'
-import { S3Error } from '../common/api-error.js'
+import { ApiError } from '../common/api-error.js'
 import { type Signature, signatureMismatch } from './sigv4.js'
 
 /** To manage a bucket is to delete it or to change its CORS rules. */
@@ -32,8 +32,8 @@ export function checkRight(
   return bucket
 }
 
-export function noSuchBucket(name: string): S3Error {
-  return new S3Error('NoSuchBucket', 'The specified bucket does not exist', { BucketName: name })
+export function noSuchBucket(name: string): ApiError {
+  return new ApiError('NoSuchBucket', 'The specified bucket does not exist', { BucketName: name })
 }
 
 export function may(access: ShardAccess, sender: Sender, right: Exclude<Right, 'manage'> | 'admin'): boolean {
@@ -79,11 +79,11 @@ export function verifiedAnywhere(snapshot: ClusterSnapshot, sender: Sender): Acl
 }
 
 /** Why a sender is refused: InvalidAccessKeyId, SignatureDoesNotMatch or AccessDenied. */
-export function denialOf(snapshot: ClusterSnapshot, sender: Sender): S3Error {
+export function denialOf(snapshot: ClusterSnapshot, sender: Sender): ApiError {
   if (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
-    return new S3Error('AccessDenied', 'Access Denied')
+    return new ApiError('AccessDenied', 'Access Denied')
   if (entriesOf(listsOf(snapshot), sender).length > 0) return signatureMismatch()
-  return new S3Error('InvalidAccessKeyId', 'No access list has a user with the name of this access key')
+  return new ApiError('InvalidAccessKeyId', 'No access list has a user with the name of this access key')
 }
 
 function listsOf({ adminAccess, buckets, shards }: ClusterSnapshot): ShardAccess[] {

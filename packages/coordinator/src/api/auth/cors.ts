@@ -1,18 +1,18 @@
 // Applies the CORS rules of a bucket: to a preflight, to the headers of a response, and to cross-site writes. Pure.
 import type { CorsRule } from '@backpack/cluster-model'
 import { isForeignWrite } from '@backpack/http-server'
-import type { ResponseHeaders, RequestHeaders, S3Response, S3Request } from '../common/messages.js'
-import { S3Error } from '../common/api-error.js'
+import type { ResponseHeaders, RequestHeaders, ApiResponse, ApiRequest } from '../common/messages.js'
+import { ApiError } from '../common/api-error.js'
 
-type CorsRequest = Pick<S3Request, 'method' | 'headers'>
+type CorsRequest = Pick<ApiRequest, 'method' | 'headers'>
 
 /** Throws BadRequest or AccessForbidden. addCorsHeaders() adds the rest. */
-export function preflightResponse(rules: readonly CorsRule[], headers: RequestHeaders): S3Response {
+export function preflightResponse(rules: readonly CorsRule[], headers: RequestHeaders): ApiResponse {
   const method = headers.get('access-control-request-method')
   if (!headers.has('origin') || method === undefined)
-    throw new S3Error('BadRequest', 'A preflight needs Origin and Access-Control-Request-Method')
+    throw new ApiError('BadRequest', 'A preflight needs Origin and Access-Control-Request-Method')
   if (ruleFor(rules, method, headers) === undefined)
-    throw new S3Error('AccessForbidden', 'No CORS rule of the bucket allows this origin, method and headers')
+    throw new ApiError('AccessForbidden', 'No CORS rule of the bucket allows this origin, method and headers')
   const requested = requestedHeaders(headers).join(', ')
   return { status: 200, headers: requested === '' ? {} : { 'Access-Control-Allow-Headers': requested } }
 }
@@ -58,7 +58,7 @@ export function refuseForeignPage(
     ruleFor(rules, needed, headers) !== undefined
   )
     return
-  throw new S3Error(
+  throw new ApiError(
     'AccessForbidden',
     `No CORS rule of the bucket allows ${needed} for a page of this origin`,
   )

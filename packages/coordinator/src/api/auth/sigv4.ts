@@ -1,8 +1,8 @@
 // Verifies AWS Signature Version 4: of a request, and of the chunks and the trailer of its body. Pure.
 import type { Secret } from '@backpack/protocol'
 import { createHmac, createSecretKey, hash, type KeyObject, timingSafeEqual } from 'node:crypto'
-import type { S3Request } from '../common/messages.js'
-import { S3Error } from '../common/api-error.js'
+import type { ApiRequest } from '../common/messages.js'
+import { ApiError } from '../common/api-error.js'
 import { encodeComponent, encodePath, type Target } from '../common/target.js'
 
 export const algorithm = 'AWS4-HMAC-SHA256'
@@ -23,13 +23,13 @@ export interface Claim {
 
 export class Signature {
   readonly claim: Claim
-  readonly #request: Pick<S3Request, 'method' | 'headers'>
+  readonly #request: Pick<ApiRequest, 'method' | 'headers'>
   readonly #target: Target
   /** By the text of the token: each access list has its own Secret, and a user may be in a thousand lists. */
   readonly #verdicts = new Map<string, boolean>()
   #stringsToSign: readonly string[] | undefined
 
-  constructor(claim: Claim, request: Pick<S3Request, 'method' | 'headers'>, target: Target) {
+  constructor(claim: Claim, request: Pick<ApiRequest, 'method' | 'headers'>, target: Target) {
     this.claim = claim
     this.#request = request
     this.#target = target
@@ -108,8 +108,8 @@ export class SignatureChain {
   }
 }
 
-export function signatureMismatch(): S3Error {
-  return new S3Error(
+export function signatureMismatch(): ApiError {
+  return new ApiError(
     'SignatureDoesNotMatch',
     'The signature does not match. Check the secret key, and that no proxy changes the Host or the target.',
   )

@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { variantParameters } from '../images/variant.js'
 import { getObject } from '../s3/operations/get-object.js'
 import { routeOf } from '../s3/routes.js'
-import { S3Error } from '../common/api-error.js'
+import { ApiError } from '../common/api-error.js'
 import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { isHealthCheck } from '../auth/admin-key.js'
 import { isForeignHost } from '../auth/foreign-host.js'
@@ -33,7 +33,7 @@ export function apiOf(snapshot: ClusterSnapshot, { method, target, host }: Reque
       ? parsed
       : 's3'
   } catch (error) {
-    if (error instanceof S3Error) return 's3'
+    if (error instanceof ApiError) return 's3'
     throw error
   }
 }
@@ -51,7 +51,7 @@ export function isRebindable(snapshot: ClusterSnapshot, { target, host }: Reques
     const [path = ''] = target.split('?', 1)
     return snapshot.buckets.get(parseTarget(path, bucketOfHost(snapshot, host)).bucket)?.access === 'open'
   } catch (error) {
-    if (error instanceof S3Error) return false
+    if (error instanceof ApiError) return false
     throw error
   }
 }

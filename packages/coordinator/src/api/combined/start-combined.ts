@@ -13,7 +13,7 @@ import { S3FastPath } from '../s3/s3-fast-path.js'
 import { serveHttp } from '../common/serve-http.js'
 import { endpointOf, xmlForm } from '../s3/start-s3.js'
 import type { FastPathHead } from '../s3/wire/fast-path-head.js'
-import { S3Error } from '../common/api-error.js'
+import { ApiError } from '../common/api-error.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { foreignHostAdvice } from '../auth/foreign-host.js'
 import type { Readiness } from '../status/readiness.js'
@@ -74,7 +74,7 @@ export async function startCombined(
     if (isRebindable(watch.snapshot, line)) {
       if (api === 'status')
         return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
-      const denial = new S3Error('AccessDenied', foreignHostAdvice)
+      const denial = new ApiError('AccessDenied', foreignHostAdvice)
       return serveHttp(context, response, (sent) => handleS3Request(context, sent, denial))
     }
     if (api === 's3') return serveHttp(context, response, (sent) => handleS3Request(context, sent))

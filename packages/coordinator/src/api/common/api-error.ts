@@ -1,7 +1,7 @@
-// The S3 errors, and the mapping of cluster errors to them. Clients act on these codes.
+// The errors of the APIs that serve buckets, and the mapping of cluster errors to them. The codes are those of S3: clients act on them.
 import { type ClusterErrorCode, codeOf, detailOf, errorResponseOf } from '@backpack/protocol'
 
-export const s3Statuses = {
+export const apiStatuses = {
   AuthorizationHeaderMalformed: 400,
   AuthorizationQueryParametersError: 400,
   BadDigest: 400,
@@ -49,24 +49,24 @@ export const s3Statuses = {
   InsufficientStorage: 507,
 } as const
 
-export type S3Code = keyof typeof s3Statuses
+export type ApiCode = keyof typeof apiStatuses
 
 /** The coordinator's core treats it as a client error, and counts it as one. */
-export class S3Error extends Error {
-  override readonly name = 'S3Error'
+export class ApiError extends Error {
+  override readonly name = 'ApiError'
   readonly code: ClusterErrorCode = 'REQUEST_INVALID'
-  readonly s3Code: S3Code
+  readonly apiCode: ApiCode
   /** Further elements of the response. */
   readonly fields: Readonly<Record<string, string>>
 
-  constructor(s3Code: S3Code, message: string, fields: Readonly<Record<string, string>> = {}) {
+  constructor(apiCode: ApiCode, message: string, fields: Readonly<Record<string, string>> = {}) {
     super(message)
-    this.s3Code = s3Code
+    this.apiCode = apiCode
     this.fields = fields
   }
 }
 
-const translations: Readonly<Partial<Record<ClusterErrorCode, S3Code>>> = {
+const translations: Readonly<Partial<Record<ClusterErrorCode, ApiCode>>> = {
   ACCESS_DENIED: 'AccessDenied',
   BLOB_MISSING: 'NoSuchKey',
   BLOB_TOO_LARGE: 'EntityTooLarge',
@@ -88,24 +88,24 @@ const translations: Readonly<Partial<Record<ClusterErrorCode, S3Code>>> = {
 }
 
 /** Converts any thrown value to the error that the client sees. */
-export function asS3Error(thrown: unknown): S3Error {
-  if (thrown instanceof S3Error) return thrown
+export function asApiError(thrown: unknown): ApiError {
+  if (thrown instanceof ApiError) return thrown
   const code = codeOf(thrown)
-  if (code === undefined) return new S3Error('InternalError', 'The request failed; see the log')
-  if (isConditionOnMissing(thrown)) return new S3Error('NoSuchKey', keyMissing)
+  if (code === undefined) return new ApiError('InternalError', 'The request failed; see the log')
+  if (isConditionOnMissing(thrown)) return new ApiError('NoSuchKey', keyMissing)
   const { status, error } = errorResponseOf(thrown)
   if (code === 'HEADERS_INVALID' && detailOf(thrown, 'tooLarge') === true)
-    return new S3Error('MetadataTooLarge', error)
+    return new ApiError('MetadataTooLarge', error)
   // The reasons have the capacities of shards and disks, which only the clients that choose shards need.
   const withoutReasons =
     code === 'OUT_OF_SPACE'
       ? 'The disks are full up to their reserve (--reserve-bytes), or the shards have reached their size'
       : 'The bucket cannot take this upload now; see the log'
   const message = detailOf(thrown, 'reasons') === undefined ? error : withoutReasons
-  return new S3Error(translations[code] ?? codeOfStatus(status), message)
+  return new ApiError(translations[code] ?? codeOfStatus(status), message)
 }
 
-function codeOfStatus(status: number): S3Code {
+function codeOfStatus(status: number): ApiCode {
   if (status === 507) return 'InsufficientStorage'
   return status < 500 ? 'InvalidRequest' : 'ServiceUnavailable'
 }
@@ -117,6 +117,6 @@ export function isConditionOnMissing(thrown: unknown): boolean {
 
 const keyMissing = 'The specified key does not exist.'
 
-export function noSuchKey(key: string): S3Error {
-  return new S3Error('NoSuchKey', keyMissing, { Key: key })
+export function noSuchKey(key: string): ApiError {
+  return new ApiError('NoSuchKey', keyMissing, { Key: key })
 }

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream'
 /** By lower-case name. Each character of a value is a byte. A header that came several times has commas between its values. */
 export type RequestHeaders = ReadonlyMap<string, string>
 
-export interface S3Request {
+export interface ApiRequest {
   readonly method: string
   readonly target: string
   readonly headers: RequestHeaders
@@ -28,7 +28,7 @@ export interface HeldBytes {
 
 export type ResponseHeaders = Record<string, string>
 
-export interface S3Response {
+export interface ApiResponse {
   readonly status: number
   /** The fast path writes them unchecked. handleS3Request() adds Content-Length. */
   readonly headers: ResponseHeaders

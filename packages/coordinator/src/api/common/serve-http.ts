@@ -2,17 +2,17 @@
 import { clientOfAddress, endUnread, expectsContinue } from '@backpack/http-server'
 import { announcedBytes } from '@backpack/protocol'
 import { WholeBody } from '@backpack/store-client'
+import { logFailure } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import type { CoordinatorContext } from '../../core/context.js'
-import { logBrokenResponse } from '../s3/handle-s3-request.js'
-import type { RequestBody, RequestHeaders, S3Response, S3Request } from './messages.js'
+import type { RequestBody, RequestHeaders, ApiResponse, ApiRequest } from './messages.js'
 
 /** Rejects only if `responseOf` does. */
 export async function serveHttp(
   context: CoordinatorContext,
   response: ServerResponse,
-  responseOf: (request: S3Request) => Promise<S3Response>,
+  responseOf: (request: ApiRequest) => Promise<ApiResponse>,
 ): Promise<void> {
   const request = response.req
   const { method = '', url: target = '' } = request
@@ -45,6 +45,14 @@ export async function serveHttp(
   } catch (error) {
     fail(error)
   }
+}
+
+export function logBrokenResponse(
+  { log }: CoordinatorContext,
+  { method, target }: Pick<ApiRequest, 'method' | 'target'>,
+  error: unknown,
+): void {
+  logFailure(log, error, { method, target: target.split('?')[0] }, 'answer broke off')
 }
 
 /** node:http drops some repeated headers and joins others with a space, but a signature covers them as they were sent. */

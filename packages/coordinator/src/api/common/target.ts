@@ -1,6 +1,6 @@
 // Reads the bucket, the key and the query from a request target. A key is not a path: dots and slashes stay as they are. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { S3Error } from './api-error.js'
+import { ApiError } from './api-error.js'
 
 export interface Target {
   /** As it was sent. */
@@ -57,8 +57,8 @@ export function parseTarget(target: string, hostBucket?: string): Target {
   return { rawPath, path, bucket, key, parameters, query, isQueryMalformed }
 }
 
-export function invalidUri(): S3Error {
-  return new S3Error('InvalidURI', "Couldn't parse the specified URI.")
+export function invalidUri(): ApiError {
+  return new ApiError('InvalidURI', "Couldn't parse the specified URI.")
 }
 
 function decode(text: string): string | undefined {
@@ -89,5 +89,5 @@ export function wholeNumberIn(values: ReadonlyMap<string, string>, name: string)
   const text = values.get(name)
   if (text === undefined) return undefined
   if (/^\d{1,15}$/.test(text)) return Number(text)
-  throw new S3Error('InvalidArgument', `${name} must be a whole number`, { ArgumentName: name })
+  throw new ApiError('InvalidArgument', `${name} must be a whole number`, { ArgumentName: name })
 }

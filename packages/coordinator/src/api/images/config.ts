@@ -1,5 +1,5 @@
 // Reads the options for images, from a file too, and reports all problems at once.
-import { parseConfigText, readConfigText } from '../gateway/config/read-config-file.js'
+import { parseConfigText, readConfigText } from '../common/config-text.js'
 import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
 import { problemsOf, readSecret } from '@backpack/system'
 import { availableParallelism } from 'node:os'

@@ -13,8 +13,8 @@ import { checkVersionId } from './operations/conditions.js'
 import { getObject } from './operations/get-object.js'
 import { checkWriteHeaders, refuseObjectLock, withHeadersOfLink } from './request-headers.js'
 import { checkBody, requirePathStyle, routeOf } from './routes.js'
-import type { ResponseHeaders, S3Response, S3Request } from '../common/messages.js'
-import { asS3Error, type S3Error, s3Statuses } from '../common/api-error.js'
+import type { ResponseHeaders, ApiResponse, ApiRequest } from '../common/messages.js'
+import { asApiError, type ApiError, apiStatuses } from '../common/api-error.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
 
@@ -27,13 +27,13 @@ let requests = 0
  */
 export async function handleS3Request(
   context: CoordinatorContext,
-  request: S3Request,
-  rejection?: S3Error,
-): Promise<S3Response> {
+  request: ApiRequest,
+  rejection?: ApiError,
+): Promise<ApiResponse> {
   const requestId = idPrefix + (++requests).toString(16)
   const { snapshot } = context.watch
   let target: Target | undefined
-  let response: S3Response
+  let response: ApiResponse
   try {
     target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
     if (rejection !== undefined) throw rejection
@@ -65,15 +65,7 @@ export async function handleS3Request(
   return request.method === 'HEAD' ? { status, headers } : response
 }
 
-export function logBrokenResponse(
-  { log }: CoordinatorContext,
-  { method, target }: Pick<S3Request, 'method' | 'target'>,
-  error: unknown,
-): void {
-  logFailure(log, error, { method, target: target.split('?')[0] }, 'answer broke off')
-}
-
-async function operate(context: CoordinatorContext, sent: S3Request, target: Target): Promise<S3Response> {
+async function operate(context: CoordinatorContext, sent: ApiRequest, target: Target): Promise<ApiResponse> {
   const { method, headers } = sent
   const cors = context.watch.snapshot.buckets.get(target.bucket)?.cors
   if (method === 'OPTIONS') {
@@ -104,17 +96,17 @@ async function operate(context: CoordinatorContext, sent: S3Request, target: Tar
 function errorResponseOf(
   thrown: unknown,
   { requestId, resource, isAnonymous }: { requestId: string; resource: string; isAnonymous: boolean },
-): S3Response {
-  const { s3Code, message, fields } = asS3Error(thrown)
-  const status = s3Statuses[s3Code]
+): ApiResponse {
+  const { apiCode, message, fields } = asApiError(thrown)
+  const status = apiStatuses[apiCode]
   const headers: ResponseHeaders = { 'Content-Type': xmlType }
-  if (s3Code === 'NoSuchKey' && isAnonymous) headers['Cache-Control'] = missingCacheControl
+  if (apiCode === 'NoSuchKey' && isAnonymous) headers['Cache-Control'] = missingCacheControl
   if (status === 405) headers['Allow'] = resource === '/' ? 'GET, HEAD' : 'GET, HEAD, PUT, DELETE, OPTIONS'
   if (status === 503) headers['Retry-After'] = String(meaningOf(thrown).retryAfterSeconds ?? 1)
   if (codeOf(thrown) === 'RANGE_INVALID')
     headers['Content-Range'] = `bytes */${Number(detailOf(thrown, 'sizeBytes'))}`
   const document = errorDocument({
-    Code: s3Code,
+    Code: apiCode,
     Message: message,
     ...fields,
     Resource: resource,

@@ -1,8 +1,8 @@
 // Processes the headers of a request before its operation sees them. Pure.
 import { faultOfWriteHeader } from '@backpack/http-server'
 import { crc32Header } from './body/checksums.js'
-import { asHeaderValue, type S3Request } from '../common/messages.js'
-import { S3Error } from '../common/api-error.js'
+import { asHeaderValue, type ApiRequest } from '../common/messages.js'
+import { ApiError } from '../common/api-error.js'
 import type { Target } from '../common/target.js'
 
 const movedHeader =
@@ -13,7 +13,7 @@ const noLock = /^(?:off|false|)$/i
 const checksumOfNothing = 'AAAAAA=='
 
 /** SDKs move `x-amz-…` headers into the query of a link. Returns the request with these among its headers. */
-export function withHeadersOfLink(request: S3Request, { query }: Target): S3Request {
+export function withHeadersOfLink(request: ApiRequest, { query }: Target): ApiRequest {
   let headers: Map<string, string> | undefined
   for (const [parameter, value] of query) {
     if (!movedHeader.test(parameter)) continue
@@ -38,21 +38,21 @@ const unimplemented: ReadonlySet<string> = new Set([
 /** S3 has rules of its own for these. */
 const checkedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
 
-/** Throws S3Error if a write requests an unsupported feature. */
-export function checkWriteHeaders({ method, headers }: S3Request): void {
+/** Throws ApiError if a write requests an unsupported feature. */
+export function checkWriteHeaders({ method, headers }: ApiRequest): void {
   for (const [name, value] of headers) {
     if (unimplemented.has(name))
-      throw new S3Error('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
+      throw new ApiError('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
     // The content type of a POST also becomes that of an object, and stores reject the form content type.
     const fault = checkedLater.has(name)
       ? undefined
       : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
-    if (fault !== undefined) throw new S3Error('InvalidRequest', fault.error)
+    if (fault !== undefined) throw new ApiError('InvalidRequest', fault.error)
   }
 }
 
 /** Throws NotImplemented if a header or a parameter requests an object lock. */
-export function refuseObjectLock({ headers }: S3Request, { parameters }: Target): void {
+export function refuseObjectLock({ headers }: ApiRequest, { parameters }: Target): void {
   for (const [name, value] of headers) refuseLock(name, value)
   for (const [name, value] of parameters) refuseLock(name, value)
 }
@@ -60,5 +60,5 @@ export function refuseObjectLock({ headers }: S3Request, { parameters }: Target)
 function refuseLock(name: string, value: string): void {
   if (!lockHeader.test(name) || noLock.test(value)) return
   const message = `Backpack has no object lock, so ${name} would protect nothing: leave it out`
-  throw new S3Error('NotImplemented', message, { Header: name })
+  throw new ApiError('NotImplemented', message, { Header: name })
 }

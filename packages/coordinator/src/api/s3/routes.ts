@@ -12,11 +12,11 @@ import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { putObject } from './operations/put-object.js'
-import type { S3Response, S3Request } from '../common/messages.js'
-import { S3Error } from '../common/api-error.js'
+import type { ApiResponse, ApiRequest } from '../common/messages.js'
+import { ApiError } from '../common/api-error.js'
 import type { Target } from '../common/target.js'
 
-type Operation = (call: Call) => S3Response | Promise<S3Response>
+type Operation = (call: Call) => ApiResponse | Promise<ApiResponse>
 type Route = readonly [operation: Operation, right?: Right]
 
 const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new Map(Object.entries(table))
@@ -69,13 +69,13 @@ const documentReaders: ReadonlySet<Operation> = new Set([
 const objectOperation = /^(?:Put|Get|Copy|Delete)Object$/
 
 /** Throws InvalidRequest if a request for an object has no key, because its SDK has put the bucket into the host name. */
-export function requirePathStyle({ headers }: S3Request, { key, query }: Target): void {
+export function requirePathStyle({ headers }: ApiRequest, { key, query }: Target): void {
   if (key === '' && (headers.has(copySourceHeader) || objectOperation.test(query.get('x-id') ?? '')))
     throw pathStyleRequired()
 }
 
 /** Rejects with InvalidRequest if the operation would ignore the body of this request. */
-export async function checkBody(operation: Operation, request: S3Request): Promise<void> {
+export async function checkBody(operation: Operation, request: ApiRequest): Promise<void> {
   const isUpload = uploads.has(operation) && !request.headers.has(copySourceHeader)
   if (operation === createBucket) await checkBucketConfiguration(request)
   else if (!isUpload && !documentReaders.has(operation)) await refuseBody(request)
@@ -101,12 +101,12 @@ export function routeOf(method: string, { bucket, key, query }: Target): Route {
       name += ` ${word}`
   }
   if (!isRead && query.has('partNumber') && !query.has('uploadId'))
-    throw new S3Error('InvalidArgument', 'A partNumber needs an uploadId')
+    throw new ApiError('InvalidArgument', 'A partNumber needs an uploadId')
   const route = (bucket === '' ? ofService : key === '' ? ofBucket : ofObject).get(name)
   if (route !== undefined) return route
   if (name !== method)
-    throw new S3Error('NotImplemented', `Backpack does not implement this operation: ${name}`)
+    throw new ApiError('NotImplemented', `Backpack does not implement this operation: ${name}`)
   if (method === 'POST' && bucket !== '' && key === '')
-    throw new S3Error('NotImplemented', 'Backpack takes no uploads by forms: use a signed link for PUT')
-  throw new S3Error('MethodNotAllowed', 'The specified method is not allowed against this resource.')
+    throw new ApiError('NotImplemented', 'Backpack takes no uploads by forms: use a signed link for PUT')
+  throw new ApiError('MethodNotAllowed', 'The specified method is not allowed against this resource.')
 }

@@ -14,9 +14,10 @@ import { Readable } from 'node:stream'
 import { FastPathResponses } from '../common/fast-path-responses.js'
 import { ReadingClient } from '../common/reading-client.js'
 import type { CoordinatorContext } from '../../core/context.js'
-import { handleS3Request, logBrokenResponse } from './handle-s3-request.js'
+import { logBrokenResponse } from '../common/serve-http.js'
+import { handleS3Request } from './handle-s3-request.js'
 import { type FastPathHead, readFastPathHead } from './wire/fast-path-head.js'
-import type { HeldBytes, RequestBody, S3Response } from '../common/messages.js'
+import type { HeldBytes, RequestBody, ApiResponse } from '../common/messages.js'
 
 /** A slower body goes to node:http, where it holds memory only if its sender may write. */
 const bodyMsMax = 250
@@ -139,7 +140,7 @@ export class S3FastPath {
   /** Head and body go out in one piece. */
   #send(
     connection: FastPathConnection,
-    { status, headers }: S3Response,
+    { status, headers }: ApiResponse,
     body: Buffer | WholeBody | undefined,
   ): void {
     const head = this.#responses.head(status, headers, this.connections.isDraining)
@@ -151,7 +152,7 @@ export class S3FastPath {
     if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
   }
 
-  async #stream(connection: FastPathConnection, response: S3Response, body: Readable): Promise<void> {
+  async #stream(connection: FastPathConnection, response: ApiResponse, body: Readable): Promise<void> {
     const { connections } = this
     const client = new ReadingClient(
       { limits: this.#context.limits, answers: this.#responses, connections },

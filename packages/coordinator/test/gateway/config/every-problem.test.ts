@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { LiveConfig } from '../../../src/api/gateway/config/live-config.js'
-import { parseConfigText } from '../../../src/api/gateway/config/read-config-file.js'
+import { parseConfigText } from '../../../src/api/common/config-text.js'
 
 const log = { info() {}, warn() {}, error() {} }
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { describeConfig, parseGatewayConfig } from '../../../src/api/gateway/config/gateway-config.js'
-import { parseConfigText } from '../../../src/api/gateway/config/read-config-file.js'
+import { parseConfigText } from '../../../src/api/common/config-text.js'
 
 const token = 'a token of enough bytes'
 const manual = readFileSync(new URL('backrunner-manual.json', import.meta.url), 'utf8')

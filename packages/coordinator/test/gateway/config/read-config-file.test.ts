@@ -4,11 +4,8 @@ import { closeSync, constants, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import {
-  parseConfigText,
-  readConfigFile,
-  readConfigText,
-} from '../../../src/api/gateway/config/read-config-file.js'
+import { readConfigFile } from '../../../src/api/gateway/config/read-config-file.js'
+import { parseConfigText, readConfigText } from '../../../src/api/common/config-text.js'
 
 async function problemsOf(file: string): Promise<string[]> {
   try {

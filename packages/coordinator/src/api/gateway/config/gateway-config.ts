@@ -1,8 +1,9 @@
 // The configuration of a gateway. The file has Backrunner's names; the code has its own, with units. Pure:
 // read-config-file.ts reads the files. docs/gateway-configuration.md lists every name.
-import { ClusterError, codeOf, detailOf, type Secret, secretMask } from '@backpack/protocol'
+import { codeOf, detailOf, type Secret, secretMask } from '@backpack/protocol'
 import { resolve } from 'node:path'
 import type { z } from 'zod'
+import { configError } from '../../common/config-text.js'
 import { fileSchema, inertProxyNames, omitBlankNames } from './config-schema.js'
 import { isSameAddress, type ListenAddress } from '../../common/listen-address.js'
 
@@ -54,8 +55,6 @@ export interface ParsedConfig {
 type ProxySection = z.output<typeof fileSchema>['proxy']
 
 const msPerSecond = 1000
-const problemsMax = 100
-const problemCharactersMax = 300
 
 /** Relative paths start at `folder`. Throws INVALID_OPTIONS with every problem. The messages show no values. */
 export function parseGatewayConfig(value: unknown, folder: string): ParsedConfig {
@@ -67,17 +66,6 @@ export function parseGatewayConfig(value: unknown, folder: string): ParsedConfig
     config: Object.freeze(toConfig(proxy, folder)),
     inert: elliptics === undefined ? inert : ['elliptics', ...inert],
   }
-}
-
-/** Makes an INVALID_OPTIONS error. `problems` in its details are lines for the author of the configuration. */
-export function configError(problems: readonly string[], cause?: unknown): ClusterError {
-  const shown = problems.slice(0, problemsMax).map((problem) => problem.slice(0, problemCharactersMax))
-  if (problems.length > problemsMax) shown.push(`and ${problems.length - problemsMax} more`)
-  const message = `The configuration is not accepted: ${shown.join('; ')}`
-  return new ClusterError('INVALID_OPTIONS', message, {
-    problems: shown,
-    ...(cause === undefined ? {} : { cause }),
-  })
 }
 
 /** The lines of a configError(), or the message of any other error. */

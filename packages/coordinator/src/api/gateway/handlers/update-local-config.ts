@@ -1,6 +1,6 @@
 // POST or PUT /update_local_config/ replaces the configuration of the file by one in JSON, for a while.
 import type { FastifyPluginCallback } from 'fastify'
-import { configBytesMax } from '../config/read-config-file.js'
+import { configBytesMax } from '../../common/config-text.js'
 import { plainText } from '../gateway-responses.js'
 import type { GatewayContext } from '../gateway-context.js'
 import { parseJson, readBody, textOf } from './read-body.js'

@@ -11,12 +11,12 @@ import { shardToRead } from '../../../core/read/shard-to-read.js'
 import { readClaim } from '../../auth/sigv4-claim.js'
 import { may } from '../../auth/bucket-rights.js'
 import { Signature } from '../../auth/sigv4.js'
-import type { S3Request } from '../../common/messages.js'
+import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
 import type { OriginalAddress } from '../original.js'
 import { isGetObject, isVariantParameter } from './signed-operation.js'
 
-export interface ImageRequest extends S3Request {
+export interface ImageRequest extends ApiRequest {
   readonly raw: IncomingMessage
   /** On the combined port: the target as S3 reads it. It always names an object of a bucket. */
   readonly s3Target?: Target | undefined

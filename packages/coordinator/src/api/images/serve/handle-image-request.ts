@@ -10,8 +10,8 @@ import {
 import { logFailure } from '@backpack/system'
 import type { CoordinatorContext } from '../../../core/context.js'
 import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
-import type { ResponseHeaders, S3Response, S3Request } from '../../common/messages.js'
-import { S3Error, s3Statuses } from '../../common/api-error.js'
+import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
+import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import type { ImageContext } from '../image-context.js'
 import { findOriginal } from '../original.js'
@@ -34,17 +34,17 @@ export async function handleImageRequest(
   context: CoordinatorContext,
   images: ImageContext,
   request: ImageRequest,
-): Promise<S3Response> {
+): Promise<ApiResponse> {
   const { method } = request
   let target: Target | undefined
   const rulesOf = () => context.watch.snapshot.buckets.get(target?.bucket ?? '')?.cors ?? []
-  let response: S3Response
+  let response: ApiResponse
   try {
     target = request.s3Target ?? parseTarget(request.target)
     if (method === 'OPTIONS') response = preflightResponse(rulesOf(), request.headers)
     else if (method === 'GET' || method === 'HEAD')
       response = await read(context, images, { request, target })
-    else throw new S3Error('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
+    else throw new ApiError('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
   } catch (error) {
     response = refusal(error, request)
     // The query is left out: it may have a signature.
@@ -63,7 +63,7 @@ async function read(
   context: CoordinatorContext,
   images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
-): Promise<S3Response> {
+): Promise<ApiResponse> {
   const reading = checkReader(context, request, target)
   const variant = requestedVariant(images.config, request.target, target.query)
   for (let tries = 0; tries < triesMax; tries++) {
@@ -88,7 +88,7 @@ async function serveVariant(
   { config, maker }: ImageContext,
   responseContext: Answering,
   { size: variant, isStillThere }: { size: Size; isStillThere: () => Promise<boolean> },
-): Promise<S3Response | undefined> {
+): Promise<ApiResponse | undefined> {
   const { original, request } = responseContext
   const { negotiates } = variant
   const accept = request.headers.get('accept')
@@ -110,11 +110,11 @@ async function serveVariant(
   }
 }
 
-export function refusal(thrown: unknown, request: S3Request): S3Response {
+export function refusal(thrown: unknown, request: ApiRequest): ApiResponse {
   const described = errorResponseOf(thrown)
   let { status, code, error } = described
-  if (thrown instanceof S3Error) {
-    status = s3Statuses[thrown.s3Code]
+  if (thrown instanceof ApiError) {
+    status = apiStatuses[thrown.apiCode]
     code = codesOfStatus[status] ?? 'REQUEST_INVALID'
     error = thrown.message
   }

@@ -5,7 +5,7 @@ import type { Photo } from '../../../core/bucket/bucket.js'
 import { rangeIn } from '../../../core/bucket/read-photo.js'
 import { formatChecksum } from '../../../core/receive/receive-upload.js'
 import { isRangeWanted, isUnchanged, parseRange } from '../../s3/operations/conditions.js'
-import type { ResponseHeaders, S3Response, S3Request } from '../../common/messages.js'
+import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import type { Original } from '../original.js'
 import type { SizedPicture } from '../variant-maker.js'
 import { mayHaveExif } from '../stored-variant.js'
@@ -14,7 +14,7 @@ import { mayHaveExif } from '../stored-variant.js'
 const interimSeconds = 60
 
 export interface Answering {
-  readonly request: S3Request
+  readonly request: ApiRequest
   readonly original: Original
   readonly isPersonal: boolean
   /** The `v` of the query. */
@@ -25,7 +25,7 @@ export function variantResponse(
   responseContext: Answering,
   picture: SizedPicture,
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
-): S3Response {
+): ApiResponse {
   const { contentType, data, isNew } = picture
   const { photo } = responseContext.original
   const etag = `"${photo.version}-${formatChecksum(crc32(data))}"`
@@ -50,7 +50,7 @@ export function variantResponse(
 }
 
 /** Undefined if it was replaced or deleted meanwhile. */
-export async function originalResponse(responseContext: Answering): Promise<S3Response | undefined> {
+export async function originalResponse(responseContext: Answering): Promise<ApiResponse | undefined> {
   const { request, original } = responseContext
   const { photo } = original
   const common = commonHeaders(responseContext, photo.etag)

@@ -4,7 +4,7 @@ import { ClusterError } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 import type { CoordinatorContext } from '../../../core/context.js'
 import { serveHttp } from '../../common/serve-http.js'
-import type { S3Response } from '../../common/messages.js'
+import type { ApiResponse } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
 import type { ImageContext } from '../image-context.js'
 import { handleImageRequest, refusal } from './handle-image-request.js'
@@ -32,7 +32,7 @@ export class ImageService {
     this.answers.add(raw.method ?? '', response.statusCode)
   }
 
-  async #respond(request: ImageRequest, response: ServerResponse): Promise<S3Response> {
+  async #respond(request: ImageRequest, response: ServerResponse): Promise<ApiResponse> {
     const { client } = request
     const result = await handleImageRequest(this.#context, this.images, request)
     const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0

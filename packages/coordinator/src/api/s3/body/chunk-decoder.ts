@@ -6,7 +6,7 @@
 // Data is passed on before its signature is checked, so no chunk waits in memory. Nothing may be stored unless end() returns.
 import { createHash, type Hash } from 'node:crypto'
 import type { SignatureChain } from '../../auth/sigv4.js'
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 
 const lineBytesMax = 256
 const trailerLinesMax = 16
@@ -26,7 +26,7 @@ export interface Framing {
   readonly chain: SignatureChain | undefined
 }
 
-/** Both methods throw S3Error. */
+/** Both methods throw ApiError. */
 export class ChunkDecoder {
   readonly #framing: Framing
   readonly #trailers = new Map<string, string>()
@@ -99,7 +99,7 @@ export class ChunkDecoder {
     if (this.#dataBytes > sizeBytes)
       throw incomplete('it has more data than x-amz-decoded-content-length says')
     if (++this.#chunks > freeChunks + this.#dataBytes / chunkBytesMin)
-      throw new S3Error('InvalidChunkSizeError', 'The chunks are too small: send at least 8 KiB in each')
+      throw new ApiError('InvalidChunkSizeError', 'The chunks are too small: send at least 8 KiB in each')
     this.#signature = signature
     this.#hash = chain && createHash('sha256')
     if (this.#missingBytes === 0) this.#endChunk('trailer')
@@ -122,12 +122,12 @@ export class ChunkDecoder {
   }
 }
 
-function incomplete(why: string): S3Error {
-  return new S3Error('IncompleteBody', `The body is not valid aws-chunked: ${why}`)
+function incomplete(why: string): ApiError {
+  return new ApiError('IncompleteBody', `The body is not valid aws-chunked: ${why}`)
 }
 
-export function malformedTrailer(): S3Error {
-  return new S3Error(
+export function malformedTrailer(): ApiError {
+  return new ApiError(
     'MalformedTrailerError',
     'The trailer is malformed, or not the one that x-amz-trailer names',
   )

@@ -8,8 +8,8 @@ import {
   type UploadSender,
 } from '../../../core/receive/receive-upload.js'
 import type { SignatureChain } from '../../auth/sigv4.js'
-import type { ResponseHeaders, HeldBytes, RequestHeaders, S3Request } from '../../common/messages.js'
-import { S3Error } from '../../common/api-error.js'
+import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../../common/messages.js'
+import { ApiError } from '../../common/api-error.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
 import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
@@ -42,15 +42,15 @@ export class Payload {
   readonly sizeBytes: number | undefined
   /** The checksums that were verified, for the response. */
   readonly verified: ResponseHeaders = {}
-  readonly #request: S3Request
+  readonly #request: ApiRequest
   readonly #decoder: ChunkDecoder | undefined
   readonly #checks: Check[] = []
   readonly #bytesMax: number
   #trailers = noTrailers
   #receivedBytes = 0
 
-  /** Throws S3Error if the headers are wrong already. */
-  constructor(request: S3Request, { payloadHash, chain, ignoresChecksums, bytesMax }: PayloadOptions) {
+  /** Throws ApiError if the headers are wrong already. */
+  constructor(request: ApiRequest, { payloadHash, chain, ignoresChecksums, bytesMax }: PayloadOptions) {
     const { headers } = request
     this.#request = request
     this.#bytesMax = bytesMax
@@ -65,7 +65,7 @@ export class Payload {
     if (!ignoresChecksums) this.#expectChecksums(headers)
   }
 
-  /** Throws S3Error and the errors of the receiver, and leaves nothing behind then. */
+  /** Throws ApiError and the errors of the receiver, and leaves nothing behind then. */
   async receive(receiver: UploadReceiver, onArriving?: UploadSender['onArriving']): Promise<ReceivedBody> {
     for (const check of this.#checks) {
       const begin = checksumKinds.get(check.header)?.begin
@@ -126,12 +126,12 @@ export class Payload {
 
   #checkSize(sizeBytes: number): void {
     if (sizeBytes > this.#bytesMax)
-      throw new S3Error('MaxMessageLengthExceeded', `This document may have ${this.#bytesMax} bytes`)
+      throw new ApiError('MaxMessageLengthExceeded', `This document may have ${this.#bytesMax} bytes`)
   }
 
   #expectHash(text: string): void {
     if (!/^[0-9a-f]{64}$/i.test(text))
-      throw new S3Error(
+      throw new ApiError(
         'InvalidArgument',
         `${hashHeader} must be a SHA-256, UNSIGNED-PAYLOAD or a known STREAMING-… value`,
       )
@@ -145,7 +145,7 @@ export class Payload {
   #expectMd5(text: string | undefined): void {
     if (text === undefined) return
     const expected = decodeDigest(text, 16)
-    if (expected === undefined) throw new S3Error('InvalidDigest', 'Content-MD5 must be 16 bytes in base64')
+    if (expected === undefined) throw new ApiError('InvalidDigest', 'Content-MD5 must be 16 bytes in base64')
     this.#checks.push({ header: 'Content-MD5', expected, digester: createHash('md5') })
   }
 
@@ -163,7 +163,7 @@ export class Payload {
     const found = digester?.digest() ?? Buffer.from(checksum, 'hex')
     if (!found.equals(expected ?? checksumIn(header, this.#trailers.get(header)))) {
       const code = header === hashHeader ? 'XAmzContentSHA256Mismatch' : 'BadDigest'
-      throw new S3Error(code, `The body does not fit its ${header}: send it again`)
+      throw new ApiError(code, `The body does not fit its ${header}: send it again`)
     }
     if (checksumKinds.has(header)) this.verified[header] = found.toString('base64')
   }
@@ -188,6 +188,6 @@ function trailersNamedIn(headers: RequestHeaders): readonly string[] {
 function checksumIn(header: string, text: string | undefined): Buffer {
   if (text === undefined) throw malformedTrailer()
   const bytes = decodeDigest(text, checksumKinds.get(header)?.sizeBytes ?? 0)
-  if (bytes === undefined) throw new S3Error('InvalidRequest', `Value for ${header} header is invalid.`)
+  if (bytes === undefined) throw new ApiError('InvalidRequest', `Value for ${header} header is invalid.`)
   return bytes
 }

@@ -1,5 +1,5 @@
 // Compares the checksum of an object with those of its parts, without reading a byte. For the algorithms that stores do not record.
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import { type ChecksumKind, decodeDigest } from './checksums.js'
 
 export interface SaidChecksums {
@@ -17,7 +17,7 @@ export async function checkWholeChecksum(
 ): Promise<'COMPOSITE' | 'FULL_OBJECT' | undefined> {
   const decode = (text = '') => {
     const digest = decodeDigest(text, sizeBytes)
-    if (digest === undefined) throw new S3Error('InvalidRequest', `A value for ${header} is invalid.`)
+    if (digest === undefined) throw new ApiError('InvalidRequest', `A value for ${header} is invalid.`)
     return digest
   }
   const [text, count] = whole.split('-')
@@ -35,7 +35,7 @@ export async function checkWholeChecksum(
     )
     if (sum === numberOf(declared)) return 'FULL_OBJECT'
   }
-  throw new S3Error('BadDigest', `The parts do not fit ${header}`)
+  throw new ApiError('BadDigest', `The parts do not fit ${header}`)
 }
 
 function numberOf(digest: Buffer): bigint {

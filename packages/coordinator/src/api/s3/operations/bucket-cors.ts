@@ -1,22 +1,23 @@
 // GetBucketCors, PutBucketCors and DeleteBucketCors.
 import { type CorsRule, setBucketCors } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
-import type { S3Response } from '../../common/messages.js'
+import type { ApiResponse } from '../../common/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { allowedBucket, type Call, documentOf } from './call.js'
 import { untilSeen } from './until-seen.js'
 
 const documentBytesMax = 64 * 1024
 
-export function getBucketCors(call: Call): S3Response {
+export function getBucketCors(call: Call): ApiResponse {
   const { cors } = allowedBucket(call)
-  if (cors.length === 0) throw new S3Error('NoSuchCORSConfiguration', 'The CORS configuration does not exist')
+  if (cors.length === 0)
+    throw new ApiError('NoSuchCORSConfiguration', 'The CORS configuration does not exist')
   return xmlResponse('CORSConfiguration', writeRules(cors))
 }
 
-export async function putBucketCors(call: Call): Promise<S3Response> {
+export async function putBucketCors(call: Call): Promise<ApiResponse> {
   const document = await documentOf(call, 'CORSConfiguration', { bytesMax: documentBytesMax })
   const cors = childrenOf(document, 'CORSRule').map(readRule)
   if (cors.length === 0) throw malformedXml('it needs a CORSRule')
@@ -24,7 +25,7 @@ export async function putBucketCors(call: Call): Promise<S3Response> {
   return { status: 200, headers: {} }
 }
 
-export async function deleteBucketCors(call: Call): Promise<S3Response> {
+export async function deleteBucketCors(call: Call): Promise<ApiResponse> {
   await setRules(call, [])
   return { status: 204, headers: {} }
 }
@@ -34,7 +35,7 @@ async function setRules(call: Call, cors: CorsRule[]): Promise<void> {
     await setBucketCors(call.context.tree, { name: call.target.bucket, cors, leavesReserve: true })
   } catch (error) {
     // The cluster model validates the rules.
-    throw codeOf(error) === 'EDIT_REFUSED' ? new S3Error('InvalidRequest', messageOf(error)) : error
+    throw codeOf(error) === 'EDIT_REFUSED' ? new ApiError('InvalidRequest', messageOf(error)) : error
   }
   await untilSeen(call, (bucket) => bucket === undefined || writeRules(bucket.cors) === writeRules(cors))
 }
@@ -45,7 +46,7 @@ function readRule(rule: XmlElement): CorsRule {
   if (origins.length === 0 || methods.length === 0)
     throw malformedXml('each CORSRule needs an AllowedOrigin and an AllowedMethod')
   if ([...origins, ...all('AllowedHeader')].some((pattern) => pattern.split('*').length > 2))
-    throw new S3Error('InvalidRequest', 'An AllowedOrigin or AllowedHeader may have one * at most')
+    throw new ApiError('InvalidRequest', 'An AllowedOrigin or AllowedHeader may have one * at most')
   const id = textOf(rule, 'ID')
   const maxAge = textOf(rule, 'MaxAgeSeconds')?.trim()
   if (maxAge !== undefined && !/^\d{1,9}$/.test(maxAge))

@@ -11,8 +11,8 @@ import { bucketNameRule, codeOf, isBucketName, namespaceOf } from '@backpack/pro
 import { listNames } from '../../../core/bucket/list-names.js'
 import { deleteNeedle } from '../../../core/bucket/write-needle.js'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
-import type { S3Response } from '../../common/messages.js'
-import { S3Error } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
+import { ApiError } from '../../common/api-error.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
@@ -24,7 +24,7 @@ const leftPartsMax = 10_000
 const deletesAtOnce = 32
 
 /** Returns the buckets that the sender may list. */
-export function listBuckets({ context: parts, signature, target: { query } }: Call): S3Response {
+export function listBuckets({ context: parts, signature, target: { query } }: Call): ApiResponse {
   const { snapshot } = parts.watch
   const seesAll = isAdmin(snapshot, signature)
   const visible = [...snapshot.buckets.values()].filter(
@@ -52,12 +52,12 @@ export function listBuckets({ context: parts, signature, target: { query } }: Ca
 }
 
 /** checkBody() has read the body. */
-export async function createBucket(call: Call): Promise<S3Response> {
+export async function createBucket(call: Call): Promise<ApiResponse> {
   const { context: parts, signature } = call
   const { snapshot } = parts.watch
   const name = call.target.bucket
   if (!isBucketName(name))
-    throw new S3Error('InvalidBucketName', `The name of a bucket has ${bucketNameRule}`)
+    throw new ApiError('InvalidBucketName', `The name of a bucket has ${bucketNameRule}`)
   const existing = snapshot.buckets.get(name)
   const creator = creatorOf(snapshot, signature)
   // rclone creates the bucket before it uploads, so its users must be told that it exists even if they may not create buckets.
@@ -65,7 +65,7 @@ export async function createBucket(call: Call): Promise<S3Response> {
     throw alreadyExists(call, existing)
   if (creator === undefined) throw denialOf(snapshot, signature)
   const reserved = whyReserved(name)
-  if (reserved !== undefined) throw new S3Error('InvalidBucketName', reserved)
+  if (reserved !== undefined) throw new ApiError('InvalidBucketName', reserved)
   const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
   let earlier: NamedBucket | undefined
   try {
@@ -79,12 +79,12 @@ export async function createBucket(call: Call): Promise<S3Response> {
   return { status: 200, headers: { Location: `/${name}` } }
 }
 
-function alreadyExists({ signature }: Call, { name, access }: NamedBucket): S3Error {
+function alreadyExists({ signature }: Call, { name, access }: NamedBucket): ApiError {
   const code = may(access, signature, 'write') ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists'
-  return new S3Error(code, 'There is a bucket of this name already', { BucketName: name })
+  return new ApiError(code, 'There is a bucket of this name already', { BucketName: name })
 }
 
-export async function deleteBucket(call: Call): Promise<S3Response> {
+export async function deleteBucket(call: Call): Promise<ApiResponse> {
   const name = call.target.bucket
   const scope = { context: call.context, bucketName: name }
   // Objects that exist only on an unreachable node would pass to the next owner of the name.
@@ -92,13 +92,18 @@ export async function deleteBucket(call: Call): Promise<S3Response> {
     listNames(scope, { prefix: namespaceOf(name, kind), needs: 'every node' }, count)
   const requireEmpty = async () => {
     if ((await list('photo', 1)).length > 0)
-      throw new S3Error('BucketNotEmpty', 'The bucket you tried to delete is not empty', { BucketName: name })
+      throw new ApiError('BucketNotEmpty', 'The bucket you tried to delete is not empty', {
+        BucketName: name,
+      })
   }
   await requireEmpty()
   await abortUploads(call)
   const left = await list('part', leftPartsMax + 1)
   if (left.length > leftPartsMax)
-    throw new S3Error('SlowDown', 'The parts of deleted objects are being removed: try again in some minutes')
+    throw new ApiError(
+      'SlowDown',
+      'The parts of deleted objects are being removed: try again in some minutes',
+    )
   // An upload may have ended meanwhile.
   await requireEmpty()
   await removeBucket(call.context.tree, { name })
@@ -126,5 +131,5 @@ async function abortUploads(call: Call): Promise<void> {
     })
   }
   if (page.next !== undefined)
-    throw new S3Error('SlowDown', 'The bucket has more uploads to abort: try again')
+    throw new ApiError('SlowDown', 'The bucket has more uploads to abort: try again')
 }

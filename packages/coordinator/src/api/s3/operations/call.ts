@@ -7,15 +7,15 @@ import type { PutRequest } from '../../../core/upload/handle-put.js'
 import { checkRight, type Right, verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
 import { type Signature, SignatureChain } from '../../auth/sigv4.js'
 import { Payload } from '../body/payload.js'
-import type { S3Request } from '../../common/messages.js'
+import type { ApiRequest } from '../../common/messages.js'
 import { parseXml, type XmlElement } from '../wire/read-xml.js'
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import type { Target } from '../../common/target.js'
 
 export interface Call {
   readonly context: CoordinatorContext
   /** Its headers include those that a link has in its query. */
-  readonly request: S3Request
+  readonly request: ApiRequest
   readonly target: Target
   /** Undefined if the request is anonymous. */
   readonly signature: Signature | undefined
@@ -36,7 +36,7 @@ export function bucketOf({ context, target }: Call): ReturnType<typeof openBucke
 export function uploadOf(call: Call): { readonly payload: Payload; readonly receive: PutRequest['receive'] } {
   const { headers } = call.request
   if (!headers.has('content-length') && !headers.has('transfer-encoding'))
-    throw new S3Error('MissingContentLength', 'An upload needs a Content-Length')
+    throw new ApiError('MissingContentLength', 'An upload needs a Content-Length')
   const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY })
   call.context.receiver.checkSize(payload.sizeBytes)
   const receive: PutRequest['receive'] = async (onArriving) => {

@@ -3,9 +3,9 @@ import { parseEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { checksumKinds, crc32Header, crc32InBase64, decodeDigest } from '../body/checksums.js'
 import { checkWholeChecksum } from '../body/whole-checksum.js'
-import type { RequestHeaders, S3Response } from '../../common/messages.js'
+import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import { encodePath, wholeNumberIn } from '../../common/target.js'
 import { fields, xmlResponse } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
@@ -25,7 +25,7 @@ interface NamedPart {
   readonly element: XmlElement
 }
 
-export async function completeMultipartUpload(call: Call): Promise<S3Response> {
+export async function completeMultipartUpload(call: Call): Promise<ApiResponse> {
   const { headers } = call.request
   const { bucket, key, path } = call.target
   const rules = { bytesMax: documentBytesMax, ignoresChecksums: true }
@@ -62,7 +62,10 @@ function readParts(document: XmlElement): NamedPart[] {
   const parts = childrenOf(document, 'Part').map(readPart)
   if (parts.length === 0 || parts.length > partsMax) throw malformedXml(`it must name 1 to ${partsMax} parts`)
   if (parts.some(({ number }, at) => number <= (parts[at - 1]?.number ?? -1)))
-    throw new S3Error('InvalidPartOrder', 'The parts must be listed in the order of their numbers, each once')
+    throw new ApiError(
+      'InvalidPartOrder',
+      'The parts must be listed in the order of their numbers, each once',
+    )
   return parts
 }
 
@@ -75,7 +78,7 @@ function readPart(part: XmlElement): NamedPart {
   const checksum = parseEtag(etag)?.checksum ?? ''
   const declared = textOf(part, 'ChecksumCRC32')?.trim()
   if (declared && declared !== crc32InBase64(checksum))
-    throw new S3Error('InvalidPart', `Part ${number} has another checksum`)
+    throw new ApiError('InvalidPart', `Part ${number} has another checksum`)
   return { number: Number(number), etag, checksum, element: part }
 }
 
@@ -85,11 +88,11 @@ function wholeChecksumOf(headers: RequestHeaders, parts: readonly NamedPart[]): 
   if (text === undefined) return undefined
   const declared = decodeDigest(text, 4)
   if (declared === undefined)
-    throw new S3Error('InvalidRequest', `Value for ${crc32Header} header is invalid.`)
+    throw new ApiError('InvalidRequest', `Value for ${crc32Header} header is invalid.`)
   const composite = crc32(Buffer.from(parts.map(({ checksum }) => checksum).join(''), 'hex'))
   if (declared.readUInt32BE() === composite && Number(count ?? parts.length) === parts.length)
     return undefined
-  if (count !== undefined) throw new S3Error('BadDigest', `The parts do not fit ${crc32Header}`)
+  if (count !== undefined) throw new ApiError('BadDigest', `The parts do not fit ${crc32Header}`)
   return declared.toString('hex')
 }
 
@@ -117,5 +120,5 @@ function checkSize(headers: RequestHeaders, sizesBytes: readonly number[]): void
     declaredBytes !== undefined &&
     sizesBytes.reduce((sum, sizeBytes) => sum + sizeBytes, 0) !== declaredBytes
   )
-    throw new S3Error('InvalidRequest', 'The parts have another size than x-amz-mp-object-size says')
+    throw new ApiError('InvalidRequest', 'The parts have another size than x-amz-mp-object-size says')
 }

@@ -2,7 +2,7 @@
 import { parseHttpDate } from '@backpack/protocol'
 import type { ListedPhoto, PhotoRange, WriteConditions } from '../../../core/bucket/bucket.js'
 import type { RequestHeaders } from '../../common/messages.js'
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 
 type Validators = Pick<ListedPhoto, 'etag' | 'modifiedAtMs'>
 
@@ -42,8 +42,8 @@ export function isUnchanged(photo: Validators, headers: RequestHeaders, prefix =
   )
 }
 
-export function conditionFailed(): S3Error {
-  return new S3Error('PreconditionFailed', 'At least one of the pre-conditions you specified did not hold')
+export function conditionFailed(): ApiError {
+  return new ApiError('PreconditionFailed', 'At least one of the pre-conditions you specified did not hold')
 }
 
 /** Whether If-Range allows the range to apply. A date never does, because two versions can be from the same second. */
@@ -69,5 +69,5 @@ export function parseRange(header: string | undefined): PhotoRange | undefined {
 /** A bucket keeps no versions, so each object has the one that S3 calls `null`. Throws InvalidArgument for any other. */
 export function checkVersionId(versionId: string | undefined): void {
   if (versionId !== undefined && versionId !== 'null')
-    throw new S3Error('InvalidArgument', 'Invalid version id specified')
+    throw new ApiError('InvalidArgument', 'Invalid version id specified')
 }

@@ -4,8 +4,8 @@ import { openBucket } from '../../../core/bucket/open-bucket.js'
 import { refuseForeignPage } from '../../auth/cors.js'
 import { checkRight } from '../../auth/bucket-rights.js'
 import { crc32InBase64 } from '../body/checksums.js'
-import type { S3Response } from '../../common/messages.js'
-import { noSuchKey, S3Error } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
+import { noSuchKey, ApiError } from '../../common/api-error.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import { fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
@@ -19,22 +19,22 @@ const copyBytesMax = 5 * 1024 ** 3
 
 type Copy = Pick<ListedPhoto, 'etag' | 'modifiedAtMs' | 'checksum'>
 
-export async function copyObject(call: Call): Promise<S3Response> {
+export async function copyObject(call: Call): Promise<ApiResponse> {
   const { headers, client } = call.request
   const { bucket, key } = call.target
   const source = sourceOf(call)
   const directive = headers.get('x-amz-metadata-directive') ?? 'COPY'
   if (directive !== 'COPY' && directive !== 'REPLACE')
-    throw new S3Error('InvalidArgument', 'x-amz-metadata-directive must be COPY or REPLACE')
+    throw new ApiError('InvalidArgument', 'x-amz-metadata-directive must be COPY or REPLACE')
   const isOntoItself = source.bucket === bucket && source.key === key
   const stated = statedExpiryOf(headers)
   if (directive === 'COPY' && isOntoItself && stated === undefined && !headers.has('x-amz-storage-class'))
-    throw new S3Error('InvalidRequest', 'To copy an object to itself, set x-amz-metadata-directive: REPLACE')
+    throw new ApiError('InvalidRequest', 'To copy an object to itself, set x-amz-metadata-directive: REPLACE')
   const replaced = directive === 'REPLACE' ? photoOptionsOf(headers) : undefined
   const result = await copyFrom(call, { source, range: undefined }, ({ photo, body }) => {
     const { sizeBytes, contentType } = photo
     if (sizeBytes > copyBytesMax)
-      throw new S3Error('InvalidRequest', 'Copy an object of more than 5 GiB in parts')
+      throw new ApiError('InvalidRequest', 'Copy an object of more than 5 GiB in parts')
     const metadata = replaced ?? { contentType, headers: photo.headers }
     // The expiry belongs to the key. Clients rename with a copy, and edit metadata with a copy onto itself.
     const expiresAtMs = stated === undefined && isOntoItself ? photo.expiresAtMs : (stated ?? undefined)
@@ -49,14 +49,14 @@ export async function copyObject(call: Call): Promise<S3Response> {
   return xmlResponse('CopyObjectResult', result)
 }
 
-export async function uploadPartCopy(call: Call): Promise<S3Response> {
+export async function uploadPartCopy(call: Call): Promise<ApiResponse> {
   const { headers, client } = call.request
   const part = partAddressOf(call)
   await checkPartExpiry(call)
   const range = sourceRangeOf(headers.get('x-amz-copy-source-range'))
   const result = await copyFrom(call, { source: sourceOf(call), range }, ({ photo, body }) => {
     if (range !== undefined && range.end >= photo.sizeBytes)
-      throw new S3Error('InvalidRange', `The source has only ${photo.sizeBytes} bytes`)
+      throw new ApiError('InvalidRange', `The source has only ${photo.sizeBytes} bytes`)
     const sizeBytes = range === undefined ? photo.sizeBytes : range.end - range.start + 1
     return bucketOf(call).uploads.putPart(part, body, { sizeBytes, client })
   })
@@ -93,7 +93,7 @@ function sourceOf({ request }: Call): Target {
     source.isQueryMalformed ||
     source.parameters.some(([name]) => name !== 'versionId')
   )
-    throw new S3Error('InvalidArgument', `${copySourceHeader} must be bucket/key, percent-encoded`)
+    throw new ApiError('InvalidArgument', `${copySourceHeader} must be bucket/key, percent-encoded`)
   checkVersionId(source.query.get('versionId'))
   return source
 }
@@ -102,5 +102,5 @@ function sourceRangeOf(header: string | undefined): OpenPhoto['range'] {
   if (header === undefined) return undefined
   const [, start, end] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(header)?.map(Number) ?? []
   if (start !== undefined && end !== undefined && start <= end) return { start, end }
-  throw new S3Error('InvalidArgument', 'x-amz-copy-source-range must have the form bytes=first-last')
+  throw new ApiError('InvalidArgument', 'x-amz-copy-source-range must have the form bytes=first-last')
 }

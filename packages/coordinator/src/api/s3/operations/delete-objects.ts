@@ -2,9 +2,9 @@
 import { meaningOf } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import type { WriteConditions } from '../../../core/bucket/bucket.js'
-import type { S3Response } from '../../common/messages.js'
+import type { ApiResponse } from '../../common/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
-import { asS3Error, isConditionOnMissing, S3Error } from '../../common/api-error.js'
+import { asApiError, isConditionOnMissing, ApiError } from '../../common/api-error.js'
 import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
 import { checkVersionId, quoted, writeConditionsOf } from './conditions.js'
@@ -14,12 +14,12 @@ const objectsMax = 1_000
 const documentBytesMax = 2 * 1024 * 1024
 const deletedAtOnce = 16
 
-export async function deleteObject(call: Call): Promise<S3Response> {
+export async function deleteObject(call: Call): Promise<ApiResponse> {
   await deleteKey(call, call.target.key, writeConditionsOf(call.request.headers))
   return { status: 204, headers: {} }
 }
 
-export async function deleteObjects(call: Call): Promise<S3Response> {
+export async function deleteObjects(call: Call): Promise<ApiResponse> {
   const document = await documentOf(call, 'Delete', { bytesMax: documentBytesMax })
   const objects = childrenOf(document, 'Object').map(readObject)
   if (objects.length === 0 || objects.length > objectsMax)
@@ -37,8 +37,8 @@ export async function deleteObjects(call: Call): Promise<S3Response> {
         if (!isQuiet) results[at] = element('Deleted', named)
       } catch (thrown) {
         if (meaningOf(thrown).status >= 500) failure ??= thrown
-        const { s3Code, message } = asS3Error(thrown)
-        results[at] = element('Error', named, fields({ Code: s3Code, Message: message }))
+        const { apiCode, message } = asApiError(thrown)
+        results[at] = element('Error', named, fields({ Code: apiCode, Message: message }))
       }
     }
   }
@@ -52,7 +52,7 @@ function readObject(object: XmlElement) {
   const key = textOf(object, 'Key')
   if (key === undefined || key === '') throw malformedXml('each Object needs a Key')
   if ((textOf(object, 'Size') ?? textOf(object, 'LastModifiedTime')) !== undefined)
-    throw new S3Error('NotImplemented', 'Of the conditions of a delete, only the ETag is implemented')
+    throw new ApiError('NotImplemented', 'Of the conditions of a delete, only the ETag is implemented')
   const etag = textOf(object, 'ETag')
   return {
     key,

@@ -1,6 +1,6 @@
 // Bucket and object properties that tools query before they start, and that are the same for all buckets and objects here.
 import { may } from '../../auth/bucket-rights.js'
-import type { S3Response } from '../../common/messages.js'
+import type { ApiResponse } from '../../common/messages.js'
 import { noSuchKey } from '../../common/api-error.js'
 import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { allowedBucket, bucketOf, type Call } from './call.js'
@@ -9,22 +9,22 @@ import { allowedBucket, bucketOf, type Call } from './call.js'
 export const ownerFields = fields({ ID: 'backpack', DisplayName: 'backpack' })
 export const owner = element('Owner', ownerFields)
 
-export function headBucket(): S3Response {
+export function headBucket(): ApiResponse {
   return { status: 200, headers: { 'x-amz-bucket-region': 'us-east-1' } }
 }
 
 /** Empty means us-east-1. */
-export function getBucketLocation(): S3Response {
+export function getBucketLocation(): ApiResponse {
   return xmlResponse('LocationConstraint')
 }
 
 /** Empty means that it was never switched on. */
-export function getBucketVersioning(): S3Response {
+export function getBucketVersioning(): ApiResponse {
   return xmlResponse('VersioningConfiguration')
 }
 
 /** GetBucketAcl and GetObjectAcl. Libraries learn from it whether an object is public. */
-export async function getAcl(call: Call): Promise<S3Response> {
+export async function getAcl(call: Call): Promise<ApiResponse> {
   const { key } = call.target
   if (key !== '' && (await bucketOf(call).head(key)) === undefined) throw noSuchKey(key)
   const isPublic = may(allowedBucket(call).access, undefined, key === '' ? 'list' : 'read')

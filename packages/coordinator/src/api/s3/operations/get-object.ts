@@ -2,8 +2,8 @@
 import { ClusterError } from '@backpack/protocol'
 import type { OpenPhoto, Photo, PhotoRange } from '../../../core/bucket/bucket.js'
 import { crc32Header, crc32InBase64 } from '../body/checksums.js'
-import type { ResponseHeaders, S3Response } from '../../common/messages.js'
-import { noSuchKey, S3Error } from '../../common/api-error.js'
+import type { ResponseHeaders, ApiResponse } from '../../common/messages.js'
+import { noSuchKey, ApiError } from '../../common/api-error.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { bucketOf, type Call } from './call.js'
 import { hasReadConditions, isRangeWanted, isUnchanged, parseRange } from './conditions.js'
@@ -12,7 +12,7 @@ import { objectHeaders, overridesOf, withoutContentHeaders } from './object-head
 /** How many times the conditions are checked again because the object was replaced meanwhile. */
 const attemptsMax = 4
 
-export async function getObject(call: Call): Promise<S3Response> {
+export async function getObject(call: Call): Promise<ApiResponse> {
   const { method, headers } = call.request
   const { key } = call.target
   const overrides = overridesOf(call)
@@ -20,9 +20,9 @@ export async function getObject(call: Call): Promise<S3Response> {
   const bucket = bucketOf(call)
   const partNumber = wholeNumberIn(call.target.query, 'partNumber')
   if (partNumber !== undefined && requested !== undefined)
-    throw new S3Error('InvalidRequest', 'Ask for a range or for a partNumber, not for both')
+    throw new ApiError('InvalidRequest', 'Ask for a range or for a partNumber, not for both')
   if ((partNumber ?? 1) !== 1)
-    throw new S3Error('InvalidPartNumber', 'Every object is read as one part: ask for a range')
+    throw new ApiError('InvalidPartNumber', 'Every object is read as one part: ask for a range')
   if (method === 'GET' && !hasReadConditions(headers))
     return responseOf(call, found(await bucket.get(key, { range: requested }), key), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
@@ -36,7 +36,7 @@ export async function getObject(call: Call): Promise<S3Response> {
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
   }
-  throw new S3Error('SlowDown', 'The object is replaced all the time: try again')
+  throw new ApiError('SlowDown', 'The object is replaced all the time: try again')
 }
 
 function found<Found>(value: Found | undefined, key: string): Found {
@@ -53,9 +53,9 @@ function resolveRange({ sizeBytes }: Photo, range: PhotoRange): OpenPhoto['range
 
 function responseOf(
   call: Call,
-  { photo, range, body }: Omit<OpenPhoto, 'body'> & Pick<S3Response, 'body'>,
+  { photo, range, body }: Omit<OpenPhoto, 'body'> & Pick<ApiResponse, 'body'>,
   overrides: ResponseHeaders | undefined,
-): S3Response {
+): ApiResponse {
   const headers = objectHeaders(call, photo, overrides)
   if (range !== undefined) {
     headers['Content-Range'] = `bytes ${range.start}-${range.end}/${photo.sizeBytes}`

@@ -1,7 +1,7 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
 import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/bucket/bucket.js'
-import type { S3Response } from '../../common/messages.js'
-import { S3Error } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
+import { ApiError } from '../../common/api-error.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call } from './call.js'
@@ -27,7 +27,8 @@ class Listing {
     this.#prefix = query.get('prefix') ?? ''
     this.#delimiter = query.get('delimiter') || undefined
     this.#encoding = query.get('encoding-type') || undefined
-    if ((this.#encoding ?? 'url') !== 'url') throw new S3Error('InvalidArgument', 'encoding-type must be url')
+    if ((this.#encoding ?? 'url') !== 'url')
+      throw new ApiError('InvalidArgument', 'encoding-type must be url')
   }
 
   optionsAfter(after: string | undefined): PageOptions {
@@ -71,7 +72,7 @@ class Listing {
   }
 }
 
-export async function listObjects(call: Call): Promise<S3Response> {
+export async function listObjects(call: Call): Promise<ApiResponse> {
   const { query, bucket } = call.target
   if (query.get('list-type') === '2') return listObjectsV2(call)
   const listing = new Listing(call, 'max-keys')
@@ -87,7 +88,7 @@ export async function listObjects(call: Call): Promise<S3Response> {
   return xmlResponse('ListBucketResult', fields(head), listing.around(entries, page))
 }
 
-async function listObjectsV2(call: Call): Promise<S3Response> {
+async function listObjectsV2(call: Call): Promise<ApiResponse> {
   const { query, bucket } = call.target
   const listing = new Listing(call, 'max-keys')
   const token = query.get('continuation-token')
@@ -113,12 +114,12 @@ function tokenOf(name: string): string {
 function nameOfToken(token: string): string {
   const name = Buffer.from(token, 'base64url').toString()
   if (tokenOf(name) !== token)
-    throw new S3Error('InvalidArgument', 'The continuation token provided is incorrect')
+    throw new ApiError('InvalidArgument', 'The continuation token provided is incorrect')
   return name
 }
 
 /** Tools that empty a bucket request this, even if it never had versions. */
-export async function listObjectVersions(call: Call): Promise<S3Response> {
+export async function listObjectVersions(call: Call): Promise<ApiResponse> {
   const { query, bucket } = call.target
   const listing = new Listing(call, 'max-keys')
   const marker = query.get('key-marker') ?? ''
@@ -136,7 +137,7 @@ export async function listObjectVersions(call: Call): Promise<S3Response> {
   return xmlResponse('ListVersionsResult', fields(head), listing.around(entries, page))
 }
 
-export async function listMultipartUploads(call: Call): Promise<S3Response> {
+export async function listMultipartUploads(call: Call): Promise<ApiResponse> {
   const { query, bucket } = call.target
   const listing = new Listing(call, 'max-uploads')
   const marker = query.get('key-marker') ?? ''

@@ -1,8 +1,8 @@
 // A multipart upload, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
 import type { UploadAddress } from '../../../core/bucket/bucket.js'
 import { readUploadOptions, uploadUnknown } from '../../../core/bucket/upload-records.js'
-import type { S3Response } from '../../common/messages.js'
-import { S3Error } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
+import { ApiError } from '../../common/api-error.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
@@ -20,7 +20,7 @@ export function uploadAddressOf({ target }: Call): UploadAddress {
 export function partAddressOf(call: Call): UploadAddress & { readonly number: number } {
   const number = wholeNumberIn(call.target.query, 'partNumber') ?? 0
   if (number < 1 || number > partsMax)
-    throw new S3Error('InvalidArgument', `partNumber must be 1 to ${partsMax}`)
+    throw new ApiError('InvalidArgument', `partNumber must be 1 to ${partsMax}`)
   return { ...uploadAddressOf(call), number }
 }
 
@@ -37,10 +37,10 @@ export async function checkPartExpiry(call: Call): Promise<void> {
   if ((stated === null) === (options.expiresAtMs === undefined)) return
   const message =
     'A part cannot change the expiry: send the header with CreateMultipartUpload or CompleteMultipartUpload'
-  throw new S3Error('InvalidRequest', message)
+  throw new ApiError('InvalidRequest', message)
 }
 
-export async function createMultipartUpload(call: Call): Promise<S3Response> {
+export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
   const { bucket, key } = call.target
   const { uploadId } = await bucketOf(call).uploads.begin(key, photoOptionsOf(call.request.headers))
   const response = xmlResponse(
@@ -53,7 +53,7 @@ export async function createMultipartUpload(call: Call): Promise<S3Response> {
   return response
 }
 
-export async function uploadPart(call: Call): Promise<S3Response> {
+export async function uploadPart(call: Call): Promise<ApiResponse> {
   const part = partAddressOf(call)
   await checkPartExpiry(call)
   const { payload, receive } = uploadOf(call)
@@ -62,7 +62,7 @@ export async function uploadPart(call: Call): Promise<S3Response> {
   return { status: 200, headers: { ETag: etag, ...payload.verified } }
 }
 
-export async function listParts(call: Call): Promise<S3Response> {
+export async function listParts(call: Call): Promise<ApiResponse> {
   const { query, bucket } = call.target
   const upload = uploadAddressOf(call)
   const limit = pageSizeIn(query, 'max-parts')
@@ -88,7 +88,7 @@ export async function listParts(call: Call): Promise<S3Response> {
   return xmlResponse('ListPartsResult', fields(head), element('Initiator', ownerFields), owner, ...entries)
 }
 
-export async function abortMultipartUpload(call: Call): Promise<S3Response> {
+export async function abortMultipartUpload(call: Call): Promise<ApiResponse> {
   await bucketOf(call).uploads.abort(uploadAddressOf(call))
   return { status: 204, headers: {} }
 }

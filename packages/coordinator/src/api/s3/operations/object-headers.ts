@@ -12,7 +12,7 @@ import {
 import type { Photo } from '../../../core/bucket/bucket.js'
 import { verifiedIn } from '../../auth/bucket-rights.js'
 import { type ResponseHeaders, asHeaderValue } from '../../common/messages.js'
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 import { allowedBucket, type Call } from './call.js'
 
 const standard = [
@@ -26,15 +26,15 @@ const standard = [
 const spellings = new Map(standard.map((name) => [name.toLowerCase(), name]))
 const overriding = new Map(standard.map((name) => [`response-${name.toLowerCase()}`, name]))
 
-/** The headers that the `response-…` parameters request. Throws S3Error. */
+/** The headers that the `response-…` parameters request. Throws ApiError. */
 export function overridesOf(call: Call): ResponseHeaders | undefined {
   let overrides: ResponseHeaders | undefined
   for (const [parameter, value] of call.target.query) {
     const name = overriding.get(parameter)
     if (name === undefined) continue
-    if (!isSigned(call)) throw new S3Error('InvalidRequest', `Only a signed request may have ${parameter}`)
+    if (!isSigned(call)) throw new ApiError('InvalidRequest', `Only a signed request may have ${parameter}`)
     if (/[\0-\x08\n-\x1f\x7f]/.test(value))
-      throw new S3Error('InvalidArgument', `${parameter} has characters that no header can have`)
+      throw new ApiError('InvalidArgument', `${parameter} has characters that no header can have`)
     overrides = { ...overrides, [name]: asHeaderValue(value) }
   }
   return overrides

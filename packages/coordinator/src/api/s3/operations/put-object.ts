@@ -2,14 +2,14 @@
 import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
 import type { PhotoOptions } from '../../../core/bucket/bucket.js'
 import { headersOfFacts } from '../../../core/image-options.js'
-import type { RequestHeaders, S3Response } from '../../common/messages.js'
+import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'
 
 const expireAfter = 'x-backpack-expire-after'
 const expiresAt = 'x-backpack-expires-at'
 
-export async function putObject(call: Call): Promise<S3Response> {
+export async function putObject(call: Call): Promise<ApiResponse> {
   const { request, target } = call
   const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
   const { ifMatch, ifNoneMatch } = writeConditionsOf(request.headers)

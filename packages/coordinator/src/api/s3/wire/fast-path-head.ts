@@ -1,7 +1,7 @@
 // Reads the head of a request for the fast path. If in doubt, it is left to node:http. Pure.
-import type { S3Request } from '../../common/messages.js'
+import type { ApiRequest } from '../../common/messages.js'
 
-export interface FastPathHead extends Pick<S3Request, 'method' | 'target' | 'headers'> {
+export interface FastPathHead extends Pick<ApiRequest, 'method' | 'target' | 'headers'> {
   readonly bodyStart: number
   readonly bodyBytes: number
 }

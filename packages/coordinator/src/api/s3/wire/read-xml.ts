@@ -1,7 +1,7 @@
 // Reads the documents that clients send. They are flat lists, so everything beyond that is refused: a DOCTYPE, entities, deep nesting.
 import { setImmediate } from 'node:timers/promises'
 import sax from 'sax'
-import { S3Error } from '../../common/api-error.js'
+import { ApiError } from '../../common/api-error.js'
 
 export interface XmlElement {
   /** Without the prefix of a namespace. */
@@ -16,8 +16,8 @@ const nodesMax = 100_000
 /** The parser yields to other requests after this many bytes. */
 const sliceBytes = 32 * 1024
 
-export function malformedXml(why: string): S3Error {
-  return new S3Error('MalformedXML', `The XML is not well-formed, or not what this operation takes: ${why}`)
+export function malformedXml(why: string): ApiError {
+  return new ApiError('MalformedXML', `The XML is not well-formed, or not what this operation takes: ${why}`)
 }
 
 /** Throws MalformedXML. */
@@ -32,7 +32,7 @@ export async function parseXml(bytes: Buffer, root: string): Promise<XmlElement>
     }
     parser.write(decoder.decode()).close()
   } catch (error) {
-    throw error instanceof S3Error ? error : malformedXml('it cannot be read as XML in UTF-8')
+    throw error instanceof ApiError ? error : malformedXml('it cannot be read as XML in UTF-8')
   }
   const [first, second] = document.children
   if (first?.name !== root || second !== undefined) throw malformedXml(`it must be one element ${root}`)

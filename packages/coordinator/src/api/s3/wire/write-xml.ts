@@ -1,5 +1,5 @@
 // Writes the documents of S3. Pure.
-import type { S3Response } from '../../common/messages.js'
+import type { ApiResponse } from '../../common/messages.js'
 
 const declaration = '<?xml version="1.0" encoding="UTF-8"?>\n'
 export const xmlType = 'application/xml'
@@ -28,7 +28,7 @@ export function element(name: string, ...children: readonly string[]): string {
   return `<${name}>${children.join('')}</${name}>`
 }
 
-export function xmlResponse(root: string, ...children: readonly string[]): S3Response {
+export function xmlResponse(root: string, ...children: readonly string[]): ApiResponse {
   const xml = `${declaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join('')}</${root}>`
   return { status: 200, headers: { 'Content-Type': xmlType }, body: Buffer.from(xml) }
 }
