@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { noteAccepted } from './accepted-first.js'
 import { OpenConnections } from './open-connections.js'
 import type { ServerLog } from './server-limits.js'
-import { alignTick, shareTick } from './share-tick.js'
+import { alignTick, shareTick } from '@backpack/system'
 import { OverloadHandler, type OverloadContext, type OverloadRules } from './overload-handler.js'
 
 const sweepEveryMs = 100

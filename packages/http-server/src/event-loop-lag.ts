@@ -2,7 +2,7 @@
 // a busy process is measured, so that an idle one can sleep.
 import { monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import { Gauge, type Registry } from 'prom-client'
-import { shareTick } from './share-tick.js'
+import { shareTick } from '@backpack/system'
 
 const checkEveryMs = 1_000
 const busyRatio = 0.1

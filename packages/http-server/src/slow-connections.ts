@@ -3,7 +3,7 @@
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { ServerLimits } from './server-limits.js'
-import { shareTick } from './share-tick.js'
+import { shareTick } from '@backpack/system'
 
 /** What a connection waits for from its client. */
 type Awaited = 'reader' | 'body'

@@ -1,7 +1,7 @@
 // A circuit breaker for each node that fails as a target or as a source. While it is open, no task uses the node. This file probes
 // whether the node has recovered, so that tasks for other nodes never wait for it.
 import type { ServerNode } from '@backpack/cluster-model'
-import { shareTick } from '@backpack/http-server'
+import { shareTick } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { codeOf, lineageTarget } from '@backpack/protocol'
 import * as z from 'zod'

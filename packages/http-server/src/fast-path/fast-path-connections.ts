@@ -3,7 +3,7 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { ServerLimits } from '../server-limits.js'
-import { shareTick } from '../share-tick.js'
+import { shareTick } from '@backpack/system'
 import { isOverdue, type FastPathConnection } from './fast-path-connection.js'
 import { readShared } from './shared-read.js'
 

@@ -1,6 +1,6 @@
 // Decides when parts are checked: some minutes after their photo or upload is gone, and in a slow sweep. The sweep finds what was
 // abandoned, has expired, or was forgotten because a coordinator stopped.
-import { shareTick } from '@backpack/http-server'
+import { shareTick } from '@backpack/system'
 import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
 import type { CoordinatorContext, PartsOwner } from '../context.js'
 import type { BucketScope } from './bucket-scope.js'

@@ -1,7 +1,7 @@
 // Finds out which nodes are up, so that no client's request has to try a failed node. Failed nodes are probed every second,
 // the others less often.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
-import { shareTick } from '@backpack/http-server'
+import { shareTick } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode } from './query-node.js'
 import type { CoordinatorLimits } from '../limits.js'

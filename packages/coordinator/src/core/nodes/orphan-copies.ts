@@ -2,8 +2,7 @@
 // for ever, because nobody knows that it is there.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
-import { shareTick } from '@backpack/http-server'
+import { type DaemonLog, shareTick } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode } from './query-node.js'
 import type { CoordinatorLimits } from '../limits.js'

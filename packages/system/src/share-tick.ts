@@ -2,6 +2,8 @@
 
 interface Tick {
   timer: NodeJS.Timeout
+  /** When the current interval began, as in performance.now(). */
+  sinceMs: number
   readonly works: Set<() => void>
 }
 
@@ -13,7 +15,7 @@ const ticks = new Map<number, Tick>()
  * alive.
  */
 export function shareTick(everyMs: number, work: () => void): () => void {
-  const tick = ticks.get(everyMs) ?? { timer: start(everyMs), works: new Set() }
+  const tick = ticks.get(everyMs) ?? { timer: start(everyMs), sinceMs: performance.now(), works: new Set() }
   ticks.set(everyMs, tick)
   // A new function, because another caller may register the same one.
   const own = () => work()
@@ -32,10 +34,19 @@ export function alignTick(everyMs: number): void {
   if (tick === undefined) return
   clearInterval(tick.timer)
   tick.timer = start(everyMs)
+  tick.sinceMs = performance.now()
+}
+
+/** The time until the next call at this interval. */
+export function untilTickMs(everyMs: number): number {
+  return everyMs - (performance.now() - (ticks.get(everyMs)?.sinceMs ?? 0))
 }
 
 function start(everyMs: number): NodeJS.Timeout {
   return setInterval(() => {
-    for (const work of [...(ticks.get(everyMs)?.works ?? [])]) work()
+    const tick = ticks.get(everyMs)
+    if (tick === undefined) return
+    tick.sinceMs = performance.now()
+    for (const work of [...tick.works]) work()
   }, everyMs).unref()
 }

@@ -1,0 +1,183 @@
+// Runs the background jobs of a daemon, and reports how they are doing. Runs of one job never overlap, and no job keeps the process
+// alive.
+import { codeOf, messageOf } from '@backpack/protocol'
+import type { DaemonLog } from './log.js'
+import { shareTick, untilTickMs } from './share-tick.js'
+
+/** A longer timer would fire at once. */
+const waitMsMax = 2 ** 31 - 1
+/** How many different errors a failing job remembers as logged. */
+const loggedMax = 1_000
+
+type JobLog = Pick<DaemonLog, 'info' | 'warn'>
+
+export interface JobOptions {
+  readonly name: string
+  /** What a failed run means. It is logged and shown in the status, so it must not contain paths or other private data. */
+  readonly failure: string
+  /** Returns 'skipped' if the work was not due or not possible. Then the status still describes the run before. */
+  readonly run: (signal: AbortSignal) => Promise<'skipped' | void> | void
+  /** Runs at this fixed interval, on the timer of shareTick(). A tick during a run is dropped. */
+  readonly everyMs?: number
+  /** Returns the wait before the first run, and after each run. Undefined: the job rests until it is triggered. */
+  readonly waitMs?: () => number | undefined
+}
+
+/** Times are in ms since 1970. */
+export interface JobStatus {
+  readonly name: string
+  readonly running: boolean
+  /** True from an error until a run ends without one. */
+  readonly failing: boolean
+  /** When the last run ended. Undefined before that. */
+  readonly lastRunAtMs: number | undefined
+  /** Undefined during a run, and while the job has no work. */
+  readonly nextRunAtMs: number | undefined
+  /** It stays after the job has recovered. The error's own text may name files or photos, so only the log has it. */
+  readonly lastError:
+    | { readonly atMs: number; readonly code: string | undefined; readonly message: string }
+    | undefined
+}
+
+/** The jobs of one daemon. Whoever starts a job closes it. */
+export class Jobs {
+  readonly #log: JobLog
+  readonly #open = new Set<PeriodicJob>()
+
+  constructor(log: JobLog) {
+    this.#log = log
+  }
+
+  start(options: JobOptions): PeriodicJob {
+    const job = new PeriodicJob(options, this.#log, () => this.#open.delete(job))
+    this.#open.add(job)
+    return job
+  }
+
+  status(): JobStatus[] {
+    return [...this.#open].map((job) => job.status)
+  }
+}
+
+export class PeriodicJob {
+  readonly #options: JobOptions
+  readonly #log: JobLog
+  readonly #onClose: () => void
+  readonly #closing = new AbortController()
+  readonly #stopTicks: (() => void) | undefined
+  /** The errors since the last successful run. */
+  readonly #logged = new Set<string>()
+  #timer: NodeJS.Timeout | undefined
+  /** As in performance.now(). */
+  #dueAtMs = Number.POSITIVE_INFINITY
+  #running: Promise<void> | undefined
+  #queued: Promise<void> | undefined
+  #lastRunAtMs: number | undefined
+  #lastError: JobStatus['lastError']
+
+  constructor(options: JobOptions, log: JobLog, onClose: () => void) {
+    this.#options = options
+    this.#log = log
+    this.#onClose = onClose
+    if (options.everyMs !== undefined)
+      this.#stopTicks = shareTick(options.everyMs, () => void (this.#running ?? this.runNow()))
+    this.#schedule()
+  }
+
+  /** Aborts when the job is closed. */
+  get signal(): AbortSignal {
+    return this.#closing.signal
+  }
+
+  get status(): JobStatus {
+    const { name, everyMs } = this.#options
+    const running = this.#running !== undefined
+    const tickMs = everyMs === undefined ? Number.POSITIVE_INFINITY : untilTickMs(everyMs)
+    const waitMs = Math.max(0, Math.min(tickMs, this.#dueAtMs - performance.now()))
+    return {
+      name,
+      running,
+      failing: this.#logged.size > 0,
+      lastRunAtMs: this.#lastRunAtMs,
+      nextRunAtMs: running || !Number.isFinite(waitMs) ? undefined : Math.round(Date.now() + waitMs),
+      lastError: this.#lastError,
+    }
+  }
+
+  /** Runs the job at once, or right after the current run. Resolves when that run has ended. Never rejects. */
+  runNow(): Promise<void> {
+    if (this.#running === undefined) {
+      clearTimeout(this.#timer)
+      this.#dueAtMs = Number.POSITIVE_INFINITY
+      // Not in this call, so that the run finds both this job and its owner completely set up.
+      this.#running = Promise.resolve().then(() => this.#run())
+      return this.#running
+    }
+    this.#queued ??= this.#running.then(() => {
+      this.#queued = undefined
+      return this.runNow()
+    })
+    return this.#queued
+  }
+
+  /** Brings the next run forward, unless it is due within this time anyway. */
+  runWithin(waitMs: number): void {
+    const dueAtMs = performance.now() + waitMs
+    if (dueAtMs >= this.#dueAtMs) return
+    this.#dueAtMs = dueAtMs
+    if (this.#running === undefined) this.#setTimer(waitMs)
+  }
+
+  /** Records an error after which the run continues. The same error is logged only once, until the job has succeeded again. */
+  noteFailure(err: unknown, details: object = {}): void {
+    const { name, failure } = this.#options
+    this.#lastError = { atMs: Date.now(), code: codeOf(err), message: failure }
+    const key = JSON.stringify([messageOf(err), details])
+    if (this.#logged.has(key)) return
+    if (this.#logged.size === loggedMax) this.#logged.clear()
+    this.#logged.add(key)
+    this.#log.warn({ err, job: name, ...details }, failure)
+  }
+
+  /** Aborts the current run with `reason`, and waits for its end. Idempotent. */
+  async close(reason?: Error): Promise<void> {
+    this.#closing.abort(reason)
+    this.#stopTicks?.()
+    clearTimeout(this.#timer)
+    this.#onClose()
+    await this.#running
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#closing
+    const errorBefore = this.#lastError
+    let isSkipped = signal.aborted
+    try {
+      isSkipped ||= (await this.#options.run(signal)) === 'skipped'
+    } catch (err) {
+      if (!signal.aborted) this.noteFailure(err)
+    }
+    this.#running = undefined
+    if (signal.aborted) return
+    if (!isSkipped) this.#lastRunAtMs = Date.now()
+    if (!isSkipped && this.#lastError === errorBefore && this.#logged.size > 0) {
+      this.#logged.clear()
+      this.#log.info({ job: this.#options.name }, 'a background job has recovered')
+    }
+    this.#schedule()
+  }
+
+  #schedule(): void {
+    const nowMs = performance.now()
+    // runWithin() may have been called during the run.
+    const waitMs = Math.min(this.#options.waitMs?.() ?? Number.POSITIVE_INFINITY, this.#dueAtMs - nowMs)
+    this.#dueAtMs = nowMs + waitMs
+    if (Number.isFinite(waitMs)) this.#setTimer(waitMs)
+  }
+
+  #setTimer(waitMs: number): void {
+    clearTimeout(this.#timer)
+    if (this.#closing.signal.aborted) return
+    this.#timer = setTimeout(() => void this.runNow(), Math.max(0, Math.min(waitMs, waitMsMax))).unref()
+  }
+}
