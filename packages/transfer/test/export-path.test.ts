@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import { expect, test } from 'vitest'
-import { escapedSegments, exportPathOf } from '../src/export/export-path.js'
-import { ownFolder } from '../src/export/own-folder.js'
+import { escapedSegments, exportPathOf } from '../src/export-format/export-path.js'
+import { ownFolder } from '../src/export-format/own-folder.js'
 
 test('names that are plain relative paths are their own paths', () => {
   for (const name of [

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { LineIndex } from '../src/export/line-index.js'
+import { LineIndex } from '../src/export-format/line-index.js'
 
 test('the index keeps the last offset of each path while it grows, also beyond 4 GiB', () => {
   const index = new LineIndex((path) => hash('sha256', path, 'buffer'))

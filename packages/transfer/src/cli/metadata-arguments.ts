@@ -2,7 +2,7 @@
 import { durationArgument } from '@backpack/command-line'
 import { type BlobHeaders, endSecondsMax, headersToStore, messageOf } from '@backpack/protocol'
 import * as z from 'zod'
-import type { PhotoMetadata } from '../client/photo-metadata.js'
+import type { PhotoMetadata } from '../photo-metadata.js'
 
 const headerPattern = /^([^\s:]+):\s*(\S.*)$/s
 

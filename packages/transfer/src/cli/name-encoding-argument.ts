@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { nameDecoder } from '../import/name-encoding.js'
+import { nameDecoder } from '../sources/name-encoding.js'
 
 export const nameEncodingArgument = z.string().transform((label, context) => {
   const decode = nameDecoder(label)

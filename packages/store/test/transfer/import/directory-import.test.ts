@@ -13,7 +13,7 @@ import {
   type ImportTarget,
   runImport,
 } from '@backpack/transfer'
-import { StoreTarget } from '../../../src/transfer/import/store-target.js'
+import { StoreTarget } from '../../../src/transfer/store-target.js'
 import { runDaemon } from '../../helpers/daemon.js'
 import { openStore } from '../../helpers/open-store.js'
 import { runToEnd } from './run.js'

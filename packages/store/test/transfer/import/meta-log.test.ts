@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
-import { type MetaRecord, parseMetaLog } from '../../../src/transfer/import/from-2013/meta-log.js'
+import { type MetaRecord, parseMetaLog } from '../../../src/transfer/from-2013/meta-log.js'
 import { metaRecord } from './store-2013.js'
 
 const dataBytes = 100_000

@@ -5,10 +5,10 @@ import { requestWithRetries, errorBodyBytesMax } from '../client/request-with-re
 import { TransferError } from '../transfer-error.js'
 import { blobAddress } from '../client/blob-address.js'
 import { Daemon, type DaemonRequest, systemErrorOf } from '../client/daemon.js'
-import { droppedText, hasDropped, headersOf } from '../client/photo-metadata.js'
+import { droppedText, hasDropped, headersOf } from '../photo-metadata.js'
 import { errorResponseCode, errorResponseText } from '../client/error-response-text.js'
 import { ImportBatches } from './import-batches.js'
-import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from './import-target.js'
+import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
 
 /** Large enough for the next batch to fill while one or two are in flight. */
 const smallAtOnceMax = 128

@@ -2,7 +2,7 @@
 import { showAddress } from '@backpack/protocol'
 import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
 import { Redis } from 'ioredis'
-import { StoreError } from '../../../errors.js'
+import { StoreError } from '../../errors.js'
 import type { Blob2013 } from './finding-2013.js'
 import { type Location2013, parseLocation } from './names-2013.js'
 

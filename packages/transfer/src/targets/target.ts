@@ -1,7 +1,7 @@
 // The interface to the target of an import: a data directory, a daemon over HTTP, a bucket.
 import type { PhotoInfo } from '../photo-info.js'
-import type { PhotoMetadata } from '../client/photo-metadata.js'
-import type { ImportItem } from './import-source.js'
+import type { PhotoMetadata } from '../photo-metadata.js'
+import type { ImportItem } from '../sources/source.js'
 
 export interface StoredBlob {
   /** CRC-32 of the data, as the target has computed it. */

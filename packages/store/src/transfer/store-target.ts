@@ -1,7 +1,7 @@
 // Imports into a data directory that no daemon has open.
-import { StoreError } from '../../errors.js'
-import type { Store } from '../../store.js'
-import { encodeNewName } from '../../engine/volume/blob-name.js'
+import { StoreError } from '../errors.js'
+import type { Store } from '../store.js'
+import { encodeNewName } from '../engine/volume/blob-name.js'
 import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from '@backpack/transfer'
 
 export class StoreTarget implements ImportTarget {

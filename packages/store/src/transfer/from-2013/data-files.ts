@@ -2,7 +2,7 @@
 import type { FileHandle } from 'node:fs/promises'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
-import { StoreError } from '../../../errors.js'
+import { StoreError } from '../../errors.js'
 import type { Location2013 } from './names-2013.js'
 
 const dataFile = /^data_(\d{1,9})$/

@@ -1,11 +1,11 @@
 // Imports everything that a source finds, several blobs at a time, and counts the results.
 import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
-import { noMetadata, type PhotoMetadata } from '../client/photo-metadata.js'
-import { connectionErrors, isUselessTarget } from './http-target.js'
-import { importBlob, verifyBlob } from './import-blob.js'
-import type { ImportItem, ImportRefusal, ImportSource } from './import-source.js'
-import type { ImportTarget, ItemTarget } from './import-target.js'
+import { noMetadata, type PhotoMetadata } from './photo-metadata.js'
+import { connectionErrors, isUselessTarget } from './targets/http-target.js'
+import { importBlob, verifyBlob } from './copy-blob.js'
+import type { ImportItem, ImportRefusal, ImportSource } from './sources/source.js'
+import type { ImportTarget, ItemTarget } from './targets/target.js'
 import { InFlight } from './in-flight.js'
 
 export const importConcurrency = 16

@@ -6,7 +6,7 @@ import {
   expiresAtHeader,
   headersToStore,
 } from '@backpack/protocol'
-import type { PhotoInfo } from '../photo-info.js'
+import type { PhotoInfo } from './photo-info.js'
 
 /** `afterMs` counts from the moment at which the store accepts the photo. */
 export type PhotoEnd = { readonly atMs: number } | { readonly afterMs: number }

@@ -1,6 +1,6 @@
 // Turns a blob of a 2013 store into an item to import, or into the reason why it cannot be imported.
-import { StoreError } from '../../../errors.js'
-import { encodeNewName } from '../../../engine/volume/blob-name.js'
+import { StoreError } from '../../errors.js'
+import { encodeNewName } from '../../engine/volume/blob-name.js'
 import { guessContentType } from '@backpack/protocol'
 import { type ImportFinding, type ImportRefusal, showBytes } from '@backpack/transfer'
 import type { DataFiles2013 } from './data-files.js'

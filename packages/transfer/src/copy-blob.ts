@@ -1,10 +1,10 @@
 // Imports one blob. If it is already stored, it is left alone. If it is small, it is read only once.
 import { createHash } from 'node:crypto'
-import { hasCode, TransferError } from '../transfer-error.js'
+import { hasCode, TransferError } from './transfer-error.js'
 import { crc32, versionOfTime } from '@backpack/protocol'
-import { lacksMetadata, type PhotoMetadata } from '../client/photo-metadata.js'
-import { type ImportItem, smallBytesMax } from './import-source.js'
-import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './import-target.js'
+import { lacksMetadata, type PhotoMetadata } from './photo-metadata.js'
+import { type ImportItem, smallBytesMax } from './sources/source.js'
+import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './targets/target.js'
 
 /** These types carry no information about a photo, so the target's type may be more accurate. */
 const vagueType = /^[^/]*$|\/(?:\*|octet-stream|x-www-form-urlencoded)/i

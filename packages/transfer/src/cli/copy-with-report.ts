@@ -19,7 +19,7 @@ import {
   type ImportResult,
   type ImportSummary,
   runImport,
-} from '../import/run-import.js'
+} from '../copy.js'
 import { formatChecksum } from '@backpack/protocol'
 
 /** Only this many problems are shown one by one. --report writes all of them. */

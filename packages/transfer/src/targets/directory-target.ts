@@ -7,13 +7,13 @@ import type { BigIntStats } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import type { PhotoEntry, PhotoInfo } from '../photo-info.js'
-import { escapedSegments, exportPathOf } from './export-path.js'
-import { ExportList } from './export-list.js'
+import { escapedSegments, exportPathOf } from '../export-format/export-path.js'
+import { ExportList } from '../export-format/export-list.js'
 import type { ExportOutcome, ExportSink } from './export-sink.js'
-import { listLine, needsLine } from './listed-photo.js'
-import { ownFolder, partPrefix, replacedFolder } from './own-folder.js'
+import { listLine, needsLine } from '../export-format/listed-photo.js'
+import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
 import { decideAbout, mayBeForeign, type ReplaceRule } from './present-file.js'
-import { TargetDisk, type TargetFiles } from './target-disk.js'
+import { TargetDisk, type TargetFiles } from '../export-format/target-disk.js'
 
 const tempFileMsMax = 86_400_000
 const foldersKnownMax = 100_000

@@ -2,9 +2,9 @@
 // import them.
 import fs from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { exportPathOf } from '../export/export-path.js'
-import type { ReadFacts } from '../export/photo-facts.js'
-import type { ImportItem } from './import-source.js'
+import { exportPathOf } from '../export-format/export-path.js'
+import type { ReadFacts } from '../export-format/photo-facts.js'
+import type { ImportItem } from './source.js'
 
 /** File systems store file times with a granularity of up to two seconds. */
 const timeStepMs = 2_000

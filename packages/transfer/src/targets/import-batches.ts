@@ -13,7 +13,7 @@ import {
 } from '@backpack/protocol'
 import { BatchSupport, BatchedRequests, recordOf, type StoreNode } from '@backpack/store-client'
 import type { Daemon } from '../client/daemon.js'
-import type { TargetBlob, TargetPut } from './import-target.js'
+import type { TargetBlob, TargetPut } from './target.js'
 
 const batching = { together: 32, waitMs: 20 }
 
