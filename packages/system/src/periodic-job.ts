@@ -1,6 +1,6 @@
 // Runs the background jobs of a daemon, and reports how they are doing. Runs of one job never overlap, and no job keeps the process
 // alive.
-import { codeOf, messageOf } from '@backpack/protocol'
+import { messageOf } from '@backpack/protocol'
 import type { DaemonLog } from './log.js'
 import { shareTick, untilTickMs } from './share-tick.js'
 
@@ -131,7 +131,12 @@ export class PeriodicJob {
   /** Records an error after which the run continues. The same error is logged only once, until the job has succeeded again. */
   noteFailure(err: unknown, details: object = {}): void {
     const { name, failure } = this.#options
-    this.#lastError = { atMs: Date.now(), code: codeOf(err), message: failure }
+    const { code } = (err ?? {}) as { code?: unknown }
+    this.#lastError = {
+      atMs: Date.now(),
+      code: typeof code === 'string' ? code : undefined,
+      message: failure,
+    }
     const key = JSON.stringify([messageOf(err), details])
     if (this.#logged.has(key)) return
     if (this.#logged.size === loggedMax) this.#logged.clear()

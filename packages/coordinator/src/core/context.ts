@@ -15,7 +15,7 @@ import type { NodeHealth } from './nodes/node-health.js'
 import type { KnownPlaces } from './nodes/known-places.js'
 import type { Stragglers } from './nodes/stragglers.js'
 import type { BlobMetadata } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
+import type { DaemonLog, Jobs } from '@backpack/system'
 import type { QueueLink } from './queue/queue-link.js'
 import type { ReadRepair } from './queue/read-repair.js'
 import type { ServedCounts } from './served-counts.js'
@@ -71,6 +71,7 @@ export interface CoordinatorContext {
   readonly orphans: OrphanCopies
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
+  readonly jobs: Jobs
   /** How many nodes get an upload before its response, unless the upload specifies it. Undefined: all that are up. */
   readonly copies: number | undefined
   readonly random: () => number

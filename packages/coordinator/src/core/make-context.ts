@@ -1,4 +1,5 @@
 // Assembles the context of a coordinator, after its tree, model and queue were opened.
+import { Jobs } from '@backpack/system'
 import {
   type Closer,
   type ClusterTree,
@@ -64,18 +65,17 @@ export function makeContext(
     silenceMsMax: limits.readSilenceMsMax,
     clusterSecret,
   })
+  const jobs = new Jobs(log)
   const health = new NodeHealth()
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, spoolReserveBytes)
   const writes = new WriteMeasurements()
   const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
-  const onRound = () => {
-    alarms.round().catch((err: unknown) => log.error({ err }, 'the alarms cannot be worked out'))
-  }
-  const nodeStats = startNodeStats(options, { watch, nodes, health, writes, sizes, uuids, onRound })
+  const onRound = () => alarms.evaluateSoon()
+  const nodeStats = startNodeStats(options, { watch, nodes, health, writes, sizes, uuids, jobs, onRound })
   const queueLink = new QueueLink(queue, { limits, log })
-  const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits })
-  const givenUp = new OrphanCopies({ nodes, health, limits, log })
+  const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits, jobs })
+  const givenUp = new OrphanCopies({ nodes, health, limits, log, jobs })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
   const context: CoordinatorContext = {
     tree,
@@ -101,6 +101,7 @@ export function makeContext(
     orphans: givenUp,
     limits,
     log,
+    jobs,
     copies,
     random,
     writes,
@@ -129,7 +130,7 @@ export function makeContext(
 
 function startNodeStats(
   { limits, log, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
-  { watch, nodes, health, writes, sizes, uuids, onRound }: StatsContext,
+  { watch, nodes, health, writes, sizes, uuids, jobs, onRound }: StatsContext,
 ): NodeStats {
   const clocks = new ClockCheck({ log, differenceMsMax: limits.clockDifferenceMsMax })
   return new NodeStats({
@@ -137,6 +138,7 @@ function startNodeStats(
     nodes,
     health,
     limits,
+    jobs,
     // The leader publishes the sizes for all coordinators, so its own configuration must not delay them.
     everyMs: () => (sizes.held ? Math.min(limits.sizesEveryMs, statsEveryMs()) : statsEveryMs()),
     onRound: async (responded, signal) => {
@@ -157,6 +159,7 @@ interface StatsContext {
   readonly writes: WriteMeasurements
   readonly sizes: ShardSizes
   readonly uuids: StoreUuids
+  readonly jobs: Jobs
   /** Called after each round. */
   readonly onRound: () => void
 }

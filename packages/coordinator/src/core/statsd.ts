@@ -1,4 +1,5 @@
 // Reports to statsd over UDP with the names of 2013. Lost datagrams are ignored.
+import type { PeriodicJob } from '@backpack/system'
 import { StatsD } from 'hot-shots'
 import { hostname } from 'node:os'
 import { sizesOf } from './cluster-stats.js'
@@ -16,7 +17,7 @@ export interface StatsdAddress {
 export class StatsdReporter {
   readonly #context: CoordinatorContext
   readonly #client: StatsD
-  readonly #timer: NodeJS.Timeout
+  readonly #job: PeriodicJob
   /** Only the first failure is a warning. */
   #isMissed = false
 
@@ -35,13 +36,18 @@ export class StatsdReporter {
       },
     })
     context.uploads.onEnd = (end, tookMs) => this.#count(end, tookMs)
-    this.#timer = setInterval(() => void this.#gauge(), context.limits.statsdEveryMs).unref()
-    void this.#gauge()
+    this.#job = context.jobs.start({
+      name: 'statsd',
+      failure: 'the gauges were not sent to statsd',
+      everyMs: context.limits.statsdEveryMs,
+      run: () => this.#gauge(),
+    })
+    void this.#job.runNow()
   }
 
   /** Sends the metrics that are still waiting. Never rejects. */
-  close(): Promise<void> {
-    clearInterval(this.#timer)
+  async close(): Promise<void> {
+    await this.#job.close()
     this.#context.uploads.onEnd = undefined
     return new Promise((resolve) => this.#client.close(() => resolve()))
   }

@@ -1,5 +1,6 @@
 // Collects what a coordinator knows and evaluates it. Keeps the state that spans rounds: when each alarm began, and what the shards
 // had before their nodes became unreachable.
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import { type ClusterTree, type ClusterWatch, type QueueFigures } from '@backpack/cluster-model'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from '../nodes/node-health.js'
@@ -19,6 +20,7 @@ export interface AlarmWatchContext {
   readonly nodeStats: Pick<NodeStats, 'of'>
   readonly queue: QueueLink
   readonly limits: CoordinatorLimits
+  readonly jobs: Jobs
 }
 
 export class AlarmWatch {
@@ -32,11 +34,16 @@ export class AlarmWatch {
   #photos = new Map<string, number>()
   #parked: ReadonlyMap<string, number> = new Map()
   #parkedAtMs = Number.NEGATIVE_INFINITY
-  #round: Promise<void> | undefined
+  readonly #job: PeriodicJob
 
   constructor(context: AlarmWatchContext) {
     this.#context = context
     this.#notes = new ReplicatorNotes(context.tree)
+    this.#job = context.jobs.start({
+      name: 'alarms',
+      failure: 'the alarms cannot be evaluated',
+      run: () => this.#evaluateAndNotify(),
+    })
   }
 
   /** What was wrong at the last evaluation, each code once. For health checks, which must not wait for ZooKeeper. */
@@ -55,11 +62,8 @@ export class AlarmWatch {
   }
 
   /** Evaluates the alarms and notifies the listeners of changes. Call it every few seconds. */
-  round(): Promise<void> {
-    this.#round ??= this.#evaluateAndNotify().finally(() => {
-      this.#round = undefined
-    })
-    return this.#round
+  evaluateSoon(): void {
+    void this.#job.runNow()
   }
 
   /** The listener must not throw. Returns a function that unsubscribes it. */
@@ -71,7 +75,7 @@ export class AlarmWatch {
   /** Waits for a round in progress. Idempotent. */
   async close(): Promise<void> {
     this.#listeners.clear()
-    await this.#round
+    await this.#job.close()
     this.#notes.close()
   }
 

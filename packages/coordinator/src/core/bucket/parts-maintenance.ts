@@ -1,6 +1,6 @@
 // Decides when parts are checked: some minutes after their photo or upload is gone, and in a slow sweep. The sweep finds what was
 // abandoned, has expired, or was forgotten because a coordinator stopped.
-import { shareTick } from '@backpack/system'
+import type { PeriodicJob } from '@backpack/system'
 import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
 import type { CoordinatorContext, PartsOwner } from '../context.js'
 import type { BucketScope } from './bucket-scope.js'
@@ -31,18 +31,17 @@ export class PartsMaintenance {
   readonly #waiting: Waiting[] = []
   /** By bucket. */
   readonly #cursors = new Map<string, Cursors>()
-  readonly #stopTicks: () => void
+  readonly #job: PeriodicJob
   #sweptAtMs = performance.now()
-  #running: Promise<void> | undefined
-  #closed = false
 
   constructor(context: CoordinatorContext, leads: () => boolean) {
     this.#context = context
     this.#leads = leads
-    this.#stopTicks = shareTick(context.limits.partsGraceMs / ticksPerGrace, () => {
-      this.#running ??= this.#run().finally(() => {
-        this.#running = undefined
-      })
+    this.#job = context.jobs.start({
+      name: 'multipart-maintenance',
+      failure: 'parts that no photo needs are removed later',
+      everyMs: context.limits.partsGraceMs / ticksPerGrace,
+      run: () => this.#run(),
     })
   }
 
@@ -53,27 +52,25 @@ export class PartsMaintenance {
   }
 
   /** Idempotent. */
-  async close(): Promise<void> {
-    this.#closed = true
-    this.#stopTicks()
-    await this.#running
+  close(): Promise<void> {
+    return this.#job.close()
   }
 
-  /** Never rejects. */
-  async #run(): Promise<void> {
+  async #run(): Promise<'skipped' | void> {
     const context = this.#context
     const due = this.#waiting.findLastIndex(({ dueAtMs }) => dueAtMs <= performance.now()) + 1
     for (const owner of this.#waiting.splice(0, due)) {
-      if (this.#closed) return
+      if (this.#job.signal.aborted) return
       const isDone = await removeUnusedParts({ context, bucketName: owner.bucket }, owner).catch(
         this.#onFailure,
       )
       if (!isDone) this.release(owner, owner.tries + 1)
     }
-    if (!this.#leads() || performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs) return
+    if (!this.#leads() || performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs)
+      return due === 0 ? 'skipped' : undefined
     this.#sweptAtMs = performance.now()
     for (const bucketName of context.watch.snapshot.buckets.keys())
-      if (!this.#closed) await this.#sweep({ context, bucketName }).catch(this.#onFailure)
+      if (!this.#job.signal.aborted) await this.#sweep({ context, bucketName }).catch(this.#onFailure)
   }
 
   async #sweep(scope: BucketScope): Promise<void> {
@@ -94,7 +91,7 @@ export class PartsMaintenance {
       })) {
         const uploadId = name.slice(prefix.length, -1)
         if (!(msOfVersion(uploadId) < endedBeforeMs)) break
-        if (this.#closed || count++ === countMax) return false
+        if (this.#job.signal.aborted || count++ === countMax) return false
         // Before the work, so that one that always fails does not stop the others.
         cursors[cursor] = name
         await removeUnusedParts(scope, { uploadId })
@@ -108,7 +105,7 @@ export class PartsMaintenance {
   /** Returns whether there is nothing more to try. */
   readonly #onFailure = (err: unknown): boolean => {
     if (codeOf(err) === 'BUCKET_UNKNOWN') return true
-    this.#context.log.warn({ err }, 'parts that no photo needs are removed later')
+    this.#job.noteFailure(err)
     return false
   }
 }

@@ -1,7 +1,7 @@
 // Finds out which nodes are up, so that no client's request has to try a failed node. Failed nodes are probed every second,
 // the others less often.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
-import { shareTick } from '@backpack/system'
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode } from './query-node.js'
 import type { CoordinatorLimits } from '../limits.js'
@@ -12,24 +12,28 @@ export interface ProbeContext {
   readonly nodes: NodeClient
   readonly health: NodeHealth
   readonly limits: CoordinatorLimits
+  readonly jobs: Jobs
 }
 
 export class NodeProbe {
   readonly #context: ProbeContext
-  readonly #stopRounds: () => void
+  readonly #job: PeriodicJob
   readonly #inFlight = new Set<string>()
-  readonly #closed = new AbortController()
   #rounds = 0
 
   constructor(context: ProbeContext) {
     this.#context = context
-    this.#stopRounds = shareTick(context.limits.probeFailedEveryMs, () => this.#round())
-    this.#round()
+    this.#job = context.jobs.start({
+      name: 'node-probes',
+      failure: 'the nodes are not probed',
+      everyMs: context.limits.probeFailedEveryMs,
+      run: () => this.#round(),
+    })
+    void this.#job.runNow()
   }
 
-  close(): void {
-    this.#stopRounds()
-    this.#closed.abort()
+  close(): Promise<void> {
+    return this.#job.close()
   }
 
   /**
@@ -56,11 +60,11 @@ export class NodeProbe {
     this.#inFlight.add(node.id)
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), limits.probeAnswerMs)
-    const signal = AbortSignal.any([late.signal, this.#closed.signal])
+    const signal = AbortSignal.any([late.signal, this.#job.signal])
     try {
       await queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))
     } catch {
-      if (!this.#closed.signal.aborted) health.noteFailure(node.id)
+      if (!this.#job.signal.aborted) health.noteFailure(node.id)
     } finally {
       clearTimeout(timer)
       this.#inFlight.delete(node.id)

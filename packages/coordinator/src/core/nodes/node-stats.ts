@@ -1,5 +1,6 @@
 // Polls every node in rounds for how much it holds and how much its disk can take. Adds the uploads of this coordinator since
 // then, so that limits also hold between two rounds.
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode } from './query-node.js'
@@ -13,6 +14,7 @@ export interface NodeStatsContext {
   readonly nodes: NodeClient
   readonly health: NodeHealth
   readonly limits: CoordinatorLimits
+  readonly jobs: Jobs
   /** The time between two rounds, in ms. Called before each round. */
   readonly everyMs: () => number
   /** Called after each round with the responses, by node id. Must not throw. */
@@ -32,9 +34,7 @@ export class NodeStats {
   readonly #known = new Map<string, Known>()
   /** Uploads while the node is being polled. Its response may not include them, so they are added. */
   readonly #storedMeanwhile = new Map<string, { bytes: number; blobs: number }>()
-  readonly #closed = new AbortController()
-  #timer: NodeJS.Timeout | undefined
-  #round: Promise<void> = Promise.resolve()
+  readonly #job: PeriodicJob
   #queriedAtMs = Date.now()
   /** Rounds in a row in which nothing changed. */
   #quietRounds = 0
@@ -43,7 +43,13 @@ export class NodeStats {
   constructor(context: NodeStatsContext) {
     this.#context = context
     this.#endWatching = context.watch.onChange(() => this.#wake())
-    this.#later(0)
+    this.#job = context.jobs.start({
+      name: 'node-statistics',
+      failure: 'the statistics of the nodes are not up to date',
+      waitMs: () => context.everyMs() * (this.#isIdle ? context.limits.restFactor : 1),
+      run: () => this.#queryAll(),
+    })
+    this.#job.runWithin(0)
   }
 
   /** When the last round ended, in ms since 1970. Before that, when this object was made. */
@@ -81,22 +87,9 @@ export class NodeStats {
   }
 
   /** Aborts a round in progress. Idempotent. */
-  async close(): Promise<void> {
-    this.#closed.abort()
+  close(): Promise<void> {
     this.#endWatching()
-    clearTimeout(this.#timer)
-    await this.#round
-  }
-
-  #later(waitMs: number): void {
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined
-      this.#round = this.#queryAll().finally(() => {
-        const { everyMs, limits } = this.#context
-        const factor = this.#isIdle ? limits.restFactor : 1
-        if (!this.#closed.signal.aborted) this.#later(everyMs() * factor)
-      })
-    }, waitMs).unref()
+    return this.#job.close()
   }
 
   get #isIdle(): boolean {
@@ -105,11 +98,8 @@ export class NodeStats {
 
   /** Returns to frequent polling. */
   #wake(): void {
-    const isIdleNow = this.#isIdle && this.#timer !== undefined
+    if (this.#isIdle) this.#job.runWithin(this.#context.everyMs())
     this.#quietRounds = 0
-    if (!isIdleNow || this.#closed.signal.aborted) return
-    clearTimeout(this.#timer)
-    this.#later(this.#context.everyMs())
   }
 
   async #queryAll(): Promise<void> {
@@ -130,14 +120,14 @@ export class NodeStats {
     const isQuiet = [...servers.keys()].every((id) => isSame(before.get(id), responded.get(id)))
     if (!isQuiet) this.#quietRounds = 0
     for (const id of this.#known.keys()) if (!servers.has(id)) this.#known.delete(id)
-    if (!this.#closed.signal.aborted) await onRound(responded, this.#closed.signal)
+    if (!this.#job.signal.aborted) await onRound(responded, this.#job.signal)
   }
 
   async #query(node: ServerNode): Promise<NodeFigures | undefined> {
     const { nodes, health, limits } = this.#context
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), limits.statsAnswerMs)
-    const signal = AbortSignal.any([late.signal, this.#closed.signal])
+    const signal = AbortSignal.any([late.signal, this.#job.signal])
     const meanwhile = { bytes: 0, blobs: 0 }
     this.#storedMeanwhile.set(node.id, meanwhile)
     const queriedAtMs = Date.now()

@@ -2,7 +2,7 @@
 // for ever, because nobody knows that it is there.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
-import { type DaemonLog, shareTick } from '@backpack/system'
+import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode } from './query-node.js'
 import type { CoordinatorLimits } from '../limits.js'
@@ -13,6 +13,7 @@ export interface OrphanContext {
   readonly health: NodeHealth
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
+  readonly jobs: Jobs
 }
 
 interface OrphanCopy {
@@ -24,14 +25,17 @@ interface OrphanCopy {
 
 export class OrphanCopies {
   readonly #context: OrphanContext
-  readonly #stopRounds: () => void
-  readonly #closed = new AbortController()
+  readonly #job: PeriodicJob
   #waiting: OrphanCopy[] = []
-  #running: Promise<void> | undefined
 
   constructor(context: OrphanContext) {
     this.#context = context
-    this.#stopRounds = shareTick(context.limits.probeFailedEveryMs, () => this.#start())
+    this.#job = context.jobs.start({
+      name: 'orphan-removal',
+      failure: 'a copy that was given up is not deleted yet',
+      everyMs: context.limits.probeFailedEveryMs,
+      run: () => this.#run(),
+    })
   }
 
   /** Returns at once. An unreachable node gets its delete when it is back, also if the upload reaches it only then. */
@@ -41,21 +45,12 @@ export class OrphanCopies {
     for (const node of nodes) this.#waiting.push({ node, path, version, sinceMs })
     const tooMany = this.#waiting.splice(0, this.#waiting.length - limits.givenUpCopiesMax)
     if (tooMany.length > 0) log.warn({ copies: tooMany.length }, 'copies that were given up may stay')
-    this.#start()
+    void this.#job.runNow()
   }
 
   /** Forgets the copies on unreachable nodes. Idempotent. */
-  async close(): Promise<void> {
-    this.#stopRounds()
-    this.#closed.abort()
-    await this.#running
-  }
-
-  #start(): void {
-    if (this.#waiting.length === 0 || this.#closed.signal.aborted) return
-    this.#running ??= this.#run().finally(() => {
-      this.#running = undefined
-    })
+  close(): Promise<void> {
+    return this.#job.close()
   }
 
   /** Makes one pass over the copies that are waiting now. */
@@ -65,7 +60,7 @@ export class OrphanCopies {
     this.#waiting = []
     for (const copy of copies) {
       const { node, path, sinceMs } = copy
-      const unreachable = health.downSinceMs(node.id) !== undefined || this.#closed.signal.aborted
+      const unreachable = health.downSinceMs(node.id) !== undefined || this.#job.signal.aborted
       if (!unreachable && (await this.#remove(copy))) continue
       if (performance.now() - sinceMs < limits.givenUpCopyMs) this.#waiting.push(copy)
       else log.warn({ node: node.id, path }, 'a copy that was given up may stay: its node was away too long')
@@ -74,8 +69,8 @@ export class OrphanCopies {
 
   /** False if the request must be retried. */
   async #remove({ node, path, version }: OrphanCopy): Promise<boolean> {
-    const { nodes, health, log } = this.#context
-    const { signal } = this.#closed
+    const { nodes, health } = this.#context
+    const { signal } = this.#job
     try {
       const head = await queryNode(health, node, () => nodes.head(node, path, signal))
       // Another photo of this name, which somebody may still need.
@@ -86,7 +81,7 @@ export class OrphanCopies {
     } catch (err) {
       if (signal.aborted) return false
       if (codeOf(err) === undefined) throw err
-      log.warn({ err, node: node.id, path }, 'a copy that was given up is not deleted yet')
+      this.#job.noteFailure(err, { node: node.id, path })
       return detailOf(err, 'status') === 400
     }
   }
