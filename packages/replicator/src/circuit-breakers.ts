@@ -1,7 +1,7 @@
 // A circuit breaker for each node that fails as a target or as a source. While it is open, no task uses the node. This file probes
 // whether the node has recovered, so that tasks for other nodes never wait for it.
 import type { ServerNode } from '@backpack/cluster-model'
-import { shareTick } from '@backpack/system'
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { codeOf, lineageTarget } from '@backpack/protocol'
 import * as z from 'zod'
@@ -36,17 +36,19 @@ export class CircuitBreakers {
   readonly #addressOf: (nodeId: string) => ServerNode | undefined
   readonly #areInSameShard: (oneId: string, otherId: string) => boolean
   readonly #states = new Map<string, NodeState>()
-  readonly #stopChecks: () => void
+  readonly #job: PeriodicJob
 
   constructor(
     {
       nodes,
       limits,
+      jobs,
       addressOf,
       areTogether,
     }: {
       nodes: Pick<NodeClient, 'getJson'>
       limits: Limits
+      jobs: Jobs
       addressOf: (nodeId: string) => ServerNode | undefined
       /** False if both are in shards, but not in the same one. */
       areTogether: (oneId: string, otherId: string) => boolean
@@ -58,7 +60,12 @@ export class CircuitBreakers {
     this.#listener = listener
     this.#addressOf = addressOf
     this.#areInSameShard = areTogether
-    this.#stopChecks = shareTick(Math.min(limits.probeEveryMs, limits.pauseMsMin), () => this.#checkAll())
+    this.#job = jobs.start({
+      name: 'node-probes',
+      failure: 'unreachable nodes are not probed',
+      everyMs: Math.min(limits.probeEveryMs, limits.pauseMsMin),
+      run: () => this.#checkAll(),
+    })
   }
 
   has(nodeId: string): boolean {
@@ -106,8 +113,8 @@ export class CircuitBreakers {
     await Promise.all(nodes.map(check))
   }
 
-  close(): void {
-    this.#stopChecks()
+  close(): Promise<void> {
+    return this.#job.close()
   }
 
   #stateOf(nodeId: string): NodeState {

@@ -1,4 +1,5 @@
 // A replicator from open to close. A task goes through work/work-loop.ts, copy/run-task.ts and work/settle-task.ts.
+import { Jobs } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -103,6 +104,7 @@ interface ReplicatorContext {
   readonly copy: CopyContext
   readonly counters: ReplicatorCounters
   readonly loop: WorkLoop
+  readonly jobs: Jobs
   /** Undefined when repairs are turned off. */
   repairs: RepairLoop | undefined
 }
@@ -118,22 +120,23 @@ function startContext(
     readsInDoubt: true,
   })
   closers.push(() => nodes.close())
+  const jobs = new Jobs(log)
   const model = new PresentModel(tree, watch, limits.freshModelMs)
   const notes = new TargetNotes(queue, { answeringEveryMs: limits.answeringEveryMs, log })
   const addressOf = (nodeId: string) => model.snapshot.servers.get(nodeId)
   const areTogether = (one: string, other: string) => areInOneShard(one, other, model.snapshot.shards)
-  const breakers = new CircuitBreakers({ nodes, limits, addressOf, areTogether }, notes)
+  const breakers = new CircuitBreakers({ nodes, limits, jobs, addressOf, areTogether }, notes)
   closers.push(async () => {
-    breakers.close()
+    await breakers.close()
     await notes.idle()
   })
   const bandwidth = new BandwidthLimit(bandwidthBytesPerSecond)
   const copy: CopyContext = { model, nodes, batches: nodes.batches, breakers, bandwidth, limits, log }
   const counters = new ReplicatorCounters()
   const acknowledger = new Acknowledger(queue)
-  const loop = new WorkLoop({ copy, queue, acknowledger, notes, counters, log, concurrency, leaseMs })
+  const loop = new WorkLoop({ copy, queue, acknowledger, notes, counters, log, jobs, concurrency, leaseMs })
   closers.push(() => loop.close(limits.closeMs))
-  return { queue, copy, counters, loop, repairs: undefined }
+  return { queue, copy, counters, loop, jobs, repairs: undefined }
 }
 
 function startRepairs(
@@ -143,9 +146,10 @@ function startRepairs(
   closers: Closer[],
 ): void {
   if (repairEveryMs === 0) return
-  const { copy, counters } = context
+  const { copy, counters, jobs } = context
   const repairs = new RepairLoop({
     ...{ tree, watch, queue, nodes: copy.nodes, repairEveryMs, keepTombstonesMs, log, limits: repairLimits },
+    jobs,
     copyTask: (task, signal) => copyTask(copy, task, signal),
     copyBatch: (tasks, signal, onCopied) => copyBatch(copy, tasks, signal, onCopied),
     keepsDetails: (node) => copy.nodes.keepsDetails(node),

@@ -1,9 +1,9 @@
 // Long-polls one store for its epoch history. The store holds each request for a few seconds, so that a restart is noticed at once
 // without frequent requests.
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { ServerNode } from '@backpack/cluster-model'
 import { detailOf, type LineageReport, lineageTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 
 const holdMs = 4_000
@@ -42,45 +42,28 @@ export function isBack(before: NodeNews | undefined, now: NodeNews): boolean {
 export interface NodeWatchContext {
   readonly nodes: Pick<NodeClient, 'getJson'>
   readonly node: ServerNode
+  readonly jobs: Jobs
   /** The next request waits for this callback. Must not reject. */
   readonly onNews: (news: NodeNews) => Promise<void>
 }
 
-export class NodeWatch {
-  readonly #context: NodeWatchContext
-  readonly #closing = new AbortController()
-  readonly #running: Promise<void>
-
-  constructor(context: NodeWatchContext) {
-    this.#context = context
-    this.#running = this.#run()
-  }
-
-  /** Aborts when the node is not watched any more. */
-  get signal(): AbortSignal {
-    return this.#closing.signal
-  }
-
-  async close(): Promise<void> {
-    this.#closing.abort(new Error('The node is not watched any more'))
-    await this.#running
-  }
-
-  async #run(): Promise<void> {
-    const { signal } = this.#closing
-    for (let held = 0; !signal.aborted; ) {
-      const news = await this.#query(held)
+/** Watches until the returned job is closed. */
+export function watchNode(context: NodeWatchContext): PeriodicJob {
+  let news: NodeNews = 'silent'
+  const job = context.jobs.start({
+    name: `epoch-watch:${context.node.id}`,
+    failure: 'the epoch history of a node is not checked',
+    waitMs: () => (news === 'unknown' ? pollOldStoreMs : retryMs),
+    run: async (signal) => {
+      news = await queryNodeState(context, { waitMs: isReport(news) ? holdMs : 0, signal })
       if (signal.aborted) return
-      await this.#context.onNews(news)
-      held = typeof news === 'string' ? 0 : holdMs
-      const waitMs = news === 'silent' ? retryMs : news === 'unknown' ? pollOldStoreMs : 0
-      if (waitMs > 0) await delay(waitMs, undefined, { signal }).catch(() => undefined)
-    }
-  }
-
-  #query(waitMs: number): Promise<NodeNews> {
-    return queryNodeState(this.#context, { waitMs, signal: this.#closing.signal })
-  }
+      await context.onNews(news)
+      // The store does the waiting.
+      if (isReport(news)) void job.runNow()
+    },
+  })
+  void job.runNow()
+  return job
 }
 
 /** The store responds after `waitMs`. Never rejects: if there is no response, `onSilent` is called with the error. */

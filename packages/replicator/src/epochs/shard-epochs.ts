@@ -2,11 +2,11 @@
 // Until then, one that was restored from a backup is told not to serve its data, as long as other nodes can serve reads.
 import type { EpochRecord, ServerNode, Shard } from '@backpack/cluster-model'
 import { type LineageReport, lineageTarget, type LineageVerdict } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
+import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
 import { judgeEpochs, type EpochProblem } from './judge-epochs.js'
-import { answers, queryNodeState, isBack, isReport, type NodeNews, NodeWatch } from './node-watch.js'
+import { answers, queryNodeState, isBack, isReport, type NodeNews, watchNode } from './node-watch.js'
 import type { EpochRecords } from './epoch-records.js'
 
 /** The last change of a healthy node is recorded only this often, because each write stays in ZooKeeper's log permanently. */
@@ -25,12 +25,13 @@ export interface ShardEpochsContext {
   readonly onNeed: () => void
   /** Called when a node responds that was unreachable or was restarted. */
   readonly onBack?: () => void
+  readonly jobs: Jobs
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
 }
 
 interface KnownNode {
   node: ServerNode
-  readonly watch: NodeWatch
+  readonly watch: PeriodicJob
   news: NodeNews | undefined
   answeredAtMs: number
   past: EpochRecord | undefined
@@ -160,7 +161,7 @@ export class ShardEpochs {
       if (isReport(news)) await this.#heal(known, news)
       if ((wasSilent || needOf(known) !== before) && this.inNeed().length > 0) this.#context.onNeed()
     }
-    const watch: NodeWatch = new NodeWatch({ nodes: this.#context.nodes, node, onNews })
+    const watch: PeriodicJob = watchNode({ ...this.#context, node, onNews })
     this.#known.set(node.id, {
       ...{
         node,

@@ -1,5 +1,6 @@
 // Repairs the shards that this process leads: each one every few hours, and at once when a node missed too much. One replicator
 // of the cluster leads a shard, until it exits or leads more than its share.
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import {
   type ClusterTree,
   keepNode,
@@ -41,6 +42,7 @@ export type RepairLoopLimits = { readonly [Limit in keyof typeof repairLoopLimit
 
 export interface RepairLoopOptions extends Omit<ShardRepairsOptions, 'queue' | 'limits'> {
   readonly tree: ClusterTree
+  readonly jobs: Jobs
   readonly queue: Pick<ReplicationQueue, 'figures' | 'beginRepair' | 'endRepair'>
   /**
    * Must be above 0. Each round comes up to a tenth earlier or later. The first one comes at a random time within this period.
@@ -62,23 +64,25 @@ export class RepairLoop {
   readonly #repairs: ShardRepairs
   readonly #requests: RepairRequests
   readonly #work: SharedWork
-  #closed = false
-  /** Undefined during a check. */
-  #timer: NodeJS.Timeout | undefined
-  #isUrgent = false
-  #checking: Promise<void>
+  readonly #job: PeriodicJob
 
   /** Starts at once. No error stops it before close(). */
   constructor(options: RepairLoopOptions) {
     this.#options = options
     this.#limits = { ...repairLoopLimits, ...options.limits }
-    const { tree, log, watch } = options
+    const { tree, log, watch, jobs } = options
     const { writeStateEveryMs: writeEveryMs, settleMs, shareEveryMs } = this.#limits
-    this.#states = new RepairStates({ tree, log, writeEveryMs })
+    this.#states = new RepairStates({ tree, log, jobs, writeEveryMs })
     this.#repairs = new ShardRepairs(options, { states: this.#states, settleMs })
     this.#requests = new RepairRequests(tree, log, () => this.#checkSoon())
     this.#work = new SharedWork(watch, shareEveryMs)
-    this.#checking = this.#check()
+    this.#job = jobs.start({
+      name: 'repair-scheduling',
+      failure: 'repairs are delayed',
+      waitMs: () => this.#limits.lookEveryMs,
+      run: () => this.#check(),
+    })
+    void this.#job.runNow()
   }
 
   /** Shards whose nodes are being compared here now. */
@@ -98,48 +102,34 @@ export class RepairLoop {
 
   /** Aborts the running repairs and lets other replicators lead. Idempotent. */
   async close(): Promise<void> {
-    this.#closed = true
-    clearTimeout(this.#timer)
     this.#requests.close()
-    await this.#checking
+    await this.#job.close()
     const shards = [...this.#shards.values()]
     this.#shards.clear()
     await Promise.all(shards.map((leadership) => leadership.close(() => this.#states.close())))
   }
 
   async #check(): Promise<void> {
-    try {
-      await this.#followShards()
-      const needing = await this.#nodesInNeed()
-      const led = await this.#led()
-      const requested = await this.#requests.read(new Set(led.map(({ shard }) => shard.id)))
-      // Requested repairs and nodes that need repair go first. Regular rounds get the remaining slots.
-      for (const { shard, leadership } of led) {
-        const nodes = inNeed(shard, needing)
-        const request = requested.get(shard.id)
-        const isNeeded = nodes.length > 0 || leadership.past.inNeed().length > 0
-        if (request !== undefined && (leadership.mayRetry() || !leadership.hasFailed))
-          this.#start(leadership, () => this.#handleRequest({ shard, leadership }, request, nodes))
-        else if (isNeeded && leadership.mayRetry())
-          this.#start(leadership, () => this.#repairs.inNeed(shard, leadership, nodes))
-      }
-      for (const { shard, leadership } of led) {
-        if (leadership.isDue()) this.#start(leadership, () => this.#repairs.round(shard, leadership))
-        else if (
-          leadership.coordinators.isDue() &&
-          leadership.past.canAllBeCompared() &&
-          leadership.mayRetry()
-        )
-          this.#start(leadership, () => this.#repairs.afterCoordinators(shard, leadership))
-      }
-      await this.#share(led)
-    } catch (error) {
-      this.#options.log.warn({ err: error }, 'repairs wait')
+    await this.#followShards()
+    const needing = await this.#nodesInNeed()
+    const led = await this.#led()
+    const requested = await this.#requests.read(new Set(led.map(({ shard }) => shard.id)))
+    // Requested repairs and nodes that need repair go first. Regular rounds get the remaining slots.
+    for (const { shard, leadership } of led) {
+      const nodes = inNeed(shard, needing)
+      const request = requested.get(shard.id)
+      const isNeeded = nodes.length > 0 || leadership.past.inNeed().length > 0
+      if (request !== undefined && (leadership.mayRetry() || !leadership.hasFailed))
+        this.#start(leadership, () => this.#handleRequest({ shard, leadership }, request, nodes))
+      else if (isNeeded && leadership.mayRetry())
+        this.#start(leadership, () => this.#repairs.inNeed(shard, leadership, nodes))
     }
-    if (this.#closed) return
-    const waitMs = this.#isUrgent ? 0 : this.#limits.lookEveryMs
-    this.#isUrgent = false
-    this.#timer = setTimeout(() => this.#checkNow(), waitMs)
+    for (const { shard, leadership } of led) {
+      if (leadership.isDue()) this.#start(leadership, () => this.#repairs.round(shard, leadership))
+      else if (leadership.coordinators.isDue() && leadership.past.canAllBeCompared() && leadership.mayRetry())
+        this.#start(leadership, () => this.#repairs.afterCoordinators(shard, leadership))
+    }
+    await this.#share(led)
   }
 
   /** The shards that this process leads now. */
@@ -181,18 +171,9 @@ export class RepairLoop {
     await leadership.close(() => this.#states.leave(given))
   }
 
-  #checkNow(): void {
-    this.#timer = undefined
-    this.#checking = this.#check()
-  }
-
   /** After the current check, if one is running. */
   #checkSoon(): void {
-    this.#isUrgent = true
-    if (this.#timer === undefined || this.#closed) return
-    clearTimeout(this.#timer)
-    this.#isUrgent = false
-    this.#checkNow()
+    this.#job.runWithin(0)
   }
 
   async #followShards(): Promise<void> {
@@ -222,9 +203,9 @@ export class RepairLoop {
   }
 
   #watchEpochs(shardId: string): ShardEpochs {
-    const { tree, watch, nodes, copyTask, log } = this.#options
+    const { tree, watch, nodes, copyTask, log, jobs } = this.#options
     return new ShardEpochs(shardId, {
-      ...{ nodes, copyTask, log, records: new EpochRecords(tree) },
+      ...{ nodes, copyTask, log, jobs, records: new EpochRecords(tree) },
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => this.#shards.get(shardId)?.noteNodeBack(),

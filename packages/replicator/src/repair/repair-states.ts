@@ -8,13 +8,14 @@ import {
   treePaths,
   writeNode,
 } from '@backpack/cluster-model'
-import type { DaemonLog } from '@backpack/system'
+import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import { hostname } from 'node:os'
 import type { RepairProgress } from './repair-progress.js'
 
 export interface RepairStatesContext {
   readonly tree: ClusterTree
   readonly log: Pick<DaemonLog, 'info'>
+  readonly jobs: Jobs
   readonly writeEveryMs: number
 }
 
@@ -40,12 +41,18 @@ export class RepairStates {
   readonly #context: RepairStatesContext
   /** By shard: the repair that is running, or has ended and is not written yet. The most recently written one is last. */
   readonly #shown = new Map<string, Shown>()
-  #timer: NodeJS.Timeout | undefined
+  readonly #job: PeriodicJob
   /** One write at a time: of two concurrent writes for the same shard, one would fail. */
   #writing: Promise<void> = Promise.resolve()
 
   constructor(context: RepairStatesContext) {
     this.#context = context
+    this.#job = context.jobs.start({
+      name: 'repair-progress',
+      failure: 'the state of a repair was not written',
+      waitMs: () => (this.#shown.size > 0 ? context.writeEveryMs : undefined),
+      run: () => this.#writeNext(),
+    })
   }
 
   /** Undefined if there was no repair yet. Throws TREE_AWAY and TREE_CLOSED. */
@@ -64,7 +71,7 @@ export class RepairStates {
   begin(repair: ShownRepair): void {
     const before = this.#shown.get(repair.shardId)
     this.#shown.set(repair.shardId, { ...repair, earlier: before === undefined ? {} : resultsOf(before) })
-    this.#timer ??= setInterval(() => void this.#writeNext(), this.#context.writeEveryMs).unref()
+    this.#job.runWithin(this.#context.writeEveryMs)
   }
 
   end(shardId: string, result: RepairResult): void {
@@ -86,16 +93,13 @@ export class RepairStates {
 
   /** Writes what has not been written yet. */
   async close(): Promise<void> {
-    clearInterval(this.#timer)
+    await this.#job.close()
     await Promise.all([...this.#shown.keys()].map((shardId) => this.writeNow(shardId)))
   }
 
   async #writeNext(): Promise<void> {
     const [next] = this.#shown.values()
     if (next !== undefined) await this.#write(next)
-    if (this.#shown.size > 0) return
-    clearInterval(this.#timer)
-    this.#timer = undefined
   }
 
   #write(shown: Shown): Promise<void> {

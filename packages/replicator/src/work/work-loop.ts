@@ -1,4 +1,5 @@
 // Keeps all slots busy. Each task is claimed, run and settled.
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { Claim } from '@backpack/cluster-model'
 import { setMaxListeners } from 'node:events'
 import type { CircuitBreakers } from '../circuit-breakers.js'
@@ -17,6 +18,7 @@ export interface WorkContext extends SettleContext {
   readonly copy: CopyContext
   readonly concurrency: number
   readonly leaseMs: number
+  readonly jobs: Jobs
 }
 
 interface InFlight {
@@ -32,7 +34,7 @@ export class WorkLoop {
   /** The ids of tasks that have run, while their result is being reported to the queue. */
   readonly #settling = new Set<string>()
   readonly #abort = new AbortController()
-  readonly #renewals: NodeJS.Timeout
+  readonly #renewals: PeriodicJob
   readonly #running: Promise<void>
   readonly #endListening: (() => void) | undefined
   #closing = false
@@ -47,7 +49,12 @@ export class WorkLoop {
     // Every request in flight adds a listener.
     setMaxListeners(0, this.#abort.signal)
     this.#claimer = new Claimer(context.queue, context.copy)
-    this.#renewals = setInterval(() => void this.#renew(), context.leaseMs / renewalsPerLease)
+    this.#renewals = context.jobs.start({
+      name: 'lease-renewal',
+      failure: 'leases were not renewed',
+      everyMs: context.leaseMs / renewalsPerLease,
+      run: () => this.#renew(),
+    })
     this.#endListening = context.queue.onTask?.(() => {
       this.#isNotified = true
       this.#wake()
@@ -73,7 +80,7 @@ export class WorkLoop {
     const timer = setTimeout(() => this.#abort.abort(new Error('The replicator is closing')), withinMs)
     await Promise.all([...this.#inFlight.values()].map(({ ended }) => ended))
     clearTimeout(timer)
-    clearInterval(this.#renewals)
+    await this.#renewals.close()
   }
 
   async #run(): Promise<void> {
@@ -158,13 +165,7 @@ export class WorkLoop {
   }
 
   async #renew(): Promise<void> {
-    const { queue, leaseMs, log } = this.#context
-    const ids = [...this.#inFlight.keys()]
-    if (ids.length === 0) return
-    try {
-      await queue.renew(ids, leaseMs)
-    } catch (error) {
-      log.warn({ err: error }, 'leases were not prolonged')
-    }
+    const { queue, leaseMs } = this.#context
+    if (this.#inFlight.size > 0) await queue.renew([...this.#inFlight.keys()], leaseMs)
   }
 }

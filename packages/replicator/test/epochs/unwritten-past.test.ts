@@ -1,6 +1,6 @@
 import type { EpochRecord } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import { silentLog } from '@backpack/system'
+import { silentLog, Jobs } from '@backpack/system'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
 import { ShardEpochs } from '../../src/epochs/shard-epochs.js'
@@ -15,6 +15,7 @@ test('a failed write to the tree is retried at the next check, even if nothing c
   const written = new Map<string, EpochRecord>()
   let failures = 0
   const past = new ShardEpochs('1', {
+    jobs: new Jobs(silentLog),
     nodes: client,
     records: {
       read: (id) => Promise.resolve(written.get(id)),

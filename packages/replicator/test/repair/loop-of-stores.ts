@@ -1,4 +1,5 @@
 // A repair loop over real stores, with a tree and a queue in files.
+import { Jobs, silentLog } from '@backpack/system'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { type ClusterSnapshot, FileTree, LocalQueue, type ServerNode } from '@backpack/cluster-model'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -66,7 +67,8 @@ export async function begin(nodes: readonly StoreNode[]) {
       // The first round comes at a random time within this period.
       repairEveryMs: 2 ** 40,
       keepTombstonesMs: 1,
-      log: { info() {}, warn() {} },
+      log: silentLog,
+      jobs: new Jobs(options.log ?? silentLog),
       onReport: (report) => reports.push(report),
       ...options,
       limits: { ...quick, ...options.limits },
