@@ -1,9 +1,7 @@
 // Encoded data round-trips, and any other input gives an S3 error.
 import { Secret } from '@backpack/protocol'
-import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { readClaim } from '../../src/api/auth/sigv4-claim.js'
-import { Signature, SignatureChain } from '../../src/api/auth/sigv4.js'
+import { readClaim, Signature, SignatureChain } from '../../src/api/auth/sigv4.js'
 import { checksumKinds } from '../../src/api/s3/body/checksums.js'
 import { ChunkDecoder } from '../../src/api/s3/body/chunk-decoder.js'
 import { parseXml, textOf } from '../../src/api/s3/wire/read-xml.js'
@@ -11,6 +9,7 @@ import { ApiError } from '../../src/api/common/api-error.js'
 import { encodePath, parseTarget } from '../../src/api/common/target.js'
 import { element, fields } from '../../src/api/s3/wire/write-xml.js'
 import { prepare, tokenOf } from './signing.js'
+import fc from 'fast-check'
 
 const anyText = fc.oneof(fc.string({ minLength: 1 }), fc.string({ unit: 'binary', minLength: 1 }))
 

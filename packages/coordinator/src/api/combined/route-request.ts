@@ -2,7 +2,7 @@
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { variantParameters } from '../images/variant.js'
 import { getObject } from '../s3/operations/get-object.js'
-import { routeOf } from '../s3/routes.js'
+import { routeOf } from '../s3/handle-s3-request.js'
 import { ApiError } from '../common/api-error.js'
 import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { isHealthCheck } from '../auth/admin-key.js'

@@ -1,4 +1,4 @@
-// Serves plain reads on the fast path from a node of the shard, like serve-blob.ts.
+// Serves plain reads on the fast path from a node of the shard, like serve-photo.ts.
 import type { Shard } from '@backpack/cluster-model'
 import { clientOfAddress, type FastPathConnection, type FastPathRequest } from '@backpack/http-server'
 import { pathOfName } from '@backpack/protocol'

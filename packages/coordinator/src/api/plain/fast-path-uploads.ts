@@ -16,7 +16,7 @@ import { responseTo, type JsonResponse } from '../common/responses.js'
 import type { FastPathContext } from '../common/fast-path-context.js'
 import type { UploadHeaders } from './fast-path-headers.js'
 import { plainName } from './plain-name.js'
-import { responseOf } from './serve-put.js'
+import { responseOf } from './serve-photo.js'
 
 interface Upload extends UploadHeaders {
   readonly name: string

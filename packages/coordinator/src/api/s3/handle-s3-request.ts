@@ -1,22 +1,114 @@
 // Handles every S3 request: target → signature → operation → permission → response. Errors are converted to XML documents here.
+import { faultOfWriteHeader } from '@backpack/http-server'
 import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import type { CoordinatorContext } from '../../core/context.js'
+import { noSuchBucket, type Right } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
-import { readClaim } from '../auth/sigv4-claim.js'
-import { noSuchBucket } from '../auth/bucket-rights.js'
-import { Signature } from '../auth/sigv4.js'
-import { hasBody, refuseBody } from './body/unexpected-body.js'
-import { allowedBucket, type Call } from './operations/call.js'
-import { checkVersionId } from './operations/conditions.js'
-import { getObject } from './operations/get-object.js'
-import { checkWriteHeaders, refuseObjectLock, withHeadersOfLink } from './request-headers.js'
-import { checkBody, requirePathStyle, routeOf } from './routes.js'
-import type { ResponseHeaders, ApiResponse, ApiRequest } from '../common/messages.js'
-import { asApiError, type ApiError, apiStatuses } from '../common/api-error.js'
+import { readClaim, Signature } from '../auth/sigv4.js'
+import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
+import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue } from '../common/messages.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
+import { crc32Header } from './body/checksums.js'
+import { hasBody, refuseBody, checkBucketConfiguration, pathStyleRequired } from './body/unexpected-body.js'
+import {
+  deleteBucketCors,
+  getBucketCors,
+  putBucketCors,
+  createBucket,
+  deleteBucket,
+  listBuckets,
+} from './operations/buckets.js'
+import { allowedBucket, type Call } from './operations/call.js'
+import { completeMultipartUpload } from './operations/complete-upload.js'
+import { checkVersionId } from './operations/conditions.js'
+import { copyObject, copySourceHeader, uploadPartCopy } from './operations/copy-object.js'
+import { deleteObject, deleteObjects } from './operations/delete-objects.js'
+import { getAcl, getBucketLocation, getBucketVersioning, headBucket } from './operations/fixed-responses.js'
+import { getObject } from './operations/get-object.js'
+import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
+import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
+import { putObject } from './operations/put-object.js'
 import { errorDocument, xmlType } from './wire/write-xml.js'
+
+type Operation = (call: Call) => ApiResponse | Promise<ApiResponse>
+type Route = readonly [operation: Operation, right?: Right]
+
+const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new Map(Object.entries(table))
+
+const ofService = routes({ GET: [listBuckets], HEAD: [listBuckets] })
+
+const ofBucket = routes({
+  HEAD: [headBucket, 'read'],
+  GET: [listObjects, 'list'],
+  'GET versions': [listObjectVersions, 'list'],
+  'GET uploads': [listMultipartUploads, 'list'],
+  'GET location': [getBucketLocation, 'read'],
+  'GET versioning': [getBucketVersioning, 'read'],
+  'GET acl': [getAcl, 'list'],
+  'GET cors': [getBucketCors, 'list'],
+  PUT: [createBucket],
+  'PUT cors': [putBucketCors, 'manage'],
+  'POST delete': [deleteObjects, 'write'],
+  DELETE: [deleteBucket, 'manage'],
+  'DELETE cors': [deleteBucketCors, 'manage'],
+})
+
+const putOrCopyObject = uploadOrCopy(putObject, copyObject)
+const putOrCopyPart = uploadOrCopy(uploadPart, uploadPartCopy)
+
+const ofObject = routes({
+  HEAD: [getObject, 'read'],
+  GET: [getObject, 'read'],
+  'GET acl': [getAcl, 'read'],
+  'GET uploadId': [listParts, 'list'],
+  PUT: [putOrCopyObject, 'write'],
+  'PUT uploadId': [putOrCopyPart, 'write'],
+  'POST uploads': [createMultipartUpload, 'write'],
+  'POST uploadId': [completeMultipartUpload, 'write'],
+  DELETE: [deleteObject, 'write'],
+  'DELETE uploadId': [abortMultipartUpload, 'write'],
+})
+
+const uploads: ReadonlySet<Operation> = new Set([putOrCopyObject, putOrCopyPart])
+const documentReaders: ReadonlySet<Operation> = new Set([
+  putBucketCors,
+  deleteObjects,
+  completeMultipartUpload,
+])
+/** Some SDKs name the operation in the parameter `x-id`. */
+const objectOperation = /^(?:Put|Get|Copy|Delete)Object$/
+
+const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
+/** S3 tells operations apart by a word in the query: the subresource. */
+const objectSubresources = words(
+  'acl attributes legal-hold renameObject restore retention select tagging torrent uploadId uploads',
+)
+const bucketSubresources =
+  words(`abac accelerate acl analytics cors delete encryption intelligent-tiering inventory lifecycle location
+  logging metadataConfiguration metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
+  replication requestPayment session tagging uploadId uploads versioning versions website`)
+
+const movedHeader =
+  /^x-amz-(?!(?:algorithm|credential|date|expires|signedheaders|signature|content-sha256)$)/i
+const lockHeader = /^x-amz-(?:bucket-)?object-lock-/i
+const noLock = /^(?:off|false|)$/i
+/** The SDK for JavaScript puts the checksum of an empty body into every link for an upload. */
+const checksumOfNothing = 'AAAAAA=='
+
+/** To ignore one of these would lose data, or leave it without a protection that its owner relies on. */
+const unimplemented: ReadonlySet<string> = new Set([
+  'if-unmodified-since',
+  'x-amz-if-match-initiated-time',
+  'x-amz-if-match-last-modified-time',
+  'x-amz-if-match-size',
+  'x-amz-server-side-encryption-customer-key',
+  'x-amz-write-offset-bytes',
+])
+
+/** S3 has rules of its own for these. */
+const checkedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
 
 const idPrefix = randomBytes(4).toString('hex')
 let requests = 0
@@ -113,4 +205,80 @@ function errorResponseOf(
     RequestId: requestId,
   })
   return { status, headers, body: Buffer.from(document) }
+}
+
+function uploadOrCopy(upload: Operation, copy: Operation): Operation {
+  return (call) => (call.request.headers.has(copySourceHeader) ? copy(call) : upload(call))
+}
+
+/** Throws InvalidRequest if a request for an object has no key, because its SDK has put the bucket into the host name. */
+function requirePathStyle({ headers }: ApiRequest, { key, query }: Target): void {
+  if (key === '' && (headers.has(copySourceHeader) || objectOperation.test(query.get('x-id') ?? '')))
+    throw pathStyleRequired()
+}
+
+/** Rejects with InvalidRequest if the operation would ignore the body of this request. */
+async function checkBody(operation: Operation, request: ApiRequest): Promise<void> {
+  const isUpload = uploads.has(operation) && !request.headers.has(copySourceHeader)
+  if (operation === createBucket) await checkBucketConfiguration(request)
+  else if (!isUpload && !documentReaders.has(operation)) await refuseBody(request)
+}
+
+/** Throws NotImplemented, MethodNotAllowed or InvalidArgument. */
+export function routeOf(method: string, { bucket, key, query }: Target): Route {
+  const isRead = method === 'GET' || method === 'HEAD'
+  const subresources = key === '' ? bucketSubresources : objectSubresources
+  let name = method
+  for (const [word, value] of query) {
+    // S3 gets new subresources. A write to an unknown one must not replace or delete the object itself.
+    if (subresources.has(word) || (!isRead && value === '' && !/^(?:x-|partNumber$|versionId$)/i.test(word)))
+      name += ` ${word}`
+  }
+  if (!isRead && query.has('partNumber') && !query.has('uploadId'))
+    throw new ApiError('InvalidArgument', 'A partNumber needs an uploadId')
+  const route = (bucket === '' ? ofService : key === '' ? ofBucket : ofObject).get(name)
+  if (route !== undefined) return route
+  if (name !== method)
+    throw new ApiError('NotImplemented', `Backpack does not implement this operation: ${name}`)
+  if (method === 'POST' && bucket !== '' && key === '')
+    throw new ApiError('NotImplemented', 'Backpack takes no uploads by forms: use a signed link for PUT')
+  throw new ApiError('MethodNotAllowed', 'The specified method is not allowed against this resource.')
+}
+
+/** SDKs move `x-amz-…` headers into the query of a link. Returns the request with these among its headers. */
+function withHeadersOfLink(request: ApiRequest, { query }: Target): ApiRequest {
+  let headers: Map<string, string> | undefined
+  for (const [parameter, value] of query) {
+    if (!movedHeader.test(parameter)) continue
+    const name = parameter.toLowerCase()
+    if (name === crc32Header && value === checksumOfNothing) continue
+    headers ??= new Map(request.headers)
+    headers.set(name, asHeaderValue(value))
+  }
+  return headers === undefined ? request : { ...request, headers }
+}
+
+/** Throws ApiError if a write requests an unsupported feature. */
+function checkWriteHeaders({ method, headers }: ApiRequest): void {
+  for (const [name, value] of headers) {
+    if (unimplemented.has(name))
+      throw new ApiError('NotImplemented', `Backpack does not implement the header ${name}`, { Header: name })
+    // The content type of a POST also becomes that of an object, and stores reject the form content type.
+    const fault = checkedLater.has(name)
+      ? undefined
+      : faultOfWriteHeader(name === 'content-type' ? 'PUT' : method, name, value)
+    if (fault !== undefined) throw new ApiError('InvalidRequest', fault.error)
+  }
+}
+
+/** Throws NotImplemented if a header or a parameter requests an object lock. */
+function refuseObjectLock({ headers }: ApiRequest, { parameters }: Target): void {
+  for (const [name, value] of headers) refuseLock(name, value)
+  for (const [name, value] of parameters) refuseLock(name, value)
+}
+
+function refuseLock(name: string, value: string): void {
+  if (!lockHeader.test(name) || noLock.test(value)) return
+  const message = `Backpack has no object lock, so ${name} would protect nothing: leave it out`
+  throw new ApiError('NotImplemented', message, { Header: name })
 }

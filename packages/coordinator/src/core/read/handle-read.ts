@@ -1,4 +1,4 @@
-// Serves reads of a calling program, from the first node of the shard that has the blob. api/plain/serve-blob.ts serves HTTP.
+// Serves reads of a calling program, from the first node of the shard that has the blob. api/plain/serve-photo.ts serves HTTP.
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'

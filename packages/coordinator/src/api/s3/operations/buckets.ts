@@ -1,4 +1,4 @@
-// ListBuckets, CreateBucket and DeleteBucket.
+// ListBuckets, CreateBucket and DeleteBucket, and the operations on the CORS rules of a bucket.
 import {
   aclFlags,
   addBucket,
@@ -6,22 +6,26 @@ import {
   readCluster,
   removeBucket,
   whyReserved,
+  type CorsRule,
+  setBucketCors,
 } from '@backpack/cluster-model'
-import { bucketNameRule, codeOf, isBucketName, namespaceOf } from '@backpack/protocol'
+import { bucketNameRule, codeOf, isBucketName, namespaceOf, messageOf } from '@backpack/protocol'
 import { listNames } from '../../../core/bucket/list-names.js'
 import { deleteNeedle } from '../../../core/bucket/write-needle.js'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
-import type { ApiResponse } from '../../common/messages.js'
 import { ApiError } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
+import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
 import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
-import { bucketOf, type Call } from './call.js'
+import { bucketOf, type Call, allowedBucket, documentOf } from './call.js'
 import { owner } from './fixed-responses.js'
-import { untilSeen } from './until-seen.js'
 
 /** The maximum number of leftover parts of deleted objects that are deleted with their bucket. */
 const leftPartsMax = 10_000
 const deletesAtOnce = 32
+const corsBytesMax = 64 * 1024
+const waitMsMax = 5_000
 
 /** Returns the buckets that the sender may list. */
 export function listBuckets({ context: parts, signature, target: { query } }: Call): ApiResponse {
@@ -132,4 +136,94 @@ async function abortUploads(call: Call): Promise<void> {
   }
   if (page.next !== undefined)
     throw new ApiError('SlowDown', 'The bucket has more uploads to abort: try again')
+}
+
+export function getBucketCors(call: Call): ApiResponse {
+  const { cors } = allowedBucket(call)
+  if (cors.length === 0)
+    throw new ApiError('NoSuchCORSConfiguration', 'The CORS configuration does not exist')
+  return xmlResponse('CORSConfiguration', writeRules(cors))
+}
+
+export async function putBucketCors(call: Call): Promise<ApiResponse> {
+  const document = await documentOf(call, 'CORSConfiguration', { bytesMax: corsBytesMax })
+  const cors = childrenOf(document, 'CORSRule').map(readRule)
+  if (cors.length === 0) throw malformedXml('it needs a CORSRule')
+  await setRules(call, cors)
+  return { status: 200, headers: {} }
+}
+
+export async function deleteBucketCors(call: Call): Promise<ApiResponse> {
+  await setRules(call, [])
+  return { status: 204, headers: {} }
+}
+
+async function setRules(call: Call, cors: CorsRule[]): Promise<void> {
+  try {
+    await setBucketCors(call.context.tree, { name: call.target.bucket, cors, leavesReserve: true })
+  } catch (error) {
+    // The cluster model validates the rules.
+    throw codeOf(error) === 'EDIT_REFUSED' ? new ApiError('InvalidRequest', messageOf(error)) : error
+  }
+  await untilSeen(call, (bucket) => bucket === undefined || writeRules(bucket.cors) === writeRules(cors))
+}
+
+function readRule(rule: XmlElement): CorsRule {
+  const all = (name: string) => childrenOf(rule, name).map(({ text }) => text.trim())
+  const [origins, methods] = [all('AllowedOrigin'), all('AllowedMethod')]
+  if (origins.length === 0 || methods.length === 0)
+    throw malformedXml('each CORSRule needs an AllowedOrigin and an AllowedMethod')
+  if ([...origins, ...all('AllowedHeader')].some((pattern) => pattern.split('*').length > 2))
+    throw new ApiError('InvalidRequest', 'An AllowedOrigin or AllowedHeader may have one * at most')
+  const id = textOf(rule, 'ID')
+  const maxAge = textOf(rule, 'MaxAgeSeconds')?.trim()
+  if (maxAge !== undefined && !/^\d{1,9}$/.test(maxAge))
+    throw malformedXml('MaxAgeSeconds must be a whole number')
+  return {
+    ...(id === undefined ? {} : { id }),
+    origins,
+    methods,
+    headers: all('AllowedHeader'),
+    exposeHeaders: all('ExposeHeader'),
+    ...(maxAge === undefined ? {} : { maxAgeSeconds: Number(maxAge) }),
+  }
+}
+
+function writeRules(rules: readonly CorsRule[]): string {
+  const all = (name: string, values: readonly string[]) =>
+    values.map((value) => fields({ [name]: value })).join('')
+  const write = (rule: CorsRule) =>
+    element(
+      'CORSRule',
+      fields({ ID: rule.id }),
+      all('AllowedOrigin', rule.origins),
+      all('AllowedMethod', rule.methods),
+      all('AllowedHeader', rule.headers),
+      all('ExposeHeader', rule.exposeHeaders),
+      fields({ MaxAgeSeconds: rule.maxAgeSeconds }),
+    )
+  return rules.map(write).join('')
+}
+
+/**
+ * An edit reaches the local snapshot through the tree, a moment after it was made. The next request of the client must see it.
+ * Also resolves on timeout: somebody else may have changed the bucket again.
+ */
+async function untilSeen(
+  { context: { watch }, target }: Call,
+  isEdited: (bucket: NamedBucket | undefined) => boolean,
+): Promise<void> {
+  const isSeen = () => isEdited(watch.snapshot.buckets.get(target.bucket))
+  if (isSeen()) return
+  await new Promise<void>((resolve) => {
+    const finish = () => {
+      clearTimeout(timer)
+      stop()
+      resolve()
+    }
+    const timer = setTimeout(finish, waitMsMax)
+    const stop = watch.onChange(() => {
+      if (isSeen()) finish()
+    })
+  })
 }

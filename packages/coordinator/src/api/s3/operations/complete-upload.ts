@@ -1,8 +1,13 @@
 // CompleteMultipartUpload: checks the list of parts and what the client declares about the whole object, and creates the object.
 import { parseEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
-import { checksumKinds, crc32Header, crc32InBase64, decodeDigest } from '../body/checksums.js'
-import { checkWholeChecksum } from '../body/whole-checksum.js'
+import {
+  checksumKinds,
+  crc32Header,
+  crc32InBase64,
+  decodeDigest,
+  checkWholeChecksum,
+} from '../body/checksums.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
 import { ApiError } from '../../common/api-error.js'

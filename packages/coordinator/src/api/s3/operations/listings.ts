@@ -55,7 +55,7 @@ class Listing {
   }
 
   /** Wraps the entries in the elements common to all listings. */
-  around(
+  wrap(
     entries: readonly string[],
     page: { readonly prefixes: readonly string[]; readonly next: unknown },
   ): string {
@@ -85,7 +85,7 @@ export async function listObjects(call: Call): Promise<ApiResponse> {
     NextMarker: listing.encode(page.next),
     MaxKeys: listing.limit,
   }
-  return xmlResponse('ListBucketResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListBucketResult', fields(head), listing.wrap(entries, page))
 }
 
 async function listObjectsV2(call: Call): Promise<ApiResponse> {
@@ -104,7 +104,7 @@ async function listObjectsV2(call: Call): Promise<ApiResponse> {
     KeyCount: page.photos.length + page.prefixes.length,
     MaxKeys: listing.limit,
   }
-  return xmlResponse('ListBucketResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListBucketResult', fields(head), listing.wrap(entries, page))
 }
 
 function tokenOf(name: string): string {
@@ -134,7 +134,7 @@ export async function listObjectVersions(call: Call): Promise<ApiResponse> {
     NextVersionIdMarker: page.next && 'null',
     MaxKeys: listing.limit,
   }
-  return xmlResponse('ListVersionsResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListVersionsResult', fields(head), listing.wrap(entries, page))
 }
 
 export async function listMultipartUploads(call: Call): Promise<ApiResponse> {
@@ -163,5 +163,5 @@ export async function listMultipartUploads(call: Call): Promise<ApiResponse> {
     NextUploadIdMarker: page.next?.afterUploadId ?? '',
     MaxUploads: listing.limit,
   }
-  return xmlResponse('ListMultipartUploadsResult', fields(head), listing.around(entries, page))
+  return xmlResponse('ListMultipartUploadsResult', fields(head), listing.wrap(entries, page))
 }
