@@ -12,7 +12,7 @@ import {
   watchCluster,
 } from '@backpack/cluster-model'
 import { codeOf, detailOf, type Secret } from '@backpack/protocol'
-import { type DaemonLog, importPackage } from '@backpack/system'
+import { type DaemonLog, importPackage, Jobs } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
 import { Coordinator } from '../coordinator.js'
@@ -115,9 +115,10 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const warnings = await setUpCopies(tree, stores, copyOptions)
     warnings.push(...(await setUpAccess(tree, options.access)))
 
+    const jobs = new Jobs(log)
     const copier =
       clusterSecret &&
-      (await ModelCopier.open({ tree, watch, directory, clusterSecret, log, onNote: options.onNote }))
+      (await ModelCopier.open({ tree, watch, directory, clusterSecret, log, jobs, onNote: options.onNote }))
     closers.push(async () => copier?.close())
 
     const daemon = { cluster: tree, queue, log, clusterSecret: clusterSecret?.reveal() }

@@ -1,7 +1,7 @@
 // Copies every change of buckets and keys to all stores of a server, so that any of them can take over. At rest it sends nothing.
 import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf, type Secret } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
+import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -13,6 +13,7 @@ const retryMs = { first: 250, max: 10_000 }
 const warnAfterMs = { known: 3_000, new: 15_000 }
 /** How long a start or a stop waits for slow stores. */
 const settleMsMax = 3_000
+const readFailure = 'buckets and keys cannot be copied to the stores'
 
 export interface ModelCopierOptions {
   readonly tree: ClusterTree
@@ -20,6 +21,7 @@ export interface ModelCopierOptions {
   readonly directory: string
   readonly clusterSecret: Secret
   readonly log: DaemonLog
+  readonly jobs: Jobs
   readonly onNote: ((line: string) => void) | undefined
 }
 
@@ -45,14 +47,19 @@ export class ModelCopier {
   #onSuperseded!: (error: Error) => void
   #supersededError: Error | undefined
   #copy: ModelCopy | undefined
-  #reading: Promise<void> = Promise.resolve()
-  #isReadQueued = false
-  #readRetry: NodeJS.Timeout | undefined
+  readonly #job: PeriodicJob
+  #hasReadFailed = false
   #isClosed = false
 
   private constructor(options: ModelCopierOptions) {
     this.#options = options
     this.#client = new ModelCopyClient(options.clusterSecret)
+    this.#job = options.jobs.start({
+      name: 'model-copy',
+      failure: readFailure,
+      waitMs: () => (this.#hasReadFailed ? retryMs.max : undefined),
+      run: () => this.#readAndReport(),
+    })
     this.superseded = new Promise((resolve) => {
       this.#onSuperseded = resolve
     })
@@ -81,16 +88,14 @@ export class ModelCopier {
   async close(): Promise<void> {
     if (this.#supersededError === undefined) await this.#settle()
     this.#isClosed = true
-    await this.#reading
-    clearTimeout(this.#readRetry)
+    await this.#job.close()
     for (const stop of this.#watches.values()) stop()
     for (const { retry } of this.#targets.values()) clearTimeout(retry)
     await this.#client.close()
   }
 
   async #settle(): Promise<void> {
-    this.#queueRead()
-    await this.#reading
+    await this.#job.runNow()
     let timer: NodeJS.Timeout | undefined
     const deadline = new Promise((resolve) => {
       timer = setTimeout(resolve, settleMsMax)
@@ -103,21 +108,20 @@ export class ModelCopier {
   }
 
   #queueRead(): void {
-    if (this.#isReadQueued || this.#isClosed) return
-    this.#isReadQueued = true
-    this.#reading = this.#reading.then(async () => {
-      this.#isReadQueued = false
-      const hasFailed = this.#readRetry !== undefined
-      clearTimeout(this.#readRetry)
-      this.#readRetry = undefined
-      try {
-        await this.#read()
-        if (hasFailed) this.#resolve({}, 'buckets and keys are copied to the stores again')
-      } catch (error) {
-        if (!hasFailed) this.#warn({}, 'buckets and keys cannot be copied to the stores', error)
-        this.#readRetry = setTimeout(() => this.#queueRead(), retryMs.max).unref()
-      }
-    })
+    void this.#job.runNow()
+  }
+
+  async #readAndReport(): Promise<void> {
+    const { onNote } = this.#options
+    try {
+      await this.#read()
+      if (this.#hasReadFailed) onNote?.('Resolved: buckets and keys are copied to the stores again.')
+      this.#hasReadFailed = false
+    } catch (error) {
+      if (!this.#hasReadFailed) onNote?.(`Problem: ${readFailure}. ${messageOf(error)}.`)
+      this.#hasReadFailed = true
+      throw error
+    }
   }
 
   async #read(): Promise<void> {
