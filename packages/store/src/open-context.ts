@@ -1,5 +1,5 @@
 // Opens the components of a store in order: the lock, the identity, the recovered volumes, the key map.
-import { privateDirectoryMode, type ProcessLock } from '@backpack/system'
+import { privateDirectoryMode, type ProcessLock, Jobs } from '@backpack/system'
 import { Tombstones } from './replication/digest/tombstones.js'
 import { DirectoryLock } from './engine/disk/directory-lock.js'
 import { makeDirectory } from './engine/disk/make-directory.js'
@@ -30,6 +30,7 @@ export interface StoreContext {
   readonly keyMap: KeyMap
   readonly tombstones: Tombstones
   readonly lineage: Lineage
+  readonly jobs: Jobs
   readonly reports: readonly RecoveryReport[]
 }
 
@@ -65,6 +66,7 @@ export async function openContext(given: StoreOptions): Promise<StoreContext> {
       })
       return {
         ...{ options, storeId, uuid, lock, volumes, keyMap, tombstones, lineage },
+        jobs: new Jobs(log),
         reports: recovered.reports,
       }
     } catch (error) {

@@ -97,7 +97,7 @@ export class StoreWriters {
     const { eraseAfterMs = Number.POSITIVE_INFINITY } = options
     const { emptiedMsMax } = erasureTimes({ eraseAfterMs, keepDeletedMs })
     this.#retired = new RetiredVolumes({
-      ...{ volumes, files, path, log, readOnly: options.readOnly },
+      ...{ volumes, files, path, log, jobs: parts.jobs, readOnly: options.readOnly },
       graceMs: Math.min(options.compactGraceMs, emptiedMsMax),
       heldMsMax: emptiedMsMax,
       isShort: () => isShortOf(space, options.volumeBytesMax),

@@ -25,7 +25,7 @@ export class Upkeep {
   constructor(context: MaintenanceContext) {
     this.#context = context
     this.damage = new DamageReport(context)
-    const { compactor, options } = context
+    const { compactor, options, jobs } = context
     const { compactGarbageRatio, compactIntervalMs, eraseAfterMs, scrubDays, readOnly, log } = options
     if (readOnly) return
     if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
@@ -36,7 +36,7 @@ export class Upkeep {
     if (compactGarbageRatio !== undefined) {
       const isShort = () => isShortOf(context.space, options.volumeBytesMax)
       this.#compaction = new AutoCompaction({
-        ...{ compactor, isShort, log, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
+        ...{ compactor, isShort, jobs, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
         isHeld: () => isHeld(options.path),
         volumeBytesMax: options.volumeBytesMax,
         keepDeletedMs: options.keepDeletedMs,
@@ -61,8 +61,7 @@ export class Upkeep {
   /** When it resolves, nothing of this touches the directory any more. */
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
-    this.#compaction?.stop()
-    await Promise.all([this.#measuring, this.#noting, this.damage.close()])
+    await Promise.all([this.#compaction?.close(), this.#measuring, this.#noting, this.damage.close()])
     await Promise.all([this.scrubber?.close(), this.#eraser?.close()])
   }
 }

@@ -1,5 +1,5 @@
 // Finds the variants whose originals are gone. It reclaims their space, and overwrites them if the store has promised that.
-import { setTimeout as delay } from 'node:timers/promises'
+import type { PeriodicJob } from '@backpack/system'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import { NeedleWriter } from '../engine/blob/write-needles.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
@@ -17,10 +17,8 @@ import type { VariantVolume } from './variant-volume.js'
 /** So that reads and writes keep most of the disk. */
 const ownBytesPerSecondMax = 32 * 1024 * 1024
 const firstErasureAfterMs = 1_000
-/** A longer timer would fire at once. */
-const waitMsMax = 2 ** 31 - 1
 
-export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap'> {
+export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap' | 'jobs'> {
   readonly finder: BlobFinder
 }
 
@@ -28,7 +26,7 @@ export class VariantSweeper {
   readonly #context: SweeperContext
   readonly #ring: VariantRing
   readonly #closing = new AbortController()
-  readonly #loops: Promise<void>[] = []
+  readonly #jobs: PeriodicJob[] = []
   #compaction: { readonly done: Promise<unknown>; readonly stop: AbortController | undefined } | undefined
 
   constructor(context: SweeperContext, ring: VariantRing) {
@@ -36,12 +34,14 @@ export class VariantSweeper {
     this.#ring = ring
     const { compactGarbageRatio: garbageRatioMin, compactIntervalMs, eraseAfterMs } = context.options
     if (garbageRatioMin !== undefined)
-      this.#loops.push(this.#repeat(() => this.#compactAutomatically(garbageRatioMin), compactIntervalMs))
+      this.#startJob('variant-compaction', compactIntervalMs, () =>
+        this.#compactAutomatically(garbageRatioMin),
+      )
     if (eraseAfterMs !== undefined) {
       // A photo that is restored gets a new version, so its variants need not wait for that.
       const { everyMs } = erasureTimes({ eraseAfterMs })
       const erase = () => this.#forEach((volume) => this.#erase(volume), this.#closing.signal)
-      this.#loops.push(this.#repeat(erase, everyMs, Math.min(everyMs, firstErasureAfterMs)))
+      this.#startJob('variant-erasure', everyMs, erase).runWithin(firstErasureAfterMs)
     }
   }
 
@@ -59,21 +59,19 @@ export class VariantSweeper {
   /** When it resolves, it does not touch the directory any more. */
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
-    await Promise.all([...this.#loops, this.#compaction?.done])
+    await Promise.all([...this.#jobs.map((job) => job.close()), this.#compaction?.done])
   }
 
-  async #repeat(work: () => Promise<void>, everyMs: number, firstMs = everyMs): Promise<void> {
-    const { signal } = this.#closing
-    const { keyMap, options } = this.#context
-    for (let waitMs = firstMs; !signal.aborted; waitMs = everyMs) {
-      try {
-        await delay(Math.min(waitMs, waitMsMax), undefined, { signal, ref: false })
-        if (keyMap.ready()) await work()
-      } catch (err) {
-        if (!signal.aborted)
-          options.log.warn({ err }, 'the search for old sizes ended early, and is tried again')
-      }
-    }
+  #startJob(name: string, everyMs: number, work: () => Promise<void>): PeriodicJob {
+    const { keyMap, jobs } = this.#context
+    const job = jobs.start({
+      name,
+      failure: 'the search for old variants ended early, and is tried again',
+      waitMs: () => everyMs,
+      run: async () => (keyMap.ready() ? work() : 'skipped'),
+    })
+    this.#jobs.push(job)
+    return job
   }
 
   /** An automatic compaction yields to an explicitly requested one. */

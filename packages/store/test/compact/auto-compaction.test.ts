@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { silentLog } from '@backpack/system'
+import { silentLog, Jobs } from '@backpack/system'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -26,12 +26,12 @@ test('a constantly overwritten name does not exhaust the volume ids', async () =
   }
   const { compactIntervalMs: everyMs, volumeBytesMax, keepDeletedMs } = resolveOptions({ path: 'anywhere' })
   const compaction = new AutoCompaction({
-    ...{ everyMs, volumeBytesMax, keepDeletedMs, garbageRatioMin: 0.25, log: silentLog },
-    compactor: { run, isRunning: false, isClosed: false },
+    ...{ everyMs, volumeBytesMax, keepDeletedMs, garbageRatioMin: 0.25, jobs: new Jobs(silentLog) },
+    compactor: { run, isRunning: false },
     isShort: () => Promise.resolve(false),
     isHeld: () => false,
   })
-  onTestFinished(() => compaction.stop())
+  onTestFinished(() => compaction.close())
   await vi.advanceTimersByTimeAsync(10 * 24 * hourMs)
   // A year has 8,760 hours, and a store has a million ids.
   expect(runs.whole + runs.other).toBeLessThan(250)

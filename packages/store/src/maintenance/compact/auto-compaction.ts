@@ -1,6 +1,6 @@
 // Compacts volumes automatically when they have enough garbage. Garbage is counted as it arises, so nothing has to be measured while
 // there is little. A compaction uses new volumes, and a store can create only a limited number in its lifetime, so it runs rarely.
-import type { DaemonLog } from '@backpack/system'
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { CompactedVolume, Compactor } from './compactor.js'
 
@@ -21,7 +21,7 @@ const fullScanMsMax = 24 * 3_600_000
 const retryMs = { damaged: 24 * 3_600_000, 'no-room': 600_000 } as const
 
 export interface AutoCompactionContext {
-  readonly compactor: Pick<Compactor, 'run' | 'isRunning' | 'isClosed'>
+  readonly compactor: Pick<Compactor, 'run' | 'isRunning'>
   readonly garbageRatioMin: number
   readonly everyMs: number
   readonly keepDeletedMs: number | undefined
@@ -30,7 +30,7 @@ export interface AutoCompactionContext {
   readonly isShort: () => Promise<boolean>
   /** Whether emptied volumes must stay. */
   readonly isHeld: () => boolean
-  readonly log: DaemonLog
+  readonly jobs: Jobs
 }
 
 interface Worth {
@@ -41,44 +41,46 @@ interface Worth {
 /** All its times are those of performance.now(), so it does not matter if the system clock is changed. */
 export class AutoCompaction {
   readonly #context: AutoCompactionContext
-  readonly #timer: NodeJS.Timeout
+  readonly #job: PeriodicJob
   readonly #notBeforeMs = new Map<number, number>()
   #dueAtMs = 0
   #fullScanAtMs = 0
 
   constructor(context: AutoCompactionContext) {
     this.#context = context
-    this.#timer = setInterval(() => void this.#run(), Math.min(context.everyMs, shortageCheckMs)).unref()
+    this.#job = context.jobs.start({
+      name: 'compaction',
+      failure: 'compaction ended early, and is tried again',
+      waitMs: () => Math.min(context.everyMs, shortageCheckMs),
+      run: () => this.#run(),
+    })
   }
 
-  stop(): void {
-    clearInterval(this.#timer)
+  /** Close the compactor too, because this waits for the compaction that is running. */
+  close(): Promise<void> {
+    return this.#job.close()
   }
 
-  async #run(): Promise<void> {
-    const { compactor, isShort, isHeld, log, everyMs, volumeBytesMax } = this.#context
+  async #run(): Promise<'skipped' | void> {
+    const { compactor, isShort, isHeld, everyMs, volumeBytesMax } = this.#context
     const { keepDeletedMs = fullScanMsMax } = this.#context
-    if (compactor.isRunning) return
-    try {
-      const short = await isShort()
-      const nowMs = performance.now()
-      const isDue = nowMs >= this.#dueAtMs
-      // During a hold, moving needles would use up the remaining space and free none.
-      if (short ? isHeld() : !isDue) return
-      if (isDue) this.#dueAtMs = nowMs + everyMs
-      const usualRatio = this.#context.garbageRatioMin
-      const garbageRatioMin = short ? Math.min(garbageRatioWhenShort, usualRatio) : usualRatio
-      const garbageBytesMin = isDue ? 0 : garbageRatioMin * volumeBytesMax
-      const isFullScan = isDue && nowMs >= this.#fullScanAtMs
-      const mayBeWorthIt = isFullScan
-        ? undefined
-        : (volume: Volume) => this.#mayBeWorthIt(volume, { garbageRatioMin, garbageBytesMin })
-      const { volumes } = await compactor.run({ garbageRatioMin, bytesPerSecondMax, mayBeWorthIt })
-      if (isFullScan) this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)
-      for (const volume of volumes) this.#note(volume)
-    } catch (err) {
-      if (!compactor.isClosed) log.warn({ err }, 'compaction ended early, and is tried again')
-    }
+    if (compactor.isRunning) return 'skipped'
+    const short = await isShort()
+    const nowMs = performance.now()
+    const isDue = nowMs >= this.#dueAtMs
+    // During a hold, moving needles would use up the remaining space and free none.
+    if (short ? isHeld() : !isDue) return 'skipped'
+    if (isDue) this.#dueAtMs = nowMs + everyMs
+    const usualRatio = this.#context.garbageRatioMin
+    const garbageRatioMin = short ? Math.min(garbageRatioWhenShort, usualRatio) : usualRatio
+    const garbageBytesMin = isDue ? 0 : garbageRatioMin * volumeBytesMax
+    const isFullScan = isDue && nowMs >= this.#fullScanAtMs
+    const mayBeWorthIt = isFullScan
+      ? undefined
+      : (volume: Volume) => this.#mayBeWorthIt(volume, { garbageRatioMin, garbageBytesMin })
+    const { volumes } = await compactor.run({ garbageRatioMin, bytesPerSecondMax, mayBeWorthIt })
+    if (isFullScan) this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)
+    for (const volume of volumes) this.#note(volume)
   }
 
   #mayBeWorthIt(

@@ -109,10 +109,6 @@ export class Compactor {
     return this.#running !== undefined
   }
 
-  get isClosed(): boolean {
-    return this.#closing.signal.aborted
-  }
-
   /**
    * A running compaction ends with STORE_CLOSED. What it has moved stays moved. When this resolves, it does not touch the directory any
    * more.

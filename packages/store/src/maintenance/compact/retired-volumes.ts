@@ -1,5 +1,6 @@
 // Volumes that compaction has emptied stay for a grace period, because a copy of the directory may be in progress: the copy has the
 // new location of a photo only if it began after that was written.
+import type { Jobs, PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { Volume } from '../../engine/volume/volume.js'
@@ -14,6 +15,7 @@ const fileSchema = z.object({ retired: z.record(z.string().regex(/^\d+$/), z.num
 
 export interface RetiredVolumesContext extends StateFileContext {
   readonly volumes: VolumeSet
+  readonly jobs: Jobs
   readonly readOnly: boolean
   readonly graceMs: number
   /** A hold lasts no longer than this after the volume was emptied. */
@@ -30,16 +32,19 @@ export class RetiredVolumes {
   readonly #sinceMs = new Map<Volume, number>()
   /** The file only saves work. Without it, the next compaction finds these volumes empty. */
   readonly #file: StateFile<z.infer<typeof fileSchema>>
-  /** Set while there are retired volumes. */
-  #timer: NodeJS.Timeout | undefined
+  readonly #job: PeriodicJob
   #working: Promise<void> = Promise.resolve()
-  #closed = false
-  /** As in performance.now(). */
-  #notBeforeMs = 0
 
   constructor(context: RetiredVolumesContext) {
     this.#context = context
     this.#file = new StateFile(context, 'retired.json', fileSchema)
+    this.#job = context.jobs.start({
+      name: 'volume-removal',
+      failure: 'a volume is not removed yet',
+      waitMs: () =>
+        this.#sinceMs.size === 0 ? undefined : this.#job.status.failing ? retryMs : checkEveryMs,
+      run: () => this.#removeDue(),
+    })
     if (context.readOnly) return
     // The last process may have died during a removal.
     this.#working = endRemoval(context.path)
@@ -49,18 +54,7 @@ export class RetiredVolumes {
       volume.file.retired = true
       this.#sinceMs.set(volume, sinceMs)
     }
-    this.#scheduleCheck()
-  }
-
-  #scheduleCheck(): void {
-    if (this.#sinceMs.size === 0 || this.#closed) return
-    this.#timer ??= setTimeout(() => void this.#check(), checkEveryMs).unref()
-  }
-
-  async #check(): Promise<void> {
-    if (performance.now() >= this.#notBeforeMs) await this.#removeDue()
-    this.#timer = undefined
-    this.#scheduleCheck()
+    if (this.#sinceMs.size > 0) this.#job.runWithin(checkEveryMs)
   }
 
   has(volume: Volume): boolean {
@@ -70,7 +64,7 @@ export class RetiredVolumes {
   /** The volume is removed when its grace period is over, perhaps before this resolves. */
   async add(volume: Volume): Promise<void> {
     this.#sinceMs.set(volume, Date.now())
-    this.#scheduleCheck()
+    this.#job.runWithin(checkEveryMs)
     await this.#removeDue()
     if (this.#sinceMs.has(volume)) await this.#persist()
   }
@@ -82,8 +76,7 @@ export class RetiredVolumes {
 
   /** The remaining volumes are removed after the next start. */
   async close(): Promise<void> {
-    this.#closed = true
-    clearTimeout(this.#timer)
+    await this.#job.close()
     await this.#working
   }
 
@@ -105,15 +98,14 @@ export class RetiredVolumes {
     await beginRemoval(path)
     let removed = 0
     for (const [volume, sinceMs] of [...this.#sinceMs]) {
-      if (this.#closed) break
+      if (this.#job.signal.aborted) break
       if (!isDue(sinceMs)) continue
       try {
         if (!(await remove(volume))) log.warn({ volumeId: volume.id }, 'an emptied volume is needed again')
         this.#sinceMs.delete(volume)
         removed++
       } catch (err) {
-        log.warn({ err, volumeId: volume.id }, 'a volume is not removed yet')
-        this.#notBeforeMs = performance.now() + retryMs
+        this.#job.noteFailure(err, { volumeId: volume.id })
       }
     }
     if (removed > 0) await this.#persist()

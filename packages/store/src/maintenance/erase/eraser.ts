@@ -1,5 +1,5 @@
 // Overwrites the bytes of deleted and replaced needles in place, within the promised time.
-import { setTimeout as delay } from 'node:timers/promises'
+import type { PeriodicJob } from '@backpack/system'
 import { isHeld } from '../compact/hold.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import type { Volume } from '../../engine/volume/volume.js'
@@ -15,34 +15,38 @@ export class Eraser {
   readonly #context: MaintenanceContext
   readonly #eraseAfterMs: number
   readonly #times: ErasureTimes
-  readonly #closing = new AbortController()
-  readonly #throttle = new Pace(bytesPerSecondMax, this.#closing.signal)
+  readonly #throttle: Pace
   readonly #erasures = new WeakMap<Volume, VolumeErasure>()
-  readonly #running: Promise<void>
+  readonly #job: PeriodicJob
 
   constructor(context: MaintenanceContext, eraseAfterMs: number) {
     this.#context = context
     this.#eraseAfterMs = eraseAfterMs
     this.#times = erasureTimes({ ...context.options, eraseAfterMs })
-    this.#running = this.#run()
+    const { everyMs } = this.#times
+    context.deaths.load()
+    this.#job = context.jobs.start({
+      name: 'erasure',
+      failure: 'erasing ended early, and is tried again',
+      waitMs: () => everyMs,
+      run: () => this.#run(),
+    })
+    this.#job.runWithin(firstPassAfterMs)
+    this.#throttle = new Pace(bytesPerSecondMax, this.#job.signal)
   }
 
   /** When it resolves, it does not touch the directory any more. What is half erased is finished after the next start. */
   async close(): Promise<void> {
-    this.#closing.abort()
-    await this.#running
+    await this.#job.close()
+    await this.#context.deaths.save(this.#context.volumes)
   }
 
-  async #run(): Promise<void> {
-    const { signal } = this.#closing
-    const { everyMs } = this.#times
-    const { deaths, volumes } = this.#context
-    deaths.load()
-    for (let waitMs = Math.min(everyMs, firstPassAfterMs); !signal.aborted; waitMs = everyMs) {
-      await delay(waitMs, undefined, { signal, ref: false }).catch(() => undefined)
-      if (!signal.aborted && this.#context.keyMap.ready()) await this.#pass()
-      await deaths.save(volumes)
-    }
+  async #run(): Promise<'skipped' | void> {
+    const { deaths, volumes, keyMap } = this.#context
+    const isReady = keyMap.ready()
+    if (isReady) await this.#pass()
+    await deaths.save(volumes)
+    if (!isReady) return 'skipped'
   }
 
   async #pass(): Promise<void> {
@@ -60,8 +64,8 @@ export class Eraser {
         if (needles > 0) options.log.info({ volumeId: volume.id, needles, bytes }, 'deleted blobs erased')
         if (mustMove) await this.#move(volume)
       } catch (err) {
-        if (this.#closing.signal.aborted) return
-        options.log.warn({ err, volumeId: volume.id }, 'erasing ended early, and is tried again')
+        if (this.#job.signal.aborted) return
+        this.#job.noteFailure(err, { volumeId: volume.id })
       }
     }
   }
@@ -69,7 +73,7 @@ export class Eraser {
   #erasureOf(volume: Volume): VolumeErasure {
     let erasure = this.#erasures.get(volume)
     if (erasure === undefined) {
-      const { signal } = this.#closing
+      const { signal } = this.#job
       const context = { ...this.#context, pace: this.#throttle, signal, eraseAfterMs: this.#eraseAfterMs }
       erasure = new VolumeErasure(volume, context)
       this.#erasures.set(volume, erasure)
@@ -85,7 +89,7 @@ export class Eraser {
     const { volumes } = await compactor.run({
       garbageRatioMin: 0,
       bytesPerSecondMax,
-      signal: this.#closing.signal,
+      signal: this.#job.signal,
       mayBeWorthIt: (volume) => volume.id === id,
     })
     for (const { volumeId, outcome } of volumes) {

@@ -1,5 +1,6 @@
 // Reads every needle once in the configured number of days, so that damage is found before a reader finds it. It reads a little at a
 // time, in the order of the volumes, and resumes after a restart.
+import type { PeriodicJob } from '@backpack/system'
 import { setTimeout as delay } from 'node:timers/promises'
 import { measureVolume } from '../compact/measure-volume.js'
 import type { StateFile } from '../../engine/disk/state-file.js'
@@ -35,12 +36,14 @@ export class Scrubber {
   readonly #context: MaintenanceContext
   readonly #scrubContext: ScrubContext
   readonly #passMs: number
-  readonly #closing = new AbortController()
-  readonly #running: Promise<void>
+  readonly #job: PeriodicJob
   readonly #file: StateFile<ScrubPass>
   #pass: ScrubPass
   #slice = newSlice(performance.now())
   #savedAtMs = Date.now()
+  #isMeasured = false
+  /** Whether the last run ended with an error. Then the next one waits, even if the pass is late. */
+  #hasThrown = false
 
   constructor(context: MaintenanceContext, passDays: number) {
     const { keyMap, finder, options } = context
@@ -54,10 +57,16 @@ export class Scrubber {
       log: options.log,
       // Needles known to be damaged are read too, because they may be readable again.
       damaged: new DamagedNeedles(),
-      throwIfStopped: () => this.#closing.signal.throwIfAborted(),
+      throwIfStopped: () => this.#job.signal.throwIfAborted(),
       onRead: (bytes) => this.#noteRead(bytes),
     }
-    this.#running = this.#run()
+    this.#job = context.jobs.start({
+      name: 'scrub',
+      failure: 'the scrub leaves out the rest of a volume',
+      waitMs: () => (this.#hasThrown ? pauseMsMax : Math.min(this.#left.ms, pauseMsMax)),
+      run: () => this.#run(),
+    })
+    void this.#job.runNow()
   }
 
   get stats(): ScrubStats {
@@ -69,24 +78,25 @@ export class Scrubber {
 
   /** When it resolves, nothing is read or written any more. */
   async close(): Promise<void> {
-    this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
-    await this.#running
+    await this.#job.close(new StoreError('STORE_CLOSED', 'The store is closed'))
+    await this.#save()
   }
 
-  async #run(): Promise<void> {
-    const { volumes, options } = this.#context
-    try {
-      await this.#measureAll()
-      while (true) {
-        const volume = volumes.all().find((one) => leftIn(one, this.#pass) > 0)
-        if (volume !== undefined) await this.#scrub(volume)
-        else if (this.#left.ms > 0) await this.#pause(this.#left.ms)
-        else await this.#beginAnew()
+  /** Reads until nothing is left of a pass whose time is not over. */
+  async #run(): Promise<'skipped' | void> {
+    this.#hasThrown = true
+    if (!this.#isMeasured) await this.#measureAll()
+    this.#isMeasured = true
+    for (let steps = 0; ; steps++) {
+      const volume = this.#context.volumes.all().find((one) => leftIn(one, this.#pass) > 0)
+      if (volume !== undefined) await this.#scrub(volume)
+      else if (this.#left.ms === 0) await this.#beginAnew()
+      else {
+        await this.#saveIfDue()
+        this.#hasThrown = false
+        return steps === 0 ? 'skipped' : undefined
       }
-    } catch (err) {
-      if (!this.#closing.signal.aborted) options.log.error({ err }, 'the scrub ended, until the next start')
     }
-    await this.#save()
   }
 
   /** The pass reaches the last volumes after days. Statistics should know their garbage earlier. */
@@ -124,13 +134,13 @@ export class Scrubber {
         options.log.warn(about, 'the index log is damaged, and is written anew at the next start')
       return true
     } catch (err) {
-      this.#closing.signal.throwIfAborted()
+      this.#job.signal.throwIfAborted()
       if (err instanceof StoreError && err.code === 'KEY_MAP_AWAY') {
         await this.#pause(pauseMsMax)
         return false
       }
       const isRemoved = volumes.get(volume.id) !== volume
-      if (!isRemoved) options.log.warn({ ...about, err }, 'the scrub leaves out the rest of a volume')
+      if (!isRemoved) this.#job.noteFailure(err, about)
       return true
     }
   }
@@ -150,7 +160,7 @@ export class Scrubber {
   }
 
   async #noteRead(bytes: number): Promise<void> {
-    this.#closing.signal.throwIfAborted()
+    this.#job.signal.throwIfAborted()
     this.#pass.readBytes += bytes
     if (!addRead(this.#slice, bytes)) return
     let waitMs = pauseMs(this.#slice, performance.now(), this.#left)
@@ -163,10 +173,14 @@ export class Scrubber {
 
   /** Throws STORE_CLOSED. */
   async #pause(waitMs: number): Promise<void> {
-    if (Date.now() - this.#savedAtMs > saveEveryMs) await this.#save()
-    const { signal } = this.#closing
+    await this.#saveIfDue()
+    const { signal } = this.#job
     const ended = delay(Math.min(waitMs, pauseMsMax), undefined, { signal, ref: false })
     await ended.catch(() => signal.throwIfAborted())
+  }
+
+  async #saveIfDue(): Promise<void> {
+    if (Date.now() - this.#savedAtMs > saveEveryMs) await this.#save()
   }
 
   async #save(): Promise<void> {
