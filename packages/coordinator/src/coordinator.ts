@@ -12,7 +12,7 @@ import { ClusterError, metadataOfOptions, isReachable } from '@backpack/protocol
 import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import type { AlarmNews } from './core/alarms/alarm-news.js'
-import { Readiness } from './api/status/readiness.js'
+import { Readiness } from './core/status/readiness.js'
 import type { Bucket } from './core/bucket/bucket.js'
 import { openBucket } from './core/bucket/open-bucket.js'
 import { type DeleteReceipt, handleDelete } from './core/delete/handle-delete.js'

@@ -16,7 +16,7 @@ import type { FastPathHead } from '../s3/wire/fast-path-head.js'
 import { ApiError } from '../common/api-error.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { foreignHostAdvice } from '../auth/foreign-host.js'
-import type { Readiness } from '../status/readiness.js'
+import type { Readiness } from '../../core/status/readiness.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 import { apiOf, isProtected, isRebindable, type RequestLine } from './route-request.js'
 

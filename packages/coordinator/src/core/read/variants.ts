@@ -3,13 +3,13 @@
 import type { Shard } from '@backpack/cluster-model'
 import { bucketOfName, ClusterError } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import type { OpenPhoto, Photo } from '../../core/bucket/bucket.js'
-import { findIn, liveIn } from '../../core/bucket/find-name.js'
-import { readParts } from '../../core/bucket/part-list.js'
-import { photoOf, pointerIn } from '../../core/bucket/photo-of.js'
-import { readNeedle } from '../../core/bucket/read-needle.js'
-import { findLive } from '../../core/bucket/read-photo.js'
-import type { CoordinatorContext } from '../../core/context.js'
+import type { OpenPhoto, Photo } from '../bucket/bucket.js'
+import { findIn, liveIn } from '../bucket/find-name.js'
+import { readParts } from '../bucket/part-list.js'
+import { photoOf, pointerIn } from '../bucket/photo-of.js'
+import { readNeedle } from '../bucket/read-needle.js'
+import { findLive } from '../bucket/read-photo.js'
+import type { CoordinatorContext } from '../context.js'
 
 export interface OriginalAddress {
   /** The name used on the stores. */

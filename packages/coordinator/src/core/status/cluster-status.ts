@@ -1,5 +1,5 @@
 // `GET /-/cluster` shows the model as this coordinator sees it, with what it knows about the nodes and the queue.
-import type { CoordinatorContext } from '../../core/context.js'
+import type { CoordinatorContext } from '../context.js'
 
 export async function describeCluster({
   watch,

@@ -4,9 +4,9 @@ import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
-import { queryShards } from '../../core/bucket/bucket-scope.js'
-import { queryNode } from '../../core/nodes/query-node.js'
-import type { CoordinatorContext } from '../../core/context.js'
+import { queryShards } from '../bucket/bucket-scope.js'
+import { queryNode } from '../nodes/query-node.js'
+import type { CoordinatorContext } from '../context.js'
 
 /** How long a result is reused. Anybody can request one, so this bounds the load on the stores. */
 const reuseMs = { ready: 1_000, notReady: 100 }
