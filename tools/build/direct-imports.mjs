@@ -1,6 +1,6 @@
 // esbuild puts all exports of a package's index into one chunk, together with everything that imports a part of them. So this
-// plugin lets each import and re-export from a private package name the file that has it. Then a command loads no more than it
-// uses.
+// plugin lets each import and re-export from a private package, or from the coordinator's core, name the file that has it. Then a
+// command loads no more than it uses.
 
 import { readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -8,7 +8,7 @@ import { workspaceRoot } from '../setup/commands.mjs'
 
 const ownSource = /[\\/]packages[\\/][^\\/]+[\\/]src[\\/].+\.ts$/
 const privateImport =
-  /(import|export) \{([^}]*)\} from '@backpack\/(cluster-model|command-line|http-server|protocol|store-client|system|transfer)'/g
+  /(import|export) \{([^}]*)\} from '(?:@backpack\/(cluster-model|command-line|http-server|protocol|store-client|system|transfer)|[./]+\/core\/index\.js)'/g
 const exportPattern = /export \{([^}]*)\} from '(\.[^']+)'/g
 
 /** @type {NonNullable<import('tsup').Options['esbuildPlugins']>[number]} */
@@ -21,8 +21,9 @@ export const directImports = {
       const contents = readFileSync(path, 'utf8').replaceAll(
         privateImport,
         (_whole, verb, names, packageName) => {
-          const files = exportsOf.get(packageName) ?? readExports(packageName)
-          exportsOf.set(packageName, files)
+          const folder = packageName === undefined ? 'coordinator/src/core' : `${packageName}/src`
+          const files = exportsOf.get(folder) ?? readExports(join(workspaceRoot, 'packages', folder))
+          exportsOf.set(folder, files)
           return valuesIn(names)
             .map((name) => `${verb} { ${name} } from ${JSON.stringify(fileOf(files, name))}`)
             .join(';')
@@ -33,9 +34,8 @@ export const directImports = {
   },
 }
 
-/** The file of each export of a private package. @param {string} packageName */
-function readExports(packageName) {
-  const folder = join(workspaceRoot, 'packages', packageName, 'src')
+/** The file of each export of the index in this folder. @param {string} folder */
+function readExports(folder) {
   const index = readFileSync(join(folder, 'index.ts'), 'utf8')
   return new Map(
     [...index.matchAll(exportPattern)].flatMap(([, names = '', file = '']) =>

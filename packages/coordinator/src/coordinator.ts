@@ -1,45 +1,55 @@
-// A coordinator from open to close. The operations are in handle-put.ts, handle-read.ts and handle-delete.ts.
+// The library class: a coordinator from open to close. Like the listeners that it starts, it calls the core (core/core.ts).
 import {
   closeAll,
   type Closer,
   type ClusterSnapshot,
   type ClusterTree,
-  openCluster,
   type ReplicationQueue,
 } from '@backpack/cluster-model'
+import { type BlobHeaders, ClusterError, metadataOfOptions, isReachable } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
-import { ClusterError, metadataOfOptions, isReachable } from '@backpack/protocol'
-import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
-import type { AlarmNews } from './core/alarms/alarm-news.js'
-import { Readiness } from './core/status/readiness.js'
-import type { Bucket } from './core/bucket/bucket.js'
-import { openBucket } from './core/bucket/open-bucket.js'
-import { type DeleteReceipt, handleDelete } from './core/delete/handle-delete.js'
-import { handlePut, type PutReceipt } from './core/upload/handle-put.js'
-import type { PutBlobOptions } from './core/upload/put-options.js'
-import type { ImageOptions } from './core/image-options.js'
-import { handleGet, handleHead, type OpenBlob } from './core/read/handle-read.js'
-import {
-  handleDeletedVersions,
-  handleUndelete,
-  type UndeleteReceipt,
-} from './core/undelete/handle-undelete.js'
-import type { ShardVersions } from './core/undelete/merge-versions.js'
+import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
-import type { CoordinatorContext } from './core/context.js'
-import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import type { ImageContext } from './api/images/image-context.js'
-import { makeContext } from './core/make-context.js'
-import { type CoordinatorOptions, resolveOptions } from './core/options.js'
-import { prepareSpool } from './core/receive/spool-file.js'
-import { ShardSizes } from './core/nodes/shard-sizes.js'
+import type { CoordinatorContext } from './core/context.js'
+import {
+  type AlarmNews,
+  type Bucket,
+  type CoordinatorOptions,
+  type DeleteReceipt,
+  type ImageOptions,
+  type OpenBlob,
+  openCore,
+  type PutReceipt,
+  resolveOptions,
+  type ShardVersions,
+  type UndeleteReceipt,
+} from './core/index.js'
+
+export interface PutBlobOptions {
+  /** Stored unchanged. If undefined, the store derives it from the name. */
+  readonly contentType?: string
+  /**
+   * Cache-Control, Content-Disposition, Content-Encoding, Content-Language, Expires and `x-amz-meta-…`. Readers of the photo get
+   * them with it.
+   */
+  readonly headers?: BlobHeaders
+  /** From then on the photo counts as deleted. Milliseconds since 1970, rounded up to whole seconds. */
+  readonly expiresAtMs?: number
+  /** How many bytes the body must have. Default: any number. */
+  readonly sizeBytes?: number
+  /** To overwrite a blob: the shard that has it. */
+  readonly shardId?: string
+  /** How many nodes get it before the response. The others get it through the queue. Default: the option `copies` of the coordinator. */
+  readonly copies?: number
+}
 
 export class Coordinator implements AsyncDisposable {
   readonly tree: ClusterTree
   readonly queue: ReplicationQueue
-  readonly #context: CoordinatorContext
+  readonly #core: CoordinatorContext
   readonly #gateway: GatewaySettings
   readonly #closers: Closer[]
   /** Whether requests to stores are signed with the cluster secret. */
@@ -47,23 +57,20 @@ export class Coordinator implements AsyncDisposable {
   readonly #listening = new Set<Pick<Listening, 'drain'>>()
   /** Calls of the methods below that are in flight. */
   readonly #inFlight = new Set<Promise<unknown>>()
-  readonly #readiness: Readiness
   readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
   #images: Promise<ImageContext> | undefined
 
   private constructor(
-    tree: ClusterTree,
-    context: CoordinatorContext,
+    core: CoordinatorContext,
     { gateway, closers, signs }: { gateway: GatewaySettings; closers: Closer[]; signs: boolean },
   ) {
-    this.tree = tree
-    this.queue = context.queue.queue
-    this.#context = context
+    this.tree = core.tree
+    this.queue = core.status.queue
+    this.#core = core
     this.#gateway = gateway
     this.#closers = closers
     this.#signs = signs
-    this.#readiness = new Readiness(context)
   }
 
   /**
@@ -75,14 +82,9 @@ export class Coordinator implements AsyncDisposable {
     const resolved = withSettings(resolveOptions(options), gateway)
     const closers: Closer[] = []
     try {
-      await prepareSpool(resolved.spoolDirectory)
-      const { tree, watch, queue } = await openCluster(resolved, closers)
-      const { log } = resolved
-      const sizes = new ShardSizes({ tree, watch, log }, `${hostname()}:${process.pid}`)
-      closers.push(() => sizes.close())
-      const context = makeContext(resolved, { tree, watch, queue, sizes }, closers)
+      const core = (await openCore(resolved, closers)) as CoordinatorContext
       const signs = resolved.clusterSecret !== undefined
-      const coordinator = new Coordinator(tree, context, { gateway, closers, signs })
+      const coordinator = new Coordinator(core, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
       return coordinator
     } catch (error) {
@@ -93,12 +95,12 @@ export class Coordinator implements AsyncDisposable {
 
   /** False while there is no cluster at this root. The coordinator waits for one. */
   get hasCluster(): boolean {
-    return this.#context.watch.hasCluster
+    return this.#core.status.hasCluster
   }
 
   /** The current model. Frozen. */
   get snapshot(): ClusterSnapshot {
-    return this.#context.watch.snapshot
+    return this.#core.snapshot()
   }
 
   /**
@@ -106,15 +108,31 @@ export class Coordinator implements AsyncDisposable {
    * unsubscribes it.
    */
   onAlarms(listener: (news: AlarmNews) => void): () => void {
-    return this.#context.alarms.onNews(listener)
+    return this.#core.status.alarms.onNews(listener)
   }
 
   /** The photos of a bucket, by their names alone. */
   bucket(name: string): Bucket {
-    return openBucket(this.#context, name, async (call) => {
-      this.#assertOpen()
-      return this.#track(call())
-    })
+    const bucket = this.#core.bucket(name)
+    const { uploads } = bucket
+    return {
+      name,
+      put: (...args) => this.#call(() => bucket.put(...args)),
+      get: (...args) => this.#call(() => bucket.open(...args)),
+      head: (...args) => this.#call(() => bucket.head(...args)),
+      delete: (...args) => this.#call(() => bucket.delete(...args)),
+      undelete: (...args) => this.#call(() => bucket.undelete(...args)),
+      deletedVersions: (...args) => this.#call(() => bucket.deletedVersions(...args)),
+      list: (...args) => this.#call(() => bucket.list(...args)),
+      uploads: {
+        begin: (...args) => this.#call(() => uploads.begin(...args)),
+        putPart: (...args) => this.#call(() => uploads.putPart(...args)),
+        parts: (...args) => this.#call(() => uploads.parts(...args)),
+        complete: (...args) => this.#call(() => uploads.complete(...args)),
+        abort: (...args) => this.#call(() => uploads.abort(...args)),
+        list: (...args) => this.#call(() => uploads.list(...args)),
+      },
+    }
   }
 
   /** Stores a blob, with the guarantees and errors of handlePut(). Also throws COORDINATOR_CLOSED, COPIES_INVALID and HEADERS_INVALID. */
@@ -124,46 +142,41 @@ export class Coordinator implements AsyncDisposable {
     options: PutBlobOptions = {},
   ): Promise<PutReceipt> {
     this.#assertOpen()
-    const { contentType, sizeBytes, shardId, copies = this.#context.copies } = options
+    const { contentType, sizeBytes, shardId, copies } = options
     if (copies !== undefined && (!Number.isInteger(copies) || copies < 1)) {
       throw new ClusterError('COPIES_INVALID', 'copies must be a whole number from 1 on')
     }
     const details = metadataOfOptions(options)
-    const receive = () => this.#context.receiver.receiveFrom(body, sizeBytes)
-    return this.#track(handlePut(this.#context, { name, receive, contentType, details, shardId, copies }))
+    const receive = () => this.#core.receiver.receiveFrom(body, sizeBytes)
+    return this.#call(() => this.#core.put({ name, receive, contentType, details, shardId, copies }))
   }
 
-  /** Returns the blob and a stream of its bytes, or undefined, like handleGet(). */
-  async get(shardId: string, name: string): Promise<OpenBlob | undefined> {
-    this.#assertOpen()
-    return this.#track(handleGet(this.#context, { shardId, name }))
+  /** Returns the blob and a stream of its bytes. Undefined if it was deleted or all nodes report that they do not have it. */
+  get(shardId: string, name: string): Promise<OpenBlob | undefined> {
+    return this.#call(() => this.#core.shard(shardId).open(name))
   }
 
-  async head(shardId: string, name: string): Promise<NodeBlob | undefined> {
-    this.#assertOpen()
-    return this.#track(handleHead(this.#context, { shardId, name }))
+  head(shardId: string, name: string): Promise<NodeBlob | undefined> {
+    return this.#call(() => this.#core.shard(shardId).head(name))
   }
 
   /** Deletes a blob on all nodes of its shard, like handleDelete(). */
-  async delete(shardId: string, name: string): Promise<DeleteReceipt> {
-    this.#assertOpen()
-    return this.#track(handleDelete(this.#context, { shardId, name }))
+  delete(shardId: string, name: string): Promise<DeleteReceipt> {
+    return this.#call(() => this.#core.shard(shardId).delete(name))
   }
 
   /** Restores a deleted or overwritten blob on all nodes of its shard, like handleUndelete(). */
-  async undelete(
+  undelete(
     shardId: string,
     name: string,
     { version }: { readonly version?: string | undefined } = {},
   ): Promise<UndeleteReceipt> {
-    this.#assertOpen()
-    return this.#track(handleUndelete(this.#context, { shardId, name, version }))
+    return this.#call(() => this.#core.shard(shardId).undelete(name, { version }))
   }
 
   /** Lists what undelete() could restore, and which nodes have it. Throws its errors. */
-  async deletedVersions(shardId: string, name: string): Promise<ShardVersions> {
-    this.#assertOpen()
-    return this.#track(handleDeletedVersions(this.#context, { shardId, name }))
+  deletedVersions(shardId: string, name: string): Promise<ShardVersions> {
+    return this.#call(() => this.#core.shard(shardId).deletedVersions(name))
   }
 
   /**
@@ -173,7 +186,7 @@ export class Coordinator implements AsyncDisposable {
   async listen(options: ListenOptions): Promise<Listening> {
     const listening = await this.#listenPlain(options, { servesPhotos: true })
     if (!this.#signs && isReachable(options.host))
-      this.#context.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
+      this.#core.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
     return listening
   }
 
@@ -184,14 +197,14 @@ export class Coordinator implements AsyncDisposable {
 
   /** Serves the buckets to clients of S3. Rejects with the error of listen(2), such as EADDRINUSE. */
   listenS3(options: ListenOptions): Promise<Listening> {
-    return this.#start(async () => (await import('./api/s3/start-s3.js')).startS3(this.#context, options))
+    return this.#start(async () => (await import('./api/s3/start-s3.js')).startS3(this.#core, options))
   }
 
   /** Serves image variants, as configured by the option `images`. Rejects like listenS3(). */
   listenImages(options: ListenOptions): Promise<Listening> {
     return this.#start(async () => {
       const { startImages } = await import('./api/images/start-images.js')
-      return startImages(this.#context, await this.#openImages({}), options)
+      return startImages(this.#core, await this.#openImages({}), options)
     })
   }
 
@@ -202,14 +215,16 @@ export class Coordinator implements AsyncDisposable {
   listenCombined(options: CombinedOptions): Promise<CombinedListening> {
     return this.#start(async () => {
       const { startCombined } = await import('./api/combined/start-combined.js')
-      const shared = { readiness: this.#readiness, openImages: () => this.#openImages({}) }
-      return startCombined(this.#context, shared, options)
+      const shared = { readiness: this.#core.status.readiness, openImages: () => this.#openImages({}) }
+      return startCombined(this.#core, shared, options)
     })
   }
 
   /** Resolves when every shard serves reads and listings. Rejects with the reason of the signal, or with COORDINATOR_CLOSED. */
   whenReady({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
-    return this.#readiness.wait(AbortSignal.any([this.#closed.signal, ...(signal ? [signal] : [])]))
+    return this.#core.status.readiness.wait(
+      AbortSignal.any([this.#closed.signal, ...(signal ? [signal] : [])]),
+    )
   }
 
   /**
@@ -220,7 +235,7 @@ export class Coordinator implements AsyncDisposable {
     return this.#start(async () => {
       // Imported only here: most coordinators have no gateway, and its modules take a while to load.
       const { openGateway } = await import('./api/gateway/open-gateway.js')
-      return openGateway(this.#context, this.#gateway, configFile)
+      return openGateway(this.#core, this.#gateway, configFile)
     })
   }
 
@@ -239,21 +254,21 @@ export class Coordinator implements AsyncDisposable {
 
   #listenPlain(options: ListenOptions, kind: { readonly servesPhotos: boolean }): Promise<Listening> {
     return this.#start(async () =>
-      (await import('./api/plain/start-plain.js')).startPlain(this.#context, options, kind),
+      (await import('./api/plain/start-plain.js')).startPlain(this.#core, options, kind),
     )
   }
 
   #openImages(options: ImageOptions): Promise<ImageContext> {
     this.#images ??= import('./api/images/open-images.js').then(({ openImages }) =>
-      openImages(this.#context, options, this.#closers),
+      openImages(this.#core, options, this.#closers),
     )
     return this.#images
   }
 
   /** close() drains the listener if nobody has before. */
-  async #start<Started extends Pick<Listening, 'drain'>>(start: () => Promise<Started>): Promise<Started> {
-    this.#assertOpen()
-    const starting = start().then(async (listening) => {
+  #start<Started extends Pick<Listening, 'drain'>>(start: () => Promise<Started>): Promise<Started> {
+    return this.#call(async () => {
+      const listening = await start()
       // A close() that began meanwhile does not know this listener.
       if (this.#closing !== undefined) await listening.drain()
       this.#assertOpen()
@@ -261,7 +276,6 @@ export class Coordinator implements AsyncDisposable {
       this.#listening.add(listening)
       return { ...listening, drain }
     })
-    return this.#track(starting)
   }
 
   async #close(): Promise<void> {
@@ -270,13 +284,16 @@ export class Coordinator implements AsyncDisposable {
     const calls = Promise.allSettled(this.#inFlight)
     await Promise.all([
       ...[...this.#listening].map((listening) => listening.drain()),
-      Promise.race([calls, setTimeout(this.#context.limits.drainMs, undefined, { signal: late.signal })]),
+      Promise.race([calls, setTimeout(this.#core.limits.drainMs, undefined, { signal: late.signal })]),
     ])
     late.abort()
     await closeAll(this.#closers)
   }
 
-  async #track<T>(call: Promise<T>): Promise<T> {
+  /** Throws COORDINATOR_CLOSED. close() waits for the call. */
+  async #call<T>(start: () => Promise<T>): Promise<T> {
+    this.#assertOpen()
+    const call = start()
     this.#inFlight.add(call)
     try {
       return await call

@@ -29,47 +29,49 @@ export {
 export { type NodeBlob } from '@backpack/store-client'
 export { ClusterError, clusterErrorCatalogue, type ClusterErrorCode } from '@backpack/protocol'
 export type { DaemonLog as CoordinatorLog } from '@backpack/system'
-export type { Alarm } from './core/alarms/alarm.js'
-export type { AlarmCode, Severity } from './core/alarms/alarm-kinds.js'
-export type { AlarmNews } from './core/alarms/alarm-news.js'
-export type {
-  Bucket,
-  ListedPhoto,
-  OpenPhoto,
-  PageOptions,
-  PartPageOptions,
-  PartUploads,
-  Photo,
-  PhotoOptions,
-  PhotoPage,
-  PhotoRange,
-  WriteConditions,
-} from './core/bucket/bucket.js'
-export { Coordinator } from './coordinator.js'
-export type { ImageFacts, ImageLimits, ImageOptions } from './core/image-options.js'
-export type { PutBlobOptions } from './core/upload/put-options.js'
+export { Coordinator, type PutBlobOptions } from './coordinator.js'
 export type { GatewayDoor, GatewayListening } from './api/gateway/start-gateway.js'
-export type { DeleteReceipt } from './core/delete/handle-delete.js'
-export type { UndeleteReceipt } from './core/undelete/handle-undelete.js'
-export type { ShardVersion, ShardVersions } from './core/undelete/merge-versions.js'
-export type { PutReceipt } from './core/upload/handle-put.js'
-export type { OpenBlob } from './core/read/handle-read.js'
 export type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
-export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from './core/limits.js'
-export type { CoordinatorOptions } from './core/options.js'
-export type {
-  Measurements,
-  NodeFigures,
-  NodeMeasurement,
-  WriteMeasurement,
-} from './core/nodes/measurements.js'
-export { orderNodes } from './core/nodes/node-order.js'
 export {
+  type Alarm,
+  type AlarmCode,
+  type AlarmNews,
+  type Bucket,
+  type CoordinatorLimits,
+  coordinatorLimits,
+  type CoordinatorOptions,
+  type DeleteReceipt,
   type ExcludedShard,
+  type Exclusion,
+  type ExclusionCode,
+  type FreeSpaceLimits,
+  type ImageFacts,
+  type ImageLimits,
+  type ImageOptions,
+  type ListedPhoto,
+  type Measurements,
+  type NodeFigures,
+  type NodeMeasurement,
+  type OpenBlob,
+  type OpenPhoto,
+  orderNodes,
+  type PageOptions,
+  type PartPageOptions,
+  type PartUploads,
+  type Photo,
+  type PhotoOptions,
+  type PhotoPage,
+  type PhotoRange,
   pickShard,
+  type PutReceipt,
   type RatedShard,
   scoreShards,
+  type Severity,
   type ShardFactors,
   type ShardScore,
-} from './core/placement/score-shards.js'
-export type { Exclusion, ExclusionCode } from './core/placement/exclude-shard.js'
+  type ShardVersion,
+  type ShardVersions,
+  type UndeleteReceipt,
+  type WriteConditions,
+  type WriteMeasurement,
+} from './core/index.js'

@@ -1,6 +1,6 @@
 // Figures of the cluster for `/stats` of 2013, statsd and Prometheus.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import type { CoordinatorContext } from './context.js'
+import type { CoreContext } from './core-context.js'
 
 export interface ClusterSizes {
   /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */
@@ -26,7 +26,7 @@ export function sizesOf({ shards }: ClusterSnapshot): ClusterSizes {
 }
 
 /** The response to `GET /stats`, with the names and units of 2013. */
-export async function statsOf2013({ watch, uploads, queue }: CoordinatorContext, startedAtMs: number) {
+export async function statsOf2013({ watch, uploads, queue }: CoreContext, startedAtMs: number) {
   const { totalBytes, usedBytes, availableBytes, shards, writableShards } = sizesOf(watch.snapshot)
   const figures = (await queue.figures()) ?? queue.lastFigures
   return {

@@ -11,7 +11,7 @@ import { BodyReader } from '@backpack/http-server'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { PartListCache } from './nodes/part-list-cache.js'
 import { PartsMaintenance } from './bucket/parts-maintenance.js'
-import type { CoordinatorContext } from './context.js'
+import type { CoreContext } from './core-context.js'
 import { InFlight } from './receive/in-flight.js'
 import { ClockCheck } from './nodes/clock-check.js'
 import { NodeStats } from './nodes/node-stats.js'
@@ -46,7 +46,7 @@ export function makeContext(
   options: ResolvedOptions,
   { tree, watch, queue, sizes }: OpenedResources,
   closers: Closer[],
-): CoordinatorContext {
+): CoreContext {
   const {
     limits,
     log,
@@ -77,7 +77,8 @@ export function makeContext(
   const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits, jobs })
   const givenUp = new OrphanCopies({ nodes, health, limits, log, jobs })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
-  const context: CoordinatorContext = {
+  const served = new ServedCounts()
+  const context: CoreContext = {
     tree,
     watch,
     nodes,
@@ -93,8 +94,8 @@ export function makeContext(
     readRepair,
     alarms,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
-    served: new ServedCounts(),
-    s3Endpoints: new Set(),
+    served,
+    s3Endpoints: served.s3Endpoints,
     inFlight: new InFlight(),
     sharedDraw: new SharedDraw(limits),
     uploads: new UploadCounters(limits),

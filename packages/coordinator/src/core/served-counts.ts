@@ -4,6 +4,8 @@ import { ResponseCounts } from '@backpack/http-server'
 export class ServedCounts {
   readonly answers = new ResponseCounts()
   readonly listeners = new Set<{ readonly connections: number }>()
+  /** Where this coordinator serves S3 now, as an error message names it. */
+  readonly s3Endpoints = new Set<string>()
   connectionsRefused = 0
   /** Photos, or ranges of them, that were sent since the start. */
   filesRead = 0

@@ -3,7 +3,7 @@ import type { PeriodicJob } from '@backpack/system'
 import { StatsD } from 'hot-shots'
 import { hostname } from 'node:os'
 import { sizesOf } from './cluster-stats.js'
-import type { CoordinatorContext } from './context.js'
+import type { CoreContext } from './core-context.js'
 
 /** Metrics are collected into datagrams of this size, which every network delivers in one piece. */
 const datagramBytesMax = 1_400
@@ -15,13 +15,13 @@ export interface StatsdAddress {
 }
 
 export class StatsdReporter {
-  readonly #context: CoordinatorContext
+  readonly #context: CoreContext
   readonly #client: StatsD
   readonly #job: PeriodicJob
   /** Only the first failure is a warning. */
   #isMissed = false
 
-  constructor(context: CoordinatorContext, { host, port }: StatsdAddress) {
+  constructor(context: CoreContext, { host, port }: StatsdAddress) {
     this.#context = context
     // Without `cacheDns`: that takes an IPv6 address for a name that has both, and its socket can send only to IPv4.
     this.#client = new StatsD({

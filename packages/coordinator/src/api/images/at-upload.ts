@@ -4,7 +4,7 @@ import { readBytes } from '@backpack/store-client'
 import { headersOfFacts, type ImageFacts } from '../../core/image-options.js'
 import type { CoordinatorContext, UploadedImage, UploadWatcher } from '../../core/context.js'
 import type { ImageContext } from './image-context.js'
-import { findOriginal } from '../../core/read/variants.js'
+import { findOriginal } from '../../core/variants.js'
 
 /** Many clients send no content type for an image, or a wrong one. But none sends one of these. */
 const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i

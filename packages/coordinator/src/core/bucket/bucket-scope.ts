@@ -1,10 +1,10 @@
 // The scope of every call to a bucket, and how the shards of the bucket are queried.
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 
 export interface BucketScope {
-  readonly context: CoordinatorContext
+  readonly context: CoreContext
   readonly bucketName: string
 }
 
@@ -44,7 +44,7 @@ export interface ShardResponses<Result> {
 
 /** Queries the nodes of these shards concurrently. Those that are down would delay every request, so they are left out. */
 export async function queryShards<Result>(
-  context: CoordinatorContext,
+  context: CoreContext,
   shards: readonly Shard[],
   request: (node: ServerNode) => Promise<Result>,
 ): Promise<ShardResponses<Result>> {
@@ -72,7 +72,7 @@ export async function queryShards<Result>(
 }
 
 async function findUnreachable(
-  { alarms, health, limits }: CoordinatorContext,
+  { alarms, health, limits }: CoreContext,
   shards: readonly Shard[],
   answers: readonly NodeSaid<unknown>[],
 ): Promise<Shard[]> {

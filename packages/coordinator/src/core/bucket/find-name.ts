@@ -2,7 +2,7 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import { queryNode } from '../nodes/query-node.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import {
   queryShards,
   bucketOf,
@@ -32,17 +32,13 @@ type Purpose = 'read' | 'write'
 
 const roundsMax = 4
 
-export function lookUp(
-  { health, nodes }: CoordinatorContext,
-  node: ServerNode,
-  name: string,
-): Promise<HeadResult> {
+export function lookUp({ health, nodes }: CoreContext, node: ServerNode, name: string): Promise<HeadResult> {
   return queryNode(health, node, () => nodes.lookUp(node, name))
 }
 
 /** Queries these shards once. */
 export async function findIn(
-  context: CoordinatorContext,
+  context: CoreContext,
   shards: readonly Shard[],
   name: string,
   purpose: Purpose = 'read',
@@ -61,7 +57,7 @@ export async function findIn(
 }
 
 function queueReadRepair(
-  { readRepair }: CoordinatorContext,
+  { readRepair }: CoreContext,
   { name, newest, answers }: { name: string; newest: LiveNeedle; answers: Finding['answers'] },
 ): void {
   const own = answers.filter(({ shard }) => shard === newest.shard)

@@ -1,5 +1,5 @@
 // Assembles the methods of a bucket, for the library and for the S3 listener.
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import type { Bucket } from './bucket.js'
 import { listPhotos } from './list-names.js'
 import { putInParts } from './put-in-parts.js'
@@ -15,7 +15,7 @@ type Run = <Result>(call: () => Promise<Result>) => Promise<Result>
 
 /** Sends no request. If there is no such bucket, its calls throw. */
 export function openBucket(
-  context: CoordinatorContext,
+  context: CoreContext,
   bucketName: string,
   run: Run = (call) => call(),
 ): Bucket<BucketBody> {

@@ -2,7 +2,7 @@
 // abandoned, has expired, or was forgotten because a coordinator stopped.
 import type { PeriodicJob } from '@backpack/system'
 import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
-import type { CoordinatorContext, PartsOwner } from '../context.js'
+import type { CoreContext, PartsOwner } from '../core-context.js'
 import type { BucketScope } from './bucket-scope.js'
 import { walkNames } from './list-names.js'
 import { removeUnusedParts } from './remove-parts.js'
@@ -26,7 +26,7 @@ interface Cursors {
 }
 
 export class PartsMaintenance {
-  readonly #context: CoordinatorContext
+  readonly #context: CoreContext
   readonly #leads: () => boolean
   readonly #waiting: Waiting[] = []
   /** By bucket. */
@@ -34,7 +34,7 @@ export class PartsMaintenance {
   readonly #job: PeriodicJob
   #sweptAtMs = performance.now()
 
-  constructor(context: CoordinatorContext, leads: () => boolean) {
+  constructor(context: CoreContext, leads: () => boolean) {
     this.#context = context
     this.#leads = leads
     this.#job = context.jobs.start({

@@ -5,7 +5,7 @@ import { blobOf, drain, type NodeBlob, errorResponseOf } from '@backpack/store-c
 import type { Readable } from 'node:stream'
 import { queryNode } from '../nodes/query-node.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import type { OpenPhoto } from './bucket.js'
 
 export interface WantedNeedle {
@@ -26,7 +26,7 @@ export interface OpenNeedle {
 
 /** Undefined if the shard does not have it, or not any more. Throws NODES_AWAY if a node that fails may have it. */
 export async function readNeedle(
-  context: CoordinatorContext,
+  context: CoreContext,
   wanted: WantedNeedle,
 ): Promise<OpenNeedle | undefined> {
   const { shard, name } = wanted
@@ -53,7 +53,7 @@ export async function readNeedle(
 }
 
 async function readAt(
-  { reads }: CoordinatorContext,
+  { reads }: CoreContext,
   node: ServerNode,
   { name, versionMin = '', range, etag }: WantedNeedle,
 ): Promise<OpenNeedle | 'lacking' | 'deleted'> {

@@ -29,7 +29,6 @@ export function receiverOf(
 /** Like handlePut(). */
 export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<PutReceipt> {
   const { writableAtMs } = bucketOf(scope)
-  const { copies } = scope.context
   return handlePut(scope.context, {
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: undefined, version: undefined },
@@ -40,8 +39,6 @@ export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<
     contentType: needle.contentType,
     details: needle.details,
     shardId: undefined,
-    // Readers of a bucket rely on every node that is up, so no copy is left to the queue on purpose.
-    copies: copies === 1 ? undefined : copies,
     mayUse: ({ id }) => (writableAtMs.get(id) ?? Number.POSITIVE_INFINITY) <= Date.now(),
   })
 }

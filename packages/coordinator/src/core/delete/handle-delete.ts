@@ -5,7 +5,7 @@ import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@
 import { queryNode } from '../nodes/query-node.js'
 import { nodesToQuery } from '../nodes/nodes-to-query.js'
 import { mintVersion } from '../mint-version.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { shardToRead } from '../read/shard-to-read.js'
 
 export type DeleteReceipt =
@@ -21,7 +21,7 @@ const roundsMax = 3
  * nodes do not accept the delete, or if some do not respond and the others do not have the blob.
  */
 export async function handleDelete(
-  context: CoordinatorContext,
+  context: CoreContext,
   { shardId, name }: BlobAddress,
 ): Promise<DeleteReceipt> {
   checkName(name)
@@ -40,7 +40,7 @@ export async function handleDelete(
 
 /** The second half of handleDelete(), for callers that know that the shard has the blob. Returns the version of the tombstones. */
 export async function writeTombstones(
-  context: CoordinatorContext,
+  context: CoreContext,
   { id: shardId, nodes }: Shard,
   { path, newerThan }: { readonly path: string; readonly newerThan: string },
 ): Promise<string> {
@@ -80,7 +80,7 @@ const oldestVersion = '0'.repeat(16)
  * there never was one. Throws NODES_AWAY if no node that responds has anything, but some do not respond.
  */
 async function findPresent(
-  context: CoordinatorContext,
+  context: CoreContext,
   nodes: readonly ServerNode[],
   path: string,
 ): Promise<Present | undefined> {
@@ -107,11 +107,7 @@ function nodesUnreachable(away: number, all: number): ClusterError {
 }
 
 /** Undefined when the node is unreachable or fails. */
-async function headAt(
-  context: CoordinatorContext,
-  node: ServerNode,
-  path: string,
-): Promise<HeadResult | undefined> {
+async function headAt(context: CoreContext, node: ServerNode, path: string): Promise<HeadResult | undefined> {
   try {
     return await queryNode(context.health, node, () => context.nodes.head(node, path))
   } catch (error) {
@@ -122,7 +118,7 @@ async function headAt(
 
 /** Undefined when the node is unreachable or fails. */
 export async function deleteAt(
-  context: CoordinatorContext,
+  context: CoreContext,
   node: ServerNode,
   path: string,
   version: string,
@@ -138,7 +134,7 @@ export async function deleteAt(
 
 /** Throws QUEUE_AWAY. */
 export async function queueDeletes(
-  context: CoordinatorContext,
+  context: CoreContext,
   options: {
     readonly shardId: string
     readonly path: string

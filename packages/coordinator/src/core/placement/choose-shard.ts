@@ -1,7 +1,7 @@
 // Chooses the shard for an upload in four steps: measure, exclude, score, draw.
 import { type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { type Exclusion, exclusionOf } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
 import { measurementsOf } from './measurements-of.js'
@@ -36,7 +36,7 @@ export interface PlacementRequest {
  * COPIES_MISSING if no shard has as many nodes as copies are wanted; QUEUE_AWAY if there is no queue and no shard with all its
  * nodes up; and NOTHING_FITS, OUT_OF_SPACE or ACCESS_DENIED if nothing fits (details.reasons has a sentence per shard).
  */
-export function chooseShard(context: CoordinatorContext, request: PlacementRequest): Shard | undefined {
+export function chooseShard(context: CoreContext, request: PlacementRequest): Shard | undefined {
   const { shardId, tried, sizeBytes, onChoice } = request
   if (shardId !== undefined && tried.size > 0) return undefined
   const former = shardId === undefined ? formerShard(context, request) : undefined
@@ -62,7 +62,7 @@ export function chooseShard(context: CoordinatorContext, request: PlacementReque
 }
 
 /** The shard that has the name. Undefined if there is none, or if it is full or unreachable. */
-function formerShard(context: CoordinatorContext, request: PlacementRequest): Shard | undefined {
+function formerShard(context: CoreContext, request: PlacementRequest): Shard | undefined {
   const shard = context.watch.snapshot.shards.get(request.predecessor?.shardId ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false || !shard.nodes.some(context.isUp))
     return undefined
@@ -70,7 +70,7 @@ function formerShard(context: CoordinatorContext, request: PlacementRequest): Sh
 }
 
 /** The shard that the current batch of uploads goes to. Undefined if there is none, or if it is less suitable for this upload. */
-function sharedShard(context: CoordinatorContext, request: PlacementRequest): Shard | undefined {
+function sharedShard(context: CoreContext, request: PlacementRequest): Shard | undefined {
   const shard = context.watch.snapshot.shards.get(context.sharedDraw.take() ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false) return undefined
   const [rated] = weighShards(context, { ...request, shardId: shard.id }).candidates
@@ -78,7 +78,7 @@ function sharedShard(context: CoordinatorContext, request: PlacementRequest): Sh
 }
 
 /** Measures, excludes and scores the shards, and decides which of them to draw from. */
-export function weighShards(context: CoordinatorContext, request: PlacementRequest): Choice {
+export function weighShards(context: CoreContext, request: PlacementRequest): Choice {
   const measurements = measurementsOf(context)
   const scores = shardsInQuestion(context, request).map((shard): ShardScore => {
     const excluded =
@@ -92,7 +92,7 @@ export function weighShards(context: CoordinatorContext, request: PlacementReque
 
 /** Called before a body is received. Throws ACCESS_DENIED if there are candidate shards, but the user may write to none. */
 export function checkMayWrite(
-  { watch }: CoordinatorContext,
+  { watch }: CoreContext,
   { shardId, mayUse }: Pick<PlacementRequest, 'shardId' | 'mayUse'>,
 ): void {
   if (mayUse === undefined) return
@@ -102,10 +102,7 @@ export function checkMayWrite(
 }
 
 /** All shards, or the requested one. */
-function shardsInQuestion(
-  { watch }: CoordinatorContext,
-  { shardId, mayUse }: PlacementRequest,
-): readonly Shard[] {
+function shardsInQuestion({ watch }: CoreContext, { shardId, mayUse }: PlacementRequest): readonly Shard[] {
   const { shards } = watch.snapshot
   if (shardId === undefined) return [...shards.values()]
   const shard = shards.get(shardId)
@@ -134,7 +131,7 @@ function exclusionByCopies({ nodes }: Shard, { copies = 1 }: PlacementRequest): 
  * process may have stale information about the nodes.
  */
 function candidatesOf(
-  { queue, isUp }: CoordinatorContext,
+  { queue, isUp }: CoreContext,
   rated: readonly RatedShard[],
   { shardId, copies = 1 }: PlacementRequest,
 ): Pick<Choice, 'among' | 'candidates'> {

@@ -1,9 +1,9 @@
 // Collects the current measurements from the components that track them.
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 
 export type MeasuringContext = Pick<
-  CoordinatorContext,
+  CoreContext,
   'writes' | 'nodeStats' | 'health' | 'inFlight' | 'freeSpaceLimits' | 'random'
 >
 

@@ -5,7 +5,7 @@ import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName
 import type { Readable } from 'node:stream'
 import { queryNode } from '../nodes/query-node.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { shardToRead } from './shard-to-read.js'
 
 export interface OpenBlob {
@@ -15,7 +15,7 @@ export interface OpenBlob {
 }
 
 /** Undefined if the blob was deleted or all nodes report that they do not have it. Throws like handleHead(). */
-export function handleGet(context: CoordinatorContext, address: BlobAddress): Promise<OpenBlob | undefined> {
+export function handleGet(context: CoreContext, address: BlobAddress): Promise<OpenBlob | undefined> {
   return firstFound(context, address, async (node, path) => {
     const result = await context.nodes.get(node, path)
     return result.outcome === 'found' ? { found: result } : { outcome: result.outcome }
@@ -26,7 +26,7 @@ export function handleGet(context: CoordinatorContext, address: BlobAddress): Pr
  * Like handleGet(). Throws NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, or NODES_AWAY if not all nodes could
  * be queried.
  */
-export function handleHead(context: CoordinatorContext, address: BlobAddress): Promise<NodeBlob | undefined> {
+export function handleHead(context: CoreContext, address: BlobAddress): Promise<NodeBlob | undefined> {
   return firstFound(context, address, async (node, path) => {
     const result = await context.nodes.head(node, path)
     return result.outcome === 'found' ? { found: result.blob } : { outcome: result.outcome }
@@ -36,7 +36,7 @@ export function handleHead(context: CoordinatorContext, address: BlobAddress): P
 type NodeResult<T> = { readonly found: T } | { readonly outcome: 'missing' | 'deleted' }
 
 async function firstFound<T>(
-  context: CoordinatorContext,
+  context: CoreContext,
   { shardId, name }: BlobAddress,
   request: (node: ServerNode, path: string) => Promise<NodeResult<T>>,
 ): Promise<T | undefined> {

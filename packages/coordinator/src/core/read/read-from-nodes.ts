@@ -3,24 +3,32 @@ import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import type { NodeHealth } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../context.js'
-import type { ReadEnd } from '@backpack/store-client'
+import type { CoreContext } from '../core-context.js'
+import type { ReadEnd, StoreRequests } from '@backpack/store-client'
+
+export interface ShardBlob {
+  readonly shard: Shard
+  readonly name: string
+}
+
+/** Reads from one node. `stores` sends the request. */
+export type ForwardAttempt = (node: ServerNode, stores: StoreRequests) => Promise<ReadEnd>
 
 /**
  * Tries one node after the other until one can serve the read. Throws NODES_AWAY if some failed and the others do not have the
  * blob. `details.damaged` is true if all that failed have a damaged copy.
  */
 export async function readFromNodes(
-  context: CoordinatorContext,
-  { shard, name }: { readonly shard: Shard; readonly name: string },
-  attempt: (node: ServerNode) => Promise<ReadEnd>,
+  context: CoreContext,
+  { shard, name }: ShardBlob,
+  attempt: ForwardAttempt,
 ): Promise<Exclude<ReadEnd, { outcome: 'failed' }>> {
   let failed = 0
   let damaged = 0
   let cause: unknown
   const lacking: ServerNode[] = []
   for (const node of orderNodes(shard.nodes, name, context.isUp)) {
-    const result = await attempt(node)
+    const result = await attempt(node, context.reads)
     noteHealth(context.health, node, result)
     if (result.outcome === 'missing' || (result.outcome === 'failed' && result.damaged === true))
       lacking.push(node)

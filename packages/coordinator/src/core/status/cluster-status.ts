@@ -1,5 +1,89 @@
-// `GET /-/cluster` shows the model as this coordinator sees it, with what it knows about the nodes and the queue.
-import type { CoordinatorContext } from '../context.js'
+// What the core knows about the cluster and about itself, for status routes and metrics.
+import type { QueueFigures, ReplicationQueue } from '@backpack/cluster-model'
+import type { AlarmWatch } from '../alarms/alarm-watch.js'
+import { sizesOf, statsOf2013 } from '../cluster-stats.js'
+import type { CoreContext } from '../core-context.js'
+import { weighShards } from '../placement/choose-shard.js'
+import { type ChoiceExplanation, explainChoice } from '../placement/explain-choice.js'
+import { measurementsOf } from '../placement/measurements-of.js'
+import { isRated, scoreShards } from '../placement/score-shards.js'
+import { Readiness } from './readiness.js'
+
+/** The weights of the shards are reported for an upload of this size. */
+const photoBytes = 64 * 1024
+
+export class ClusterStatus {
+  /** Whether every shard serves reads and listings. */
+  readonly readiness: Readiness
+  readonly alarms: Pick<AlarmWatch, 'codes' | 'look' | 'onNews'>
+  /** For its parked tasks. */
+  readonly queue: ReplicationQueue
+  readonly #context: CoreContext
+
+  constructor(context: CoreContext) {
+    this.readiness = new Readiness(context)
+    this.alarms = context.alarms
+    this.queue = context.queue.queue
+    this.#context = context
+  }
+
+  /** False while there is no cluster at this root. */
+  get hasCluster(): boolean {
+    return this.#context.watch.hasCluster
+  }
+
+  /** When all nodes were last polled for their statistics. */
+  get nodesPolledAtMs(): number {
+    return this.#context.nodeStats.askedAtMs
+  }
+
+  /** Cached for a moment. Undefined if no server of the queue responds. Never throws. */
+  queueFigures(): Promise<QueueFigures | undefined> {
+    return this.#context.queue.figures()
+  }
+
+  /** The response to `GET /-/cluster`: the model, with what is known about the nodes and the queue. */
+  describe() {
+    return describeCluster(this.#context)
+  }
+
+  /** The response to `GET /stats`. `startedAtMs` is on the clock of performance.now(). */
+  statsOf2013(startedAtMs: number) {
+    return statsOf2013(this.#context, startedAtMs)
+  }
+
+  /** Where an upload would go and why. It ignores who may write where. */
+  explain(sizeBytes: number, copies = this.#context.copies): ChoiceExplanation {
+    return explainChoice(weighShards(this.#context, { copies, sizeBytes, tried: new Set() }), { sizeBytes })
+  }
+
+  /** Counters since the start, and current values. */
+  figures() {
+    const { watch, uploads, receiver, inFlight, writes, isUp } = this.#context
+    const { snapshot } = watch
+    const measurements = measurementsOf(this.#context)
+    const { underWay, uploaded, uploadedBytes, failed, refused, directCopies, queuedCopies } = uploads
+    return {
+      uploads: { inFlight: underWay, uploaded, uploadedBytes, failed, refused, directCopies, queuedCopies },
+      bodyMemoryBytes: receiver.memoryBytes,
+      spoolFiles: receiver.spoolFiles,
+      sizes: sizesOf(snapshot),
+      inFlightBytesByShard: inFlight.bytesByShard,
+      nodes: [...snapshot.servers.values()].map((node) => ({
+        id: node.id,
+        isUp: isUp(node),
+        clockAheadMs: measurements.node(node.id).figures?.clockAheadMs,
+        writeUsPerByte: measurements.node(node.id).write?.usPerByte,
+        writeFailures: writes.failuresOf(node.id),
+      })),
+      /** For an upload of 64 KiB. An excluded shard has 0. */
+      shardWeights: scoreShards(snapshot, measurements, photoBytes).map((score) => ({
+        id: score.shard.id,
+        weight: isRated(score) ? score.weight : 0,
+      })),
+    }
+  }
+}
 
 export async function describeCluster({
   watch,
@@ -9,7 +93,7 @@ export async function describeCluster({
   alarms,
   uploads,
   served,
-}: CoordinatorContext) {
+}: CoreContext) {
   const { snapshot } = watch
   const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
   return {

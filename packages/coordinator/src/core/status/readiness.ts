@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { queryShards } from '../bucket/bucket-scope.js'
 import { queryNode } from '../nodes/query-node.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 
 /** How long a result is reused. Anybody can request one, so this bounds the load on the stores. */
 const reuseMs = { ready: 1_000, notReady: 100 }
@@ -15,13 +15,13 @@ const retryMs = { first: 10, max: 250 }
 const namesTarget = '/-/names?prefix=-%2Fready&limit=1'
 
 export class Readiness {
-  readonly #context: CoordinatorContext
+  readonly #context: CoreContext
   #last:
     | { readonly problem: string | undefined; readonly untilMs: number; readonly snapshot: ClusterSnapshot }
     | undefined
   #checking: Promise<boolean> | undefined
 
-  constructor(context: CoordinatorContext) {
+  constructor(context: CoreContext) {
     this.#context = context
   }
 

@@ -5,7 +5,7 @@ import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@
 import type { UndeleteNodeResult } from '@backpack/store-client'
 import { mintVersion } from '../mint-version.js'
 import { queryNode } from '../nodes/query-node.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { shardToRead } from '../read/shard-to-read.js'
 import { gone, lookAtNodes, nothingThere, type PhotoPlace, type ShardLook } from './look-at-nodes.js'
 import type { ShardVersion } from './merge-versions.js'
@@ -34,7 +34,7 @@ const roundsMax = 3
  * details.code VERSION_GONE if there is nothing to restore.
  */
 export async function handleUndelete(
-  context: CoordinatorContext,
+  context: CoreContext,
   { shardId, name, version }: UndeleteRequest,
 ): Promise<UndeleteReceipt> {
   return restoreVersion(context, placeOf(context, { shardId, name }), { version })
@@ -48,7 +48,7 @@ interface RestoreOptions {
 
 /** Like handleUndelete(). The photo is restored in the shard that has its bytes. */
 export async function restoreVersion(
-  context: CoordinatorContext,
+  context: CoreContext,
   place: PhotoPlace,
   { version, prepare }: RestoreOptions = {},
 ): Promise<UndeleteReceipt> {
@@ -82,22 +82,19 @@ export async function restoreVersion(
 }
 
 /** Lists what could be restored. Throws like handleUndelete(). */
-export async function handleDeletedVersions(
-  context: CoordinatorContext,
-  address: BlobAddress,
-): Promise<ShardLook> {
+export async function handleDeletedVersions(context: CoreContext, address: BlobAddress): Promise<ShardLook> {
   return versionsAt(context, placeOf(context, address))
 }
 
 /** Like handleDeletedVersions(). */
-export async function versionsAt(context: CoordinatorContext, place: PhotoPlace): Promise<ShardLook> {
+export async function versionsAt(context: CoreContext, place: PhotoPlace): Promise<ShardLook> {
   const look = await lookAtNodes(context, place)
   if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
     throw nothingThere(place, look)
   return look
 }
 
-function placeOf(context: CoordinatorContext, { shardId, name }: BlobAddress): PhotoPlace {
+function placeOf(context: CoreContext, { shardId, name }: BlobAddress): PhotoPlace {
   checkName(name)
   const shard = shardToRead(context, shardId)
   if (shard === undefined) throw gone(`There is no shard ${JSON.stringify(shardId)}`)
@@ -106,7 +103,7 @@ function placeOf(context: CoordinatorContext, { shardId, name }: BlobAddress): P
 
 /** Undefined when the node is unreachable or fails. */
 async function undeleteAt(
-  context: CoordinatorContext,
+  context: CoreContext,
   node: ServerNode,
   path: string,
   options: { readonly version: string; readonly newVersion: string },
@@ -121,14 +118,14 @@ async function undeleteAt(
 }
 
 /** Throws QUEUE_AWAY before anything is changed: a second undelete could restore something else. */
-async function requireQueue({ queue }: CoordinatorContext): Promise<void> {
+async function requireQueue({ queue }: CoreContext): Promise<void> {
   const figures = await queue.figures()
   if (figures !== undefined && (figures.serversTaking ?? figures.serversUp) > 0) return
   throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks, and some nodes need a copy')
 }
 
 async function queueCopies(
-  context: CoordinatorContext,
+  context: CoreContext,
   {
     shard,
     path,

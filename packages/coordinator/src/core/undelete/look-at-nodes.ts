@@ -4,7 +4,7 @@ import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade } from '@backpack/store-client'
 import { queryNode } from '../nodes/query-node.js'
 import { nodesToQuery } from '../nodes/nodes-to-query.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { mergeVersions, type NodeSaid, type ShardVersions } from './merge-versions.js'
 
 export interface ShardLook extends ShardVersions {
@@ -24,10 +24,7 @@ export interface PhotoPlace {
 }
 
 /** Never throws because of a node. */
-export async function lookAtNodes(
-  context: CoordinatorContext,
-  { shards, path }: PhotoPlace,
-): Promise<ShardLook> {
+export async function lookAtNodes(context: CoreContext, { shards, path }: PhotoPlace): Promise<ShardLook> {
   const responses: NodeSaid[] = []
   const earlier: ServerNode[] = []
   const request = async (node: ServerNode) => {

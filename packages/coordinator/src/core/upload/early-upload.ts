@@ -2,7 +2,7 @@
 // blob is sent again from its spool file.
 import type { Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { chooseShard, type PlacementRequest } from '../placement/choose-shard.js'
 import type { ArrivingBody } from '../receive/receive-upload.js'
 import { isInShard } from './secure-copies.js'
@@ -16,14 +16,14 @@ export interface EarlyOptions {
 }
 
 export class EarlyUpload {
-  readonly #context: CoordinatorContext
+  readonly #context: CoreContext
   readonly #options: EarlyOptions
   readonly #shard: Shard
   readonly #arrival: Arrival = { wholeAtMs: undefined }
   readonly #stored: Promise<StoredBlob>
   #isInFlight = true
 
-  private constructor(context: CoordinatorContext, shard: Shard, options: EarlyOptions) {
+  private constructor(context: CoreContext, shard: Shard, options: EarlyOptions) {
     const { arriving, blob, placement } = options
     const { sizeBytes, body } = arriving
     this.#context = context
@@ -43,7 +43,7 @@ export class EarlyUpload {
   }
 
   /** Undefined if no shard fits now. One can still be chosen once the whole body has arrived. */
-  static begin(context: CoordinatorContext, options: EarlyOptions): EarlyUpload | undefined {
+  static begin(context: CoreContext, options: EarlyOptions): EarlyUpload | undefined {
     const { arriving, placement } = options
     try {
       const shard = chooseShard(context, { ...placement, sizeBytes: arriving.sizeBytes, tried: new Set() })

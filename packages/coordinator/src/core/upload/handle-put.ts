@@ -12,7 +12,7 @@ import {
 import { checkMayWrite, chooseShard, type Predecessor } from '../placement/choose-shard.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { ImageFacts } from '../image-options.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import { type UploadEnd, UploadMoved } from '../receive/upload-counters.js'
 import { isInShard, secureCopies } from './secure-copies.js'
@@ -36,8 +36,8 @@ export interface PutRequest {
   readonly details?: BlobMetadata | undefined
   /** The only shard that may take the blob, to overwrite one there. If undefined, the coordinator chooses. */
   readonly shardId: string | undefined
-  /** How many nodes get it before the response. The others get it through the queue. Undefined: all that are up. */
-  readonly copies: number | undefined
+  /** How many nodes get it before the response. The others get it through the queue. Default: the option `copies`. */
+  readonly copies?: number | undefined
   /** Whether the user may write to a shard. Called before and after the body has arrived. Default: always. */
   readonly mayUse?: (shard: Shard) => boolean
   /** Gets the explanation of each choice of a shard, even if it ends in an error. */
@@ -65,7 +65,7 @@ export interface PutReceipt {
  * SHARD_READ_ONLY, SHARD_FULL, NOTHING_FITS, OUT_OF_SPACE, ACCESS_DENIED, NO_NODE_TOOK_IT, COPIES_MISSING (details.copies),
  * QUEUE_AWAY (details.copies), and NODE_REFUSED if a store blames the request (details.status, details.code).
  */
-export async function handlePut(context: CoordinatorContext, request: PutRequest): Promise<PutReceipt> {
+export async function handlePut(context: CoreContext, request: PutRequest): Promise<PutReceipt> {
   const startedAtMs = performance.now()
   const { uploads } = context
   const { client = '' } = request
@@ -73,7 +73,11 @@ export async function handlePut(context: CoordinatorContext, request: PutRequest
   let received: ReceivedBody | undefined
   const early: { upload?: EarlyUpload | undefined } = {}
   const onArriving = (arriving: ArrivingBody) => {
-    early.upload = EarlyUpload.begin(context, { arriving, blob: blobOf(request), placement: request })
+    early.upload = EarlyUpload.begin(context, {
+      arriving,
+      blob: blobOf(request),
+      placement: { ...request, copies: copiesOf(context, request) },
+    })
   }
   try {
     if (request.predecessor === undefined) checkName(request.name)
@@ -112,13 +116,25 @@ function outcomeOf(error: unknown): UploadEnd {
  * storeSomewhere().
  */
 async function checkRoom(
-  context: CoordinatorContext,
+  context: CoreContext,
   { announcedBytes = 0, ...request }: PutRequest,
 ): Promise<void> {
   if (announcedBytes <= context.limits.memoryBodyBytesMax) return
   context.receiver.checkSize(announcedBytes)
   await context.receiver.checkSpace(announcedBytes)
-  chooseShard(context, { ...request, sizeBytes: announcedBytes, tried: new Set() })
+  chooseShard(context, {
+    ...request,
+    copies: copiesOf(context, request),
+    sizeBytes: announcedBytes,
+    tried: new Set(),
+  })
+}
+
+/** Undefined: all nodes that are up. */
+function copiesOf({ copies }: CoreContext, request: PutRequest): number | undefined {
+  // Readers of a bucket rely on every node that is up, so no copy is left to the queue on purpose.
+  if (request.predecessor !== undefined && copies === 1) return undefined
+  return request.copies ?? copies
 }
 
 function blobOf({ name, contentType, details }: PutRequest) {
@@ -127,12 +143,13 @@ function blobOf({ name, contentType, details }: PutRequest) {
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
 async function storeSomewhere(
-  context: CoordinatorContext,
+  context: CoreContext,
   request: PutRequest,
   { received, early }: { received: ReceivedBody; early: EarlyUpload | undefined },
 ): Promise<PutReceipt> {
   const { sizeBytes, body, checksum, contentType = request.contentType } = received
-  const { copies, name, details, shardId, mayUse, onChoice, predecessor } = request
+  const { name, details, shardId, mayUse, onChoice, predecessor } = request
+  const copies = copiesOf(context, request)
   // Field by field: V8 makes slow objects of spreads.
   const blob = { name, path: pathOfName(name), contentType, details, sizeBytes, body, checksum }
   let begun = early

@@ -2,7 +2,7 @@
 // know that they are missing.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { sendToNodes, type UploadedBlob } from './send-to-nodes.js'
 import type { StoredBlob } from './upload-blob.js'
 
@@ -22,7 +22,7 @@ export interface SecureOptions {
  * copies there are, and details.versions which ones.
  */
 export async function secureCopies(
-  context: CoordinatorContext,
+  context: CoreContext,
   { shard, blob, stored, made, copies }: SecureOptions,
 ): Promise<readonly ServerNode[]> {
   const { version, versions } = stored

@@ -3,7 +3,7 @@ import type { ServerNode } from '@backpack/cluster-model'
 import { type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { putMeasured } from '../nodes/put-measured.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 
 /** Filled in when the whole blob has arrived. Until then no node can have all of it. */
 export interface Arrival {
@@ -50,7 +50,7 @@ export interface SendOptions {
 
 /** Resolves when all nodes have responded, failed or timed out. Throws only errors without a code. */
 export async function sendToNodes(
-  context: CoordinatorContext,
+  context: CoreContext,
   nodes: readonly ServerNode[],
   { blob, version, furtherMs }: SendOptions,
 ): Promise<NodeOutcome[]> {
@@ -86,7 +86,7 @@ function tooLate(): ClusterError {
 }
 
 async function sendTo(
-  context: CoordinatorContext,
+  context: CoreContext,
   node: ServerNode,
   { blob, version, signal }: Pick<SendOptions, 'blob' | 'version'> & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {

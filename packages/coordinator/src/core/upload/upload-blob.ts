@@ -4,7 +4,7 @@ import { needsUpgrade } from '@backpack/store-client'
 import { blamesRequest, ClusterError } from '@backpack/protocol'
 import { mintVersion } from '../mint-version.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoordinatorContext } from '../context.js'
+import type { CoreContext } from '../core-context.js'
 import { etagOf, type NodeOutcome, sendToNodes, type UploadedBlob } from './send-to-nodes.js'
 
 export interface UploadOptions {
@@ -34,7 +34,7 @@ const triesMax = 4
  * Resolves when one node has the blob, and the others have it too, or have failed, or are late. Throws NO_NODE_TOOK_IT
  * (details.versions: what a node that did not respond may still take), or NODE_REFUSED if a node blames the request.
  */
-export async function uploadBlob(context: CoordinatorContext, options: UploadOptions): Promise<StoredBlob> {
+export async function uploadBlob(context: CoreContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
   let version = mintVersion(options.newerThan)
   for (let tries = 1; ; tries++) {
@@ -57,7 +57,7 @@ export async function uploadBlob(context: CoordinatorContext, options: UploadOpt
 
 /** Ends when a node has something newer, because then all nodes get another version, or when the request is to blame. */
 async function sendVersion(
-  context: CoordinatorContext,
+  context: CoreContext,
   { shard, blob, copies }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
@@ -111,7 +111,7 @@ function failureOf(
 }
 
 /** All nodes get it. If the others looked emptier until then, uploads could exceed a limit. */
-function noteStored({ nodeStats }: CoordinatorContext, { shard, blob }: UploadOptions): void {
+function noteStored({ nodeStats }: CoreContext, { shard, blob }: UploadOptions): void {
   const { sizeBytes, path } = blob
   for (const { id } of shard.nodes) nodeStats.noteStored(id, sizeBytes + needleBytesMax + 2 * path.length)
 }

@@ -12,7 +12,7 @@ import { readClaim, Signature } from '../../auth/sigv4.js'
 import { may } from '../../auth/bucket-rights.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
-import type { OriginalAddress } from '../../../core/read/variants.js'
+import type { OriginalAddress } from '../../../core/variants.js'
 import { isGetObject, isVariantParameter } from './signed-operation.js'
 
 export interface ImageRequest extends ApiRequest {

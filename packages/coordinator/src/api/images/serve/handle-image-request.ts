@@ -14,7 +14,7 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import type { ImageContext } from '../image-context.js'
-import { findOriginal } from '../../../core/read/variants.js'
+import { findOriginal } from '../../../core/variants.js'
 import { accepts, type Size } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type Answering, originalResponse, variantResponse } from './image-responses.js'

@@ -6,7 +6,7 @@ import { rangeIn } from '../../../core/bucket/read-photo.js'
 import { formatChecksum } from '../../../core/receive/receive-upload.js'
 import { isRangeWanted, isUnchanged, parseRange } from '../../s3/operations/conditions.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
-import type { Original } from '../../../core/read/variants.js'
+import type { Original } from '../../../core/variants.js'
 import type { SizedPicture } from '../variant-maker.js'
 import { mayHaveExif } from '../stored-variant.js'
 

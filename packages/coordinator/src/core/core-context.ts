@@ -1,0 +1,86 @@
+// The dependencies that a coordinator's operations use. make-context.ts assembles them.
+import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
+import type { NodeClient, StoreRequests } from '@backpack/store-client'
+import type { Readable } from 'node:stream'
+import type { ImageFacts } from './image-options.js'
+import type { AlarmWatch } from './alarms/alarm-watch.js'
+import type { PartListCache } from './nodes/part-list-cache.js'
+import type { InFlight } from './receive/in-flight.js'
+import type { CoordinatorLimits, FreeSpaceLimits } from './limits.js'
+
+import type { NodeStats } from './nodes/node-stats.js'
+import type { WriteMeasurements } from './nodes/write-measurements.js'
+import type { SharedDraw } from './nodes/shared-draw.js'
+import type { NodeHealth } from './nodes/node-health.js'
+import type { KnownPlaces } from './nodes/known-places.js'
+import type { Stragglers } from './nodes/stragglers.js'
+import type { BlobMetadata } from '@backpack/protocol'
+import type { DaemonLog, Jobs } from '@backpack/system'
+import type { QueueLink } from './queue/queue-link.js'
+import type { ReadRepair } from './queue/read-repair.js'
+import type { ServedCounts } from './served-counts.js'
+import type { UploadReceiver } from './receive/receive-upload.js'
+import type { OrphanCopies } from './nodes/orphan-copies.js'
+import type { UploadCounters } from './receive/upload-counters.js'
+
+/** A multipart upload. */
+export interface PartsOwner {
+  readonly bucket: string
+  readonly name: string
+  readonly uploadId: string
+}
+
+export interface UploadedImage {
+  readonly body: Buffer | (() => Readable | Promise<Readable>)
+  readonly sizeBytes: number
+  readonly contentType: string | undefined
+  readonly details: BlobMetadata | undefined
+}
+
+export interface UploadWatcher {
+  /** The returned metadata includes the image facts. Undefined if it is no picture, or was not measured. Never rejects. */
+  describe(upload: UploadedImage): Promise<{ image: ImageFacts; details: BlobMetadata } | undefined>
+  /** Takes the stored name. */
+  stored(address: { readonly name: string; readonly shardId: string }, image: ImageFacts | undefined): void
+}
+
+export interface CoreContext {
+  /** There is a watcher if the options require processing of uploaded images. */
+  readonly images: { watcher?: UploadWatcher }
+  readonly tree: ClusterTree
+  readonly watch: ClusterWatch
+  readonly nodes: NodeClient
+  /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
+  readonly reads: StoreRequests
+  readonly health: NodeHealth
+  readonly places: KnownPlaces
+  readonly partLists: PartListCache
+  /** Schedules the removal of an upload's parts, except those that its photo uses by then. */
+  readonly releaseParts: (owner: PartsOwner) => void
+  readonly stragglers: Stragglers
+  readonly queue: QueueLink
+  readonly readRepair: ReadRepair
+  readonly alarms: AlarmWatch
+  readonly receiver: UploadReceiver
+  readonly served: ServedCounts
+  /** Where this coordinator serves S3 now, as an error message names it. */
+  readonly s3Endpoints: Set<string>
+  readonly inFlight: InFlight
+  readonly sharedDraw: SharedDraw
+  readonly uploads: UploadCounters
+  readonly orphans: OrphanCopies
+  readonly limits: CoordinatorLimits
+  readonly log: DaemonLog
+  readonly jobs: Jobs
+  /** How many nodes get an upload before its response, unless the upload specifies it. Undefined: all that are up. */
+  readonly copies: number | undefined
+  readonly random: () => number
+  /** Measurements of uploads to the nodes. */
+  readonly writes: WriteMeasurements
+  /** The statistics that the nodes report. */
+  readonly nodeStats: NodeStats
+  /** The current limits. A configuration can change them. */
+  readonly freeSpaceLimits: () => FreeSpaceLimits
+  /** Whether the node responded to the last request, as far as is known. */
+  readonly isUp: (node: ServerNode) => boolean
+}

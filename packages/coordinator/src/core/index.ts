@@ -1,0 +1,72 @@
+// The only file of the core that other code may import. core.ts has the interface. Only re-exports belong here: the build points each
+// import at the file that has the export, so that a command loads no more of the core than it uses.
+export type { BodyReceiver, Core, CoreBucket, CoreShard } from './core.js'
+export { openCore } from './open-core.js'
+
+// Options
+export {
+  headersOfFacts,
+  type ImageFacts,
+  type ImageLimits,
+  imageLimits,
+  type ImageOptions,
+} from './image-options.js'
+export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from './limits.js'
+export { type CoordinatorOptions, type ResolvedOptions, resolveOptions } from './options.js'
+
+// Arguments and results
+export type {
+  Bucket,
+  ListedPhoto,
+  OpenPhoto,
+  PageOptions,
+  PartPageOptions,
+  PartUploads,
+  Photo,
+  PhotoOptions,
+  PhotoPage,
+  PhotoRange,
+  UploadAddress,
+  WriteConditions,
+} from './bucket/bucket.js'
+export type { UploadedImage, UploadWatcher } from './core-context.js'
+export type { DeleteReceipt } from './delete/handle-delete.js'
+export type { ChoiceExplanation } from './placement/explain-choice.js'
+export type { OpenBlob } from './read/handle-read.js'
+export type { ReplicaState } from './read/locate-blob.js'
+export type { Original, OriginalAddress } from './variants.js'
+export type { ReceivedBody, UploadSender } from './receive/receive-upload.js'
+export type { UndeleteReceipt } from './undelete/handle-undelete.js'
+export type { ShardLook } from './undelete/look-at-nodes.js'
+export type { ShardVersion, ShardVersions } from './undelete/merge-versions.js'
+export type { PutReceipt, PutRequest } from './upload/handle-put.js'
+
+// Pure functions and errors
+export { rangeIn } from './bucket/read-photo.js'
+export { accessDenied, asIn2013 } from './placement/placement-errors.js'
+export { formatChecksum } from './receive/receive-upload.js'
+export { UploadMoved } from './receive/upload-counters.js'
+export { parseBucketAddress } from './undelete/bucket-address.js'
+
+// Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
+export type { Alarm } from './alarms/alarm.js'
+export { type AlarmCode, severities, type Severity } from './alarms/alarm-kinds.js'
+export type { AlarmNews } from './alarms/alarm-news.js'
+export type { NodeFacts } from './alarms/cluster-facts.js'
+export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
+export { countByTarget } from './alarms/parked-copies.js'
+export { ReplicatorNotes } from './alarms/replicator-notes.js'
+export { figuresOf } from './nodes/read-figures.js'
+
+// The pure rules of placement, which the package exports
+export type { Measurements, NodeFigures, NodeMeasurement, WriteMeasurement } from './nodes/measurements.js'
+export { orderNodes } from './nodes/node-order.js'
+export type { Exclusion, ExclusionCode } from './placement/exclude-shard.js'
+export {
+  type ExcludedShard,
+  pickShard,
+  type RatedShard,
+  scoreShards,
+  type ShardFactors,
+  type ShardScore,
+} from './placement/score-shards.js'

@@ -1,0 +1,99 @@
+// Finds the original of an image variant, and reads and stores its variants on the nodes of its shard.
+import type { Shard } from '@backpack/cluster-model'
+import { bucketOfName, ClusterError, codeOf } from '@backpack/protocol'
+import { type StoredVariant, StoredVariants } from '@backpack/store-client'
+import { orderNodes } from './nodes/node-order.js'
+import { queryNode } from './nodes/query-node.js'
+import type { Readable } from 'node:stream'
+import type { OpenPhoto, Photo } from './bucket/bucket.js'
+import { findIn, liveIn } from './bucket/find-name.js'
+import { readParts } from './bucket/part-list.js'
+import { photoOf, pointerIn } from './bucket/photo-of.js'
+import { readNeedle } from './bucket/read-needle.js'
+import { findLive } from './bucket/read-photo.js'
+import type { CoreContext } from './core-context.js'
+
+export interface OriginalAddress {
+  /** The name used on the stores. */
+  readonly name: string
+  /** Not needed for a photo of a bucket. */
+  readonly shardId?: string | undefined
+}
+
+export interface Original {
+  readonly shard: Shard
+  /** Carries the name used on the stores. */
+  readonly photo: Photo
+  /** Undefined if the photo was replaced or deleted meanwhile. */
+  open(range?: OpenPhoto['range']): Promise<Readable | undefined>
+}
+
+interface VariantAddress {
+  readonly original: Original
+  readonly key: string
+}
+
+/** Queries all nodes of the shard, so that one that missed a delete cannot make the photo reappear. See Variants.findOriginal(). */
+export async function findOriginal(
+  context: CoreContext,
+  { name, shardId = '' }: OriginalAddress,
+): Promise<Original> {
+  const bucketName = bucketOfName(name)
+  const scope = bucketName === undefined ? undefined : { context, bucketName }
+  const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
+  const finding = named && (await findIn(context, [named], name))
+  const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name)
+  if (live === undefined)
+    throw new ClusterError('BLOB_MISSING', 'There is no photo of this name', {
+      deleted: finding?.newest !== undefined,
+    })
+  const { shard, blob, version } = live
+  // Outside of buckets, the header that points to multipart parts is untrusted text.
+  const pointer = scope && pointerIn(blob)
+  const { etag, sizeBytes } = blob
+  const photo = { ...photoOf(name, shard.id, blob), ...(pointer === undefined && { etag, sizeBytes }) }
+  return {
+    shard,
+    photo,
+    open: async (range) =>
+      scope !== undefined && pointer !== undefined
+        ? readParts(scope, pointer, range ?? { start: 0, end: photo.sizeBytes - 1 })
+        : (await readNeedle(context, { shard, name, range, etag, versionMin: version }))?.body,
+  }
+}
+
+/** See Variants.read(). */
+export async function readVariant<Accepted>(
+  { reads, health, isUp }: CoreContext,
+  { original: { shard, photo }, key }: VariantAddress,
+  accept: (stored: StoredVariant) => Accepted | undefined,
+): Promise<Accepted | undefined> {
+  const variants = new StoredVariants(reads)
+  const address = { name: photo.name, version: photo.version, key }
+  for (const node of orderNodes(shard.nodes, photo.name, isUp).filter(isUp)) {
+    const stored = await queryNode(health, node, () => variants.get(node, address)).catch(ignoreNodeError)
+    const accepted = stored && accept(stored)
+    if (accepted !== undefined) return accepted
+  }
+  return undefined
+}
+
+/** See Variants.store(). */
+export async function storeVariant(
+  { reads, health, isUp }: CoreContext,
+  { original: { shard, photo }, key }: VariantAddress,
+  variant: StoredVariant,
+): Promise<boolean> {
+  const variants = new StoredVariants(reads)
+  const address = { name: photo.name, version: photo.version, key }
+  const writes = shard.nodes
+    .filter(isUp)
+    .map((node) => queryNode(health, node, () => variants.put(node, address, variant)).catch(ignoreNodeError))
+  return (await Promise.all(writes)).includes(true)
+}
+
+/** A variant can be regenerated, so no node is required to have it or to store it. */
+function ignoreNodeError(error: unknown): undefined {
+  if (codeOf(error) === undefined) throw error
+  return undefined
+}
