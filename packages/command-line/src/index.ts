@@ -43,7 +43,7 @@ export { reportError, runCommand } from './run-command.js'
 export { type DaemonLife, runDaemon } from './run-daemon.js'
 export { untilCluster } from './until-cluster.js'
 export { runProgram } from './run-program.js'
-export { readClusterSecret, readSecretFile, readSecretOf } from './read-cluster-secret.js'
+export { readClusterSecret, readSecretFile, readSecretOf } from './read-credentials.js'
 export { readRedisAccess, redisAccessArguments, type RedisAccessArguments } from './read-redis-access.js'
 export {
   clusterSecretOption,
@@ -56,6 +56,6 @@ export {
   storeOptions,
   uploadOptions,
 } from './shared-options.js'
-export { storeArguments, type StoreSettings, storeSettingsOf } from './store-arguments.js'
+export { storeArguments, type StoreSettings, storeSettingsOf } from './daemon-arguments.js'
 export { uploadArguments, uploadLimitsOf } from './upload-arguments.js'
 export { imageArguments, imageOptionsOf } from './image-arguments.js'

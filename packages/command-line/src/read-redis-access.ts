@@ -4,7 +4,7 @@ import { type RedisAccess, readRegularFile, reasonOfUnread } from '@backpack/sys
 import * as z from 'zod'
 import { pathArgument } from './arguments.js'
 import { CliError, usageError } from './cli-error.js'
-import { readSecretOf } from './read-cluster-secret.js'
+import { readSecretOf } from './read-credentials.js'
 import { redisVariables } from './shared-options.js'
 
 const caBytesMax = 1024 * 1024

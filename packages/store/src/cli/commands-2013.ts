@@ -8,7 +8,7 @@ export const commandsOf2013 = {
     arguments: ['<path>', ...redis],
     about: 'Adds an empty volume to a store; the store is made when missing.',
     firstSteps: [{ say: 'To try it:', lines: ['backpack-add ./photos'] }],
-    load: async () => (await import('./run-2013/add.js')).add,
+    load: async () => (await import('./run-2013/directory.js')).add,
   },
   upload: {
     arguments: ['<host>', '<port>', '</path/to/file>', '<upload path>'],

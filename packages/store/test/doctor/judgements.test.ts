@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest'
 import { judgeClock } from '../../src/cli/doctor/check-clock.js'
 import { judgeInodes } from '../../src/cli/doctor/check-inodes.js'
-import { judgeMemory } from '../../src/cli/doctor/check-memory.js'
+import { judgeMemory } from '../../src/cli/doctor/machine-checks.js'
 import { judgeOpenFiles } from '../../src/cli/doctor/check-open-files.js'
-import { judgeSpace } from '../../src/cli/doctor/check-space.js'
+import { judgeSpace } from '../../src/cli/doctor/disk-checks.js'
 import { judgeSync } from '../../src/cli/doctor/check-sync.js'
 
 const gibibyte = 1024 ** 3

@@ -1,6 +1,6 @@
 import { addServer } from '@backpack/cluster-model'
 import { printLine } from '@backpack/command-line'
-import { printWarnings, withCluster } from '../with-cluster.js'
+import { printWarnings, withCluster } from '../run-2013.js'
 
 export async function runAddServer(args: readonly string[], signal: AbortSignal): Promise<void> {
   const [, , id = '', url = ''] = args

@@ -1,7 +1,7 @@
 import { addShard } from '@backpack/cluster-model'
 import { capacityArgument, parseArguments, printLine } from '@backpack/command-line'
 import * as z from 'zod'
-import { printWarnings, withCluster } from '../with-cluster.js'
+import { printWarnings, withCluster } from '../run-2013.js'
 
 const schema = z.object({ size: capacityArgument })
 

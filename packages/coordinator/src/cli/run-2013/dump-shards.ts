@@ -1,6 +1,6 @@
 import { type ClusterSnapshot, readCluster } from '@backpack/cluster-model'
 import { printLine } from '@backpack/command-line'
-import { printWarnings, withCluster } from '../with-cluster.js'
+import { printWarnings, withCluster } from '../run-2013.js'
 
 const indent = 4
 

@@ -1,7 +1,7 @@
 // Runs enable-shard and disable-shard, which make the same edit.
 import { setShardWritable } from '@backpack/cluster-model'
 import { printLine } from '@backpack/command-line'
-import { printWarnings, withCluster } from '../with-cluster.js'
+import { printWarnings, withCluster } from '../run-2013.js'
 
 export async function runEnableShard(args: readonly string[], signal: AbortSignal): Promise<void> {
   printLine(`Enabled shard ${await edit(args, true, signal)} for writing`)

@@ -1,7 +1,7 @@
 import { addressListSchema, initCluster } from '@backpack/cluster-model'
 import { parseArguments, printLine } from '@backpack/command-line'
 import * as z from 'zod'
-import { printWarnings, withCluster } from '../with-cluster.js'
+import { printWarnings, withCluster } from '../run-2013.js'
 
 const schema = z.object({ queueKey: z.string().min(1, 'must not be empty'), redisServers: addressListSchema })
 

@@ -1,6 +1,6 @@
 import { type ClusterSnapshot, formatSize, readCluster, type Shard } from '@backpack/cluster-model'
 import { printLine } from '@backpack/command-line'
-import { printWarnings, withCluster } from '../with-cluster.js'
+import { printWarnings, withCluster } from '../run-2013.js'
 
 export async function runPrintStats(args: readonly string[]): Promise<void> {
   const snapshot = await withCluster(args, readCluster)

@@ -3,7 +3,7 @@ import { formatCount } from '@backpack/command-line'
 import { spaceOf } from '@backpack/system'
 import { statfs } from 'node:fs/promises'
 import type { Finding } from './finding.js'
-import type { Place } from './look-at-place.js'
+import type { Place } from './survey-directory.js'
 
 /** The volume, its index log, and a seal after a failure. */
 const filesPerVolume = 3

@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { httpLimits } from '../../http/http-limits.js'
 import type { Finding } from './finding.js'
-import type { Place } from './look-at-place.js'
+import type { Place } from './survey-directory.js'
 
 /** The volume and its index log are always open. */
 const filesPerVolume = 2

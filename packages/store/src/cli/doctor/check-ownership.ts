@@ -4,7 +4,7 @@ import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { refuseForeignFiles } from '../../engine/new-directory.js'
 import type { Finding } from './finding.js'
-import type { Place } from './look-at-place.js'
+import type { Place } from './survey-directory.js'
 
 const check = 'permissions'
 /** As long as the directory is closed to others, the modes of the files in it do not matter. */

@@ -2,13 +2,13 @@
 import { resolveOptions, type StoreOptions } from '../../engine/options.js'
 import { judgeClock } from './check-clock.js'
 import { checkInodes } from './check-inodes.js'
-import { checkMemory } from './check-memory.js'
+import { checkMemory } from './machine-checks.js'
 import { checkOpenFiles } from './check-open-files.js'
 import { checkOwnership } from './check-ownership.js'
-import { checkSpace } from './check-space.js'
+import { checkSpace } from './disk-checks.js'
 import { checkSync } from './check-sync.js'
 import type { Finding } from './finding.js'
-import { lookAtPlace } from './look-at-place.js'
+import { lookAtPlace } from './survey-directory.js'
 import { surveyPhotos } from './survey-photos.js'
 
 /** Takes the options with which the store is opened. Throws INVALID_OPTIONS. */

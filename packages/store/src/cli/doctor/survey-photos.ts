@@ -3,7 +3,7 @@
 import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { IndexCursor } from '../../engine/volume/index-format.js'
 import { IndexLogReader } from '../../engine/volume/index-log-reader.js'
-import type { FileOfStore, Place } from './look-at-place.js'
+import type { FileOfStore, Place } from './survey-directory.js'
 
 /** A store has four writers, and each fills a volume of its own. */
 const logsRead = 4

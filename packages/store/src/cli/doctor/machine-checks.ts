@@ -4,7 +4,7 @@ import { spaceOf } from '@backpack/system'
 import { freeMemoryBytes, memoryLimitBytes } from '../../engine/disk/free-memory.js'
 import type { ResolvedOptions } from '../../engine/options.js'
 import type { Finding } from './finding.js'
-import type { Place } from './look-at-place.js'
+import type { Place } from './survey-directory.js'
 
 /** An upper bound, including the free slots of the table. */
 const bytesPerPhoto = 18

@@ -3,7 +3,7 @@ import { formatBytes } from '@backpack/command-line'
 import { spaceOf } from '@backpack/system'
 import { reserveOf } from '../../engine/disk/space-guard.js'
 import type { Finding } from './finding.js'
-import type { Place } from './look-at-place.js'
+import type { Place } from './survey-directory.js'
 
 const littleRatio = 0.1
 
