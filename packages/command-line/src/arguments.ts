@@ -10,36 +10,7 @@ const sizePattern = /^\d+(\.\d+)?\s*(b|kb|mb|gb|tb|pb)?$/i
 const capacityBytesUsual = 2 ** 20
 const sizeMessage = 'must be a size such as 500mb, 10gb or 1.5tb'
 
-/** Returns the checked arguments, without options that the schema does not name. Throws CliError with all problems. */
-export function parseArguments<Schema extends z.ZodType>(schema: Schema, given: unknown): z.output<Schema> {
-  const argv = unmarkDashes(given)
-  const parsed = schema.safeParse(argv)
-  if (parsed.success) return parsed.data
-  const problems = parsed.error.issues.map(({ path, message }) => {
-    const [first] = path
-    if (first === undefined) return message
-    const value: unknown = (argv as Record<PropertyKey, unknown>)[first]
-    const repeated = path.length === 1 && Array.isArray(value)
-    return `${kebabCase(String(first))}: ${repeated ? 'is given more than once' : message}`
-  })
-  throw usageError([...new Set(problems)].join('\n'))
-}
-
-function kebabCase(name: string): string {
-  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
-}
-
 export const pathArgument = z.string('a path is missing').min(1, 'a path is missing')
-
-/** A whole number given as text. */
-export function wholeNumberArgument({ min, max }: { min: number; max: number }) {
-  const message = `must be a whole number from ${min} to ${max}`
-  return z
-    .string(message)
-    .regex(/^\d{1,15}$/, message)
-    .transform(Number)
-    .refine((value) => value >= min && value <= max, message)
-}
 
 /** 0 lets the system choose a free port. */
 export const listenPortArgument = wholeNumberArgument({ min: 0, max: 65_535 })
@@ -72,3 +43,46 @@ export const logLevelArgument = z.enum(logLevels, `must be one of ${logLevels.jo
 export const urlArgument = z
   .url({ protocol: /^https?$/, error: 'must be an address such as http://127.0.0.1:10001' })
   .transform((text) => new URL(text))
+
+const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
+const pattern = /^(\d{1,6}(?:\.\d+)?)(s|m|h|d)$/
+const message = 'must be a duration such as 30m, 6h or 1d'
+
+/** In ms. `0` and `never` give 0. */
+export const durationArgument = z.string().transform((text, context): number => {
+  if (text === '0' || text === 'never') return 0
+  const [, number, unit = ''] = pattern.exec(text) ?? []
+  const milliseconds = Math.round(Number(number) * (unitsMs[unit] ?? Number.NaN))
+  if (milliseconds > 0) return milliseconds
+  context.issues.push({ code: 'custom', message, input: text })
+  return z.NEVER
+})
+
+/** Returns the checked arguments, without options that the schema does not name. Throws CliError with all problems. */
+export function parseArguments<Schema extends z.ZodType>(schema: Schema, given: unknown): z.output<Schema> {
+  const argv = unmarkDashes(given)
+  const parsed = schema.safeParse(argv)
+  if (parsed.success) return parsed.data
+  const problems = parsed.error.issues.map(({ path, message }) => {
+    const [first] = path
+    if (first === undefined) return message
+    const value: unknown = (argv as Record<PropertyKey, unknown>)[first]
+    const repeated = path.length === 1 && Array.isArray(value)
+    return `${kebabCase(String(first))}: ${repeated ? 'is given more than once' : message}`
+  })
+  throw usageError([...new Set(problems)].join('\n'))
+}
+
+function kebabCase(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+}
+
+/** A whole number given as text. */
+export function wholeNumberArgument({ min, max }: { min: number; max: number }) {
+  const message = `must be a whole number from ${min} to ${max}`
+  return z
+    .string(message)
+    .regex(/^\d{1,15}$/, message)
+    .transform(Number)
+    .refine((value) => value >= min && value <= max, message)
+}

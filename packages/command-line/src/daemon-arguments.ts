@@ -1,8 +1,7 @@
-// Checks the options of every command that runs a store, and gives the options of Store.open() that they stand for.
+// Checks the options that daemons share, for their stores, uploads and images, and gives the library options that they stand for.
 import * as z from 'zod'
-import { sizeArgument, wholeNumberArgument } from './arguments.js'
+import { sizeArgument, wholeNumberArgument, durationArgument, pathArgument } from './arguments.js'
 import { usageError } from './cli-error.js'
-import { durationArgument } from './duration-argument.js'
 
 const blobBytesMax = 2 ** 30
 
@@ -21,7 +20,31 @@ export const storeArguments = {
     .optional(),
 }
 
+/** The minimum window over which the rate is measured. */
+const windowMsMin = 300_000
+
+/** The timeouts of a daemon for uploads. */
+export const uploadArguments = {
+  uploadSilence: durationArgument.refine((ms) => ms > 0, 'must be more than 0').optional(),
+  uploadRate: sizeArgument.optional(),
+}
+
+/** The options of daemons that accept uploads, for image processing. */
+export const imageArguments = {
+  presets: z
+    .string()
+    .transform((text) => text.split(',').map((preset) => preset.trim()))
+    .optional(),
+  imagesConfig: pathArgument.optional(),
+}
+
 export type StoreSettings = ReturnType<typeof storeSettingsOf>
+
+export interface UploadLimits {
+  bodySilenceMs?: number
+  bodyWindowMs?: number
+  bodyBytesPerSecondMin?: number
+}
 
 /** Throws CliError if the options contradict each other. */
 export function storeSettingsOf(given: z.output<z.ZodObject<typeof storeArguments>>) {
@@ -41,4 +64,27 @@ export function storeSettingsOf(given: z.output<z.ZodObject<typeof storeArgument
     compactGraceMs: compactGrace,
     ...maintenance,
   }
+}
+
+/** Returns only the limits that were specified. */
+export function uploadLimitsOf({
+  uploadSilence: silenceMs,
+  uploadRate: bytesPerSecond,
+}: {
+  readonly uploadSilence?: number | undefined
+  readonly uploadRate?: number | undefined
+}): UploadLimits {
+  return {
+    // In a shorter window a permitted idle period would count as a rate that is too low.
+    ...(silenceMs !== undefined && {
+      bodySilenceMs: silenceMs,
+      bodyWindowMs: Math.max(windowMsMin, 2 * silenceMs),
+    }),
+    ...(bytesPerSecond !== undefined && { bodyBytesPerSecondMin: bytesPerSecond }),
+  }
+}
+
+/** The option `images` of a coordinator. Undefined if neither option was given. */
+export function imageOptionsOf({ presets, imagesConfig }: z.output<z.ZodObject<typeof imageArguments>>) {
+  return (presets ?? imagesConfig) === undefined ? undefined : { presets, configFile: imagesConfig }
 }

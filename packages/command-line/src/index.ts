@@ -1,15 +1,15 @@
 export {
+  capacityArgument,
+  durationArgument,
   listenPortArgument,
   logLevelArgument,
   parseArguments,
   pathArgument,
   portArgument,
-  capacityArgument,
   sizeArgument,
   urlArgument,
   wholeNumberArgument,
 } from './arguments.js'
-export { clusterError } from './cluster-error.js'
 export { CliError, exitCodes, usageError } from './cli-error.js'
 export type {
   Command,
@@ -20,8 +20,17 @@ export type {
   Step,
   Work,
 } from './command.js'
-export { type CommandOf2013, runCommandOf2013, type WorkOf2013 } from './command-2013.js'
+export {
+  imageArguments,
+  imageOptionsOf,
+  storeArguments,
+  type StoreSettings,
+  storeSettingsOf,
+  uploadArguments,
+  uploadLimitsOf,
+} from './daemon-arguments.js'
 export { markDashes, unmarkDashes } from './dash-arguments.js'
+export { exitCodeOf, type Finding, hasFailed, printFindings } from './findings.js'
 export {
   countOf,
   formatBytes,
@@ -35,16 +44,25 @@ export {
   showName,
   toJson,
 } from './output.js'
-export { exitCodeOf, type Finding, hasFailed, printFindings } from './findings.js'
-export { durationArgument } from './duration-argument.js'
-export { type RequestedAddress, listenError } from './listen-error.js'
 export { Progress, type ProgressOptions } from './progress.js'
+export {
+  readClusterSecret,
+  readRedisAccess,
+  readSecretFile,
+  readSecretOf,
+  redisAccessArguments,
+  type RedisAccessArguments,
+} from './read-credentials.js'
 export { reportError, runCommand } from './run-command.js'
-export { type DaemonLife, runDaemon } from './run-daemon.js'
-export { untilCluster } from './until-cluster.js'
-export { runProgram } from './run-program.js'
-export { readClusterSecret, readSecretFile, readSecretOf } from './read-credentials.js'
-export { readRedisAccess, redisAccessArguments, type RedisAccessArguments } from './read-redis-access.js'
+export {
+  clusterError,
+  type DaemonLife,
+  listenError,
+  type RequestedAddress,
+  runDaemon,
+  untilCluster,
+} from './run-daemon.js'
+export { type CommandOf2013, runCommandOf2013, runProgram, type WorkOf2013 } from './run-program.js'
 export {
   clusterSecretOption,
   imageOptions,
@@ -56,6 +74,3 @@ export {
   storeOptions,
   uploadOptions,
 } from './shared-options.js'
-export { storeArguments, type StoreSettings, storeSettingsOf } from './daemon-arguments.js'
-export { uploadArguments, uploadLimitsOf } from './upload-arguments.js'
-export { imageArguments, imageOptionsOf } from './image-arguments.js'

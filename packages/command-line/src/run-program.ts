@@ -1,8 +1,35 @@
-import { checkEnvironment } from './check-environment.js'
+// The entry of every program: prints the first steps, checks the environment, and starts the command.
 import { exitCodes } from './cli-error.js'
-import { type Invocation, type ProgramOfArguments, type ProgramOfCommands, usageOf } from './command.js'
-import { asTyped, printCommands, printSteps } from './first-steps.js'
+import {
+  type Invocation,
+  type ProgramOfArguments,
+  type ProgramOfCommands,
+  usageOf,
+  type Step,
+  type Command,
+  type CommandGroup,
+} from './command.js'
 import { printLine, printNote } from './output.js'
+import { runCommand } from './run-command.js'
+
+/** Secrets may contain anything. */
+const secretName = /_(?:SECRET|PASSWORD|TOKEN|KEY)$/
+
+/** npx sets this variable. A user who runs us through npx can find our commands only through npx. */
+const runByNpx = process.env['npm_lifecycle_event'] === 'npx'
+
+/** Returns the exit code, or nothing for 0. It always gets at least the arguments that are needed. */
+export type WorkOf2013 = (args: readonly string[], signal: AbortSignal) => Promise<number | void>
+
+/** It takes positional arguments only, and no options except --help and --version. */
+export interface CommandOf2013 {
+  /** The arguments in order, as the usage line shows them: <needed> or [optional]. */
+  readonly arguments: readonly string[]
+  readonly about: string
+  /** The same as for a program. The last line must be an example of this command, because --help prints it. */
+  readonly firstSteps: readonly Step[]
+  readonly load: () => Promise<WorkOf2013>
+}
 
 /**
  * Runs a program and sets the exit code of the process. Without arguments it prints the first steps, and the exit code is 1, as
@@ -39,4 +66,84 @@ function introduce(program: ProgramOfCommands | ProgramOfArguments): void {
     printSteps(firstSteps)
   }
   printNote(`\nSee: ${asTyped(`${name} --help`)}`)
+}
+
+/**
+ * Runs the command `bin` and sets the exit code of the process. If there are too few or too many arguments, it prints the usage
+ * on standard output and the exit code is 1, as in 2013.
+ */
+export async function runCommandOf2013(
+  bin: string,
+  { arguments: wanted, about, firstSteps, load }: CommandOf2013,
+  { args, version }: Invocation,
+): Promise<void> {
+  if (!checkEnvironment()) return
+  if (args[0] === '--version') {
+    printLine(version)
+    return
+  }
+  const usage = `Usage: ${bin} ${wanted.join(' ')}`
+  if (args[0] === '--help') {
+    printLine([usage, '', about, '', `Example: ${firstSteps.at(-1)?.lines.at(-1)}`].join('\n'))
+    return
+  }
+  const needed = wanted.filter((each) => each.startsWith('<')).length
+  if (args.length < needed || args.length > wanted.length) {
+    if (args.length > 0) printNote(`${needed} arguments are needed, ${args.length} are given.`)
+    printLine(usage)
+    if (args.length === 0) {
+      printNote(`${about}\n`)
+      printSteps(firstSteps)
+    }
+    process.exitCode = exitCodes.failed
+    return
+  }
+  await runCommand(async (signal) => (await load())(args, signal))
+}
+
+/**
+ * systemd and Docker treat a comment after a value in an environment file as part of the value. A daemon would then wait for a
+ * cluster at the root `/backpack # live`, or report the words of the comment as unknown arguments. Returns false, after printing
+ * the cause and setting the exit code, if a BACKPACK_* variable contains a comment.
+ */
+function checkEnvironment(): boolean {
+  const refused = Object.entries(process.env).filter(
+    ([name, value = '']) => name.startsWith('BACKPACK_') && !secretName.test(name) && hasComment(name, value),
+  )
+  if (refused.length === 0) return true
+  for (const [name] of refused) printNote(`${name}: contains a comment (#)`)
+  printNote(
+    'In an environment file, a comment after a value becomes part of it. Move it to a line of its own.',
+  )
+  process.exitCode = exitCodes.usage
+  return false
+}
+
+function hasComment(name: string, value: string): boolean {
+  if (/\s#/.test(value)) return true
+  // systemd turns `"value" # comment` into `value# comment`. A path such as `C# photos` looks the same, and among options it is quoted.
+  const mayBePath = name.endsWith('_FILE') || /["']/.test(value.split('#', 1)[0] ?? '')
+  return !mayBePath && /#\s/.test(value)
+}
+
+/**
+ * Prints help for a user who runs a program without arguments. It goes to standard error, because standard output may contain
+ * only the usage of 2013.
+ */
+function printSteps(steps: readonly Step[]): void {
+  for (const { say, lines } of steps) {
+    printNote(say)
+    for (const line of lines) printNote(`  ${asTyped(line)}`)
+  }
+}
+
+function printCommands(name: string, commands: readonly (Command | CommandGroup)[]): void {
+  const shown = commands.filter((command) => !('isRare' in command && command.isRare === true))
+  const width = Math.max(...shown.map(({ usage }) => usage.length))
+  for (const { usage, describe } of shown) printNote(`  ${name} ${usage.padEnd(width)}  ${describe}`)
+}
+
+/** Returns a shell line as the user has to type it: with npx before our commands if this program runs through npx. */
+function asTyped(line: string): string {
+  return runByNpx ? line.replace(/(^|[|&] )(?=backpack)/g, '$1npx ') : line
 }

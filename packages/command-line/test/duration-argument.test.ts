@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { durationArgument } from '../src/duration-argument.js'
+import { durationArgument } from '../src/arguments.js'
 
 test.each([
   ['90s', 90_000],

@@ -1,4 +1,4 @@
-// The command lines and help texts of the admin commands of 2013. Their code is in run-2013/.
+// The command lines and help texts of the admin commands of 2013. Their code is in run-2013.ts.
 import type { CommandOf2013, Step } from '@backpack/command-line'
 
 const cluster = ['<zk_servers>', '</zk/root>'] as const
@@ -23,48 +23,48 @@ export const commandsOf2013 = {
     arguments: [...cluster, '<queue_key>', '<redis1:port,redis2:port>'],
     about: 'Makes the maps of servers and shards, and the queue, where they are missing.',
     firstSteps: stepsOf(1),
-    load: async () => (await import('./run-2013/init.js')).runInit,
+    load: async () => (await import('./run-2013.js')).runInit,
   },
   'add-server': {
     arguments: [...cluster, '<id>', '<url>'],
     about: 'Registers a server; one that exists gets the new address.',
     firstSteps: stepsOf(2),
-    load: async () => (await import('./run-2013/add-server.js')).runAddServer,
+    load: async () => (await import('./run-2013.js')).runAddServer,
   },
   'add-shard': {
     arguments: [...cluster, '<id>', '<node,node>', '<size such as 100gb>'],
     about: 'Makes a shard, read-only until enabled; one that exists only gets new nodes.',
     firstSteps: stepsOf(3),
-    load: async () => (await import('./run-2013/add-shard.js')).runAddShard,
+    load: async () => (await import('./run-2013.js')).runAddShard,
   },
   'enable-shard': {
     arguments: [...cluster, '<id>'],
     about: 'Lets coordinators write to a shard.',
     firstSteps: stepsOf(4),
-    load: async () => (await import('./run-2013/enable-shard.js')).runEnableShard,
+    load: async () => (await import('./run-2013.js')).runEnableShard,
   },
   'disable-shard': {
     arguments: [...cluster, '<id>'],
     about: 'Keeps coordinators from writing to a shard; it can still be read.',
     firstSteps: stepsOf(4, `backpack-coordinator-disable-shard ${place} 1`),
-    load: async () => (await import('./run-2013/enable-shard.js')).runDisableShard,
+    load: async () => (await import('./run-2013.js')).runDisableShard,
   },
   'dump-shards': {
     arguments: cluster,
     about: 'Prints the shards and their nodes as JSON.',
     firstSteps: stepsOf(3, `backpack-coordinator-dump-shards ${place}`),
-    load: async () => (await import('./run-2013/dump-shards.js')).runDumpShards,
+    load: async () => (await import('./run-2013.js')).runDumpShards,
   },
   'print-stats': {
     arguments: cluster,
     about: 'Prints how full each shard is, and all of them together.',
     firstSteps: stepsOf(3, `backpack-coordinator-print-stats ${place}`),
-    load: async () => (await import('./run-2013/print-stats.js')).runPrintStats,
+    load: async () => (await import('./run-2013.js')).runPrintStats,
   },
   'set-queue': {
     arguments: [...cluster, '<key>', '<host:port,host:port>'],
     about: 'Says where the replication queue is.',
     firstSteps: stepsOf(1, `backpack-coordinator-set-queue ${place} backpack-queue 127.0.0.1:6379`),
-    load: async () => (await import('./run-2013/set-queue.js')).runSetQueue,
+    load: async () => (await import('./run-2013.js')).runSetQueue,
   },
 } as const satisfies Record<string, CommandOf2013>

@@ -16,10 +16,10 @@ import type { RedisAccess } from '@backpack/system'
 import { pino } from 'pino'
 import { Coordinator } from '../coordinator.js'
 import type { Listening, ListenOptions } from '../api/common/open-port.js'
-import { mayDo } from './may-do.js'
 import type { ServeArguments } from './serve-arguments.js'
 import { CombinedCommand } from './serve-combined.js'
 import { GatewayCommand } from './serve-gateway.js'
+import type { Shard } from '@backpack/cluster-model'
 
 export interface DaemonSettings extends ServeArguments {
   readonly clusterSecret: Secret | undefined
@@ -124,4 +124,16 @@ function warnWhenReachable(host: string, { snapshot }: Coordinator, clusterSecre
     printNote('Stores do not ask who writes to them: give both a secret with --cluster-secret-file.')
   }
   printNote('Let only your own servers through: a firewall, or a proxy that checks who asks.')
+}
+
+/**
+ * Says in words what anybody who can reach the port of the 2013 API may do. Only shards with an ACL check who the client is.
+ * Continues a sentence that begins with `whoever reaches it`.
+ */
+export function mayDo(shards: readonly Pick<Shard, 'access'>[]): string {
+  const open = shards.filter(({ access }) => access === 'open').length
+  // A cluster without shards counts as open, because its first shard will be.
+  if (open === shards.length) return 'can read, add and delete every photo'
+  if (open === 0) return 'can see what the cluster is made of; its shards ask for signatures'
+  return `can read, add and delete every photo of ${open} of ${shards.length} shards: they have no ACL`
 }

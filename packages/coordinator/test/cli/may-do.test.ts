@@ -1,6 +1,6 @@
 import type { Shard } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import { mayDo } from '../../src/cli/may-do.js'
+import { mayDo } from '../../src/cli/serve-coordinator.js'
 
 const open = { access: 'open' } as const
 const closed: Pick<Shard, 'access'> = { access: { users: new Map() } }

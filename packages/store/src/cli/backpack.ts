@@ -1,26 +1,27 @@
 // Describes `backpack` as its users see it. The work of its commands is in run/.
 import type { ProgramOfCommands } from '@backpack/command-line'
-import { backupCommand } from './commands/backup.js'
-import { checkCommand } from './commands/check.js'
-import { compactCommand } from './commands/maintenance.js'
-import { doctorCommand } from './commands/doctor.js'
-import { dumpIndexCommand } from './commands/dump-index.js'
-import { erasedCommand } from './commands/erased.js'
+import {
+  backupCommand,
+  startCommand,
+  restoreCommand,
+  takeoverCommand,
+  migrateCommand,
+} from './commands/server.js'
+import {
+  checkCommand,
+  dumpIndexCommand,
+  getCommand,
+  listCommand,
+  infoCommand,
+  volumesCommand,
+  doctorCommand,
+  erasedCommand,
+} from './commands/inspection.js'
+import { compactCommand, rebuildCommand, undeleteCommand, holdCommand } from './commands/maintenance.js'
 import { exportCommand } from './commands/export.js'
-import { getCommand } from './commands/inspection.js'
-import { holdCommand } from './commands/hold.js'
 import { importCommand } from './commands/import.js'
-import { infoCommand } from './commands/info.js'
-import { listCommand } from './commands/list.js'
-import { migrateCommand } from './commands/migrate.js'
-import { rebuildCommand } from './commands/rebuild.js'
-import { restoreCommand } from './commands/restore.js'
 import { serveCommand } from './commands/serve.js'
-import { startCommand } from './commands/server.js'
-import { takeoverCommand } from './commands/takeover.js'
-import { undeleteCommand } from './commands/undelete.js'
 import { uploadCommand } from './commands/upload.js'
-import { volumesCommand } from './commands/volumes.js'
 
 /** These run the whole server, with code from @backpack/coordinator. */
 export const serverCommands = [startCommand, backupCommand, restoreCommand, takeoverCommand, migrateCommand]

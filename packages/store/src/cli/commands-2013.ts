@@ -1,5 +1,7 @@
-// Describes the other commands of 2013, with their arguments and output. Their work is in run-2013/.
+// Describes the commands of 2013, with their arguments and output. Their work is in run-2013/.
 import type { CommandOf2013 } from '@backpack/command-line'
+import { showHost } from '@backpack/protocol'
+import { serverCommands } from './backpack.js'
 
 const redis = ['[redis host]', '[redis port]'] as const
 
@@ -23,7 +25,7 @@ export const commandsOf2013 = {
     arguments: ['<path>', ...redis],
     about: 'Prints for each volume its id, its size in bytes, and 1 when it is read-only or 0.',
     firstSteps: [{ say: 'To try it:', lines: ['backpack-add ./photos', 'backpack-list ./photos'] }],
-    load: async () => (await import('./run-2013/list.js')).list,
+    load: async () => (await import('./run-2013/directory.js')).list,
   },
   'dump-log': {
     arguments: ['<data file>'],
@@ -34,7 +36,7 @@ export const commandsOf2013 = {
         lines: ['backpack-add ./photos', 'backpack-dump-log ./photos/volumes/00000001.volume'],
       },
     ],
-    load: async () => (await import('./run-2013/dump-log.js')).dumpLog,
+    load: async () => (await import('./run-2013/directory.js')).dumpLog,
   },
   'get-file-info': {
     arguments: ['<path>', '<name>', ...redis],
@@ -49,7 +51,7 @@ export const commandsOf2013 = {
         ],
       },
     ],
-    load: async () => (await import('./run-2013/get-file-info.js')).getFileInfo,
+    load: async () => (await import('./run-2013/directory.js')).getFileInfo,
   },
   'restore-from-log': {
     arguments: ['<path>', '<data file id>', ...redis],
@@ -57,6 +59,29 @@ export const commandsOf2013 = {
     firstSteps: [
       { say: 'To try it:', lines: ['backpack-add ./photos', 'backpack-restore-from-log ./photos 1'] },
     ],
-    load: async () => (await import('./run-2013/restore-from-log.js')).restoreFromLog,
+    load: async () => (await import('./run-2013/directory.js')).restoreFromLog,
   },
 } as const satisfies Record<string, CommandOf2013>
+
+const positionalsMin = 3
+const positionalsMax = 5
+const defaultRedisPort = '6379'
+
+/**
+ * Turns `backpack <path> <listen host> <listen port> [redis host] [redis port]` into a command line of `backpack serve`, unless
+ * the first argument is the name of a command. Options of `serve` may follow. Any other command line is returned unchanged.
+ */
+export function fromArgumentsOf2013(args: readonly string[], commands: readonly string[]): string[] {
+  const firstOption = args.findIndex((each) => each.startsWith('-'))
+  const count = firstOption === -1 ? args.length : firstOption
+  const [path, host, port, redisHost, redisPort = defaultRedisPort] = args.slice(0, count)
+  if (count < positionalsMin || count > positionalsMax) return [...args]
+  if (path === undefined || host === undefined || port === undefined || commands.includes(path))
+    return [...args]
+  // `backup <directory> <target>` has three arguments too, but the last one is not a port.
+  if (!/^\d+$/.test(port) && serverCommands.some(({ usage }) => usage.startsWith(`${path} `)))
+    return [...args]
+  const served = ['serve', path, '--host', host, '--port', port]
+  const redis = redisHost === undefined ? [] : ['--redis', `${showHost(redisHost)}:${redisPort}`]
+  return [...served, ...redis, ...args.slice(count)]
+}

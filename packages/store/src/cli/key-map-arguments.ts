@@ -1,12 +1,13 @@
-// Reads the options --redis, --redis-prefix, and those for logging in there.
+// Reads the options that say where a store and its key map are: --url, --redis, --redis-prefix, and those for logging in there.
 import {
   readRedisAccess,
   redisAccessArguments,
   type RedisAccessArguments,
   usageError,
+  urlArgument,
 } from '@backpack/command-line'
-import * as z from 'zod'
 import type { StoreOptions } from '../engine/options.js'
+import * as z from 'zod'
 
 const defaultRedisPort = 6379
 /** host, host:port, [IPv6] or [IPv6]:port */
@@ -54,3 +55,9 @@ export function refuseAccessAlone(
   const isGiven = [redisUser, redisPasswordFile, redisTls, redisCaFile].some((each) => each !== undefined)
   if (redis === undefined && isGiven) throw usageError('redis: is missing, but there are options for it')
 }
+
+/** The address of a running store: http://host:port/ */
+export const storeUrlArgument = urlArgument.refine(
+  ({ pathname, search }) => pathname === '/' && search === '',
+  'must be that of a store, without a path',
+)

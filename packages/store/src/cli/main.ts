@@ -1,8 +1,7 @@
 // The files in bin/ call these functions.
 import { runCommandOf2013, runProgram } from '@backpack/command-line'
 import { backpack, serverCommands } from './backpack.js'
-import { commandsOf2013 } from './commands-2013.js'
-import { fromArgumentsOf2013 } from './serve-2013.js'
+import { commandsOf2013, fromArgumentsOf2013 } from './commands-2013.js'
 
 /** Runs `backpack` with `argv` (as process.argv) and sets the exit code. */
 export function runBackpack(argv: readonly string[], version: string): Promise<void> {

@@ -1,5 +1,6 @@
 // Opens a store for a command. Warnings go to standard error, and a slow open shows its progress.
-import { printNote, Progress } from '@backpack/command-line'
+import fs from 'node:fs'
+import { printNote, Progress, CliError } from '@backpack/command-line'
 import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'
 import type { DaemonLog } from '@backpack/system'
@@ -10,6 +11,8 @@ export const noteLog: DaemonLog = {
   warn: (details, message) => printNote(`Warning: ${message} ${showDetails(details)}`),
   error: (details, message) => printNote(`Error: ${message} ${showDetails(details)}`),
 }
+
+const dataFile2013 = /^data_\d+$/
 
 /** Returns the details as JSON. An error becomes its message, because JSON would leave the message out. */
 function showDetails(details: object): string {
@@ -41,4 +44,19 @@ async function open(options: StoreOptions, quiet: boolean): Promise<Store> {
   } finally {
     progress.stop()
   }
+}
+
+/**
+ * Prevents an empty new store in a directory that is full of photos of the 2013 store. Throws CliError if the directory has data
+ * files of the 2013 store, but no store of this version.
+ */
+export function refuseDirectoryOf2013(directory: string): void {
+  const names = fs.existsSync(directory) ? fs.readdirSync(directory) : []
+  if (names.includes('store.json') || !names.some((name) => dataFile2013.test(name))) return
+  throw new CliError(
+    `${directory} holds data of the 2013 backpack, which this version reads only to import it.`,
+    {
+      advice: `backpack import <new directory> --from-2013 ${directory} --redis host:port`,
+    },
+  )
 }

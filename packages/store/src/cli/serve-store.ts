@@ -8,15 +8,17 @@ import {
   printNote,
   runDaemon,
   uploadLimitsOf,
+  CliError,
 } from '@backpack/command-line'
 import { isReachable, type Secret } from '@backpack/protocol'
 import { type Logger, pino } from 'pino'
 import { type Daemon, type DaemonOptions, startDaemon } from '../http/start-daemon.js'
 import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'
-import { refuseDirectoryOf2013 } from './refuse-directory-2013.js'
-import { refuseTakenOver } from './refuse-taken-over.js'
-import { tryIt } from './try-it.js'
+import { refuseDirectoryOf2013 } from './open-store.js'
+import { isRetiredSecret, readModelCopy } from '@backpack/store-client'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 
 export interface DaemonSettings {
   readonly directory: string
@@ -31,6 +33,15 @@ export interface DaemonSettings {
   readonly refuseUnsignedReads: boolean
   readonly uploadSilence?: number | undefined
   readonly uploadRate?: number | undefined
+}
+
+export interface TriedStore {
+  /** With a slash at the end. */
+  readonly url: string
+  readonly hasSecret: boolean
+  /** Undefined if the secret comes from the environment. */
+  readonly clusterSecretFile: string | undefined
+  readonly refuseUnsignedReads: boolean
 }
 
 /**
@@ -118,4 +129,47 @@ function reportAccess(settings: DaemonSettings, log: Logger): void {
   printNote(`Warning: whoever reaches ${host} on this port can ${anything} every blob.`)
   printNote('Set a secret with --cluster-secret-file, and let only your own servers through:')
   printNote('a firewall, or a proxy that checks who asks.')
+}
+
+/**
+ * After a takeover, the replaced server must not reach a store again through an old `backpack serve` unit. The exit code is that
+ * of a wrong command line, so that systemd does not retry.
+ */
+async function refuseTakenOver(directory: string, clusterSecret: Secret | undefined): Promise<void> {
+  const has = (file: string) => existsSync(join(directory, file))
+  if (!has('model.json')) return
+  if (has('cluster.json') && !has('migrated.json')) {
+    throw new CliError(`${directory} is the data directory of a server since \`backpack takeover\`.`, {
+      advice: `Disable this service, and run: backpack start ${directory}`,
+      exitCode: exitCodes.usage,
+    })
+  }
+  // A file that cannot be read must not keep the photos from being served. /-/model reports it.
+  const copy = await readModelCopy(directory).catch(() => undefined)
+  if (typeof copy === 'object' && clusterSecret !== undefined && isRetiredSecret(clusterSecret, copy)) {
+    throw new CliError('This cluster secret belongs to a server that was replaced by `backpack takeover`.', {
+      advice: 'Use only the file cluster-secret from the data directory of the new server.',
+      exitCode: exitCodes.usage,
+    })
+  }
+}
+
+/** Makes a line with which a user can try a new store. Pasted into a shell, it stores a text and shows it. */
+export function tryIt({ url, hasSecret, clusterSecretFile, refuseUnsignedReads }: TriedStore): string {
+  const blob = `'${url}hello.txt'`
+  if (!hasSecret) {
+    const put = `curl -X PUT --data 'hello' ${blob}`
+    // This store serves only signed links, and only a gateway makes them. So there is no line to read the text.
+    return refuseUnsignedReads ? `Try it: ${put}` : `Try it: ${put} && curl ${blob}`
+  }
+  const where = clusterSecretFile === undefined ? ' where BACKPACK_CLUSTER_SECRET is set' : ''
+  const secret = clusterSecretFile === undefined ? '' : ` --cluster-secret-file ${quoted(clusterSecretFile)}`
+  const options = `--url '${url}'${secret}`
+  const put = `echo hello | backpack upload - --name hello.txt ${options}`
+  const get = refuseUnsignedReads ? `backpack get hello.txt ${options}` : `curl ${blob}`
+  return `Try it${where}: ${put} && ${get}`
+}
+
+function quoted(path: string): string {
+  return `'${path.replaceAll("'", `'\\''`)}'`
 }

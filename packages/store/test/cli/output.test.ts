@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { blobAddress, rawAddress, showAddress } from '@backpack/transfer'
 import { redisAddressArgument } from '../../src/cli/key-map-arguments.js'
-import { fromArgumentsOf2013 } from '../../src/cli/serve-2013.js'
+import { fromArgumentsOf2013 } from '../../src/cli/commands-2013.js'
 
 test('a name keeps its slashes in an address and nothing else; a 2013 target stays raw', () => {
   const base = new URL('http://[::1]:80/photos')

@@ -1,7 +1,7 @@
 // The sample command that a store prints at its start works when it is pasted.
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { tryIt } from '../../src/cli/try-it.js'
+import { tryIt } from '../../src/cli/serve-store.js'
 
 const url = 'http://127.0.0.1:10001/'
 const open = { url, hasSecret: false, clusterSecretFile: undefined, refuseUnsignedReads: false }

@@ -1,18 +1,17 @@
 // @module-tag openssl
 // @module-tag redis
+import type { Finding } from '@backpack/command-line'
 import { startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { checkSync } from '../../src/cli/doctor/check-sync.js'
-import type { Finding } from '../../src/cli/doctor/finding.js'
-import { lookAtPlace } from '../../src/cli/doctor/survey-directory.js'
-import { surveyPhotos } from '../../src/cli/doctor/survey-photos.js'
+import { checkSync } from '../../src/cli/doctor/disk-checks.js'
+import { lookAtPlace, surveyPhotos } from '../../src/cli/doctor/survey-directory.js'
 import { backpack, startServe } from '../cli/backpack.js'
 import { fillStore } from '../helpers/filled-store.js'
 import { openStore } from '../helpers/open-store.js'
 import { startRedis } from '../helpers/redis-server.js'
+import fs from 'node:fs'
 
 const isRoot = process.getuid?.() === 0
 

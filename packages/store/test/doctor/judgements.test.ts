@@ -1,12 +1,8 @@
 // How the doctor rates each measurement. The measurements themselves come from real machines in doctor.slow.test.ts.
 // @module-tag linux
 import { expect, test } from 'vitest'
-import { judgeClock } from '../../src/cli/doctor/check-clock.js'
-import { judgeInodes } from '../../src/cli/doctor/check-inodes.js'
-import { judgeMemory } from '../../src/cli/doctor/machine-checks.js'
-import { judgeOpenFiles } from '../../src/cli/doctor/check-open-files.js'
-import { judgeSpace } from '../../src/cli/doctor/disk-checks.js'
-import { judgeSync } from '../../src/cli/doctor/check-sync.js'
+import { judgeClock, judgeMemory, judgeOpenFiles } from '../../src/cli/doctor/machine-checks.js'
+import { judgeInodes, judgeSpace, judgeSync } from '../../src/cli/doctor/disk-checks.js'
 
 const gibibyte = 1024 ** 3
 

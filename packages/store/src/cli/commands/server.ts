@@ -1,11 +1,16 @@
+// The commands of the whole server. Their work is in @backpack/coordinator.
 import {
   type Command,
   imageOptions,
   logLevelOption,
   storeOptions,
   uploadOptions,
+  jsonOption,
+  quietOption,
+  redisAccessOptions,
+  type Work,
 } from '@backpack/command-line'
-import { loadServerCommand } from '../server-command.js'
+import { importPackage } from '@backpack/system'
 
 export const startCommand: Command = {
   usage: 'start [directory]',
@@ -73,4 +78,136 @@ export const startCommand: Command = {
     'first start creates the bucket photos otherwise.',
   ].join('\n'),
   load: () => loadServerCommand('start'),
+}
+
+export const backupCommand: Command = {
+  usage: 'backup <directory> <target>',
+  describe: 'Back up the photos, buckets and keys of a server',
+  isRare: true,
+  positionals: {
+    directory: { type: 'string', describe: 'The data directory of `backpack start`; the server may run' },
+    target: {
+      type: 'string',
+      describe: 'A new or empty directory, or the previous backup of this server; its parent must exist',
+    },
+  },
+  options: {
+    verify: {
+      type: 'boolean',
+      default: false,
+      describe: 'Reread all of the source and the backup, and replace damaged files of the backup',
+    },
+    wait: {
+      type: 'string',
+      default: '30s',
+      describe: 'How long to wait for a local copy to catch up with the other copies',
+    },
+    force: {
+      type: 'boolean',
+      default: false,
+      describe: 'Replace the previous backup even if the source is incomplete, damaged or older',
+    },
+    ...jsonOption,
+    ...quietOption,
+  },
+  examples: [
+    ['$0 backup ./data /backup/photos', 'Copy what is new or changed since the last run'],
+    ['$0 backup ./data /backup/photos --verify', 'Also check everything that was copied earlier'],
+  ],
+  epilogue:
+    'The backup has everything that was acknowledged before the command began. It contains the secret keys.\nExit code 0: done. 1: failed or refused; the previous backup is unchanged. 3: done, but damage or missing data was found.',
+  load: () => loadServerCommand('backup'),
+}
+
+export const restoreCommand: Command = {
+  usage: 'restore <backup> <directory>',
+  describe: 'Make a new data directory from a backup',
+  isRare: true,
+  positionals: {
+    backup: { type: 'string', describe: 'The target of `backpack backup`; it is only read' },
+    directory: { type: 'string', describe: 'A new or empty directory; its parent must exist' },
+  },
+  options: {
+    'skip-damaged': {
+      type: 'boolean',
+      default: false,
+      describe: 'If files of the backup are damaged or missing, restore the photos that are intact',
+    },
+    ...jsonOption,
+    ...quietOption,
+  },
+  examples: [['$0 restore /backup/photos ./restored', 'Then serve it with `backpack start ./restored`']],
+  epilogue:
+    "The new directory has one copy of every photo, the buckets and the keys. It refers to none of the original's disks or replicas.\nExit code 0: done. 1: failed or refused. 3: done, but photos may be missing.",
+  load: () => loadServerCommand('restore'),
+}
+
+export const takeoverCommand: Command = {
+  usage: 'takeover <directory>',
+  describe: 'Turn a replica or a disk of a lost server into the server',
+  isRare: true,
+  positionals: {
+    directory: {
+      type: 'string',
+      describe: 'The directory of the stopped `backpack serve`, or one of --disk',
+    },
+  },
+  options: {
+    'dry-run': {
+      type: 'boolean',
+      default: false,
+      describe: 'Only check the copy and print its time; the store may be running',
+    },
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 takeover /var/lib/backpack', 'Then: backpack start /var/lib/backpack'],
+    ['$0 takeover /var/lib/backpack --dry-run', 'Could this replica take over?'],
+  ],
+  epilogue:
+    'Buckets, keys, URLs and ETags stay. The old server and its cluster secret are refused from then on.',
+  load: () => loadServerCommand('takeover'),
+}
+
+export const migrateCommand: Command = {
+  usage: 'migrate <directory>',
+  describe: 'Move a stopped server to ZooKeeper and Redis',
+  isRare: true,
+  positionals: { directory: { type: 'string', describe: 'The data directory of `backpack start`' } },
+  options: {
+    zookeeper: { type: 'string', describe: 'The ZooKeeper servers: host:port,host:port' },
+    root: { type: 'string', default: '/backpack', describe: 'Where in ZooKeeper the model goes' },
+    redis: { type: 'string', describe: 'The Redis servers of the queue: host:port,host:port' },
+    'queue-key': { type: 'string', default: 'backpack-queue', describe: 'The prefix of the keys in Redis' },
+    store: {
+      type: 'string',
+      describe: 'Where `backpack serve` will serve a local store: URL, or ID=URL for each of several',
+    },
+    ...redisAccessOptions,
+    'dry-run': { type: 'boolean', default: false, describe: 'Check everything, and move nothing' },
+    ...jsonOption,
+  },
+  examples: [
+    [
+      '$0 migrate ./data --zookeeper one:2181 --redis one:6379 --store http://one:10001',
+      'With one local store',
+    ],
+    [
+      '$0 migrate ./data --zookeeper one:2181 --redis one:6379 --store 1=http://one:10001 --store 2=http://one:10002',
+      'With two disks',
+    ],
+  ],
+  epilogue:
+    'No photo moves; buckets, keys, URLs and ETags stay. It prints the commands to run next, and can be repeated.',
+  load: () => loadServerCommand('migrate'),
+}
+
+interface ServerModule {
+  loadCommand(name: string): Promise<Work>
+}
+
+/** Loads a command whose code is in @backpack/coordinator. Throws PACKAGE_MISSING. */
+async function loadServerCommand(name: string): Promise<Work> {
+  const from = ['store', import.meta.url] as const
+  return (await importPackage<ServerModule>({ from, name: 'coordinator', entry: 'server' })).loadCommand(name)
 }

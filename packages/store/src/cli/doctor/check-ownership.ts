@@ -1,9 +1,9 @@
 // Whether the user who runs this can use the directory, and whether all files in it belong to the same user.
+import type { Finding } from '@backpack/command-line'
 import { constants, type Stats } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { refuseForeignFiles } from '../../engine/new-directory.js'
-import type { Finding } from './finding.js'
 import type { Place } from './survey-directory.js'
 
 const check = 'permissions'

@@ -1,9 +1,9 @@
 // Whether a Redis keeps the locations of the photos: when its memory is full, and when it restarts.
+import type { Finding } from '@backpack/command-line'
 import { evictionPolicyOf } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import { RedisConnection } from '../../engine/key-map/redis-connection.js'
 import type { RedisOptions } from '../../engine/options.js'
-import type { Finding } from './finding.js'
 
 const fullRatio = 0.8
 

@@ -3,9 +3,15 @@ import fs from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { DirectoryLock } from '../../engine/disk/directory-lock.js'
 import { volumesDirectory } from '../../engine/recovery/open-directory.js'
+import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
+import { IndexCursor } from '../../engine/volume/index-format.js'
+import { IndexLogReader } from '../../engine/volume/index-log-reader.js'
 
 const volumeFile = /^\d{8}\.volume$/
 const indexFile = /^\d{8}\.index$/
+
+/** New blobs go to four volumes at a time: one for small blobs and three for large ones. */
+const logsRead = 4
 
 export interface FileOfStore {
   readonly path: string
@@ -24,6 +30,16 @@ export interface Place {
   readonly ownerPid: number | undefined
   readonly volumes: readonly FileOfStore[]
   readonly indexLogs: readonly FileOfStore[]
+}
+
+export interface PhotoSurvey {
+  /**
+   * Includes those that were deleted or overwritten. If there are more logs than are read, the rest is estimated from the sizes of the
+   * others.
+   */
+  readonly photos: number
+  /** Undefined if there are none. */
+  readonly newestAtMs: number | undefined
 }
 
 /** Leaves out what it may not read: checkOwnership() reports that. */
@@ -71,4 +87,42 @@ async function filesIn(folder: string): Promise<FileOfStore[]> {
     if (found?.isFile() === true) files.push({ path, sizeBytes: found.size, changedAtMs: found.mtimeMs })
   }
   return files
+}
+
+/**
+ * How many photos a store has, and when the newest one was stored. It reads only the index logs that changed last, because all
+ * of them can have many gigabytes.
+ */
+export async function surveyPhotos({ indexLogs }: Pick<Place, 'indexLogs'>): Promise<PhotoSurvey> {
+  const newestFirst = [...indexLogs].sort((one, other) => other.changedAtMs - one.changedAtMs)
+  const read = newestFirst.slice(0, logsRead)
+  let records = 0
+  let newestAtMs = 0
+  for (const log of read) {
+    await forEachRecord(log, (cursor) => {
+      if (cursor.damage) return
+      records++
+      newestAtMs = Math.max(newestAtMs, cursor.versionMs)
+    })
+  }
+  const scale = records === 0 ? 0 : bytesOf(indexLogs) / bytesOf(read)
+  return { photos: Math.ceil(records * scale), newestAtMs: records === 0 ? undefined : newestAtMs }
+}
+
+async function forEachRecord({ path }: FileOfStore, visit: (cursor: IndexCursor) => void): Promise<void> {
+  const file = await nodeDiskFiles.open(path, 'r').catch(() => undefined)
+  if (file === undefined) return
+  try {
+    const reader = await IndexLogReader.open(file)
+    const cursor = new IndexCursor()
+    for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
+      cursor.visitAll(chunk, visit)
+    }
+  } finally {
+    await file.close()
+  }
+}
+
+function bytesOf(files: readonly FileOfStore[]): number {
+  return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
 }

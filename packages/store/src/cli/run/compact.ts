@@ -7,14 +7,18 @@ import {
   sizeArgument,
   usageError,
   wholeNumberArgument,
+  countOf,
+  formatBytes,
+  printJson,
+  printLine,
+  printNote,
 } from '@backpack/command-line'
-import * as z from 'zod'
 import type { CompactedVolume, CompactOptions, CompactResult } from '../../maintenance/compact/compactor.js'
 import { compactThrough } from '../compact-through.js'
-import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
+import { keyMapArguments, keyMapOf, storeUrlArgument } from '../key-map-arguments.js'
 import { openStopped } from '../open-stopped.js'
-import { reportCompaction } from '../report-compaction.js'
-import { storeUrlArgument } from '../store-url-argument.js'
+import { garbageOf } from '../../maintenance/compact/plan-compaction.js'
+import * as z from 'zod'
 
 const schema = z.object({
   directory: pathArgument.optional(),
@@ -35,6 +39,14 @@ type CompactArguments = z.output<typeof schema>
 
 type Compact = (options: CompactOptions) => Promise<CompactResult>
 
+interface CompactionReport {
+  readonly volumes: readonly CompactedVolume[]
+  /** Includes what moved out of a volume that was not finished. */
+  readonly movedBytes: number
+  readonly sizesBytes: number | undefined
+  readonly interrupted: boolean
+}
+
 export async function runCompact(given: unknown, signal: AbortSignal): Promise<number | void> {
   const args = parseArguments(schema, given)
   const { directory, url, clusterSecretFile } = args
@@ -49,12 +61,8 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
   if (clusterSecretFile !== undefined) throw usageError('cluster-secret-file: only with --url')
   const { quiet, json } = args
   const keyMap = await keyMapOf(args)
-  const store = await openStopped(directory, { verb: 'compact', quiet: quiet || json, keyMap })
-  try {
-    return await compactAndReport((options) => store.compact(options), args, signal)
-  } finally {
-    await store.close()
-  }
+  await using store = await openStopped(directory, { verb: 'compact', quiet: quiet || json, keyMap })
+  return await compactAndReport((options) => store.compact(options), args, signal)
 }
 
 /** Returns the exit code, or undefined if the compaction was interrupted. */
@@ -97,4 +105,71 @@ async function compactAndReport(
     ({ outcome, damagedNeedles }) => (outcome === 'removed' && damagedNeedles === 0) || outcome === 'planned',
   )
   return isDone ? exitCodes.done : exitCodes.failed
+}
+
+/** Reports what a compaction did: a line for each volume, and a summary. */
+function reportCompaction(
+  { volumes, movedBytes, sizesBytes, interrupted }: CompactionReport,
+  {
+    dryRun,
+    minGarbage,
+    json,
+    url,
+  }: { dryRun: boolean; minGarbage: number; json: boolean; url?: URL | undefined },
+): void {
+  const removed = volumes.filter(({ outcome }) => outcome === 'removed')
+  const regainedBytes = sumOf(removed, garbageOf)
+  if (json) {
+    printJson({ volumes, regainedBytes, movedBytes, sizesBytes, interrupted })
+    return
+  }
+  for (const volume of volumes) printLine(`volume ${volume.volumeId}: ${describe(volume)}`)
+  if (interrupted) {
+    printLine(`${formatBytes(regainedBytes)} came back, ${formatBytes(movedBytes)} moved.`)
+    printNote('Interrupted. What has moved stays moved. Run the same command again to go on.')
+  } else if (volumes.length === 0) {
+    if (sizesBytes === undefined)
+      printLine(`Nothing to do: no volume has ${minGarbage} % of deleted and overwritten blobs.`)
+  } else if (dryRun) {
+    printLine(`${formatBytes(sumOf(volumes, garbageOf))} would come back.`)
+  } else {
+    printLine(`${formatBytes(regainedBytes)} came back, ${formatBytes(movedBytes)} moved.`)
+    if (url !== undefined && regainedBytes > 0) {
+      printNote('The disk has them after the grace time of the store, usually a minute.')
+    }
+  }
+  if (sizesBytes !== undefined)
+    printLine(`${formatBytes(sizesBytes)} of kept sizes ${dryRun ? 'would come' : 'came'} back.`)
+  if (volumes.some(({ outcome }) => outcome === 'damaged')) {
+    printNote(
+      '`backpack check` names what is damaged. Store it again or let a replica heal it, then compact again.',
+    )
+  } else if (volumes.some(({ damagedNeedles }) => damagedNeedles > 0)) {
+    printNote('`backpack check` names what is damaged. Store it again or let a replica heal it.')
+  }
+}
+
+function describe(volume: CompactedVolume): string {
+  const { outcome, liveBytes, keptBytes, movedBytes, damagedNeedles, lackingBytes } = volume
+  const garbage = formatBytes(garbageOf(volume))
+  switch (outcome) {
+    case 'removed': {
+      const damage = damagedNeedles > 0 ? `, with ${countOf(damagedNeedles, 'damaged blob')}` : ''
+      return `${garbage} came back, ${formatBytes(movedBytes)} moved${damage}`
+    }
+    case 'planned': {
+      const lacking = lackingBytes > 0 ? `; the disk lacks ${formatBytes(lackingBytes)} of room for that` : ''
+      return `${garbage} would come back, ${formatBytes(liveBytes + keptBytes)} would move${lacking}`
+    }
+    case 'damaged': {
+      const what = damagedNeedles > 0 ? countOf(damagedNeedles, 'damaged blob') : 'damage'
+      return `stays because of ${what}, ${formatBytes(movedBytes)} moved`
+    }
+    case 'no-room':
+      return `stays, because the disk lacks ${formatBytes(lackingBytes)} of room to move ${formatBytes(liveBytes + keptBytes)}`
+  }
+}
+
+function sumOf(volumes: readonly CompactedVolume[], bytesOf: (volume: CompactedVolume) => number): number {
+  return volumes.reduce((sum, volume) => sum + bytesOf(volume), 0)
 }

@@ -1,15 +1,20 @@
 import {
   exitCodeOf,
+  type Finding,
   hasFailed,
   parseArguments,
   pathArgument,
-  printJson,
   printFindings,
+  printJson,
   sizeArgument,
 } from '@backpack/command-line'
-import * as z from 'zod'
-import { examine } from '../doctor/examine.js'
 import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
+import { resolveOptions, type StoreOptions } from '../../engine/options.js'
+import { judgeClock, checkMemory, checkOpenFiles } from '../doctor/machine-checks.js'
+import { checkInodes, checkSpace, checkSync } from '../doctor/disk-checks.js'
+import { checkOwnership } from '../doctor/check-ownership.js'
+import { lookAtPlace, surveyPhotos } from '../doctor/survey-directory.js'
+import * as z from 'zod'
 
 const schema = z.object({
   directory: pathArgument,
@@ -24,4 +29,38 @@ export async function runDoctor(given: unknown): Promise<number> {
   if (json) printJson({ directory, ok: !hasFailed(findings), findings })
   else printFindings(findings)
   return exitCodeOf(findings)
+}
+
+/**
+ * Runs all checks that decide whether a store can run in a directory. It needs no lock, and changes nothing there. Takes the
+ * options with which the store is opened. Throws INVALID_OPTIONS.
+ */
+async function examine(given: Pick<StoreOptions, 'path' | 'keyMap' | 'reserveBytes'>): Promise<Finding[]> {
+  const options = resolveOptions(given)
+  const { path, keyMap, volumeBytesMax, reserveBytes } = options
+  const place = await lookAtPlace(path)
+  const { photos, newestAtMs } = await surveyPhotos(place)
+  const isInRedis = keyMap.kind === 'redis'
+  const findings = [
+    await runCheck('permissions', () => checkOwnership(place)),
+    await runCheck('sync', () => checkSync(place)),
+    await runCheck('space', () => checkSpace(place, { reserveBytes, volumeBytesMax })),
+    await runCheck('inodes', () => checkInodes(place, volumeBytesMax)),
+    await runCheck('open files', () => checkOpenFiles(place, volumeBytesMax)),
+    await runCheck('memory', () => checkMemory(place, { photos, buffers: options, isInRedis })),
+    judgeClock({ nowMs: Date.now(), newestAtMs }),
+  ]
+  if (!isInRedis) return findings
+  // The Redis client is loaded only if it is used.
+  const { checkRedis } = await import('../doctor/check-redis.js')
+  return [...findings, ...(await checkRedis(keyMap.redis))]
+}
+
+/** A check that cannot be completed must not suppress the other findings. */
+async function runCheck(check: string, run: () => Promise<Finding>): Promise<Finding> {
+  try {
+    return await run()
+  } catch (error) {
+    return { check, state: 'warn', says: `This could not be found out: ${(error as Error).message}` }
+  }
 }

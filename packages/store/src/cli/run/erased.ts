@@ -10,10 +10,10 @@ import {
   Progress,
   showName,
 } from '@backpack/command-line'
-import * as z from 'zod'
 import { findName, type NameOnDisk, type NeedleOnDisk } from '../../maintenance/erase/find-name.js'
 import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
-import { spellingsOf } from '../spellings.js'
+import { encodeName } from '../../engine/volume/blob-name.js'
+import * as z from 'zod'
 
 const schema = z.object({ directory: pathArgument, name: z.string(), json: z.boolean() })
 
@@ -101,4 +101,31 @@ function adviceFor(old: readonly NeedleOnDisk[]): string {
   return latestMs > Date.now()
     ? `${what} The store overwrites them until ${latest}, if it runs.`
     : `${what} The store had to overwrite them until ${latest}. If it has run since then, its log says why it could not.`
+}
+
+/**
+ * People know a blob by its URL, and type its name on another system than the one that stored it. Returns the names that
+ * somebody may mean: as given, percent-decoded as in a URL, and with composed or decomposed accents. The first is the name as
+ * given. Throws NAME_INVALID and NAME_TOO_LONG.
+ */
+function spellingsOf(name: string): Buffer[] {
+  const plain = [name, decoded(name)].flatMap((text) => [text, text.replace(/^\//, '')])
+  const others = plain.flatMap((text) => [text, text.normalize('NFC'), text.normalize('NFD')])
+  return [encodeName(name), ...[...new Set(others)].filter((other) => other !== name).flatMap(encodedIfValid)]
+}
+
+function decoded(name: string): string {
+  try {
+    return decodeURIComponent(name)
+  } catch {
+    return name
+  }
+}
+
+function encodedIfValid(name: string): Buffer[] {
+  try {
+    return [encodeName(name)]
+  } catch {
+    return []
+  }
 }

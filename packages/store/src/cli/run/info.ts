@@ -19,14 +19,10 @@ const schema = z.object({ directory: pathArgument, name: z.string(), json: z.boo
 
 export async function runInfo(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { directory, name, json } = parseArguments(schema, given)
-  const store = await openReadOnly(directory, { quiet: json })
-  try {
-    const blob = await verifyBlob(store, name, signal)
-    if (json) printJson({ ...blob, verified: true })
-    else printFacts(blob)
-  } finally {
-    await store.close()
-  }
+  await using store = await openReadOnly(directory, { quiet: json })
+  const blob = await verifyBlob(store, name, signal)
+  if (json) printJson({ ...blob, verified: true })
+  else printFacts(blob)
 }
 
 /** Reads all data, so that a description is only returned for an intact blob. Throws BLOB_DAMAGED. */

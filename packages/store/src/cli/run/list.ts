@@ -1,5 +1,6 @@
 import {
   formatBytes,
+  formatTime,
   parseArguments,
   pathArgument,
   printLines,
@@ -15,7 +16,7 @@ import type { ScanEntry } from '../../engine/scan.js'
 import type { Store } from '../../store.js'
 import { describeBlob } from '../describe-blob.js'
 import { openReadOnly } from '../open-store.js'
-import { storeUrlArgument } from '../store-url-argument.js'
+import { storeUrlArgument } from '../key-map-arguments.js'
 
 const sizeWidth = 9
 const timeWidth = 22
@@ -44,14 +45,10 @@ export async function runList(given: unknown, signal: AbortSignal): Promise<numb
   if (directory === undefined) throw usageError('give a data directory, or --url for a store that runs')
   if (after !== undefined && !cursor.test(after))
     throw usageError('after: must be the cursor of an entry that --json printed, such as 1:4096')
-  const store = await openReadOnly(directory, { quiet: quiet || json })
-  try {
-    const showJson = headers ? (entry: ScanEntry) => wholeJsonLine(store, entry) : jsonLine
-    const show = json ? showJson : ({ info }: ScanEntry) => (long ? longLine : plainLine)(info)
-    await printLines(lines(store, after, show), signal)
-  } finally {
-    await store.close()
-  }
+  await using store = await openReadOnly(directory, { quiet: quiet || json })
+  const showJson = headers ? (entry: ScanEntry) => wholeJsonLine(store, entry) : jsonLine
+  const show = json ? showJson : ({ info }: ScanEntry) => (long ? longLine : plainLine)(info)
+  await printLines(lines(store, after, show), signal)
 }
 
 async function listByName(args: z.output<typeof schema>, signal: AbortSignal): Promise<void> {
@@ -110,6 +107,5 @@ function jsonLine({ info, cursor }: ScanEntry): string {
 
 function longLine(entry: ListEntry): string {
   if ('prefix' in entry) return `${' '.repeat(sizeWidth + timeWidth)}  ${plainLine(entry)}`
-  const time = new Date(entry.modifiedAtMs).toISOString().slice(0, 19)
-  return `${formatBytes(entry.sizeBytes).padStart(sizeWidth)}  ${time}Z  ${plainLine(entry)}`
+  return `${formatBytes(entry.sizeBytes).padStart(sizeWidth)}  ${formatTime(entry.modifiedAtMs)}  ${plainLine(entry)}`
 }

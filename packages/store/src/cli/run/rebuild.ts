@@ -24,15 +24,8 @@ const volumeFile = /^\d{8}\.volume$/
 
 const schema = z.object({ directory: pathArgument, json: z.boolean(), quiet: z.boolean() })
 
-export function runRebuild(given: unknown, signal: AbortSignal): Promise<number | void> {
+export async function runRebuild(given: unknown, signal: AbortSignal): Promise<number> {
   const { directory, json, quiet } = parseArguments(schema, given)
-  return rebuild(directory, { json, quiet, signal })
-}
-
-async function rebuild(
-  directory: string,
-  { json, quiet, signal }: { json: boolean; quiet: boolean; signal: AbortSignal },
-): Promise<number> {
   await readIdentity(directory, { files: nodeDiskFiles, writable: false, log: noteLog })
   const lock = DirectoryLock.take(directory)
   try {

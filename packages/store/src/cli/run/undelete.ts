@@ -11,17 +11,16 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { versionPattern } from '@backpack/protocol'
-import * as z from 'zod'
 import type { BlobInfo } from '../../engine/blob/blob-info.js'
 import { defaultUrl } from '@backpack/transfer'
 import type { DeletedVersions } from '../../maintenance/undelete/deleted-versions.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'
 import { describeBlob } from '../describe-blob.js'
-import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
+import { keyMapArguments, keyMapOf, storeUrlArgument } from '../key-map-arguments.js'
 import { openStopped } from '../open-stopped.js'
 import { openReadOnly } from '../open-store.js'
-import { storeUrlArgument } from '../store-url-argument.js'
 import { listThrough, undeleteThrough } from '../undelete-through.js'
+import * as z from 'zod'
 
 const schema = z.object({
   name: z.string().min(1, 'must not be empty'),

@@ -3,6 +3,7 @@ import {
   formatBytes,
   formatCount,
   formatTable,
+  formatTime,
   parseArguments,
   pathArgument,
   printJson,
@@ -19,25 +20,21 @@ const schema = z.object({ directory: pathArgument, json: z.boolean() })
 
 export async function runVolumes(given: unknown): Promise<number | void> {
   const { directory, json } = parseArguments(schema, given)
-  const store = await openReadOnly(directory, { quiet: json })
-  try {
-    const { volumes, usedBytes, lastCompaction, damagedBlobs } = await store.stats({ measured: true })
-    if (json) {
-      printJson(volumes)
-      return
-    }
-    const rows = volumes.map(describeRow)
-    const headings = [
-      ...['>volume', '>size', '>index', 'state', '>damaged regions', '>damaged'],
-      ...['>live', '>garbage', '>tombstones', '>format'],
-    ]
-    for (const line of formatTable(headings, rows)) printLine(line)
-    printLine(`${countOf(volumes.length, 'volume')}, ${formatBytes(usedBytes)} with their index logs`)
-    if (damagedBlobs.count > 0) printLine(describeDamage(damagedBlobs))
-    if (lastCompaction !== undefined) printLine(describeCompaction(lastCompaction))
-  } finally {
-    await store.close()
+  await using store = await openReadOnly(directory, { quiet: json })
+  const { volumes, usedBytes, lastCompaction, damagedBlobs } = await store.stats({ measured: true })
+  if (json) {
+    printJson(volumes)
+    return
   }
+  const rows = volumes.map(describeRow)
+  const headings = [
+    ...['>volume', '>size', '>index', 'state', '>damaged regions', '>damaged'],
+    ...['>live', '>garbage', '>tombstones', '>format'],
+  ]
+  for (const line of formatTable(headings, rows)) printLine(line)
+  printLine(`${countOf(volumes.length, 'volume')}, ${formatBytes(usedBytes)} with their index logs`)
+  if (damagedBlobs.count > 0) printLine(describeDamage(damagedBlobs))
+  if (lastCompaction !== undefined) printLine(describeCompaction(lastCompaction))
 }
 
 function describeDamage({ count, names }: DamagedBlobs): string {
@@ -51,10 +48,9 @@ function describeCompaction({
   regainedBytes,
   removedVolumes,
 }: LastCompaction): string {
-  const time = new Date(endedAtMs).toISOString().slice(0, 19)
   const removed = countOf(removedVolumes, 'volume')
   const bytes = `${formatBytes(regainedBytes)} came back, ${formatBytes(movedBytes)} moved`
-  return `Last compaction ${time}Z: ${removed} removed, ${bytes}`
+  return `Last compaction ${formatTime(endedAtMs)}: ${removed} removed, ${bytes}`
 }
 
 function describeRow(volume: VolumeStats): string[] {
