@@ -269,9 +269,6 @@ importers:
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
-      '@types/sax':
-        specifier: ^1.2.7
-        version: 1.2.7
       '@types/yargs':
         specifier: ^17.0.0
         version: 17.0.35
@@ -348,9 +345,15 @@ importers:
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
+      '@types/sax':
+        specifier: ^1.2.7
+        version: 1.2.7
       mime-types:
         specifier: ^3.0.2
         version: 3.0.2
+      sax:
+        specifier: ^1.8.1
+        version: 1.8.1
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -575,9 +578,15 @@ importers:
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
+      '@types/aws4':
+        specifier: ^1.11.6
+        version: 1.11.6
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
+      aws4:
+        specifier: ^1.13.2
+        version: 1.13.2
       fast-check:
         specifier: ^4.10.0
         version: 4.10.2

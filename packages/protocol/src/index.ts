@@ -128,3 +128,4 @@ export {
   signDaemonRequest,
   daemonSignatureHeader,
 } from './daemon-signature.js'
+export { childrenOf, childText, parseXmlDocument, type XmlElement } from './xml.js'
