@@ -1,4 +1,4 @@
-// Builds the frozen snapshot that callers see from the content of the tree. Pure.
+// Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
 import {
   type AclEntry,
   type ClusterSnapshot,
@@ -9,8 +9,7 @@ import {
   type Shard,
   type ShardAccess,
 } from './cluster-snapshot.js'
-import type { ShardAclEntry } from './schema/acl-schemas.js'
-import type { BucketEntry, BucketsMap } from './schema/buckets-map.js'
+import type { ShardAclEntry, BucketEntry, BucketsMap } from './schema/acl-schemas.js'
 import { urlOf } from '@backpack/protocol'
 import {
   localDirectoryOf,
@@ -150,4 +149,23 @@ export function findContradictions({
       if (!shards.has(id)) problems.push(`Bucket ${name} names shard ${id}, which is unknown`)
   }
   return problems
+}
+
+/** After a reconnection everything is read again, usually without a change. */
+export function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): boolean {
+  return describe(one) === describe(other)
+}
+
+function describe({ servers, shards, buckets, adminAccess, ...rest }: ClusterSnapshot): string {
+  const accesses = [...[...shards.values()].map(({ access }) => access), adminAccess].map(describeAccess)
+  const named = [...buckets.values()].map(({ name, writableAtMs, access, cors, createdAtMs }) => {
+    return [name, [...writableAtMs], describeAccess(access), cors, createdAtMs]
+  })
+  return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest])
+}
+
+/** Secrets hide their text, so tokens are revealed to notice a change. The text is only compared. */
+function describeAccess(access: ShardAccess): unknown {
+  if (typeof access === 'string') return access
+  return [...access.users.values()].map(({ user, token, flags }) => [user, token.reveal(), flags])
 }

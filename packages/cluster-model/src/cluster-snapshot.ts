@@ -121,3 +121,17 @@ export interface ClusterSnapshot {
   /** The parts of the tree that could not be used, in sentences. Their last usable values stay in use. */
   readonly problems: readonly string[]
 }
+
+/** The flags in a bucket's list: `read`, `read, write` or `read, write, unsigned`. Every listed user may read. */
+export function describeFlags(flags: number): string {
+  const words = ['read']
+  if ((flags & aclFlags.write) !== 0) words.push('write')
+  if ((flags & aclFlags.unsigned) !== 0) words.push('unsigned')
+  return words.join(', ')
+}
+
+/** The flags in the admin list: `admin`, `admin, unsigned` or `nothing`. Only the admin flag gives access. */
+export function describeAdminFlags(flags: number): string {
+  if ((flags & aclFlags.admin) === 0) return 'nothing'
+  return (flags & aclFlags.unsigned) === 0 ? 'admin' : 'admin, unsigned'
+}

@@ -1,8 +1,9 @@
 export { setStoreUuid } from './store-uuid.js'
 export { requestRepair, type RequestedRepair } from './request-repair.js'
 export { confirmEdits } from './confirm-edits.js'
-export { describeAdminFlags, describeFlags } from './access-words.js'
 export {
+  describeAdminFlags,
+  describeFlags,
   type AclEntry,
   aclFlags,
   type ClusterSnapshot,
@@ -21,8 +22,6 @@ export {
   addServer,
   addShard,
   beginDrain,
-  type EditOptions,
-  type EditReport,
   endDrain,
   importBuckets,
   initCluster,
@@ -41,9 +40,12 @@ export {
   growBucket,
   removeBucket,
   setBucketCors,
+  createKey,
+  provisionAccess,
+  revokeKey,
 } from './edit/edit-buckets.js'
+export type { EditOptions, EditReport } from './edit/apply-edit.js'
 export { generateToken } from './edit/access-lists.js'
-export { createKey, provisionAccess, revokeKey } from './edit/edit-keys.js'
 export { whyReserved } from './edit/plan-named-buckets.js'
 export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'
 export {
@@ -68,27 +70,14 @@ export type {
   ReplicationQueue,
   Task,
 } from './queue/replication-queue.js'
-export {
-  closeAll,
-  type Closer,
-  clusterPlaceShape,
-  type OpenCluster,
-  openCluster,
-} from './open-cluster.js'
-export { readCluster } from './read-cluster.js'
+export { closeAll, type Closer, clusterPlaceShape, type OpenCluster, openCluster } from './open-cluster.js'
+export { readCluster, type ClusterWatch, watchCluster } from './watch-cluster.js'
 export { type RegisterOptions, registerDaemon, type Registration } from './register-daemon.js'
 export { warnOfSharedHosts } from './edit/shard-warnings.js'
 export { addressListSchema, parseServerUrl } from './schema/addresses.js'
-export { clusterSecretSchema } from './schema/cluster-secret.js'
-export type { RedisAccessOptions } from './schema/redis-access.js'
-export type { ShapeOf } from './schema/shape-of.js'
+export { clusterSecretSchema, type RedisAccessOptions, type ShapeOf } from './schema/shape-of.js'
 export { formatSize } from './schema/format-size.js'
-export type {
-  NodeDifferences,
-  RepairRequest,
-  RepairResult,
-  RepairState,
-} from './schema/repair-schemas.js'
+export type { NodeDifferences, RepairRequest, RepairResult, RepairState } from './schema/repair-schemas.js'
 export { type DaemonRegistration, idTextSchema, localHost, type EpochRecord } from './schema/znode-schemas.js'
 export { type ClientChoice, chooseZooKeeperClient } from './tree/choose-zookeeper-client.js'
 export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
@@ -98,7 +87,12 @@ export { keepNode, type KeptNode } from './tree/keep-node.js'
 export { takeLock, type TreeLock } from './tree/tree-lock.js'
 export { writeNode } from './tree/write-node.js'
 export { ZooKeeperTree } from './tree/zookeeper-tree.js'
-export { type ClusterWatch, watchCluster } from './watch-cluster.js'
 export { WatchedFolder } from './watched-folder.js'
 export { treePaths } from './znode-paths.js'
-export { epochRecordCodec, repairRequestCodec, repairStateCodec, shardSizeCodec } from './znode-codec.js'
+export {
+  epochRecordCodec,
+  readIfValid,
+  repairRequestCodec,
+  repairStateCodec,
+  shardSizeCodec,
+} from './znode-codec.js'

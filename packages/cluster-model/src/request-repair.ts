@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import type { RepairRequest } from './schema/repair-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { writeNode } from './tree/write-node.js'
-import { repairRequestCodec } from './znode-codec.js'
+import { repairRequestCodec, readIfValid } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
 
 export interface RequestOptions {
@@ -30,19 +30,11 @@ export async function requestRepair(
   for (const name of names) {
     if (!name.startsWith(`${shard}.`)) continue
     const path = `${treePaths.repairRequests}/${name}`
-    const waiting = readRequest(path, (await tree.get(path))?.data)
+    const waiting = await readIfValid(tree, path, repairRequestCodec)
     if (waiting === undefined || waiting.result !== undefined) continue
     if (waiting.node === node && waiting.dryRun === dryRun) return { path, isOwn: false }
   }
   const path = `${treePaths.repairRequests}/${shard}.${randomBytes(6).toString('hex')}`
   await writeNode(tree, path, repairRequestCodec.encode({ shard, node, dryRun, askedAtMs: Date.now() }))
   return { path, isOwn: true }
-}
-
-function readRequest(path: string, data: Buffer | undefined): RepairRequest | undefined {
-  try {
-    return data && repairRequestCodec.decode(path, data)
-  } catch {
-    return undefined
-  }
 }

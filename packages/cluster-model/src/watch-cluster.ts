@@ -1,12 +1,10 @@
 // Follows the model in the tree and provides it as frozen snapshots. While the tree is unreachable, the last snapshot stays.
-import { buildSnapshot } from './build-snapshot.js'
-import type { ClusterSnapshot } from './cluster-snapshot.js'
+import { buildSnapshot, sameSnapshot } from './build-snapshot.js'
+import type { ClusterSnapshot, DaemonEntry } from './cluster-snapshot.js'
 import { ClusterError, isClusterError } from '@backpack/protocol'
-import { sameSnapshot } from './same-snapshot.js'
 import type { ShardAclEntry } from './schema/acl-schemas.js'
 import type { ShardSize } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
-import { WatchedDaemons } from './watched-daemons.js'
 import { WatchedZnode } from './watched-znode.js'
 import {
   bucketsMapCodec,
@@ -15,8 +13,11 @@ import {
   shardAclCodec,
   shardSizeCodec,
   shardsMapCodec,
+  daemonCodec,
+  type ZnodeCodec,
 } from './znode-codec.js'
-import { treePaths } from './znode-paths.js'
+import { treePaths, notInitialised } from './znode-paths.js'
+import { Listeners } from './listeners.js'
 
 /** Changes within this time make one snapshot. */
 const settleMs = 20
@@ -27,6 +28,7 @@ const retryMs = 1_000
  * published.
  */
 const readingMsMaxDefault = 1_500
+const optional = { optional: true }
 
 export interface WatchOptions {
   /** What changes during a read is read again. After this time a snapshot is made anyway. */
@@ -92,7 +94,7 @@ class TreeWatch implements LiveClusterWatch {
   readonly #acls = new Map<string, WatchedZnode<ShardAclEntry>>()
   /** The sources that must be read again. */
   readonly #stale = new Set<Source>()
-  readonly #listeners = new Set<(snapshot: ClusterSnapshot) => void>()
+  readonly #listeners = new Listeners<[ClusterSnapshot]>()
   readonly #catchingUp: (() => void)[] = []
   #snapshot: ClusterSnapshot
   #timer: NodeJS.Timeout | undefined
@@ -102,21 +104,11 @@ class TreeWatch implements LiveClusterWatch {
   constructor(tree: ClusterTree, readingMsMax: number) {
     this.#tree = tree
     this.#readingMsMax = readingMsMax
-    this.#servers = this.#follow((changed) => {
-      return new WatchedZnode(tree, treePaths.serversMap, serversMapCodec, { changed })
-    })
-    this.#shards = this.#follow((changed) => {
-      return new WatchedZnode(tree, treePaths.shardsMap, shardsMapCodec, { changed })
-    })
-    this.#queue = this.#follow((changed) => {
-      return new WatchedZnode(tree, treePaths.queue, queueCodec, { changed })
-    })
-    this.#adminAcl = this.#follow((changed) => {
-      return new WatchedZnode(tree, treePaths.adminAcl, shardAclCodec, { changed, optional: true })
-    })
-    this.#buckets = this.#follow((changed) => {
-      return new WatchedZnode(tree, treePaths.bucketsMap, bucketsMapCodec, { changed, optional: true })
-    })
+    this.#servers = this.#followZnode(treePaths.serversMap, serversMapCodec)
+    this.#shards = this.#followZnode(treePaths.shardsMap, shardsMapCodec)
+    this.#queue = this.#followZnode(treePaths.queue, queueCodec)
+    this.#adminAcl = this.#followZnode(treePaths.adminAcl, shardAclCodec, optional)
+    this.#buckets = this.#followZnode(treePaths.bucketsMap, bucketsMapCodec, optional)
     this.#daemons = this.#follow((changed) => new WatchedDaemons(tree, changed))
     this.#snapshot = this.#build()
   }
@@ -141,10 +133,7 @@ class TreeWatch implements LiveClusterWatch {
   }
 
   onChange(changed: (snapshot: ClusterSnapshot) => void): () => void {
-    // A new function for each call, because the same listener may be added twice.
-    const listener = (snapshot: ClusterSnapshot) => changed(snapshot)
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.#listeners.add(changed)
   }
 
   async catchUp(): Promise<void> {
@@ -167,6 +156,14 @@ class TreeWatch implements LiveClusterWatch {
     })
     this.#stale.add(source)
     return source
+  }
+
+  #followZnode<Value>(
+    path: string,
+    codec: ZnodeCodec<Value>,
+    options?: typeof optional,
+  ): WatchedZnode<Value> {
+    return this.#follow((changed) => new WatchedZnode(this.#tree, path, codec, { changed, ...options }))
   }
 
   #readSoon(waitMs: number): void {
@@ -216,22 +213,17 @@ class TreeWatch implements LiveClusterWatch {
         throw error
       }
       if (this.#closed) return
-      this.#followShards(this.#sizes, (id, changed) => {
-        return new WatchedZnode(this.#tree, treePaths.shardSize(id), shardSizeCodec, { changed })
-      })
-      this.#followShards(this.#acls, (id, changed) => {
-        return new WatchedZnode(this.#tree, treePaths.shardAcl(id), shardAclCodec, {
-          changed,
-          optional: true,
-        })
-      })
+      this.#followShards(this.#sizes, (id) => this.#followZnode(treePaths.shardSize(id), shardSizeCodec))
+      this.#followShards(this.#acls, (id) =>
+        this.#followZnode(treePaths.shardAcl(id), shardAclCodec, optional),
+      )
     }
   }
 
   /** Follows one znode for each shard that exists, and no others. */
   #followShards<Value>(
     followed: Map<string, WatchedZnode<Value>>,
-    make: (id: string, changed: () => void) => WatchedZnode<Value>,
+    follow: (id: string) => WatchedZnode<Value>,
   ): void {
     const shards = this.#shards.value
     for (const [id, znode] of followed) {
@@ -240,13 +232,7 @@ class TreeWatch implements LiveClusterWatch {
       followed.delete(id)
       this.#stale.delete(znode)
     }
-    for (const id of shards?.keys() ?? []) {
-      if (!followed.has(id))
-        followed.set(
-          id,
-          this.#follow((changed) => make(id, changed)),
-        )
-    }
+    for (const id of shards?.keys() ?? []) if (!followed.has(id)) followed.set(id, follow(id))
   }
 
   #znodes(): WatchedZnode<unknown>[] {
@@ -265,7 +251,7 @@ class TreeWatch implements LiveClusterWatch {
     const snapshot = this.#build()
     if (sameSnapshot(snapshot, this.#snapshot)) return
     this.#snapshot = snapshot
-    for (const listener of [...this.#listeners]) listener(snapshot)
+    this.#listeners.call(snapshot)
   }
 
   #build(): ClusterSnapshot {
@@ -293,4 +279,67 @@ class TreeWatch implements LiveClusterWatch {
 /** An ACL that exists but has never been parsed successfully denies all access. So does one that could not be read. */
 function aclOf({ value, neverThere }: WatchedZnode<ShardAclEntry>): ShardAclEntry | 'unreadable' | undefined {
   return value ?? (neverThere ? undefined : 'unreadable')
+}
+
+/** The daemons that run now: the ephemeral children of /daemons. */
+class WatchedDaemons {
+  readonly #tree: ClusterTree
+  readonly #stopWatching: () => void
+  #entries: readonly DaemonEntry[] = []
+  #problems: readonly string[] = []
+
+  /** `changed` is called when read() must be called again. */
+  constructor(tree: ClusterTree, changed: () => void) {
+    this.#tree = tree
+    this.#stopWatching = tree.watchChildren(treePaths.daemons, changed)
+  }
+
+  /** In the order of their names in the tree. */
+  get entries(): readonly DaemonEntry[] {
+    return this.#entries
+  }
+
+  get problems(): readonly string[] {
+    return this.#problems
+  }
+
+  /** Throws the errors of the tree. A missing /daemons is no problem: no daemon has ever run. */
+  async read(): Promise<void> {
+    const names = (await this.#tree.children(treePaths.daemons)) ?? []
+    const read = await Promise.all(names.map((name) => this.#readOne(name)))
+    this.#entries = read.filter((each) => typeof each === 'object')
+    this.#problems = read.filter((each) => typeof each === 'string')
+  }
+
+  close(): void {
+    this.#stopWatching()
+  }
+
+  /** The entry, or its problem. Undefined when the daemon has just gone. */
+  async #readOne(name: string): Promise<DaemonEntry | string | undefined> {
+    const path = `${treePaths.daemons}/${name}`
+    const node = await this.#tree.get(path)
+    if (node === undefined) return undefined
+    try {
+      const { kind, hostname, pid, startedAtMs, url, packageVersion } = daemonCodec.decode(path, node.data)
+      return Object.freeze({ id: name, kind, hostname, pid, startedAtMs, url, packageVersion })
+    } catch (error) {
+      if (!isClusterError(error)) throw error
+      return error.message
+    }
+  }
+}
+
+/** The current model. Throws MODEL_MISSING while it is not initialised, TREE_AWAY, TREE_CLOSED. */
+export async function readCluster(tree: ClusterTree): Promise<ClusterSnapshot> {
+  for (const path of [treePaths.serversMap, treePaths.shardsMap]) {
+    if ((await tree.get(path)) !== undefined) continue
+    throw notInitialised(path)
+  }
+  const watch = await watchCluster(tree)
+  try {
+    return watch.snapshot
+  } finally {
+    watch.close()
+  }
 }

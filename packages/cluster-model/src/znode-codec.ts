@@ -2,8 +2,12 @@
 // Writing uses the 2013 format: ids and ports are strings.
 import type { z } from 'zod'
 import { ClusterError } from '@backpack/protocol'
-import { type ShardAclEntry, shardAclSchema } from './schema/acl-schemas.js'
-import { type BucketsMap, bucketsMapSchema } from './schema/buckets-map.js'
+import {
+  type ShardAclEntry,
+  shardAclSchema,
+  type BucketsMap,
+  bucketsMapSchema,
+} from './schema/acl-schemas.js'
 import {
   type RepairRequest,
   repairRequestSchema,
@@ -26,6 +30,7 @@ import {
   type ShardsMap,
   shardsMapSchema,
 } from './schema/znode-schemas.js'
+import type { ClusterTree } from './tree/cluster-tree.js'
 
 export interface ZnodeCodec<Value> {
   /** Throws MODEL_INVALID. `path` is for the message. */
@@ -35,62 +40,52 @@ export interface ZnodeCodec<Value> {
 
 const problemsShownMax = 3
 
-export const serversMapCodec: ZnodeCodec<ServersMap> = {
-  decode: (path, data) => decode(serversMapSchema, path, data),
-  encode: (servers) => encode(byId(servers, writeAddress)),
-}
+export const serversMapCodec = jsonCodec<ServersMap>(serversMapSchema, {
+  write: (servers) => byId(servers, writeAddress),
+})
+export const shardsMapCodec = jsonCodec<ShardsMap>(shardsMapSchema, {
+  write: (shards) => byId(shards, writeShard),
+})
+export const shardSizeCodec = jsonCodec<ShardSize>(shardSizeSchema)
+export const shardAclCodec = jsonCodec<ShardAclEntry>(shardAclSchema, { write: writeAcl, secret: true })
+export const bucketsMapCodec = jsonCodec<BucketsMap>(bucketsMapSchema, {
+  write: (buckets) => byId(buckets, writeAcl),
+  secret: true,
+})
+export const queueCodec = jsonCodec<QueueConfig>(queueSchema, {
+  write: (queue) => ({ ...queue, servers: queue.servers.map(writeAddress) }),
+})
+export const daemonCodec = jsonCodec<DaemonRegistration>(daemonSchema)
+export const epochRecordCodec = jsonCodec<EpochRecord>(epochRecordSchema)
+export const repairRequestCodec = jsonCodec<RepairRequest>(repairRequestSchema)
+export const repairStateCodec = jsonCodec<RepairState>(repairStateSchema)
 
-export const shardsMapCodec: ZnodeCodec<ShardsMap> = {
-  decode: (path, data) => decode(shardsMapSchema, path, data),
-  encode: (shards) => encode(byId(shards, writeShard)),
-}
-
-export const shardSizeCodec: ZnodeCodec<ShardSize> = {
-  decode: (path, data) => decode(shardSizeSchema, path, data),
-  encode,
-}
-
-export const shardAclCodec: ZnodeCodec<ShardAclEntry> = {
-  decode: (path, data) => decode(shardAclSchema, path, data, { secret: true }),
-  encode: (entry) => encode(writeAcl(entry)),
-}
-
-export const bucketsMapCodec: ZnodeCodec<BucketsMap> = {
-  decode: (path, data) => decode(bucketsMapSchema, path, data, { secret: true }),
-  encode: (buckets) => encode(byId(buckets, writeAcl)),
-}
-
-export const queueCodec: ZnodeCodec<QueueConfig> = {
-  decode: (path, data) => decode(queueSchema, path, data),
-  encode: (queue) => encode({ ...queue, servers: queue.servers.map(writeAddress) }),
-}
-
-export const daemonCodec: ZnodeCodec<DaemonRegistration> = {
-  decode: (path, data) => decode(daemonSchema, path, data),
-  encode,
-}
-
-export const epochRecordCodec: ZnodeCodec<EpochRecord> = {
-  decode: (path, data) => decode(epochRecordSchema, path, data),
-  encode,
-}
-
-export const repairRequestCodec: ZnodeCodec<RepairRequest> = {
-  decode: (path, data) => decode(repairRequestSchema, path, data),
-  encode,
-}
-
-export const repairStateCodec: ZnodeCodec<RepairState> = {
-  decode: (path, data) => decode(repairStateSchema, path, data),
-  encode,
-}
-
-function decode<Schema extends z.ZodType>(
-  schema: Schema,
+/** Undefined if there is no such znode, or it cannot be parsed. Throws TREE_AWAY and TREE_CLOSED. */
+export async function readIfValid<Value>(
+  tree: ClusterTree,
   path: string,
-  data: Buffer,
-  { secret = false }: { readonly secret?: boolean } = {},
-): z.output<Schema> {
+  codec: ZnodeCodec<Value>,
+): Promise<Value | undefined> {
+  const node = await tree.get(path)
+  try {
+    return node && codec.decode(path, node.data)
+  } catch {
+    return undefined
+  }
+}
+
+/** `write` returns what is written as JSON. `secret`: the content has tokens. */
+function jsonCodec<Value>(
+  schema: z.ZodType<Value>,
+  { write, secret = false }: { readonly write?: (value: Value) => object; readonly secret?: boolean } = {},
+): ZnodeCodec<Value> {
+  return {
+    decode: (path, data) => decode(schema, path, data, secret),
+    encode: (value) => Buffer.from(JSON.stringify(write?.(value) ?? value)),
+  }
+}
+
+function decode<Value>(schema: z.ZodType<Value>, path: string, data: Buffer, secret: boolean): Value {
   let json: unknown
   try {
     json = JSON.parse(data.toString('utf8'))
@@ -106,10 +101,6 @@ function decode<Schema extends z.ZodType>(
   })
   const more = issues.length > shown.length ? `; and ${issues.length - shown.length} more` : ''
   throw new ClusterError('MODEL_INVALID', `${path} cannot be read: ${shown.join('; ')}${more}`, { path })
-}
-
-function encode(value: unknown): Buffer {
-  return Buffer.from(JSON.stringify(value))
 }
 
 function byId<Entry>(entries: ReadonlyMap<string, Entry>, write: (entry: Entry) => object): object {

@@ -1,4 +1,5 @@
 // The paths in the tree, below the cluster's root. The first four are from 2013.
+import { ClusterError } from '@backpack/protocol'
 
 export const treePaths = {
   serversMap: '/servers-map',
@@ -33,3 +34,8 @@ export const treePaths = {
   /** The coordinators that the leader of a shard has seen, and how many have ended since it compared the shard. */
   shardCoordinators: (shardId: string) => `/shard-coordinators/${shardId}`,
 } as const
+
+/** The error for a cluster that lacks the map at `path`. */
+export function notInitialised(path: string): ClusterError {
+  return new ClusterError('MODEL_MISSING', `The cluster is not initialised: there is no ${path}`, { path })
+}

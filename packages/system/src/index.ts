@@ -3,9 +3,12 @@ export { decodeText, TextError } from './decode-text.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
 export { closedMode, closeToOthers, privateDirectoryMode, privateFileMode } from './private-files.js'
 export {
+  bootId,
   findProcessFiles,
   isFlocked,
   livingOwnerOf,
+  pidNamespace,
+  startTicks,
   ProcessFile,
   type FoundProcessFile,
   type ProcessFilePlace,

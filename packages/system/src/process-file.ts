@@ -186,7 +186,7 @@ function bootOf({ place }: Owner): string {
   return place.split(' ').at(-2) ?? ''
 }
 
-function bootId(): string {
+export function bootId(): string {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
   } catch {
@@ -194,7 +194,7 @@ function bootId(): string {
   }
 }
 
-function pidNamespace(): string {
+export function pidNamespace(): string {
   try {
     return fs.readlinkSync('/proc/self/ns/pid')
   } catch {
@@ -203,7 +203,7 @@ function pidNamespace(): string {
 }
 
 /** Returns field 22 of proc(5) stat. Without /proc it returns 'exists'. If the process does not exist, it returns ''. */
-function startTicks(pid: number): string {
+export function startTicks(pid: number): string {
   try {
     const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1')
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')

@@ -4,8 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, isClusterError } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import type { ClusterModel, ReadModel } from './cluster-model.js'
-import { takeEditLock } from './edit-lock.js'
 import type { EditPlan, PlannedWrite } from './edit-plan.js'
+import { hostname, userInfo } from 'node:os'
+import { takeLock, type TreeLock } from '../tree/tree-lock.js'
+import { treePaths } from '../znode-paths.js'
 
 /** An attempt fails only when somebody writes without the lock: a tool of 2013 or the publisher of sizes. */
 const triesMax = 20
@@ -33,6 +35,21 @@ export interface Edit<Model extends ClusterModel> {
   /** Reads what the plan needs. Called again when another writer was faster. */
   read(tree: ClusterTree): Promise<ReadModel<Model>>
   plan(model: Model): EditPlan
+}
+
+export type EditFunction<Request> = (
+  tree: ClusterTree,
+  request: Request,
+  options?: EditOptions,
+) => Promise<EditReport>
+
+/** The edit that applies `plan` to the model that `read` returns. */
+export function editBy<Request, Model extends ClusterModel>(
+  plan: (model: Model, request: Request) => EditPlan,
+  read: (tree: ClusterTree, request: Request) => Promise<ReadModel<Model>>,
+): EditFunction<Request> {
+  return (tree, request, options = {}) =>
+    applyEdit(tree, { read: () => read(tree, request), plan: (model) => plan(model, request) }, options)
 }
 
 /** Throws EDIT_REFUSED, EDIT_LOCKED, MODEL_MISSING, MODEL_INVALID, TREE_AWAY, TREE_CLOSED and the signal's reason. */
@@ -115,4 +132,49 @@ function explainUnreachable(error: unknown, { attempted }: Progress): unknown {
     ? 'the change may have been made in part, and the model is valid either way: run it again'
     : 'nothing was changed'
   return new ClusterError('TREE_AWAY', `${error.message}; ${outcome}`, { ...error.details, cause: error })
+}
+
+/**
+ * Lets one admin edit at a time. The lock is an ephemeral znode that names its holder. Edits are safe without it, because each write
+ * is a compare-and-set. It keeps the writes of one edit together, and tells others whom to ask. Waits up to `waitMs` for the current
+ * holder. After that it throws EDIT_LOCKED, which names the holder. Also throws TREE_AWAY, TREE_CLOSED and the signal's reason.
+ */
+async function takeEditLock(
+  tree: ClusterTree,
+  { waitMs, signal }: { readonly waitMs: number; readonly signal?: AbortSignal | undefined },
+): Promise<TreeLock> {
+  const lock = await takeLock(tree, {
+    path: treePaths.editLock,
+    data: Buffer.from(JSON.stringify(describeSelf())),
+    waitMs,
+    signal,
+  })
+  if (lock !== undefined) return lock
+  const holder = await describeHolder(tree)
+  throw new ClusterError('EDIT_LOCKED', `The cluster is being edited by ${holder}`, { holder })
+}
+
+function describeSelf() {
+  return { user: userName(), hostname: hostname(), pid: process.pid, sinceMs: Date.now() }
+}
+
+/** A user id without an entry in the password file has no name. */
+function userName(): string {
+  try {
+    return userInfo().username
+  } catch {
+    return `user ${process.getuid?.() ?? 'unknown'}`
+  }
+}
+
+async function describeHolder(tree: ClusterTree): Promise<string> {
+  const node = await tree.get(treePaths.editLock)
+  if (node === undefined) return 'somebody who has just finished'
+  try {
+    const holder = JSON.parse(node.data.toString('utf8')) as Partial<ReturnType<typeof describeSelf>>
+    const since = new Date(Number(holder.sinceMs)).toISOString()
+    return `${holder.user} on ${holder.hostname} (process ${holder.pid}), since ${since}`
+  } catch {
+    return 'somebody who does not say who'
+  }
 }

@@ -1,7 +1,6 @@
 // The model as edits see it: the content of the znodes and their versions. A missing znode is undefined.
-import { ClusterError, codeOf } from '@backpack/protocol'
-import type { ShardAclEntry } from '../schema/acl-schemas.js'
-import type { BucketsMap } from '../schema/buckets-map.js'
+import { codeOf } from '@backpack/protocol'
+import type { ShardAclEntry, BucketsMap } from '../schema/acl-schemas.js'
 import {
   idSchema,
   type QueueConfig,
@@ -19,7 +18,7 @@ import {
   shardsMapCodec,
   type ZnodeCodec,
 } from '../znode-codec.js'
-import { treePaths } from '../znode-paths.js'
+import { treePaths, notInitialised } from '../znode-paths.js'
 
 export interface ClusterModel {
   readonly servers: ServersMap | undefined
@@ -50,12 +49,18 @@ export interface ReadModel<Model extends ClusterModel = ClusterModel> {
   readonly versions: ReadonlyMap<string, number | undefined>
 }
 
-/** Reads the maps, the queue, the admin ACL, and the size and ACL of a valid `shardId`. Throws MODEL_INVALID, TREE_AWAY, TREE_CLOSED. */
-export async function readModel(tree: ClusterTree, shardId: string | undefined): Promise<ReadModel> {
+/** Reads the maps, the queue and the admin ACL. Throws MODEL_INVALID, TREE_AWAY, TREE_CLOSED. */
+export async function readModel(tree: ClusterTree): Promise<ReadModel> {
   const reader = new ModelReader(tree)
-  const isId = shardId !== undefined && idSchema.safeParse(shardId).success
-  const size = isId ? await reader.read(treePaths.shardSize(shardId), shardSizeCodec) : undefined
-  const acl = isId ? await reader.readAcl(treePaths.shardAcl(shardId)) : undefined
+  return { model: { ...(await reader.readMaps()), size: undefined }, versions: reader.versions }
+}
+
+/** As readModel(), with the size and ACL of a shard whose id is valid. */
+export async function readShardModel(tree: ClusterTree, { id }: { readonly id: string }): Promise<ReadModel> {
+  if (!idSchema.safeParse(id).success) return readModel(tree)
+  const reader = new ModelReader(tree)
+  const size = await reader.read(treePaths.shardSize(id), shardSizeCodec)
+  const acl = await reader.readAcl(treePaths.shardAcl(id))
   return { model: { ...(await reader.readMaps()), size, acl }, versions: reader.versions }
 }
 
@@ -122,6 +127,5 @@ export type InitialisedModel = Initialised<ClusterModel>
 export function requireInitialised<Model extends ClusterModel>(model: Model): Initialised<Model> {
   const { servers, shards } = model
   if (servers !== undefined && shards !== undefined) return { ...model, servers, shards }
-  const path = servers === undefined ? treePaths.serversMap : treePaths.shardsMap
-  throw new ClusterError('MODEL_MISSING', `The cluster is not initialised: there is no ${path}`, { path })
+  throw notInitialised(servers === undefined ? treePaths.serversMap : treePaths.shardsMap)
 }

@@ -1,49 +1,47 @@
-// Changes named buckets, in the way and with the errors of edit-cluster.ts.
-import type { AclEntry } from '../cluster-snapshot.js'
+// Changes named buckets and keys, in the way and with the errors of edit-cluster.ts.
 import type { ClusterTree } from '../tree/cluster-tree.js'
-import { applyEdit, type EditOptions, type EditReport } from './apply-edit.js'
-import { type ClusterModel, readModel } from './cluster-model.js'
-import type { EditPlan } from './edit-plan.js'
+import { editBy } from './apply-edit.js'
+import { readModel, readBucketModel } from './cluster-model.js'
 import {
-  type AddBucketRequest,
-  type BucketRequest,
   planAddBucket,
   planAllowUser,
   planDenyUser,
   planGrowBucket,
   planRemoveBucket,
   planSetCors,
-  type SetCorsRequest,
 } from './plan-named-buckets.js'
+import { planCreateKey, planRevokeKey } from './plan-key-edits.js'
+import { planProvisioning } from './plan-provisioning.js'
 
-type BucketEdit<Request> = (
-  tree: ClusterTree,
-  request: BucketRequest & Request,
-  options?: EditOptions,
-) => Promise<EditReport>
+/** Refuses a name that any list has. The first key of a one-process server sets `requiresKeys`. */
+export const createKey = editBy(planCreateKey, readAllLists)
 
-export const addBucket: BucketEdit<AddBucketRequest> = editBy(planAddBucket)
+/** Removes the user from every list, and opens none of them. No start of a one-process server adds the key again. */
+export const revokeKey = editBy(planRevokeKey, readAllLists)
+
+/**
+ * Applies the key and the bucket that a one-process server is started with. Idempotent: `done` names only what has changed. After
+ * an interruption, the next call completes the work. A revoked key is ignored with a warning.
+ */
+export const provisionAccess = editBy(planProvisioning, readAllLists)
+
+export const addBucket = editBy(planAddBucket, readModel)
 
 /** Uploads continue. After some seconds they also go to the new shards. */
-export const growBucket: BucketEdit<{ readonly shardIds: readonly string[] }> = editBy(planGrowBucket)
+export const growBucket = editBy(planGrowBucket, readModel)
 
 /** Deletes no photos: a new bucket with this name and these shards would have them. */
-export const removeBucket: BucketEdit<BucketRequest> = editBy(planRemoveBucket)
+export const removeBucket = editBy(planRemoveBucket, readModel)
 
 /** Adds a user, or replaces that user's token and rights. */
-export const allowUser: BucketEdit<AclEntry> = editBy(planAllowUser)
+export const allowUser = editBy(planAllowUser, readModel)
 
 /** Refuses to remove the last user, because that would open the bucket. */
-export const denyUser: BucketEdit<{ readonly user: string }> = editBy(planDenyUser)
+export const denyUser = editBy(planDenyUser, readModel)
 
 /** Replaces all rules. */
-export const setBucketCors: BucketEdit<SetCorsRequest> = editBy(planSetCors)
+export const setBucketCors = editBy(planSetCors, readModel)
 
-function editBy<Request>(plan: (model: ClusterModel, request: Request) => EditPlan) {
-  return (tree: ClusterTree, request: Request, options: EditOptions = {}) =>
-    applyEdit(
-      tree,
-      { read: () => readModel(tree, undefined), plan: (model) => plan(model, request) },
-      options,
-    )
+function readAllLists(tree: ClusterTree) {
+  return readBucketModel(tree)
 }

@@ -58,6 +58,6 @@ function editServers(
     const isSame = write.data.equals(writeServers(model.servers).data)
     return { writes: isSame ? [] : [write], done: [], warnings: [] }
   }
-  const read = () => readModel(tree, undefined)
+  const read = () => readModel(tree)
   return applyEdit(tree, { read, plan: (model) => plan(requireInitialised(model)) }, {})
 }

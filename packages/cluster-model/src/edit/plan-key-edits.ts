@@ -1,8 +1,7 @@
 // Plans the creation and revocation of keys. A key is a user of one or more access lists, and its secret is that user's token.
 import type { Secret } from '@backpack/protocol'
-import { describeFlags } from '../access-words.js'
+import { describeFlags, aclFlags } from '../cluster-snapshot.js'
 import { hasLocalStores } from '../build-snapshot.js'
-import { aclFlags } from '../cluster-snapshot.js'
 import { AccessLists, refuseReservedUser, withEntry } from './access-lists.js'
 import { type BucketModel, requireInitialised } from './cluster-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'

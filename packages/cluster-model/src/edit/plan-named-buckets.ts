@@ -1,16 +1,14 @@
 // Plans the edits of named buckets. Pure, except for the time.
 import { bucketNameRule, isBucketName } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
-import * as z from 'zod'
-import { describeFlags } from '../access-words.js'
-import { type AclEntry, aclFlags, type CorsRule } from '../cluster-snapshot.js'
-import { aclEntryShape } from '../schema/acl-schemas.js'
-import { type BucketEntry, type BucketsMap, corsRulesSchema } from '../schema/buckets-map.js'
+import { describeFlags, type AclEntry, aclFlags, type CorsRule } from '../cluster-snapshot.js'
+import { aclEntryShape, type BucketEntry, type BucketsMap, corsRulesSchema } from '../schema/acl-schemas.js'
 import { bucketsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { initialUsersOf, refuseReservedUser, reservedEntryOf } from './access-lists.js'
 import { type ClusterModel, requireInitialised } from './cluster-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
+import * as z from 'zod'
 
 const bucketsMax = 1_000
 /** How far an edit with `leavesReserve` may fill the map. A node of the tree holds 1,000,000 bytes. */

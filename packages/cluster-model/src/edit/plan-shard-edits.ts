@@ -172,7 +172,7 @@ export function refuseNodes({
   return reasons
 }
 
-function unknownServer(id: string, servers: ServersMap): string {
+export function unknownServer(id: string, servers: ServersMap): string {
   return `There is no server ${JSON.stringify(id)}; there are ${listIds(servers.keys())}`
 }
 

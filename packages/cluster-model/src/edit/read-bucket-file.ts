@@ -1,7 +1,10 @@
 // Reads from Backrunner's bucket file what each bucket should be. Pure.
 import * as z from 'zod'
-import type { ShardAclEntry } from '../schema/acl-schemas.js'
-import { type BucketFileFields, bucketFileSchema } from '../schema/bucket-file.js'
+import { type ShardAclEntry, aclEntryShape, aclListOf, bucketLimitShape } from '../schema/acl-schemas.js'
+import { idSchema } from '../schema/znode-schemas.js'
+
+/** Printed in place of a token. A file made from such output would lock everybody out. */
+const maskPattern = /^\*+$/
 
 export interface Bucket {
   /** The id of its shard. */
@@ -20,6 +23,33 @@ export interface BucketFile {
 }
 
 type Rules = NonNullable<BucketFileFields['generic']>
+
+const entrySchema = z.strictObject({
+  ...aclEntryShape,
+  token: aclEntryShape.token.refine((token) => !maskPattern.test(token.reveal()), 'is a mask, not a token'),
+})
+
+const rulesShape = { acl: aclListOf(entrySchema).optional(), ...bucketLimitShape }
+
+/**
+ * Backrunner's bucket file: who may use which shard, and its limits. The schema is strict, because a misspelt field would leave a
+ * shard open or without a limit.
+ */
+const bucketFileSchema = z.strictObject({
+  /** For each bucket that has no such settings of its own. */
+  generic: z.strictObject(rulesShape).optional(),
+  /** By shard id. `groups` are server ids. */
+  buckets: z
+    .record(
+      idSchema,
+      z.strictObject({ groups: z.array(idSchema).min(1, 'must name at least one server'), ...rulesShape }),
+    )
+    .optional(),
+  /** An addition of Backpack: who may administer the cluster. */
+  admin: z.strictObject({ acl: aclListOf(entrySchema) }).optional(),
+})
+
+type BucketFileFields = z.output<typeof bucketFileSchema>
 
 /** The settings of a bucket replace those of `generic`. */
 export function readBucketFile(json: unknown): BucketFile {

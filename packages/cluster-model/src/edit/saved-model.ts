@@ -1,5 +1,6 @@
 // A backup of the model in a file, in case ZooKeeper's data is lost. The file has the format of an embedded cluster's, so every
 // command can read it. It has only the configuration: no daemons, no locks, and nothing that replicators know of the stores.
+import type * as z from 'zod'
 import { readFileSync, statSync } from 'node:fs'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
@@ -9,11 +10,21 @@ import { fileBytesMax } from '../tree/file-tree-format.js'
 import { TreeFile } from '../tree/tree-file.js'
 import { TreeProcesses } from '../tree/tree-processes.js'
 import { operationMs } from '../tree/tree-rules.js'
-import { treePaths } from '../znode-paths.js'
+import { treePaths, notInitialised } from '../znode-paths.js'
 import { applyEdit, type EditOptions, type EditReport } from './apply-edit.js'
 import { type ClusterModel, readModel, type ReadModel } from './cluster-model.js'
 import { type EditPlan, listIds, refuse } from './edit-plan.js'
-import { type JsonCheck, type ValidatedModel, validateModel } from './validate-model.js'
+import { findContradictions } from '../build-snapshot.js'
+import { shardAclSchema, bucketsMapSchema } from '../schema/acl-schemas.js'
+import {
+  idTextSchema,
+  queueSchema,
+  type ServersMap,
+  serversMapSchema,
+  shardSizeSchema,
+  type ShardsMap,
+  shardsMapSchema,
+} from '../schema/znode-schemas.js'
 
 const sizes = treePaths.shardSize('')
 const acls = treePaths.shardAcl('')
@@ -40,6 +51,28 @@ export interface RestoreOptions extends EditOptions {
   readonly checkJson?: JsonCheck | undefined
 }
 
+/** Returns the problems of a JSON text with their place. It must not quote values, which may be tokens. */
+type JsonCheck = (text: string) => readonly string[]
+
+interface ValidatedModel {
+  /** Empty if the znode is missing or invalid. */
+  readonly servers: ServersMap
+  readonly shards: ShardsMap
+  /** Sentences without a full stop. */
+  readonly problems: readonly string[]
+  readonly warnings: readonly string[]
+}
+
+const shardSchemas = [
+  [treePaths.shardSize(''), shardSizeSchema],
+  [treePaths.shardAcl(''), shardAclSchema],
+] as const
+
+/** The file of an embedded cluster also has the state of its daemons, which is not restored. */
+const knownNames = new Set(
+  Object.values(treePaths).map((path) => topNameOf(typeof path === 'string' ? path : path('1'))),
+)
+
 /**
  * Replaces the file as a whole, but never with a model that cannot be restored, and not with an empty one if the file has servers or
  * shards. Throws MODEL_MISSING, MODEL_INVALID, EDIT_REFUSED, TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE.
@@ -47,8 +80,7 @@ export interface RestoreOptions extends EditOptions {
 export async function saveModel(tree: ClusterTree, filePath: string): Promise<SavedModel> {
   const content = contentOf(await readModelNodes(tree))
   for (const path of [treePaths.serversMap, treePaths.shardsMap]) {
-    if (!content.nodes.has(path))
-      throw new ClusterError('MODEL_MISSING', `The cluster is not initialised: there is no ${path}`, { path })
+    if (!content.nodes.has(path)) throw notInitialised(path)
   }
   const validated = validateModel(content)
   if (validated.problems.length > 0) {
@@ -141,7 +173,7 @@ interface PresentModel extends ClusterModel {
 }
 
 async function readPresent(tree: ClusterTree, paths: Iterable<string>): Promise<ReadModel<PresentModel>> {
-  const { model } = await readModel(tree, undefined)
+  const { model } = await readModel(tree)
   const present = new Map<string, Buffer>()
   const versions = new Map<string, number | undefined>()
   for (const path of paths) {
@@ -204,4 +236,63 @@ function headingFor(filePath: string): string {
 
 function invalid(code: 'MODEL_INVALID' | 'TREE_DAMAGED', heading: string, reasons: readonly string[]) {
   return new ClusterError(code, [`${heading}:`, ...reasons].join('\n  '), { reasons })
+}
+
+/** Validates the znodes of a saved model with the schemas and cross-checks that the daemons use. Pure. */
+function validateModel({ nodes }: TreeContent, checkJson?: JsonCheck): ValidatedModel {
+  const problems: string[] = []
+  const warnings: string[] = []
+  const parse = <Schema extends z.ZodType>(path: string, schema: Schema): z.output<Schema> | undefined => {
+    const text = nodes.get(path)?.data.toString()
+    if (text === undefined) return undefined
+    const json = jsonOf(text)
+    const parsed = json === undefined ? undefined : schema.safeParse(json)
+    const found = [...(checkJson?.(text) ?? []), ...(parsed?.error?.issues.map(describeIssue) ?? [])]
+    if (json === undefined && found.length === 0) found.push('not valid JSON')
+    for (const problem of found) problems.push(`${path}: ${problem}`)
+    return parsed?.data
+  }
+  for (const path of [treePaths.serversMap, treePaths.shardsMap])
+    if (!nodes.has(path)) problems.push(`${path}: missing`)
+  const servers = parse(treePaths.serversMap, serversMapSchema)
+  const shards = parse(treePaths.shardsMap, shardsMapSchema)
+  const buckets = parse(treePaths.bucketsMap, bucketsMapSchema)
+  parse(treePaths.queue, queueSchema)
+  parse(treePaths.adminAcl, shardAclSchema)
+  for (const path of nodes.keys()) {
+    const [prefix, schema] = shardSchemas.find(([start]) => path.startsWith(start)) ?? []
+    const id = path.slice(prefix?.length)
+    if (schema !== undefined && idTextSchema.safeParse(id).success) {
+      parse(path, schema)
+      // An interrupted edit leaves such a znode, too, so it need not be a typo.
+      if (shards?.has(id) === false) warnings.push(`${path} has no effect, because there is no shard ${id}`)
+    } else if (schema !== undefined || (path !== '/' && !knownNames.has(topNameOf(path)))) {
+      problems.push(`${path}: unknown znode`)
+    }
+  }
+  const contradictions = servers && shards ? findContradictions({ servers, shards, buckets }) : []
+  return {
+    servers: servers ?? new Map(),
+    shards: shards ?? new Map(),
+    problems: [...problems, ...contradictions],
+    warnings,
+  }
+}
+
+/** The parser's error is dropped, because it quotes the text. */
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+function describeIssue(issue: z.core.$ZodIssue): string {
+  const message = (issue.code === 'invalid_key' ? issue.issues[0]?.message : undefined) ?? issue.message
+  return issue.path.length === 0 ? message : `${issue.path.join('.')}: ${message}`
+}
+
+function topNameOf(path: string): string | undefined {
+  return path.split('/')[1]
 }

@@ -3,7 +3,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
-import { privateFileMode, ProcessLock } from '@backpack/system'
+import { privateFileMode, ProcessLock, bootId, pidNamespace, startTicks } from '@backpack/system'
 
 const formerFile = /^lock-(\d+)-[0-9a-f]+$/
 
@@ -78,23 +78,7 @@ function isHeld(path: string, pid: number): boolean {
 
 /** Undefined when there is no such process. */
 function describeFormerly(pid: number): string | undefined {
-  try {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1')
-    // Field 22 of proc(5) stat is the start time. It shows whether a pid was reused.
-    const startTicks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]
-    const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
-    return `${boot} ${fs.readlinkSync('/proc/self/ns/pid')} ${startTicks}`
-  } catch {
-    return existsWithoutProc(pid) ? 'exists' : undefined
-  }
-}
-
-function existsWithoutProc(pid: number): boolean {
-  if (fs.existsSync('/proc/self/stat')) return false
-  try {
-    process.kill(pid, 0)
-    return true
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
-  }
+  const start = startTicks(pid)
+  if (start === '') return undefined
+  return start === 'exists' ? start : `${bootId()} ${pidNamespace()} ${start}`
 }

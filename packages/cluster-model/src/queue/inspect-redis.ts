@@ -1,8 +1,7 @@
-// Inspects a Redis server of the queue once, to report whether it is configured correctly.
+// Inspects a Redis server of the queue for settings that can lose tasks.
 import type { HostAndPort } from '@backpack/protocol'
-import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
+import { explainRedisError, type RedisAccess, redisLogin, evictionPolicyOf } from '@backpack/system'
 import { Redis } from 'ioredis'
-import { settingsToChange } from './redis-settings.js'
 
 const timeoutMs = 5_000
 
@@ -26,13 +25,29 @@ export async function inspectRedis(
   try {
     await redis.connect()
     const info = await redis.info()
-    // Many managed servers do not disclose their settings.
-    const reply: unknown = await redis.config('GET', 'appendfsync').catch(() => undefined)
-    const [, appendfsync] = Array.isArray(reply) ? (reply as string[]) : []
-    return { settings: settingsToChange(info, appendfsync) }
+    return { settings: settingsToChange(info, await appendfsyncOf(redis)) }
   } catch (error) {
     return { trouble: explainRedisError(lastError ?? error, access).why }
   } finally {
     redis.disconnect()
   }
+}
+
+/**
+ * What to set instead, as in redis.conf. `info` is the reply to INFO, `appendfsync` that setting. Unknown settings are assumed to
+ * be correct.
+ */
+export function settingsToChange(info: string, appendfsync: string | undefined): string[] {
+  const changes: string[] = []
+  // The other policies drop only keys that expire, and no task does.
+  if (evictionPolicyOf(info)?.startsWith('allkeys-') === true) changes.push('maxmemory-policy noeviction')
+  if (/^aof_enabled:0/m.test(info)) changes.push('appendonly yes')
+  if (appendfsync !== undefined && appendfsync !== 'always') changes.push('appendfsync always')
+  return changes
+}
+
+/** Undefined if the server does not disclose its settings, like many managed ones. */
+export async function appendfsyncOf(redis: Redis): Promise<string | undefined> {
+  const reply: unknown = await redis.config('GET', 'appendfsync').catch(() => undefined)
+  return Array.isArray(reply) ? (reply as string[])[1] : undefined
 }

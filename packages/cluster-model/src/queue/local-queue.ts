@@ -2,17 +2,16 @@
 // persistent: after a restart all tasks are due.
 import fs from 'node:fs/promises'
 import { ClusterError } from '@backpack/protocol'
-import { closeToOthers, privateDirectoryMode } from '@backpack/system'
-import { backoffMs } from './backoff.js'
-import { DirectoryLock } from './directory-lock.js'
-import { LocalState } from './local-state.js'
+import { closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
 import {
+  backoffMs,
   type QueueLimitOptions,
   type QueueLimits,
   type QueueLog,
   resolveLimits,
-  silentLog,
 } from './queue-limits.js'
+import { DirectoryLock } from './directory-lock.js'
+import { LocalState } from './local-state.js'
 import type {
   Claim,
   ClaimOptions,
@@ -22,7 +21,7 @@ import type {
   Task,
 } from './replication-queue.js'
 import { cutReason, decodeTask, encodeTask, isTask } from './task-codec.js'
-import { TaskListeners } from './task-listeners.js'
+import { Listeners } from '../listeners.js'
 import { TaskLog } from './task-log.js'
 import type { LogRecord } from './task-log-format.js'
 
@@ -42,7 +41,7 @@ export class LocalQueue implements ReplicationQueue {
   readonly #limits: QueueLimits
   /** The targets that fail, and since when. */
   readonly #failing = new Map<string, number>()
-  readonly #listeners = new TaskListeners()
+  readonly #listeners = new Listeners()
   #closing: Promise<void> | undefined
 
   private constructor(context: {

@@ -1,8 +1,8 @@
 // Limits and times of a queue. Both kinds of queue have the same.
 import { ClusterError } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
-import * as z from 'zod'
+import { problemsOf, type DaemonLog } from '@backpack/system'
 import type { ShapeOf } from '../schema/shape-of.js'
+import * as z from 'zod'
 
 const secondMs = 1_000
 const minuteMs = 60 * secondMs
@@ -40,6 +40,12 @@ const limitsSchema = z.strictObject({
 
 export type QueueLimits = Readonly<z.output<typeof limitsSchema>>
 
+export interface Backoff {
+  /** The wait after the first failure. It doubles with each further failure. */
+  readonly firstMs: number
+  readonly mostMs: number
+}
+
 /** Throws INVALID_OPTIONS, with all problems. */
 export function resolveLimits(options: QueueLimitOptions = {}): QueueLimits {
   const parsed = limitsSchema.safeParse(options)
@@ -49,9 +55,13 @@ export function resolveLimits(options: QueueLimitOptions = {}): QueueLimits {
 }
 
 /** Where a queue logs its own events. A pino logger fits. */
-export interface QueueLog {
-  info(details: object, message: string): void
-  warn(details: object, message: string): void
-}
+export type QueueLog = Pick<DaemonLog, 'info' | 'warn'>
 
-export const silentLog: QueueLog = { info() {}, warn() {} }
+/**
+ * How long a task waits when it fails again after `attempts` failures. The time grows exponentially up to `mostMs`. The result is
+ * random in the upper half of it, so that tasks which failed together do not return together. `random` is at least 0 and below 1.
+ */
+export function backoffMs(attempts: number, { firstMs, mostMs }: Backoff, random: number): number {
+  const wholeMs = Math.min(mostMs, firstMs * 2 ** attempts)
+  return Math.round(wholeMs * (0.5 + random / 2))
+}

@@ -1,14 +1,18 @@
-// Puts tasks on all servers of the queue. One of them hands a task out at once. The others wait, in case that one fails.
+// Puts tasks on all servers of the queue: new ones, and parked ones again. One server hands a task out at once. The others wait, in
+// case that one fails.
 import { ClusterError } from '@backpack/protocol'
 import type { QueueLimits } from './queue-limits.js'
 import type { RedisServers } from './redis-servers.js'
-import type { Task } from './replication-queue.js'
-import { encodeTask } from './task-codec.js'
+import type { Task, ParkedTask } from './replication-queue.js'
+import { encodeTask, decodeTask, isTask, unreadableTask } from './task-codec.js'
+import { asRows, asTexts } from './redis-replies.js'
 
 /** At most this many tasks go into one script. Redis runs it in a few ms. */
 export const tasksPerScriptMax = 1_000
 
-interface Member {
+const parkedFields = 3
+
+export interface Member {
   readonly id: string
   readonly to: string
   /** The position of each server in the task's order. */
@@ -35,7 +39,7 @@ export async function pushTasks(
     const responses = await servers.runOnAll(script, (server) => [
       tasksPerTargetMax,
       failingMsMax,
-      ...batch.flatMap(({ id, to, turns }) => [to, (turns[server] as number) * laterServerMs, id]),
+      ...batch.flatMap((member) => deferralArgs(member, server, laterServerMs)),
     ])
     const responded = responses.map(({ server }) => server)
     if (responded.length < servers.links.length) await hasten(servers, batch, responded, laterServerMs)
@@ -68,4 +72,55 @@ async function hasten(
       await servers.links[server]?.run('hasten', args).catch(() => undefined)
     }),
   )
+}
+
+/** In the order of parking. A task that is on several servers is listed once. Throws QUEUE_AWAY. */
+export async function listParked(servers: RedisServers, limit: number): Promise<ParkedTask[]> {
+  const byId = new Map<string, ParkedTask>()
+  for (let from = 0; from < limit; from += tasksPerScriptMax) {
+    const responses = await servers.runOnAll('listParked', () => [
+      from,
+      Math.min(tasksPerScriptMax, limit - from),
+    ])
+    const rows = responses.flatMap(({ reply }) => asRows(reply, parkedFields))
+    for (const [id = '', parkedAtMs, reason = ''] of rows) {
+      const task = decodeTask(id)
+      const shown = isTask(task) ? task : unreadableTask(id)
+      byId.set(id, { id, task: shown, reason, parkedAtMs: Number(parkedAtMs) })
+    }
+    if (rows.length === 0) break
+  }
+  return [...byId.values()].sort((one, other) => one.parkedAtMs - other.parkedAtMs).slice(0, limit)
+}
+
+/** Returns how many tasks were queued again. Tasks that cannot be read stay parked. Throws QUEUE_AWAY. */
+export async function retryParked(
+  servers: RedisServers,
+  ids: readonly string[] | undefined,
+  { parkedMax, laterServerMs }: QueueLimits,
+): Promise<number> {
+  const wanted = ids ?? (await listParked(servers, 2 * parkedMax)).map(({ id }) => id)
+  const members = membersOf(servers, [...new Set(wanted)])
+  const retried = new Set<string>()
+  for (let from = 0; from < members.length; from += tasksPerScriptMax) {
+    const batch = members.slice(from, from + tasksPerScriptMax)
+    const responses = await servers.runOnAll('retry', (server) => {
+      return batch.flatMap((member) => deferralArgs(member, server, laterServerMs))
+    })
+    for (const id of responses.flatMap(({ reply }) => asTexts(reply))) retried.add(id)
+  }
+  return retried.size
+}
+
+/** Invalid ids are skipped. */
+export function membersOf(servers: RedisServers, ids: readonly string[]): Member[] {
+  return ids.flatMap((id) => {
+    const task = decodeTask(id)
+    return isTask(task) ? [{ id, to: task.to, turns: servers.fairOrderOf(id) }] : []
+  })
+}
+
+/** A task as most scripts take it: to, this server's deferral in ms, member. */
+export function deferralArgs({ id, to, turns }: Member, server: number, laterServerMs: number) {
+  return [to, (turns[server] as number) * laterServerMs, id]
 }

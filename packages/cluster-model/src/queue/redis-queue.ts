@@ -3,19 +3,25 @@
 // describes the keys.
 import { randomUUID } from 'node:crypto'
 import { ClusterError, type HostAndPort } from '@backpack/protocol'
-import type { RedisAccess } from '@backpack/system'
-import { backoffMs } from './backoff.js'
+import { type RedisAccess, silentLog } from '@backpack/system'
 import {
+  backoffMs,
   type QueueLimitOptions,
   type QueueLimits,
   type QueueLog,
   resolveLimits,
-  silentLog,
 } from './queue-limits.js'
 import { claimFrom, type Unreadable } from './redis-claims.js'
 import { mergeFigures } from './redis-figures.js'
-import { listParked, retryParked } from './redis-parked.js'
-import { pushTasks, tasksPerScriptMax } from './redis-push.js'
+import {
+  listParked,
+  retryParked,
+  pushTasks,
+  tasksPerScriptMax,
+  type Member,
+  membersOf,
+  deferralArgs,
+} from './redis-push.js'
 import type { RedisServerLinkOptions } from './redis-server-link.js'
 import { type Answer, RedisServers } from './redis-servers.js'
 import type {
@@ -26,8 +32,9 @@ import type {
   ReplicationQueue,
   Task,
 } from './replication-queue.js'
-import { TaskListeners } from './task-listeners.js'
+import { Listeners } from '../listeners.js'
 import { cutReason, decodeTask, isTask } from './task-codec.js'
+import type { ScriptName } from './redis-scripts.js'
 
 const defaultTimeoutMs = 1_000
 /** A pause ends at most this many leases. Any others end by themselves. */
@@ -51,20 +58,13 @@ export interface RedisQueueOptions {
 interface RedisQueueContext {
   readonly linkOptions: RedisServerLinkOptions
   readonly limits: QueueLimits
-  readonly listeners: TaskListeners
-}
-
-interface Member {
-  readonly id: string
-  readonly to: string
-  /** The position of each server in the task's order. */
-  readonly turns: readonly number[]
+  readonly listeners: Listeners
 }
 
 export class RedisQueue implements ReplicationQueue {
   readonly #limits: QueueLimits
   readonly #linkOptions: RedisServerLinkOptions
-  readonly #listeners: TaskListeners
+  readonly #listeners: Listeners
   #servers: RedisServers
   #closed = false
 
@@ -79,7 +79,7 @@ export class RedisQueue implements ReplicationQueue {
   static open(options: RedisQueueOptions): RedisQueue {
     const { key, servers, commandTimeoutMs = defaultTimeoutMs, silentMs = defaultTimeoutMs } = options
     const { access = {}, log = silentLog } = options
-    const listeners = new TaskListeners()
+    const listeners = new Listeners()
     const onTask = () => listeners.call()
     const linkOptions = { key, commandTimeoutMs, silentMs, access, log, onTask }
     const limits = resolveLimits(options.limits)
@@ -136,14 +136,9 @@ export class RedisQueue implements ReplicationQueue {
   /** A server where the task was not claimed does not hand it out before the lease ends, either. */
   async renew(ids: readonly string[], leaseMs: number): Promise<void> {
     const { laterServerMs } = this.#limits
-    await this.#runWith(
-      'renew',
-      ids,
-      ({ id, to, turns }, server) => {
-        return [to, (turns[server] as number) * laterServerMs, id]
-      },
-      [leaseMs],
-    )
+    await this.#runWith('renew', ids, (member, server) => deferralArgs(member, server, laterServerMs), [
+      leaseMs,
+    ])
   }
 
   async complete(ids: readonly string[]): Promise<void> {
@@ -229,10 +224,7 @@ export class RedisQueue implements ReplicationQueue {
   ): Promise<void> {
     this.#assertOpen()
     const servers = this.#servers
-    const members = ids.flatMap((id) => {
-      const task = decodeTask(id)
-      return isTask(task) ? [{ id, to: task.to, turns: servers.fairOrderOf(id) }] : []
-    })
+    const members = membersOf(servers, ids)
     for (let from = 0; from < members.length; from += tasksPerScriptMax) {
       const batch = members.slice(from, from + tasksPerScriptMax)
       await servers.runOnAll(script, (server) => {
@@ -241,19 +233,7 @@ export class RedisQueue implements ReplicationQueue {
     }
   }
 
-  #run(
-    script:
-      | 'pause'
-      | 'mark'
-      | 'park'
-      | 'requireRepair'
-      | 'beginRepair'
-      | 'endRepair'
-      | 'figures'
-      | 'sign'
-      | 'isSigned',
-    argsFor: () => readonly (string | number)[],
-  ): Promise<Answer[]> {
+  #run(script: ScriptName, argsFor: () => readonly (string | number)[]): Promise<Answer[]> {
     this.#assertOpen()
     return this.#servers.runOnAll(script, argsFor)
   }

@@ -1,18 +1,21 @@
-// One Redis server of the queue. Only this file of the queue imports the Redis client. No command waits long: it gets a reply, or
+// One Redis server of the queue. No command waits long: it gets a reply, or
 // it fails within the command timeout. After a failure the server is skipped until it responds again.
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
 import type { QueueLog } from './queue-limits.js'
-import { RedisWakeUp } from './redis-wake-up.js'
 import { type ScriptName, scriptText } from './redis-scripts.js'
-import { settingsToChange } from './redis-settings.js'
+import { settingsToChange, appendfsyncOf } from './inspect-redis.js'
+import { setTimeout as delay } from 'node:timers/promises'
 
 const firstRetryMs = 50
 const lingerMs = 200
 /** ioredis would mistake a stall of this process for a stall of the server. So its own timeout is longer, and only ends handshakes. */
 const handshakeTimeoutFactor = 10
+
+const waitSeconds = 20
+const retryMs = 5_000
 
 export interface RedisServerLinkOptions {
   readonly key: string
@@ -180,9 +183,7 @@ export class RedisServerLink {
   /** Many managed servers do not disclose their settings. Then nothing is logged. */
   async #checkSettings(): Promise<void> {
     const info = await this.#redis.info().catch(() => '')
-    const reply: unknown = await this.#redis.config('GET', 'appendfsync').catch(() => undefined)
-    const [, appendfsync] = Array.isArray(reply) ? (reply as string[]) : []
-    const settings = settingsToChange(info, appendfsync).join(', ')
+    const settings = settingsToChange(info, await appendfsyncOf(this.#redis)).join(', ')
     if (settings === this.#loggedSettings) return
     this.#loggedSettings = settings
     if (settings === '') return
@@ -230,4 +231,43 @@ function replyWithin<Reply>(timeoutMs: number, reply: Promise<Reply>): Promise<R
     )
     void reply.then(resolve, reject).finally(() => clearTimeout(timer))
   })
+}
+
+/**
+ * Learns from a Redis server of the queue that a task is due there, so that an idle replicator need not poll constantly. Pushing a
+ * task adds an element to a list, and this class pops it.
+ */
+class RedisWakeUp {
+  readonly #redis: Redis
+  readonly #closed = new AbortController()
+
+  /** It needs a connection of its own, because Redis serves no other command on a blocked connection. */
+  constructor(redis: Redis, key: string, onWakeUp: () => void) {
+    this.#redis = redis.duplicate({
+      lazyConnect: false,
+      enableOfflineQueue: true,
+      commandTimeout: waitSeconds * 1_000 + retryMs,
+    })
+    this.#redis.on('error', () => undefined)
+    void this.#run(`${key}:bell`, onWakeUp)
+  }
+
+  async #run(key: string, onWakeUp: () => void): Promise<void> {
+    const { signal } = this.#closed
+    while (!signal.aborted) {
+      try {
+        if ((await this.#redis.blpop(key, waitSeconds)) !== null) onWakeUp()
+      } catch {
+        // Replicators also poll the queue from time to time. So nothing is lost if this server cannot be waited for.
+        if (!signal.aborted) this.#redis.disconnect(true)
+        await delay(retryMs, undefined, { signal, ref: false }).catch(() => undefined)
+      }
+    }
+  }
+
+  /** Idempotent. */
+  close(): void {
+    this.#closed.abort()
+    this.#redis.disconnect()
+  }
 }

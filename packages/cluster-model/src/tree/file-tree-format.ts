@@ -3,7 +3,7 @@ import * as z from 'zod'
 import { ClusterError } from '@backpack/protocol'
 import { emptyContent, type FileNode, type TreeContent } from './file-tree-content.js'
 import { identityPattern } from './process-identity.js'
-import { checkPath, nodeBytesMax, parentOf } from './tree-rules.js'
+import { nodeBytesMax, parentOf, isPath } from './tree-rules.js'
 
 /** Far more than a cluster needs. A larger file is not a tree. */
 export const fileBytesMax = 64 * 1024 * 1024
@@ -84,13 +84,4 @@ export function damaged(filePath: string, reason: string | readonly string[], ca
 function showData(data: Buffer): { text: string } | { base64: string } {
   const text = data.toString('utf8')
   return Buffer.from(text, 'utf8').equals(data) ? { text } : { base64: data.toString('base64') }
-}
-
-function isPath(path: string): boolean {
-  try {
-    checkPath(path)
-    return true
-  } catch {
-    return false
-  }
 }

@@ -18,11 +18,9 @@ import {
   type TreeContent,
   withoutOwners,
 } from './file-tree-content.js'
-import { SerialReads } from './serial-reads.js'
 import { TreeFile } from './tree-file.js'
 import { TreeListeners } from './tree-listeners.js'
-import { isOwnerGone, removeGoneOwners, TreeOwner } from './tree-owner.js'
-import { TreeProcesses } from './tree-processes.js'
+import { isOwnerGone, removeGoneOwners, TreeOwner, TreeProcesses } from './tree-processes.js'
 import { checkData, checkPath, operationMs, treeErrors } from './tree-rules.js'
 
 /** How soon changes by other processes are noticed. */
@@ -111,7 +109,7 @@ export class FileTree implements ClusterTree {
   }
 
   onState(changed: (state: TreeState) => void): () => void {
-    return this.#listeners.addForState(changed)
+    return this.#listeners.ofState.add(changed)
   }
 
   close(): Promise<void> {
@@ -273,11 +271,48 @@ export class FileTree implements ClusterTree {
     const before = this.#state
     if (before === state || before === 'closed') return false
     this.#state = state
-    this.#listeners.callForState(state)
+    this.#listeners.ofState.call(state)
     return before === 'away'
   }
 
   #throwIfClosed(): void {
     if (this.#state === 'closed') throw treeErrors.closed()
+  }
+}
+
+/**
+ * Runs a read one at a time. next() returns a read that begins after the call, so it sees everything done before. Callers that wait
+ * for the same read share it.
+ */
+class SerialReads<Result> {
+  readonly #read: () => Promise<Result>
+  #running: Promise<unknown> | undefined
+  #waiting: Promise<Result> | undefined
+
+  constructor(read: () => Promise<Result>) {
+    this.#read = read
+  }
+
+  next(): Promise<Result> {
+    if (this.#waiting !== undefined) return this.#waiting
+    if (this.#running === undefined) return this.#run()
+    this.#waiting = this.#running.then(() => {
+      this.#waiting = undefined
+      return this.#run()
+    })
+    return this.#waiting
+  }
+
+  #run(): Promise<Result> {
+    const result = this.#read()
+    const running = result.then(
+      () => undefined,
+      () => undefined,
+    )
+    this.#running = running
+    void running.then(() => {
+      if (this.#running === running) this.#running = undefined
+    })
+    return result
   }
 }

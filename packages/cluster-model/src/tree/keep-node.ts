@@ -3,7 +3,7 @@
 import { isClusterError } from '@backpack/protocol'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ClusterTree, TreeNode } from './cluster-tree.js'
-import { makeEphemeral, removeOwn, retryMs } from './ephemeral-node.js'
+import { makeEphemeral, removeOwn, retryMs } from './write-node.js'
 
 export interface KeepOptions {
   /** Releases the node when it aborts. */

@@ -4,6 +4,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { hostname } from 'node:os'
 import { basename, dirname } from 'node:path'
+import { bootId, pidNamespace, startTicks } from '@backpack/system'
 
 /** Matches such a name. It has no anchors. */
 export const identityPattern = /(\d{1,10})-(\w+)-([0-9a-f]{12})-([0-9a-f]{12})/
@@ -45,43 +46,14 @@ function ownStart(): string {
   return knownOwnStart
 }
 
+/** All releases hash the boot id with its line feed. */
 function describePlace(): string {
-  const components = [
-    hostname(),
-    readOr('', () => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8')),
-    readOr('', () => fs.readlinkSync('/proc/self/ns/pid')),
-  ]
+  const boot = bootId()
+  const components = [hostname(), boot === '' ? '' : `${boot}\n`, pidNamespace()]
   return createHash('sha256').update(components.join('\n')).digest('hex').slice(0, 12)
 }
 
-/**
- * The start time in ticks since the boot, from proc(5) stat. 'none': there is no such process. Without /proc, 'exists': there is
- * one.
- */
+/** 'none': there is no such process. */
 function startOf(pid: number): string {
-  try {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1')
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    // A zombie has ended. It only waits for its parent.
-    return fields[0] === 'Z' || fields[0] === 'X' ? 'none' : (fields[19] ?? 'none')
-  } catch {
-    return fs.existsSync('/proc/self/stat') || !exists(pid) ? 'none' : 'exists'
-  }
-}
-
-function exists(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-    return true
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
-  }
-}
-
-function readOr(otherwise: string, read: () => string): string {
-  try {
-    return read()
-  } catch {
-    return otherwise
-  }
+  return startTicks(pid) || 'none'
 }

@@ -1,31 +1,23 @@
 // The listeners for changes of the tree. They must not throw.
 import type { TreeState } from './cluster-tree.js'
+import { Listeners } from '../listeners.js'
 
 export type WatchKind = 'node' | 'children'
 
-type Listener = () => void
-
 export class TreeListeners {
-  readonly #byPath = { node: new Map<string, Set<Listener>>(), children: new Map<string, Set<Listener>>() }
-  readonly #ofState = new Set<(state: TreeState) => void>()
+  readonly #byPath = { node: new Map<string, Listeners>(), children: new Map<string, Listeners>() }
+  readonly ofState = new Listeners<[TreeState]>()
 
   /** A function that is added twice is called twice. Returns a function that removes it. */
-  add(kind: WatchKind, path: string, changed: Listener): () => void {
+  add(kind: WatchKind, path: string, changed: () => void): () => void {
     const byPath = this.#byPath[kind]
-    const listeners = byPath.get(path) ?? new Set()
-    const listener = () => changed()
-    listeners.add(listener)
+    const listeners = byPath.get(path) ?? new Listeners()
+    const remove = listeners.add(changed)
     byPath.set(path, listeners)
     return () => {
-      listeners.delete(listener)
+      remove()
       if (listeners.size === 0 && byPath.get(path) === listeners) byPath.delete(path)
     }
-  }
-
-  addForState(changed: (state: TreeState) => void): () => void {
-    const listener = (state: TreeState) => changed(state)
-    this.#ofState.add(listener)
-    return () => this.#ofState.delete(listener)
   }
 
   has(kind: WatchKind, path: string): boolean {
@@ -37,7 +29,7 @@ export class TreeListeners {
   }
 
   call(kind: WatchKind, path: string): void {
-    for (const listener of [...(this.#byPath[kind].get(path) ?? [])]) listener()
+    this.#byPath[kind].get(path)?.call()
   }
 
   /** Call this when changes may have been missed. */
@@ -47,13 +39,9 @@ export class TreeListeners {
     }
   }
 
-  callForState(state: TreeState): void {
-    for (const listener of [...this.#ofState]) listener(state)
-  }
-
   clear(): void {
     this.#byPath.node.clear()
     this.#byPath.children.clear()
-    this.#ofState.clear()
+    this.ofState.clear()
   }
 }

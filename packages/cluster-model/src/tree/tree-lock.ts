@@ -1,7 +1,7 @@
 // A lock for all processes of a cluster: an ephemeral znode.
 import { ClusterError, codeOf } from '@backpack/protocol'
 import type { ClusterTree } from './cluster-tree.js'
-import { makeEphemeral, removeOwn } from './ephemeral-node.js'
+import { makeEphemeral, removeOwn } from './write-node.js'
 
 export interface TreeLock {
   /** Throws TREE_AWAY if the lock has ended with its session, or if the tree does not respond. */

@@ -10,17 +10,16 @@ const pathCharactersMax = 1_024
 /** ZooKeeper refuses control characters, surrogates, private use characters and specials. */
 const refusedCharacters = /[\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]/
 
+export function isPath(path: string): boolean {
+  if (path === '/') return true
+  const [first, ...segments] = path.split('/')
+  const areNames = segments.length > 0 && segments.every((segment) => !['', '.', '..'].includes(segment))
+  return first === '' && areNames && path.length <= pathCharactersMax && !refusedCharacters.test(path)
+}
+
 /** Throws TypeError: our own code makes the paths, and ids are checked where they enter. */
 export function checkPath(path: string): void {
-  if (path === '/') return
-  const segments = path.split('/')
-  const isValid =
-    segments.length > 1 &&
-    segments[0] === '' &&
-    segments.slice(1).every((segment) => segment !== '' && segment !== '.' && segment !== '..')
-  if (!isValid || path.length > pathCharactersMax || refusedCharacters.test(path)) {
-    throw new TypeError(`Not a path of the tree: ${JSON.stringify(path)}`)
-  }
+  if (!isPath(path)) throw new TypeError(`Not a path of the tree: ${JSON.stringify(path)}`)
 }
 
 /** As checkPath(). Also refuses the root, which is neither created nor removed. */

@@ -1,6 +1,9 @@
-// Writes a node whether it exists or not.
-import { codeOf } from '@backpack/protocol'
+// Writes of nodes that may exist already, and of the ephemeral nodes by which a process shows that it runs, leads or holds a lock.
+import { codeOf, isClusterError } from '@backpack/protocol'
 import type { ClusterTree } from './cluster-tree.js'
+
+/** The wait before the next attempt, when one failed though the tree was connected. */
+export const retryMs = 1_000
 
 /**
  * Also makes its parent, and writes nothing if the node has these data already. Throws TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE, and
@@ -28,5 +31,37 @@ export async function makeFolder(tree: ClusterTree, path: string): Promise<void>
     await tree.create(path, Buffer.alloc(0))
   } catch (error) {
     if (codeOf(error) !== 'NODE_EXISTS') throw error
+  }
+}
+
+/**
+ * Returns whether the node was made. False: it exists already. Makes its parent too, but never the root of the tree. Throws
+ * TREE_AWAY, TREE_CLOSED, NODE_MISSING.
+ */
+export async function makeEphemeral(tree: ClusterTree, path: string, data: Buffer): Promise<boolean> {
+  const parent = path.slice(0, path.lastIndexOf('/'))
+  try {
+    await tree.create(path, data, { ephemeral: true })
+    return true
+  } catch (error) {
+    const code = codeOf(error)
+    if (code === 'NODE_EXISTS') return false
+    if (code !== 'NODE_MISSING' || parent === '') throw error
+  }
+  await makeFolder(tree, parent)
+  return makeEphemeral(tree, path, data)
+}
+
+/**
+ * Removes the node if this session made it with these data. Resolves when it is gone or the tree does not respond. In the second
+ * case it keeps trying: the session may live on, and its node would keep everybody else out.
+ */
+export async function removeOwn(tree: ClusterTree, path: string, data: Buffer): Promise<void> {
+  try {
+    const node = await tree.get(path)
+    if (node?.ephemeral === 'own' && node.data.equals(data)) await tree.remove(path, node.version)
+  } catch (error) {
+    if (!isClusterError(error)) throw error
+    if (error.code === 'TREE_AWAY') setTimeout(() => void removeOwn(tree, path, data), retryMs).unref()
   }
 }

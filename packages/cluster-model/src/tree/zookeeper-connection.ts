@@ -2,8 +2,7 @@
 // fault ends it, so nothing of a broken connection reaches the next one.
 import { connect, type Socket } from 'node:net'
 import type { HostAndPort } from '@backpack/protocol'
-import type { ChangeEvent } from './zookeeper-client.js'
-import { type Answer, responseOf } from './zookeeper-errors.js'
+import { type ChangeEvent, type Answer, responseOf } from './zookeeper-client.js'
 import { encodeFrame, type Field, type FrameReader, opcodes, readFrames } from './zookeeper-wire.js'
 
 export const connectionLoss = -4

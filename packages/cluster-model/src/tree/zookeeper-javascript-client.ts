@@ -3,16 +3,17 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HostAndPort } from '@backpack/protocol'
-import type {
-  ClientEvents,
-  ClientOptions,
-  ZooKeeperChildren,
-  ZooKeeperClient,
-  ZooKeeperNode,
-  ZooKeeperStat,
+import {
+  type ClientEvents,
+  type ClientOptions,
+  type ZooKeeperChildren,
+  type ZooKeeperClient,
+  type ZooKeeperNode,
+  type ZooKeeperStat,
+  type Answer,
+  responseOf,
 } from './zookeeper-client.js'
 import { connectionLoss, type Session, ZooKeeperConnection } from './zookeeper-connection.js'
-import { type Answer, responseOf } from './zookeeper-errors.js'
 import { type Field, type FrameReader, opcodes } from './zookeeper-wire.js'
 
 const sessionExpired = -112

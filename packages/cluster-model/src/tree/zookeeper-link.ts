@@ -4,9 +4,11 @@ import { setImmediate as macrotask, setTimeout as sleep } from 'node:timers/prom
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import type { ClientChoice } from './choose-zookeeper-client.js'
 import type { TreeState } from './cluster-tree.js'
-import { aborted, ServerAddresses } from './server-addresses.js'
 import { treeErrors } from './tree-rules.js'
 import type { ChangeEvent, ZooKeeperClient } from './zookeeper-client.js'
+import { lookup } from 'node:dns/promises'
+import { isIP } from 'node:net'
+import type { DaemonLog } from '@backpack/system'
 
 /** How long an operation waits for a connection that was just lost. It does not wait when the loss was longer ago. */
 const reconnectWaitMs = 3_000
@@ -17,10 +19,7 @@ const resolveMsMax = 2_000
 const heartbeatsPerSession = 8
 
 /** Where the tree logs events of its connection. A pino logger fits. */
-export interface TreeLog {
-  info(details: object, message: string): void
-  warn(details: object, message: string): void
-}
+export type TreeLog = Pick<DaemonLog, 'info' | 'warn'>
 
 export interface LinkOptions {
   readonly servers: readonly HostAndPort[]
@@ -258,4 +257,59 @@ export class ZooKeeperLink {
   async #pause(ms: number): Promise<void> {
     await sleep(ms, undefined, { signal: this.#closing.signal }).catch(() => undefined)
   }
+}
+
+/** Resolves host names before the client sees them. The client would do it itself, but block the whole process meanwhile. */
+class ServerAddresses {
+  readonly #servers: readonly HostAndPort[]
+  /** The last known addresses, by host. */
+  readonly #known = new Map<string, readonly string[]>()
+  /** One lookup at a time per host. Each one occupies one of the few threads that files need as well. */
+  readonly #lookups = new Map<string, Promise<void>>()
+
+  constructor(servers: readonly HostAndPort[]) {
+    this.#servers = servers
+  }
+
+  /**
+   * Returns `address:port,…` for the client, or '' when no name resolves. A name that is not resolved when `signal` aborts keeps
+   * its last known addresses. Never throws.
+   */
+  async resolve(signal: AbortSignal): Promise<string> {
+    const names = [...new Set(this.#servers.map(({ host }) => host))].filter((host) => isIP(host) === 0)
+    const all = Promise.all(names.map((name) => this.#lookUp(name)))
+    await Promise.race([all, aborted(signal)])
+    const found = this.#servers.flatMap(({ host, port }) => {
+      const addresses = isIP(host) === 0 ? (this.#known.get(host) ?? []) : [host]
+      return addresses.map((address) => `${address}:${port}`)
+    })
+    return [...new Set(found)].join(',')
+  }
+
+  #lookUp(name: string): Promise<void> {
+    const present = this.#lookups.get(name)
+    if (present !== undefined) return present
+    const looking = lookup(name, { all: true })
+      .then(
+        (found) => {
+          const addresses = found.map(({ address }) => address)
+          this.#known.set(name, addresses)
+        },
+        // Another server may be usable. If none is, the caller reports it.
+        () => undefined,
+      )
+      .then(() => {
+        this.#lookups.delete(name)
+      })
+    this.#lookups.set(name, looking)
+    return looking
+  }
+}
+
+/** Resolves when the signal aborts. */
+function aborted(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) resolve()
+    else signal.addEventListener('abort', () => resolve(), { once: true })
+  })
 }

@@ -2,16 +2,17 @@
 // uses the callback methods, which give result codes, and the default watcher, which needs no memory per watch.
 import type { EventEmitter } from 'node:events'
 import { HeldDescriptors } from './held-descriptors.js'
-import type {
-  ClientEvents,
-  ClientOptions,
-  StartClient,
-  ZooKeeperChildren,
-  ZooKeeperClient,
-  ZooKeeperNode,
-  ZooKeeperStat,
+import {
+  type ClientEvents,
+  type ClientOptions,
+  type StartClient,
+  type ZooKeeperChildren,
+  type ZooKeeperClient,
+  type ZooKeeperNode,
+  type ZooKeeperStat,
+  type Answer,
+  responseOf,
 } from './zookeeper-client.js'
-import { type Answer, responseOf } from './zookeeper-errors.js'
 
 const ephemeralFlag = 1
 const anyVersion = -1

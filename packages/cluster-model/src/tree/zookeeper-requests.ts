@@ -3,8 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { operationMs, treeErrors } from './tree-rules.js'
-import type { ZooKeeperClient, ZooKeeperNode } from './zookeeper-client.js'
-import { type Answer, errorOf } from './zookeeper-errors.js'
+import { type ZooKeeperClient, type ZooKeeperNode, type Answer, errorOf } from './zookeeper-client.js'
 import type { ZooKeeperLink } from './zookeeper-link.js'
 
 /** The wait after a lost request. The client reports the request before it reports the lost connection. */

@@ -1,18 +1,16 @@
 // The model of a cluster in ZooKeeper, below its own root.
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
+import { problemsOf, silentLog } from '@backpack/system'
 import * as z from 'zod'
 import { addressListSchema } from '../schema/addresses.js'
 import type { ShapeOf } from '../schema/shape-of.js'
 import { chooseZooKeeperClient } from './choose-zookeeper-client.js'
 import type { ClusterTree, TreeNode, TreeState } from './cluster-tree.js'
 import { TreeListeners } from './tree-listeners.js'
-import { checkData, checkPath, checkPathBelowRoot } from './tree-rules.js'
+import { checkData, checkPath, checkPathBelowRoot, isPath } from './tree-rules.js'
 import { WatchRegistry } from './watch-registry.js'
 import { type LinkOptions, type TreeLog, ZooKeeperLink } from './zookeeper-link.js'
 import { ZooKeeperRequests } from './zookeeper-requests.js'
-
-const silentLog: TreeLog = { info() {}, warn() {} }
 
 export interface ZooKeeperTreeOptions {
   /** `host:port,host:port`. */
@@ -45,7 +43,7 @@ export class ZooKeeperTree implements ClusterTree {
   private constructor(root: string, linkOptions: LinkOptions) {
     this.#prefix = root === '/' ? '' : root
     this.#link = new ZooKeeperLink(linkOptions, {
-      stateChanged: (state) => this.#listeners.callForState(state),
+      stateChanged: (state) => this.#listeners.ofState.call(state),
       connected: (client) => {
         this.#watches.connected(client)
         this.#requests.settleDoubts()
@@ -125,7 +123,7 @@ export class ZooKeeperTree implements ClusterTree {
   }
 
   onState(changed: (state: TreeState) => void): () => void {
-    return this.#listeners.addForState(changed)
+    return this.#listeners.ofState.add(changed)
   }
 
   async close(): Promise<void> {
@@ -159,13 +157,4 @@ function resolveOptions(options: ZooKeeperTreeOptions) {
   if (parsed.success) return parsed.data
   const problems = problemsOf(parsed.error, 'options')
   throw new ClusterError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
-}
-
-function isPath(path: string): boolean {
-  try {
-    checkPath(path)
-    return true
-  } catch {
-    return false
-  }
 }

@@ -1,7 +1,7 @@
 // How edits describe ACLs: flags have different meanings in the admin list and in a bucket's list.
 import { Secret } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
-import { describeAdmin, describeRules, warnOfAdmin, warnOfRules } from '../../src/edit/bucket-sentences.js'
+import { describeAdmin, describeRules, warnOfAdmin, warnOfRules } from '../../src/edit/plan-bucket-edits.js'
 
 /** One user per flags value, named after it. */
 const listOf = (...flags: number[]) => ({

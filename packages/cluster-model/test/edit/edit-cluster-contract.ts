@@ -8,7 +8,7 @@ import {
   setQueue,
   setShardWritable,
 } from '../../src/edit/edit-cluster.js'
-import { readCluster } from '../../src/read-cluster.js'
+import { readCluster } from '../../src/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { dumpTree, type TreeHome } from '../tree-homes.js'
 import { interceptTree } from './intercept-tree.js'

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { addShard, importBuckets, initCluster } from '../../src/edit/edit-cluster.js'
-import { readCluster } from '../../src/read-cluster.js'
+import { readCluster } from '../../src/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { dumpTree, type TreeHome } from '../tree-homes.js'
 import { manualAcl, manualFile, manualServers, readerToken, writerToken } from './bucket-files.js'

@@ -1,7 +1,14 @@
 import { Secret } from '@backpack/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { ShardAccess } from '../../src/cluster-snapshot.js'
-import { addBucket, allowUser, denyUser } from '../../src/edit/edit-buckets.js'
+import {
+  addBucket,
+  allowUser,
+  denyUser,
+  createKey,
+  provisionAccess,
+  revokeKey,
+} from '../../src/edit/edit-buckets.js'
 import {
   addServer,
   addShard,
@@ -10,9 +17,8 @@ import {
   replaceDisk,
   resizeShard,
 } from '../../src/edit/edit-cluster.js'
-import { createKey, provisionAccess, revokeKey } from '../../src/edit/edit-keys.js'
 import { setLocalStores } from '../../src/edit/edit-local-stores.js'
-import { readCluster } from '../../src/read-cluster.js'
+import { readCluster } from '../../src/watch-cluster.js'
 import { setStoreUuid } from '../../src/store-uuid.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { writeNode } from '../../src/tree/write-node.js'

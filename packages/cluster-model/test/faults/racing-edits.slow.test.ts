@@ -2,7 +2,7 @@
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { describe, expect, test } from 'vitest'
 import { addServer, addShard, initCluster, setShardWritable } from '../../src/edit/edit-cluster.js'
-import { readCluster } from '../../src/read-cluster.js'
+import { readCluster } from '../../src/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { treeKinds, useTreeHome } from '../tree-homes.js'
 

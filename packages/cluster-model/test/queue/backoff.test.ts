@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { backoffMs } from '../../src/queue/backoff.js'
+import { backoffMs } from '../../src/queue/queue-limits.js'
 
 const backoff = { firstMs: 1_000, mostMs: 300_000 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { fairOrderOf } from '../../src/queue/fair-order.js'
+import { fairOrderOf } from '../../src/queue/redis-servers.js'
 
 const servers = ['127.0.0.1:13001', '127.0.0.1:13002', '127.0.0.1:13003']
 const members = Array.from({ length: 9_000 }, (_, number) => `{"path":"/photos/${number}.jpg","to":"2"}`)
