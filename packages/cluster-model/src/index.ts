@@ -1,6 +1,6 @@
 export { setStoreUuid } from './store-uuid.js'
 export { requestRepair, type RequestedRepair } from './request-repair.js'
-export { confirmEdits } from './confirm-edits.js'
+export { confirmEdits } from './watch/confirm-edits.js'
 export {
   describeAdminFlags,
   describeFlags,
@@ -45,8 +45,8 @@ export {
   revokeKey,
 } from './edit/edit-buckets.js'
 export type { EditOptions, EditReport } from './edit/apply-edit.js'
-export { generateToken } from './edit/access-lists.js'
-export { whyReserved } from './edit/plan-named-buckets.js'
+export { generateToken } from './edit/plans/access-lists.js'
+export { whyReserved } from './edit/plans/buckets.js'
 export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'
 export {
   loadModel,
@@ -58,10 +58,10 @@ export {
 } from './edit/saved-model.js'
 export { type ShardStore, writeModelForStores } from './edit/model-for-stores.js'
 export { copyQueue } from './queue/copy-queue.js'
-export { LocalQueue } from './queue/local-queue.js'
-export { inspectRedis, type RedisInspection } from './queue/inspect-redis.js'
+export { LocalQueue } from './queue/local/local-queue.js'
+export { inspectRedis, type RedisInspection } from './queue/redis/inspect-redis.js'
 export { openQueue } from './queue/open-queue.js'
-export { RedisQueue } from './queue/redis-queue.js'
+export { RedisQueue } from './queue/redis/redis-queue.js'
 export type {
   Claim,
   ClaimOptions,
@@ -71,23 +71,23 @@ export type {
   Task,
 } from './queue/replication-queue.js'
 export { closeAll, type Closer, clusterPlaceShape, type OpenCluster, openCluster } from './open-cluster.js'
-export { readCluster, type ClusterWatch, watchCluster } from './watch-cluster.js'
+export { readCluster, type ClusterWatch, watchCluster } from './watch/watch-cluster.js'
 export { type RegisterOptions, registerDaemon, type Registration } from './register-daemon.js'
-export { warnOfSharedHosts } from './edit/shard-warnings.js'
+export { warnOfSharedHosts } from './edit/plans/shard-warnings.js'
 export { addressListSchema, parseServerUrl } from './schema/addresses.js'
-export { clusterSecretSchema, type RedisAccessOptions, type ShapeOf } from './schema/shape-of.js'
+export { clusterSecretSchema, type RedisAccessOptions, type ShapeOf } from './schema/option-schemas.js'
 export { formatSize } from './schema/format-size.js'
 export type { NodeDifferences, RepairRequest, RepairResult, RepairState } from './schema/repair-schemas.js'
 export { type DaemonRegistration, idTextSchema, localHost, type EpochRecord } from './schema/znode-schemas.js'
-export { type ClientChoice, chooseZooKeeperClient } from './tree/choose-zookeeper-client.js'
+export { type ClientChoice, chooseZooKeeperClient } from './tree/zookeeper/choose-client.js'
 export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
-export { FileTree } from './tree/file-tree.js'
+export { FileTree } from './tree/file/file-tree.js'
 export { openTree, type TreeAddress } from './tree/open-tree.js'
 export { keepNode, type KeptNode } from './tree/keep-node.js'
 export { takeLock, type TreeLock } from './tree/tree-lock.js'
 export { writeNode } from './tree/write-node.js'
-export { ZooKeeperTree } from './tree/zookeeper-tree.js'
-export { WatchedFolder } from './watched-folder.js'
+export { ZooKeeperTree } from './tree/zookeeper/zookeeper-tree.js'
+export { WatchedFolder } from './watch/watched-folder.js'
 export { treePaths } from './znode-paths.js'
 export {
   epochRecordCodec,

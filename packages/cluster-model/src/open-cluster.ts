@@ -1,13 +1,13 @@
 // Opens what every daemon of a cluster needs first: the model and the queue.
 import type { DaemonLog, RedisAccess } from '@backpack/system'
 import * as z from 'zod'
-import { serveConfirmations } from './confirm-edits.js'
-import { LocalQueue } from './queue/local-queue.js'
+import { serveConfirmations } from './watch/confirm-edits.js'
+import { LocalQueue } from './queue/local/local-queue.js'
 import type { ReplicationQueue } from './queue/replication-queue.js'
-import { redisAccessSchema } from './schema/shape-of.js'
+import { redisAccessSchema } from './schema/option-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { openTree, type TreeAddress } from './tree/open-tree.js'
-import { type ClusterWatch, watchCluster } from './watch-cluster.js'
+import { type ClusterWatch, watchCluster } from './watch/watch-cluster.js'
 
 /** Closers are called in the reverse order of opening. */
 export type Closer = () => Promise<void> | void

@@ -7,7 +7,7 @@ import { describeRegistrations } from './watch/register-daemon-contract.js'
 import { describeAclWatches } from './watch/watch-acls-contract.js'
 import { describeClusterWatches } from './watch/watch-cluster-contract.js'
 import { describeWatchedFolders } from './watch/watched-folder-contract.js'
-import { useTreeHome } from './tree-homes.js'
+import { useTreeHome } from './tree-backends.js'
 import { describeKilledProcess } from './tree/lifetime-contract.js'
 import { describeEachClient } from './tree/zookeeper-clients.js'
 

@@ -1,7 +1,7 @@
 // Changes named buckets and keys, in the way and with the errors of edit-cluster.ts.
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { editBy } from './apply-edit.js'
-import { readModel, readBucketModel } from './cluster-model.js'
+import { readModel, readBucketModel } from './read-model.js'
 import {
   planAddBucket,
   planAllowUser,
@@ -9,9 +9,9 @@ import {
   planGrowBucket,
   planRemoveBucket,
   planSetCors,
-} from './plan-named-buckets.js'
-import { planCreateKey, planRevokeKey } from './plan-key-edits.js'
-import { planProvisioning } from './plan-provisioning.js'
+} from './plans/buckets.js'
+import { planCreateKey, planRevokeKey } from './plans/keys.js'
+import { planProvisioning } from './plans/provisioning.js'
 
 /** Refuses a name that any list has. The first key of a one-process server sets `requiresKeys`. */
 export const createKey = editBy(planCreateKey, readAllLists)

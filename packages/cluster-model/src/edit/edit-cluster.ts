@@ -5,9 +5,9 @@
 // whether anything was changed), TREE_CLOSED, and the signal's reason.
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { applyEdit, type EditOptions, type EditReport, editBy } from './apply-edit.js'
-import { readBucketModel, readModel, readShardModel } from './cluster-model.js'
-import { type ImportBucketsRequest, planImportBuckets } from './plan-bucket-edits.js'
-import { planInit, planSetQueue } from './plan-cluster-edits.js'
+import { readBucketModel, readModel, readShardModel } from './read-model.js'
+import { type ImportBucketsRequest, planImportBuckets } from './plans/import-buckets.js'
+import { planInit, planSetQueue } from './plans/cluster.js'
 import {
   planAddServer,
   planRemoveServer,
@@ -15,9 +15,9 @@ import {
   planEndDrain,
   planReplaceDisk,
   planReplaceServer,
-} from './plan-server-edits.js'
-import { planAddShard, planResizeShard, planSetMaxAge, planSetShardWritable } from './plan-shard-edits.js'
-import { readBucketFile } from './read-bucket-file.js'
+} from './plans/servers.js'
+import { planAddShard, planResizeShard, planSetMaxAge, planSetShardWritable } from './plans/shards.js'
+import { readBucketFile } from './plans/bucket-file.js'
 
 /** Creates the maps and the queue if they are missing. Existing ones stay as they are. Idempotent. */
 export const initCluster = editBy(planInit, readModel)

@@ -3,8 +3,8 @@
 import { localDirectoryOf, localHost, type ServerEntry } from '../schema/znode-schemas.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { applyEdit, type EditReport } from './apply-edit.js'
-import { type InitialisedModel, readModel, requireInitialised } from './cluster-model.js'
-import { refuseTaken, writeServers } from './plan-server-edits.js'
+import { type InitialisedModel, readModel, requireInitialised } from './read-model.js'
+import { refuseTaken, writeServers } from './plans/servers.js'
 
 export interface LocalStore {
   readonly id: string

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { localHost, type ServerEntry, type ShardEntry } from '../schema/znode-schemas.js'
 import { serversMapCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
-import { refuse } from './edit-plan.js'
+import { refuse } from './plans/edit-plan.js'
 import { contentOf, loadModel, type ModelNodes, serverIdentityPath, writeTreeFile } from './saved-model.js'
 
 /** A server entry needs a port. The first start picks another one if this one is in use. */

@@ -1,6 +1,6 @@
 // Copies the queue of a stopped one-process server to Redis.
-import type { LocalQueue } from './local-queue.js'
-import type { RedisQueue } from './redis-queue.js'
+import type { LocalQueue } from './local/local-queue.js'
+import type { RedisQueue } from './redis/redis-queue.js'
 
 const tasksPerPush = 1_000
 const parkedPerBatch = 100

@@ -2,7 +2,7 @@
 import type { ClusterSnapshot, QueueAddresses } from '../cluster-snapshot.js'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import { type QueueLog } from './queue-limits.js'
-import { RedisQueue, type RedisQueueOptions } from './redis-queue.js'
+import { RedisQueue, type RedisQueueOptions } from './redis/redis-queue.js'
 import type {
   Claim,
   ClaimOptions,

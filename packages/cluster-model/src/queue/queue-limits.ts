@@ -1,7 +1,7 @@
 // Limits and times of a queue. Both kinds of queue have the same.
 import { ClusterError } from '@backpack/protocol'
 import { problemsOf, type DaemonLog } from '@backpack/system'
-import type { ShapeOf } from '../schema/shape-of.js'
+import type { ShapeOf } from '../schema/option-schemas.js'
 import * as z from 'zod'
 
 const secondMs = 1_000

@@ -1,6 +1,6 @@
 import type { ClusterTree } from './cluster-tree.js'
-import { FileTree } from './file-tree.js'
-import { ZooKeeperTree, type ZooKeeperTreeOptions } from './zookeeper-tree.js'
+import { FileTree } from './file/file-tree.js'
+import { ZooKeeperTree, type ZooKeeperTreeOptions } from './zookeeper/zookeeper-tree.js'
 
 /** Where a cluster's model is: below `root` on the ZooKeeper servers `host:port,host:port`, or in a file. */
 export type TreeAddress = { readonly zookeeper: string; readonly root: string } | { readonly file: string }

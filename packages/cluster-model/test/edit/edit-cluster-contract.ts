@@ -8,9 +8,9 @@ import {
   setQueue,
   setShardWritable,
 } from '../../src/edit/edit-cluster.js'
-import { readCluster } from '../../src/watch-cluster.js'
+import { readCluster } from '../../src/watch/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { dumpTree, type TreeHome } from '../tree-homes.js'
+import { dumpTree, type TreeHome } from '../tree-backends.js'
 import { interceptTree } from './intercept-tree.js'
 
 const gb = 2 ** 30

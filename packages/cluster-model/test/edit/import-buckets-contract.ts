@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { addShard, importBuckets, initCluster } from '../../src/edit/edit-cluster.js'
-import { readCluster } from '../../src/watch-cluster.js'
+import { readCluster } from '../../src/watch/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { dumpTree, type TreeHome } from '../tree-homes.js'
+import { dumpTree, type TreeHome } from '../tree-backends.js'
 import { manualAcl, manualFile, manualServers, readerToken, writerToken } from './bucket-files.js'
 import { interceptTree } from './intercept-tree.js'
 

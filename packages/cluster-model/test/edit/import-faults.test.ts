@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { addServer, addShard, importBuckets, initCluster } from '../../src/edit/edit-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { dumpTree, useTreeHome } from '../tree-homes.js'
+import { dumpTree, useTreeHome } from '../tree-backends.js'
 
 describe('a bucket file with mistakes', () => {
   const home = useTreeHome('file')

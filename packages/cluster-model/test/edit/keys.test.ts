@@ -18,11 +18,11 @@ import {
   resizeShard,
 } from '../../src/edit/edit-cluster.js'
 import { setLocalStores } from '../../src/edit/edit-local-stores.js'
-import { readCluster } from '../../src/watch-cluster.js'
+import { readCluster } from '../../src/watch/watch-cluster.js'
 import { setStoreUuid } from '../../src/store-uuid.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { writeNode } from '../../src/tree/write-node.js'
-import { dumpTree, useTreeHome } from '../tree-homes.js'
+import { dumpTree, useTreeHome } from '../tree-backends.js'
 import { interceptTree } from './intercept-tree.js'
 
 const home = useTreeHome('file')

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest'
-import type { ClusterModel } from '../../src/edit/cluster-model.js'
-import type { EditPlan } from '../../src/edit/edit-plan.js'
-import { planInit, planSetQueue } from '../../src/edit/plan-cluster-edits.js'
-import { planAddServer, planRemoveServer } from '../../src/edit/plan-server-edits.js'
+import type { ClusterModel } from '../../src/edit/read-model.js'
+import type { EditPlan } from '../../src/edit/plans/edit-plan.js'
+import { planInit, planSetQueue } from '../../src/edit/plans/cluster.js'
+import { planAddServer, planRemoveServer } from '../../src/edit/plans/servers.js'
 import {
   planAddShard,
   planResizeShard,
   planSetMaxAge,
   planSetShardWritable,
-} from '../../src/edit/plan-shard-edits.js'
+} from '../../src/edit/plans/shards.js'
 
 const gb = 2 ** 30
 const empty: ClusterModel = { servers: undefined, shards: undefined, queue: undefined, size: undefined }

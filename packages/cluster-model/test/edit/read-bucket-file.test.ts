@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { readBucketFile } from '../../src/edit/read-bucket-file.js'
+import { readBucketFile } from '../../src/edit/plans/bucket-file.js'
 import { manualAcl, manualFile, readerToken, writerToken } from './bucket-files.js'
 
 const reasonsOf = (file: unknown): readonly string[] => readBucketFile(file).faults

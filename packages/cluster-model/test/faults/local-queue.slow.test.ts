@@ -4,7 +4,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
-import { LocalQueue } from '../../src/queue/local-queue.js'
+import { LocalQueue } from '../../src/queue/local/local-queue.js'
 import { QueueProcess } from '../queue/queue-process.js'
 
 /** More than a child can have queued without reporting it. */

@@ -2,9 +2,9 @@
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { describe, expect, test } from 'vitest'
 import { addServer, addShard, initCluster, setShardWritable } from '../../src/edit/edit-cluster.js'
-import { readCluster } from '../../src/watch-cluster.js'
+import { readCluster } from '../../src/watch/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { treeKinds, useTreeHome } from '../tree-homes.js'
+import { treeKinds, useTreeHome } from '../tree-backends.js'
 
 const edits = fullFaults ? 1_000 : 60
 const admins = 4

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
-import { DueHeap } from '../../src/queue/local-tasks.js'
+import { DueHeap } from '../../src/queue/local/local-tasks.js'
 
 test('the top of the heap is always due first, after any additions and removals', () => {
   const random = printedRandom('heap')

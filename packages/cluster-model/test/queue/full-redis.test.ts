@@ -2,7 +2,7 @@
 // that frees memory.
 // @module-tag redis
 import { beforeEach, expect, test } from 'vitest'
-import type { RedisQueue } from '../../src/queue/redis-queue.js'
+import type { RedisQueue } from '../../src/queue/redis/redis-queue.js'
 import { claimAll, pathsOf } from './queue-contract.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 import { TestServers } from './test-servers.js'

@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { LocalQueue } from '../../src/queue/local-queue.js'
+import { LocalQueue } from '../../src/queue/local/local-queue.js'
 import { QueueProcess } from './queue-process.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 

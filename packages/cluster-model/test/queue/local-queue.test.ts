@@ -1,5 +1,5 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { LocalQueue } from '../../src/queue/local-queue.js'
+import { LocalQueue } from '../../src/queue/local/local-queue.js'
 import { testQueueContract } from './queue-contract.js'
 
 testQueueContract('local queue', {

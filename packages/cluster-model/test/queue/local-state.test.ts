@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { printedRandom, type SeededRandom } from '@backpack/test-cluster/seeded-random'
-import { LocalState } from '../../src/queue/local-state.js'
+import { LocalState } from '../../src/queue/local/local-state.js'
 import { encodeTask } from '../../src/queue/task-codec.js'
-import type { LogRecord } from '../../src/queue/task-log-format.js'
+import type { LogRecord } from '../../src/queue/local/task-log-format.js'
 import { copyTask } from './some-tasks.js'
 
 const nodes = ['2', '3']

@@ -1,7 +1,7 @@
 // A child process with a local queue open: reads commands as JSON lines and responds to each with a line.
 import { writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { LocalQueue } from '../../src/queue/local-queue.js'
+import { LocalQueue } from '../../src/queue/local/local-queue.js'
 import type { Task } from '../../src/queue/replication-queue.js'
 import { encodeTask } from '../../src/queue/task-codec.js'
 

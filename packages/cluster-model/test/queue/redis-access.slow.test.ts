@@ -11,7 +11,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { readFileSync } from 'node:fs'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { RedisQueue } from '../../src/queue/redis-queue.js'
+import { RedisQueue } from '../../src/queue/redis/redis-queue.js'
 import { copyTask } from './some-tasks.js'
 import { patientMs } from './test-servers.js'
 

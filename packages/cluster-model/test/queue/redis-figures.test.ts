@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { mergeFigures } from '../../src/queue/redis-figures.js'
+import { mergeFigures } from '../../src/queue/redis/merge-figures.js'
 
 /** As the script returns it; target rows: to, own, later, own due, later due, leased. */
 function reply(

@@ -2,7 +2,7 @@
 // @module-tag redis
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { expect, onTestFinished, test } from 'vitest'
-import { RedisQueue } from '../../src/queue/redis-queue.js'
+import { RedisQueue } from '../../src/queue/redis/redis-queue.js'
 import { copyTask } from './some-tasks.js'
 import { patientMs } from './test-servers.js'
 

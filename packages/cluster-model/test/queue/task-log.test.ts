@@ -5,7 +5,7 @@ import { until } from '@backpack/test-cluster/until'
 import { type FileHandle, open } from 'node:fs/promises'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { LocalQueue } from '../../src/queue/local-queue.js'
+import { LocalQueue } from '../../src/queue/local/local-queue.js'
 import { copyTask } from './some-tasks.js'
 
 let home = ''

@@ -3,7 +3,7 @@ import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
 import { Redis } from 'ioredis'
 import { afterAll, afterEach, beforeAll } from 'vitest'
 import type { HostAndPort } from '@backpack/protocol'
-import { RedisQueue, type RedisQueueOptions } from '../../src/queue/redis-queue.js'
+import { RedisQueue, type RedisQueueOptions } from '../../src/queue/redis/redis-queue.js'
 
 /** All servers in these tests respond, but on a busy machine that may take longer than the queue's timeout. */
 export const patientMs = 30_000

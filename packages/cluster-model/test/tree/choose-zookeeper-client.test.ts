@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { chooseZooKeeperClient, explainLoadError } from '../../src/tree/choose-zookeeper-client.js'
-import { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
+import { chooseZooKeeperClient, explainLoadError } from '../../src/tree/zookeeper/choose-client.js'
+import { ZooKeeperTree } from '../../src/tree/zookeeper/zookeeper-tree.js'
 
 afterEach(() => void vi.unstubAllEnvs())
 

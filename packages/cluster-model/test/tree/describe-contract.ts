@@ -1,4 +1,4 @@
-import { type TreeKind, useTreeHome } from '../tree-homes.js'
+import { type TreeKind, useTreeHome } from '../tree-backends.js'
 import { describeClosing, describeEphemerals, describeKilledProcess } from './lifetime-contract.js'
 import { describeNodes, describeRaces } from './tree-contract.js'
 import { describeTurns, describeWatches } from './watch-contract.js'

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
-import { FileTree } from '../../src/tree/file-tree.js'
+import { FileTree } from '../../src/tree/file/file-tree.js'
 import { operationMs } from '../../src/tree/tree-rules.js'
 import { freezeClock } from '../freeze-clock.js'
 import { bytes, textOf } from './tree-contract.js'

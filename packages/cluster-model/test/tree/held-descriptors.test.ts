@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { HeldDescriptors } from '../../src/tree/held-descriptors.js'
+import { HeldDescriptors } from '../../src/tree/zookeeper/held-descriptors.js'
 
 /** A connection that is lost and re-established a thousand times. */
 test('the descriptor of a lost socket is reserved each time, without leaking descriptors', () => {

@@ -3,7 +3,7 @@ import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { keepNode } from '../../src/tree/keep-node.js'
-import type { TreeHome } from '../tree-homes.js'
+import type { TreeHome } from '../tree-backends.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
 

@@ -9,9 +9,9 @@ import { readdirSync, readlinkSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { setImmediate as macrotask } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import type { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
+import type { ZooKeeperTree } from '../../src/tree/zookeeper/zookeeper-tree.js'
 import { useClient } from './zookeeper-clients.js'
-import { useZooKeeper } from './zookeeper-home.js'
+import { useZooKeeper } from './zookeeper-backend.js'
 
 const zooKeeper = useZooKeeper()
 useClient('native')

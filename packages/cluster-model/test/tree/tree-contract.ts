@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { nodeBytesMax } from '../../src/tree/tree-rules.js'
-import type { TreeHome } from '../tree-homes.js'
+import type { TreeHome } from '../tree-backends.js'
 
 export const bytes = (text: string): Buffer => Buffer.from(text, 'utf8')
 

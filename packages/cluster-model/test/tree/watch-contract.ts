@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { ClusterError } from '@backpack/protocol'
 import { keepNode } from '../../src/tree/keep-node.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-homes.js'
+import type { TreeHome } from '../tree-backends.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 
 export function describeWatches(home: TreeHome): void {

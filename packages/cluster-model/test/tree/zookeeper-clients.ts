@@ -1,7 +1,7 @@
 // Runs one test body over both ZooKeeper clients.
 import { afterEach, beforeEach, describe, vi } from 'vitest'
-import type { ClientChoice } from '../../src/tree/choose-zookeeper-client.js'
-import { loadNativeClient } from '../../src/tree/zookeeper-native-client.js'
+import type { ClientChoice } from '../../src/tree/zookeeper/choose-client.js'
+import { loadNativeClient } from '../../src/tree/zookeeper/native-client.js'
 
 /** Where it does not load, its tests are skipped. The files with the tag `zookeeper-native` report that. */
 const hasNativeClient = await loadNativeClient().then(

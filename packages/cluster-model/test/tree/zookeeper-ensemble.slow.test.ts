@@ -3,7 +3,7 @@ import { until } from '@backpack/test-cluster/until'
 import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { keepNode } from '../../src/tree/keep-node.js'
-import { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
+import { ZooKeeperTree } from '../../src/tree/zookeeper/zookeeper-tree.js'
 import { bytes, textOf } from './tree-contract.js'
 import { describeEachClient } from './zookeeper-clients.js'
 

@@ -4,12 +4,12 @@ import { beforeEach, expect, test } from 'vitest'
 import { addServer, addShard, initCluster, resizeShard } from '../../src/edit/edit-cluster.js'
 import { registerDaemon } from '../../src/register-daemon.js'
 import { keepNode } from '../../src/tree/keep-node.js'
-import { watchCluster } from '../../src/watch-cluster.js'
+import { watchCluster } from '../../src/watch/watch-cluster.js'
 import { freezeClock } from '../freeze-clock.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
 import { describeEachClient } from './zookeeper-clients.js'
-import { isStopped, lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-home.js'
+import { isStopped, lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-backend.js'
 
 const zooKeeper = useZooKeeper()
 

@@ -5,11 +5,11 @@ import { until } from '@backpack/test-cluster/until'
 import { createServer } from 'node:net'
 import { describe, expect, test, vi } from 'vitest'
 import { nodeBytesMax, operationMs } from '../../src/tree/tree-rules.js'
-import { ZooKeeperTree } from '../../src/tree/zookeeper-tree.js'
+import { ZooKeeperTree } from '../../src/tree/zookeeper/zookeeper-tree.js'
 import { freezeClock } from '../freeze-clock.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { describeEachClient, useClient } from './zookeeper-clients.js'
-import { lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-home.js'
+import { lastingSessionMs, statesOf, useZooKeeper } from './zookeeper-backend.js'
 
 const zooKeeper = useZooKeeper()
 

@@ -1,7 +1,7 @@
 import { Secret } from '@backpack/protocol'
 import { inspect } from 'node:util'
 import { expect, test } from 'vitest'
-import { buildSnapshot } from '../../src/build-snapshot.js'
+import { buildSnapshot } from '../../src/watch/build-snapshot.js'
 import type { ShardAclEntry } from '../../src/schema/acl-schemas.js'
 
 const parts = {

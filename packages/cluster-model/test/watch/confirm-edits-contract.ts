@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
-import { confirmEdits, serveConfirmations } from '../../src/confirm-edits.js'
+import { confirmEdits, serveConfirmations } from '../../src/watch/confirm-edits.js'
 import { addServer, initCluster } from '../../src/edit/edit-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { watchCluster } from '../../src/watch-cluster.js'
+import { watchCluster } from '../../src/watch/watch-cluster.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-homes.js'
+import type { TreeHome } from '../tree-backends.js'
 
 export function describeConfirmations(home: TreeHome): void {
   describe('confirmations', () => {

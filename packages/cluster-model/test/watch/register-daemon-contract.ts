@@ -6,7 +6,7 @@ import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { makeEphemeral } from '../../src/tree/write-node.js'
 import { keepNode } from '../../src/tree/keep-node.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-homes.js'
+import type { TreeHome } from '../tree-backends.js'
 
 const options = { kind: 'replicator', packageVersion: '1.2.3' } as const
 

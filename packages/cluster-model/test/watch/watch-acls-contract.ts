@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { ClusterSnapshot, ShardAccess } from '../../src/cluster-snapshot.js'
 import { addServer, addShard, initCluster } from '../../src/edit/edit-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { type ClusterWatch, watchCluster } from '../../src/watch-cluster.js'
-import type { TreeHome } from '../tree-homes.js'
+import { type ClusterWatch, watchCluster } from '../../src/watch/watch-cluster.js'
+import type { TreeHome } from '../tree-backends.js'
 
 const refuse = { ifExists: 'refuse' } as const
 /** After its default timeout a watch publishes what it has read so far, and a busy machine may need longer. */

@@ -10,9 +10,9 @@ import {
 import type { ClusterSnapshot } from '../../src/cluster-snapshot.js'
 import { registerDaemon } from '../../src/register-daemon.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { type ClusterWatch, watchCluster } from '../../src/watch-cluster.js'
+import { type ClusterWatch, watchCluster } from '../../src/watch/watch-cluster.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-homes.js'
+import type { TreeHome } from '../tree-backends.js'
 
 const gb = 2 ** 30
 const refuse = { ifExists: 'refuse' } as const

@@ -1,8 +1,8 @@
 import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
-import { WatchedFolder } from '../../src/watched-folder.js'
+import { WatchedFolder } from '../../src/watch/watched-folder.js'
 import { epochRecordCodec } from '../../src/znode-codec.js'
-import type { TreeHome } from '../tree-homes.js'
+import type { TreeHome } from '../tree-backends.js'
 
 export function describeWatchedFolders(home: TreeHome): void {
   describe('a watched folder', () => {

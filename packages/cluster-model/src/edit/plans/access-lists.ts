@@ -1,0 +1,165 @@
+// All access lists of a model, for edits that change several of them, and the rules of a model that requires keys.
+import { createHash, randomBytes } from 'node:crypto'
+import { Secret } from '@backpack/protocol'
+import { requiresKeys } from '../../watch/build-snapshot.js'
+import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
+import { revokedKeysMax, type ShardAclEntry, type BucketEntry } from '../../schema/acl-schemas.js'
+import { bucketsMapCodec, shardAclCodec } from '../../znode-codec.js'
+import { treePaths } from '../../znode-paths.js'
+import type { BucketModel, ClusterModel, PresentAcl } from '../read-model.js'
+import { type PlannedWrite, refuse } from './edit-plan.js'
+
+export type AccessList = ShardAclEntry['acl']
+type ListEntry = AccessList[number]
+
+/** 40 characters, like a secret key of AWS. None of them needs quoting. */
+export function generateToken(): Secret {
+  return new Secret(randomBytes(20).toString('hex'))
+}
+
+/** Identifies a pair of access key and secret key without disclosing the secret. */
+export function keyDigest({ user, token }: Pick<ListEntry, 'user' | 'token'>): string {
+  return createHash('sha256').update(`${user}\n${token.reveal()}`).digest('hex').slice(0, 32)
+}
+
+/** Replaces the user's entry in place, or appends it. */
+export function withEntry(list: AccessList, entry: ListEntry): AccessList {
+  return [...new Map(list.map((each) => [each.user, each])).set(entry.user, entry).values()]
+}
+
+/** The entry that closes a shard or bucket of a model that requires keys. Undefined for any other model. */
+export function reservedEntryOf(model: ClusterModel): ListEntry | undefined {
+  if (!requiresKeys(model)) return undefined
+  const present = adminListOf(model).find(({ user }) => user === reservedUser)
+  return { user: reservedUser, token: present?.token ?? generateToken(), flags: aclFlags.write }
+}
+
+/** The users that every new bucket starts with: none, unless the model requires keys. */
+export function initialUsersOf(model: ClusterModel): AccessList {
+  const reserved = reservedEntryOf(model)
+  if (reserved === undefined) return []
+  const writers = adminListOf(model)
+    .filter(({ user, flags }) => user !== '*' && (flags & aclFlags.admin) !== 0)
+    .map(({ user, token }) => ({ user, token, flags: aclFlags.write }))
+  return withEntry(writers, reserved)
+}
+
+export function refuseReservedUser(user: string): void {
+  if (user === reservedUser) refuse(`The user ${reservedUser} is reserved for the admin command`)
+}
+
+/** A mutable copy of the lists. A shard list that cannot be parsed is left out: it admits nobody, and is never overwritten. */
+export class AccessLists {
+  readonly #model: BucketModel
+  readonly #reserved: ListEntry
+  readonly #shards = new Map<string, ShardAclEntry>()
+  readonly buckets: Map<string, BucketEntry>
+  admin: ShardAclEntry
+
+  constructor(model: BucketModel) {
+    if (model.adminAcl === 'unreadable')
+      refuse(`${treePaths.adminAcl} cannot be parsed: correct it, or restore the model from a backup`)
+    this.#model = model
+    this.#reserved = reservedEntryOf(model) ?? {
+      user: reservedUser,
+      token: generateToken(),
+      flags: aclFlags.write,
+    }
+    this.admin = model.adminAcl ?? { acl: [] }
+    this.buckets = new Map(model.buckets)
+    for (const [id, acl] of model.acls) if (acl !== 'unreadable') this.#shards.set(id, acl ?? { acl: [] })
+  }
+
+  /** The model with the changes to the admin list and the buckets. */
+  get model(): BucketModel {
+    return { ...this.#model, adminAcl: this.admin, buckets: this.buckets }
+  }
+
+  entriesOf(user: string): ListEntry[] {
+    return [this.admin, ...this.#shards.values(), ...this.buckets.values()].flatMap(({ acl }) =>
+      acl.filter((entry) => entry.user === user),
+    )
+  }
+
+  /** Sets the flag and closes the shard addresses. Users that an operator has given a shard stay. */
+  requireKeys(): void {
+    const admin = { ...this.#reserved, flags: aclFlags.write | aclFlags.admin }
+    this.admin = { ...this.admin, acl: withEntry(this.admin.acl, admin), requires_keys: true }
+    for (const [id, shard] of this.#shards)
+      this.#shards.set(id, { ...shard, acl: withEntry(shard.acl, this.#reserved) })
+  }
+
+  /** Adds or replaces a user. An open bucket becomes private. */
+  allow(name: string, entry: ListEntry): void {
+    const closing = this.admin.requires_keys === true ? [this.#reserved] : []
+    this.changeBucket(name, ({ acl }) => ({ acl: withEntry(acl.length === 0 ? closing : acl, entry) }))
+  }
+
+  changeBucket(name: string, change: (bucket: BucketEntry) => Partial<BucketEntry>): void {
+    const bucket = this.buckets.get(name)
+    if (bucket !== undefined) this.buckets.set(name, { ...bucket, ...change(bucket) })
+  }
+
+  /** Changes the user's entry in every list. Undefined removes it. */
+  changeUser(user: string, change: (entry: ListEntry) => ListEntry | undefined): void {
+    const changed = <Owner extends { acl: AccessList }>(owner: Owner, flags = 0): Owner => {
+      if (!owner.acl.some((entry) => entry.user === user)) return owner
+      const acl = owner.acl.flatMap((entry) => (entry.user === user ? (change(entry) ?? []) : entry))
+      return { ...owner, acl: this.nonEmpty(acl, flags) }
+    }
+    this.admin = changed(this.admin, aclFlags.admin)
+    for (const [id, shard] of this.#shards) this.#shards.set(id, changed(shard))
+    for (const [name, bucket] of this.buckets) this.buckets.set(name, changed(bucket))
+  }
+
+  /** An empty list would admit everybody, so the reserved user takes the place of the last one. */
+  nonEmpty(list: AccessList, flags = 0): AccessList {
+    return list.length > 0 ? list : [{ ...this.#reserved, flags: this.#reserved.flags | flags }]
+  }
+
+  /** Records the user's current secrets as revoked, except the one with the digest `except`. Returns whether there were any. */
+  revokeSecrets(user: string, except?: string): boolean {
+    const provisioned = (this.admin.provisioned_keys ?? []).filter((key) => key.user === user)
+    const digests = [...this.entriesOf(user).map(keyDigest), ...provisioned.map(({ digest }) => digest)]
+    const added = digests.filter((digest) => digest !== except)
+    if (added.length === 0) return false
+    const revoked = [...new Set([...(this.admin.revoked_keys ?? []), ...added])]
+    if (revoked.length > revokedKeysMax) {
+      refuse(
+        `The model records at most ${revokedKeysMax} revoked keys: remove the oldest from revoked_keys in ${treePaths.adminAcl}, or use "bucket deny"`,
+      )
+    }
+    this.admin = { ...this.admin, revoked_keys: revoked }
+    return true
+  }
+
+  /**
+   * Revocations come first, because the writes that follow remove the secrets that they are computed from. The admin list comes
+   * last: once it says that keys are required or that a key is provisioned, the other lists are complete.
+   */
+  writes(): PlannedWrite[] {
+    const { adminAcl, acls, buckets } = this.#model
+    const before = typeof adminAcl === 'object' ? adminAcl : { acl: [] }
+    const revoking = { ...before, revoked_keys: this.admin.revoked_keys }
+    const data = bucketsMapCodec.encode(this.buckets)
+    return [
+      ...writeAcl(treePaths.adminAcl, before, revoking),
+      ...[...this.#shards].flatMap(([id, shard]) => writeAcl(treePaths.shardAcl(id), acls.get(id), shard)),
+      ...(data.equals(bucketsMapCodec.encode(buckets ?? new Map()))
+        ? []
+        : [{ path: treePaths.bucketsMap, data }]),
+      ...writeAcl(treePaths.adminAcl, revoking, this.admin),
+    ]
+  }
+}
+
+/** Empty if nothing changes. */
+export function writeAcl(path: string, present: PresentAcl, wanted: ShardAclEntry): PlannedWrite[] {
+  const data = shardAclCodec.encode(wanted)
+  const isSame = present !== 'unreadable' && data.equals(shardAclCodec.encode(present ?? { acl: [] }))
+  return isSame ? [] : [{ path, data }]
+}
+
+function adminListOf({ adminAcl }: ClusterModel): AccessList {
+  return typeof adminAcl === 'object' ? adminAcl.acl : []
+}

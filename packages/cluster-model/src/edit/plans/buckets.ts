@@ -1,0 +1,217 @@
+// Plans the edits of named buckets. Pure, except for the time.
+import { bucketNameRule, isBucketName } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
+import { describeFlags, type AclEntry, aclFlags, type CorsRule } from '../../cluster-snapshot.js'
+import {
+  aclEntryShape,
+  type BucketEntry,
+  type BucketsMap,
+  corsRulesSchema,
+} from '../../schema/acl-schemas.js'
+import { bucketsMapCodec } from '../../znode-codec.js'
+import { treePaths } from '../../znode-paths.js'
+import { initialUsersOf, refuseReservedUser, reservedEntryOf } from './access-lists.js'
+import { type ClusterModel, requireInitialised } from '../read-model.js'
+import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
+import * as z from 'zod'
+
+const bucketsMax = 1_000
+/** How far an edit with `leavesReserve` may fill the map. A node of the tree holds 1,000,000 bytes. */
+const clientLimits = { buckets: 900, bytes: 750_000 }
+/** Every lookup of a name queries every shard. */
+const shardsMax = 100
+/** A shard accepts uploads for a bucket only after all coordinators have had time to learn that they must query it. */
+const joiningMs = 3_000
+
+const userSchema = z.object(aclEntryShape)
+
+export interface BucketRequest {
+  readonly name: string
+}
+
+export interface GrowingRequest extends BucketRequest {
+  /** For edits by clients: refuses to use the part of the map that is reserved for the operator. Default: false. */
+  readonly leavesReserve?: boolean | undefined
+}
+
+export interface SetCorsRequest extends GrowingRequest {
+  readonly cors: readonly CorsRule[]
+}
+
+export interface AddBucketRequest extends GrowingRequest {
+  /** Default: all that are enabled, now or later. */
+  readonly shardIds?: readonly string[] | undefined
+  /** Default: none, so that everybody may do everything. If the model requires keys, its admins are added as writers. */
+  readonly acl?: readonly AclEntry[] | undefined
+}
+
+/** Why a new bucket may not have this name. Undefined if it may. An existing bucket keeps its name. */
+export function whyReserved(name: string): string | undefined {
+  if (name !== 'get') return undefined
+  return 'The name get is reserved for the addresses /get/SHARD/NAME of the image server: choose another name'
+}
+
+export function planAddBucket(model: ClusterModel, request: AddBucketRequest): EditPlan {
+  const { name, leavesReserve } = request
+  const { entry, warnings } = newBucket(model, request)
+  const done = [`Added bucket ${name} with shards ${listIds(entry.shards.map(({ id }) => id))}`]
+  if (reservedEntryOf(model) !== undefined)
+    done.push(`It is private: admin keys may write to it, and "key create NAME --bucket ${name}" adds a key`)
+  return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
+}
+
+export function newBucket(
+  model: ClusterModel,
+  { name, shardIds, acl: given = [] }: AddBucketRequest,
+): { entry: BucketEntry; warnings: string[] } {
+  const acl = [...initialUsersOf(model), ...given]
+  const { shards, buckets } = requireInitialised(model)
+  if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is no name of a bucket: ${bucketNameRule}`)
+  if (buckets?.has(name) === true) refuse(`There is a bucket ${name} already`)
+  const reserved = whyReserved(name)
+  if (reserved !== undefined) refuse(reserved)
+  if (shards.has(name)) refuse(`A shard is called ${name}: choose another name`)
+  if ((buckets?.size ?? 0) >= bucketsMax) refuse(`A cluster has at most ${bucketsMax} buckets`)
+  const enabled = [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id))
+  const ids = [...new Set(shardIds ?? enabled)]
+  if (ids.length === 0) refuse(`Bucket ${name} would have no shard: enable one, or name some`)
+  const warnings = checkShards(model, ids, ids.length)
+  if (acl.length === 0) warnings.push(`Everybody may read and write bucket ${name} until it has a user`)
+  const entry = {
+    shards: ids.map((id) => ({ id })),
+    grows: shardIds === undefined,
+    acl: [...new Map(acl.map((each) => [each.user, checkedUser(each)])).values()],
+    cors: [],
+    createdAtMs: Date.now(),
+  }
+  return { entry, warnings }
+}
+
+export function planGrowBucket(
+  model: ClusterModel,
+  { name, shardIds }: BucketRequest & { readonly shardIds: readonly string[] },
+): EditPlan {
+  const entry = withShards(requireBucket(model, name), shardIds)
+  return {
+    warnings: checkShards(model, shardIds, entry.shards.length),
+    writes: writeBuckets(model, [[name, entry]]),
+    done: [`Bucket ${name} has shards ${listIds(entry.shards.map(({ id }) => id))}`],
+  }
+}
+
+/** For a shard that is enabled: it joins the buckets that span all shards. */
+export function planJoining(model: ClusterModel, shardId: string): PlannedWrite[] {
+  const growing = [...(model.buckets ?? [])].filter(
+    ([, { grows, shards }]) => grows && shards.length < shardsMax,
+  )
+  return writeBuckets(
+    model,
+    growing.map(([name, entry]) => [name, withShards(entry, [shardId])]),
+  )
+}
+
+export function planRemoveBucket(model: ClusterModel, { name }: BucketRequest): EditPlan {
+  requireBucket(model, name)
+  return { writes: writeBuckets(model, [[name, undefined]]), done: [`Removed bucket ${name}`], warnings: [] }
+}
+
+export function planAllowUser(model: ClusterModel, { name, ...given }: BucketRequest & AclEntry): EditPlan {
+  const entry = requireBucket(model, name)
+  const { user, flags } = given
+  refuseReservedUser(user)
+  const users = new Map(entry.acl.map((each) => [each.user, each])).set(user, checkedUser(given))
+  const warnings = []
+  if (entry.acl.length === 0) warnings.push(`Bucket ${name} was open to everybody: now only its users get in`)
+  if ((flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0)
+    warnings.push(`Everybody can write to bucket ${name} without a signature`)
+  return {
+    writes: writeBuckets(model, [[name, { ...entry, acl: [...users.values()] }]]),
+    done: [`User ${JSON.stringify(user)} of bucket ${name} may: ${describeFlags(flags)}`],
+    warnings,
+  }
+}
+
+export function planDenyUser(
+  model: ClusterModel,
+  { name, user }: BucketRequest & { readonly user: string },
+): EditPlan {
+  const entry = requireBucket(model, name)
+  refuseReservedUser(user)
+  const acl = entry.acl.filter((each) => each.user !== user)
+  const shown = JSON.stringify(user)
+  if (acl.length === entry.acl.length) refuse(`Bucket ${name} has no user ${shown}`)
+  if (acl.length === 0) {
+    acl.push(
+      reservedEntryOf(model) ??
+        refuse(`Without ${shown}, bucket ${name} would be open to everybody: allow another user first`),
+    )
+  }
+  const done = [`Removed user ${shown} from bucket ${name}`]
+  return { writes: writeBuckets(model, [[name, { ...entry, acl }]]), done, warnings: [] }
+}
+
+export function planSetCors(model: ClusterModel, { name, cors, leavesReserve }: SetCorsRequest): EditPlan {
+  const entry = requireBucket(model, name)
+  const { success, data, error } = corsRulesSchema.safeParse(cors)
+  if (!success) refuse(...problemsOf(error, 'cors'))
+  const origins = data.flatMap((rule) => rule.origins).join(', ') || 'no other site'
+  const done = [`Pages of ${origins} may send requests to bucket ${name}`]
+  return {
+    writes: writeBuckets(model, [[name, { ...entry, cors: data }]], leavesReserve),
+    done,
+    warnings: [],
+  }
+}
+
+export function requireBucket(model: ClusterModel, name: string): BucketEntry {
+  const { buckets } = requireInitialised(model)
+  const known = listIds(buckets?.keys() ?? [])
+  return buckets?.get(name) ?? refuse(`There is no bucket ${JSON.stringify(name)}; there are ${known}`)
+}
+
+/** Returns warnings. */
+function checkShards(model: ClusterModel, ids: readonly string[], total: number): string[] {
+  const { shards } = requireInitialised(model)
+  const unknown = ids.filter((id) => !shards.has(id)).map((id) => JSON.stringify(id))
+  if (unknown.length > 0) refuse(`There is no shard ${listIds(unknown)}; there are ${listIds(shards.keys())}`)
+  if (total > shardsMax) refuse(`A bucket has at most ${shardsMax} shards`)
+  return ids
+    .filter((id) => shards.get(id)?.read_only === true)
+    .map((id) => `Shard ${id} takes no photos until it is enabled, but its stores must run from now on`)
+}
+
+function checkedUser({ user, token, flags }: AclEntry) {
+  const { success, data, error } = userSchema.safeParse({ user, token: token.reveal(), flags })
+  return success ? data : refuse(...problemsOf(error, 'user'))
+}
+
+function withShards(entry: BucketEntry, ids: readonly string[]): BucketEntry {
+  const added = [...new Set(ids)].filter((id) => !entry.shards.some((shard) => shard.id === id))
+  const writableAtMs = Date.now() + joiningMs
+  return { ...entry, shards: [...entry.shards, ...added.map((id) => ({ id, writableAtMs }))] }
+}
+
+/** Empty if nothing changes. */
+function writeBuckets(
+  model: ClusterModel,
+  changes: readonly (readonly [string, BucketEntry | undefined])[],
+  leavesReserve = false,
+): PlannedWrite[] {
+  const present: BucketsMap = model.buckets ?? new Map()
+  const wanted = new Map(present)
+  for (const [name, entry] of changes) {
+    if (entry === undefined) wanted.delete(name)
+    else wanted.set(name, entry)
+  }
+  const data = bucketsMapCodec.encode(wanted)
+  const before = bucketsMapCodec.encode(present)
+  const exceedsLimits =
+    wanted.size > Math.max(present.size, clientLimits.buckets) ||
+    data.length > Math.max(before.length, clientLimits.bytes)
+  if (leavesReserve && exceedsLimits) {
+    refuse(
+      `Clients may create ${clientLimits.buckets} buckets with ${clientLimits.bytes} bytes of users and CORS rules in total: delete some, or ask the operator`,
+    )
+  }
+  return data.equals(before) ? [] : [{ path: treePaths.bucketsMap, data }]
+}

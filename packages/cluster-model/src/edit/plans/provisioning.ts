@@ -1,0 +1,133 @@
+// Plans what a one-process server does at its start with the key and the bucket that it is given. The model records what earlier
+// starts did, so each step happens once, and what an operator changes afterwards stays.
+import type { Secret } from '@backpack/protocol'
+import { aclFlags } from '../../cluster-snapshot.js'
+import { provisionedKeysMax } from '../../schema/acl-schemas.js'
+import { AccessLists, generateToken, keyDigest, withEntry } from './access-lists.js'
+import { type BucketModel, requireInitialised } from '../read-model.js'
+import { type EditPlan, refuse } from './edit-plan.js'
+import { checkKey, warnOfOpenBuckets } from './keys.js'
+import { newBucket } from './buckets.js'
+
+export interface ProvisionRequest {
+  readonly key?: { readonly accessKey: string; readonly secretKey: Secret } | undefined
+  /** Created if it is missing. */
+  readonly bucket?: string | undefined
+  /** Whether anybody may read, but not list, `bucket`. */
+  readonly publicRead: boolean
+}
+
+interface Key {
+  readonly user: string
+  readonly token: Secret
+}
+
+interface Draft {
+  readonly lists: AccessLists
+  readonly done: string[]
+  readonly warnings: string[]
+}
+
+export function planProvisioning(model: BucketModel, request: ProvisionRequest): EditPlan {
+  const { bucket, publicRead } = request
+  const lists = new AccessLists(requireInitialised(model))
+  const draft: Draft = { lists, done: [], warnings: [] }
+  const key = request.key && { user: request.key.accessKey, token: request.key.secretKey }
+  if (key !== undefined) checkKey(key)
+  if (key !== undefined || lists.admin.requires_keys === true) lists.requireKeys()
+  if (bucket !== undefined && !lists.buckets.has(bucket)) {
+    lists.buckets.set(bucket, newBucket(lists.model, { name: bucket }).entry)
+    draft.done.push(`Created bucket ${bucket}`)
+  }
+  if (key !== undefined) provisionKey(draft, key, bucket)
+  const publicBucket = publicRead ? (bucket ?? impliedPublicBucket(lists)) : undefined
+  for (const name of lists.buckets.keys()) {
+    if (name === publicBucket) allowPublicRead(draft, name)
+    else endPublicRead(draft, name)
+  }
+  return {
+    writes: lists.writes(),
+    done: draft.done,
+    warnings: [...draft.warnings, ...warnOfOpenBuckets(lists)],
+  }
+}
+
+function provisionKey(draft: Draft, key: Key, bucket: string | undefined): void {
+  const { lists, done, warnings } = draft
+  const { user, token } = key
+  const digest = keyDigest(key)
+  if (lists.admin.revoked_keys?.includes(digest) === true) {
+    warnings.push(
+      `The key ${user} with this secret was revoked and is ignored: give a new secret key, or leave the key out`,
+    )
+    return
+  }
+  const known = lists.admin.provisioned_keys ?? []
+  const previous = known.find((each) => each.user === user)
+  if (previous?.digest !== digest) {
+    const others = known.filter((each) => each !== previous)
+    if (others.length >= provisionedKeysMax)
+      refuse(`Starts have created ${provisionedKeysMax} keys: revoke those that are no longer used`)
+    if (lists.revokeSecrets(user, digest))
+      done.push(`Changed the secret of key ${user}; the old one is revoked`)
+    lists.changeUser(user, (entry) => ({ ...entry, token }))
+    lists.admin = { ...lists.admin, provisioned_keys: [...others, { user, digest }] }
+    if (previous === undefined) {
+      addAdmin(draft, key)
+      for (const other of others)
+        warnings.push(
+          `The key ${other.user} of an earlier start stays valid until "key revoke ${other.user}"`,
+        )
+    }
+  }
+  if (bucket === undefined) return
+  const provisioned = lists.buckets.get(bucket)?.provisionedKeys ?? []
+  if (previous !== undefined && provisioned.includes(user)) return
+  lists.allow(bucket, { ...key, flags: aclFlags.write })
+  lists.changeBucket(bucket, () => ({ provisionedKeys: [...new Set([...provisioned, user])] }))
+  done.push(`Key ${user} may read and write bucket ${bucket}`)
+}
+
+function addAdmin({ lists, done }: Draft, key: Key): void {
+  lists.admin = { ...lists.admin, acl: withEntry(lists.admin.acl, { ...key, flags: aclFlags.admin }) }
+  done.push(`Created the admin key ${key.user}`)
+  for (const [name, { acl }] of lists.buckets) {
+    if (acl.length > 0) continue
+    lists.allow(name, { ...key, flags: aclFlags.write })
+    done.push(`Bucket ${name} was open to everybody: now it needs a key`)
+  }
+}
+
+/** Without a name, the option must not publish another bucket than at the last start. */
+function impliedPublicBucket({ buckets }: AccessLists): string {
+  const [only, second] = buckets.keys()
+  const [marked = second === undefined ? only : undefined] =
+    [...buckets].find(([, { publicRead }]) => publicRead === true) ?? []
+  return marked ?? refuse('Public reading needs a bucket: name it in BACKPACK_BUCKET')
+}
+
+function allowPublicRead({ lists, done, warnings }: Draft, name: string): void {
+  const bucket = lists.buckets.get(name)
+  // Everybody can read an open bucket, and its first user would close it for writing.
+  if (bucket === undefined || bucket.acl.length === 0) return
+  if (bucket.acl.some(({ user }) => user === '*')) {
+    lists.changeBucket(name, () => ({ publicRead: true }))
+  } else if (bucket.publicRead === true) {
+    warnings.push(
+      `Bucket ${name} stays private, because "bucket deny" removed the user *: "bucket allow ${name} '*'" makes it public again`,
+    )
+  } else {
+    // `bucket allow` replaces the whole entry, so the mark is gone once an operator has set it.
+    const anybody = { user: '*', token: generateToken(), flags: aclFlags.unsigned, provisioned: true }
+    lists.changeBucket(name, ({ acl }) => ({ acl: [...acl, anybody], publicRead: true }))
+    done.push(`Everybody may read bucket ${name}`)
+  }
+}
+
+function endPublicRead({ lists, done }: Draft, name: string): void {
+  const bucket = lists.buckets.get(name)
+  if (bucket?.publicRead !== true) return
+  const acl = bucket.acl.filter(({ provisioned }) => provisioned !== true)
+  if (acl.length < bucket.acl.length) done.push(`Bucket ${name} is private again`)
+  lists.changeBucket(name, () => ({ acl: lists.nonEmpty(acl), publicRead: undefined }))
+}

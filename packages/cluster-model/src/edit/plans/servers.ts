@@ -1,0 +1,220 @@
+// Plans for adding, removing, replacing and draining servers. Pure.
+import { parseServerUrl } from '../../schema/addresses.js'
+import { type HostAndPort, showAddress, urlOf } from '@backpack/protocol'
+import {
+  localDirectoryOf,
+  type ServersMap,
+  type ShardsMap,
+  type ServerEntry,
+} from '../../schema/znode-schemas.js'
+import { serversMapCodec } from '../../znode-codec.js'
+import { treePaths } from '../../znode-paths.js'
+import { type ClusterModel, requireInitialised } from '../read-model.js'
+import { type EditPlan, type PlannedWrite, refuse, requireId } from './edit-plan.js'
+import { warnOfSharedHosts, warnOfSingleNode } from './shard-warnings.js'
+import { hasLocalStores } from '../../watch/build-snapshot.js'
+import { requireShard, writeShard, unknownServer } from './shards.js'
+
+export interface AddServerRequest {
+  readonly id: string
+  /** `http://host:port` */
+  readonly url: string
+  /** What to do when the id exists: give the server the new address, or refuse. */
+  readonly ifExists: 'update' | 'refuse'
+}
+
+export interface ReplaceServerRequest {
+  readonly id: string
+  /** Where the new machine listens, such as `http://three:10001`. */
+  readonly url: string
+}
+
+export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddServerRequest): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  requireId('server', id)
+  const address = requireAddress(url)
+  const present = servers.get(id)
+  if (present !== undefined && ifExists === 'refuse') {
+    refuse(`Server ${id} exists already, at ${urlOf(present)}`)
+  }
+  refuseTaken(servers, id, address)
+  const done = [`Added ${url} as ${id}`]
+  if (present === undefined) {
+    return { writes: [writeServers(new Map([...servers, [id, { ...address }]]))], done, warnings: [] }
+  }
+  if (sameAddress(present, address) && (present.tls === true) === (address.tls === true)) {
+    return { writes: [], done, warnings: [`Server ${id} was there already, with this address`] }
+  }
+  const changed = new Map([...servers, [id, { ...present, tls: undefined, ...address }]])
+  const moved = `Server ${id} existed already: its address was ${showMoved(present)} and is ${showMoved(address)} now`
+  const warnings = [
+    moved,
+    ...shardsOf(id, shards).flatMap(([shard, { nodes }]) => warnOfSharedHosts(shard, nodes, changed)),
+  ]
+  return { writes: [writeServers(changed)], done, warnings }
+}
+
+/** Refuses an address that another server has. */
+export function refuseTaken(servers: ServersMap, id: string, address: HostAndPort): void {
+  for (const [other, { host, port }] of servers) {
+    if (other === id || !sameAddress({ host, port }, address)) continue
+    refuse(
+      `${urlOf(address)} is server ${other} already: two ids for one server would be two copies on one disk`,
+    )
+  }
+}
+
+export interface RemoveServerRequest {
+  readonly id: string
+}
+
+export function planRemoveServer(model: ClusterModel, { id }: RemoveServerRequest): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  const present = servers.get(id)
+  if (present === undefined) refuse(`There is no server ${id}`)
+  const [shard] = shardsOf(id, shards)
+  if (shard !== undefined) {
+    refuse(`Server ${id} is still in shard ${shard[0]}: give that shard other nodes first`)
+  }
+  const left = [...shards].find(([, { leaving }]) => leaving?.includes(id) === true)
+  if (left !== undefined)
+    refuse(`Server ${id} is still leaving shard ${left[0]}: end that with server drain ${id}`)
+  const rest = new Map([...servers].filter(([other]) => other !== id))
+  const directory = localDirectoryOf(present)
+  const place = directory === undefined ? urlOf(present) : `whose files stay in ${directory}`
+  return { writes: [writeServers(rest)], done: [`Removed server ${id}, ${place}`], warnings: [] }
+}
+
+function shardsOf(serverId: string, shards: ShardsMap) {
+  return [...shards].filter(([, { nodes }]) => nodes.includes(serverId))
+}
+
+/** `host:port`, or the whole URL of a server that speaks TLS. */
+function showMoved(address: HostAndPort): string {
+  return address.tls === true ? urlOf(address) : showAddress(address)
+}
+
+function sameAddress(one: HostAndPort, other: HostAndPort): boolean {
+  return one.port === other.port && one.host.toLowerCase() === other.host.toLowerCase()
+}
+
+export function writeServers(servers: ServersMap): PlannedWrite {
+  return { path: treePaths.serversMap, data: serversMapCodec.encode(servers) }
+}
+
+export function planReplaceServer(model: ClusterModel, { id, url }: ReplaceServerRequest): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  const present = requireServer(servers, id)
+  const address = requireAddress(url)
+  refuseTaken(servers, id, address)
+  const [own] = shardsOf(id, shards)
+  if (own !== undefined && own[1].nodes.length === 1) {
+    refuse(
+      `Server ${id} has the only copy of shard ${own[0]}: a new machine would get nothing. ` +
+        `Add it as another server of the shard, and then drain server ${id}`,
+    )
+  }
+  const isSame = sameAddress(present, address) && (present.tls === true) === (address.tls === true)
+  const changed = new Map([...servers, [id, withAddress(present, address)]])
+  return {
+    writes: isSame ? [] : [writeServers(changed)],
+    done: [
+      isSame
+        ? `Server ${id} keeps its address, ${urlOf(address)}`
+        : `Server ${id} is at ${showMoved(address)} now, it was at ${showMoved(present)}`,
+    ],
+    warnings: own === undefined ? [] : warnOfSharedHosts(own[0], own[1].nodes, changed),
+  }
+}
+
+export interface ReplaceDiskRequest {
+  readonly id: string
+  /** Absolute. */
+  readonly directory: string
+}
+
+export function planReplaceDisk(model: ClusterModel, { id, directory }: ReplaceDiskRequest): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  const present = requireServer(servers, id)
+  const before = localDirectoryOf(present)
+  if (before === undefined)
+    refuse(
+      `Server ${id} is not a disk of backpack start, but runs at ${urlOf(present)}: give the URL of its replacement`,
+    )
+  const [own] = shardsOf(id, shards)
+  if (own?.[1].nodes.length === 1) {
+    refuse(
+      `Server ${id} has the only copy of shard ${own[0]}: a new disk would get nothing. ` +
+        `Add it with backpack start --disk ${directory}, and then drain server ${id}`,
+    )
+  }
+  const isSame = before === directory && present.store_uuid === undefined
+  const entry = { ...present, store_uuid: undefined, local: { directory, port: present.port } }
+  return {
+    writes: isSame ? [] : [writeServers(new Map([...servers, [id, entry]]))],
+    done: [`Server ${id} gets a new store in ${directory}, within seconds or at the next backpack start`],
+    warnings: [],
+  }
+}
+
+/** The new machine has another store, so what was recorded about the old one is dropped. */
+function withAddress(present: ServerEntry, address: HostAndPort): ServerEntry {
+  return { ...present, tls: undefined, store_uuid: undefined, ...address }
+}
+
+export interface DrainRequest {
+  readonly id: string
+  /** Refuse if fewer servers would have the photos of its shard. */
+  readonly copiesMin: number
+}
+
+export function planBeginDrain(model: ClusterModel, { id, copiesMin }: DrainRequest): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  requireServer(servers, id)
+  const [own] = shardsOf(id, shards)
+  if (own === undefined) {
+    return { writes: [], done: [`Server ${id} takes no photos`], warnings: [] }
+  }
+  const [shardId, shard] = own
+  const others = shard.nodes.filter((node) => node !== id)
+  if (others.length < copiesMin) {
+    const howToAdd = hasLocalStores(model)
+      ? 'backpack start --disk <directory> or --replica <url>'
+      : `shard add ${shardId} ${[...shard.nodes, '<new>'].join(',')} <size> --update`
+    const left = others.length === 1 ? '1 copy' : `${others.length} copies`
+    const accept = others.length === 0 ? '' : `, or accept it with --copies ${others.length}`
+    refuse(
+      `Without server ${id}, shard ${shardId} has ${left} of its photos, not ${copiesMin}. ` +
+        `First add another server (${howToAdd})${accept}`,
+    )
+  }
+  const leaving = [...new Set([...(shard.leaving ?? []), id])]
+  return {
+    writes: [writeShard(shards, shardId, { ...shard, nodes: others, leaving })],
+    done: [`Server ${id} takes no more photos: shard ${shardId} has servers ${others.join(',')}`],
+    warnings: warnOfSingleNode(shardId, others),
+  }
+}
+
+export function planEndDrain(model: ClusterModel, { id }: Pick<DrainRequest, 'id'>): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  requireServer(servers, id)
+  const [shardId] = [...shards].find(([, { leaving }]) => leaving?.includes(id) === true) ?? []
+  if (shardId === undefined) return { writes: [], done: [`Server ${id} leaves no shard`], warnings: [] }
+  const shard = requireShard(shards, shardId)
+  const left = shard.leaving?.filter((node) => node !== id) ?? []
+  const entry = { ...shard, leaving: left.length === 0 ? undefined : left }
+  return {
+    writes: [writeShard(shards, shardId, entry)],
+    done: [`Server ${id} has left shard ${shardId}: servers ${shard.nodes.join(',')} have all of its photos`],
+    warnings: [],
+  }
+}
+
+function requireServer(servers: ServersMap, id: string): ServerEntry {
+  return servers.get(id) ?? refuse(unknownServer(id, servers))
+}
+
+function requireAddress(url: string): HostAndPort {
+  return parseServerUrl(url) ?? refuse(`${url} is no address of a server: give one such as http://one:10001`)
+}

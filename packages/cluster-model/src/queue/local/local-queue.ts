@@ -1,0 +1,243 @@
+// The queue of a single process. All tasks are in memory. Every persistent change is in a log. Leases, pauses and backoffs are not
+// persistent: after a restart all tasks are due.
+import fs from 'node:fs/promises'
+import { ClusterError } from '@backpack/protocol'
+import { closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
+import {
+  backoffMs,
+  type QueueLimitOptions,
+  type QueueLimits,
+  type QueueLog,
+  resolveLimits,
+} from '../queue-limits.js'
+import { DirectoryLock } from './directory-lock.js'
+import { LocalState } from './local-state.js'
+import type {
+  Claim,
+  ClaimOptions,
+  ParkedTask,
+  QueueFigures,
+  ReplicationQueue,
+  Task,
+} from '../replication-queue.js'
+import { cutReason, decodeTask, encodeTask, isTask } from '../task-codec.js'
+import { Listeners } from '../../listeners.js'
+import { TaskLog } from './task-log.js'
+import type { LogRecord } from './task-log-format.js'
+
+const rewriteRecordsMin = 20_000
+
+export interface LocalQueueOptions {
+  /** Created when missing. One process at a time may use it. */
+  readonly directory: string
+  readonly log?: QueueLog
+  readonly limits?: QueueLimitOptions
+}
+
+export class LocalQueue implements ReplicationQueue {
+  readonly #state: LocalState
+  readonly #log: TaskLog
+  readonly #lock: DirectoryLock
+  readonly #limits: QueueLimits
+  /** The targets that fail, and since when. */
+  readonly #failing = new Map<string, number>()
+  readonly #listeners = new Listeners()
+  #closing: Promise<void> | undefined
+
+  private constructor(context: {
+    state: LocalState
+    log: TaskLog
+    lock: DirectoryLock
+    limits: QueueLimits
+  }) {
+    this.#state = context.state
+    this.#log = context.log
+    this.#lock = context.lock
+    this.#limits = context.limits
+  }
+
+  /**
+   * Opens the queue in a directory with all tasks that were queued before, even after a crash. Throws QUEUE_LOCKED while another
+   * process uses it, INVALID_OPTIONS, and errors of the file system.
+   */
+  static async open({ directory, log = silentLog, limits }: LocalQueueOptions): Promise<LocalQueue> {
+    const resolved = resolveLimits(limits)
+    await fs.mkdir(directory, { recursive: true, mode: privateDirectoryMode })
+    await closeToOthers(directory)
+    const lock = DirectoryLock.take(directory)
+    try {
+      const state = new LocalState()
+      const taskLog = await TaskLog.open({
+        directory,
+        apply: (record) => state.apply(record),
+        records: () => state.records(),
+        liveRecords: () => state.size,
+        rewriteRecordsMin,
+        log,
+      })
+      return new LocalQueue({ state, log: taskLog, lock, limits: resolved })
+    } catch (error) {
+      lock.release()
+      throw error
+    }
+  }
+
+  /** When it resolves, the tasks are on disk and survive a power cut. */
+  async push(tasks: readonly Task[]): Promise<void> {
+    this.#assertOpen()
+    const members = tasks.map(encodeTask)
+    const records = tasks.flatMap(({ to }, at) => this.#queue(members[at] as string, to))
+    // This is necessary even when all tasks were there already: they may not be on disk yet.
+    await this.#log.append(records, { durable: true })
+    if (records.length > 0) this.#listeners.call()
+  }
+
+  onTask(listener: () => void): () => void {
+    return this.#listeners.add(listener)
+  }
+
+  async claim({ limit, leaseMs, exceptTo = [] }: ClaimOptions): Promise<Claim[]> {
+    this.#assertOpen()
+    const options = { limit, leaseMs, exceptTo, nowMs: nowMs(), random: Math.random }
+    return this.#state.tasks
+      .take(options)
+      .map(({ id, task, attempts, queuedAtMs }) => ({ id, task, attempts, queuedAtMs }))
+  }
+
+  async renew(ids: readonly string[], leaseMs: number): Promise<void> {
+    this.#assertOpen()
+    for (const id of ids) {
+      const found = this.#state.tasks.find(id)
+      if (found !== undefined) this.#state.tasks.renew(found, nowMs() + leaseMs)
+    }
+  }
+
+  async complete(ids: readonly string[]): Promise<void> {
+    this.#assertOpen()
+    const found = ids.map((id) => this.#state.tasks.find(id)).filter((task) => task !== undefined)
+    for (const task of ids.map(decodeTask)) if (isTask(task)) this.#failing.delete(task.to)
+    await this.#change(found.map(({ number }) => ['done', number]))
+  }
+
+  async fail(id: string, attempts: number): Promise<void> {
+    this.#assertOpen()
+    const found = this.#state.tasks.find(id)
+    if (found === undefined) return
+    const { backoffFirstMs: firstMs, backoffMostMs: mostMs } = this.#limits
+    this.#state.tasks.delay(found, nowMs() + backoffMs(attempts, { firstMs, mostMs }, Math.random()))
+    await this.#change([['failed', found.number, attempts + 1]])
+  }
+
+  async pauseTarget(to: string, pauseMs: number): Promise<void> {
+    this.#assertOpen()
+    if (pauseMs === 0) this.#state.tasks.unpause(to)
+    else this.#state.tasks.pause(to, nowMs() + pauseMs)
+  }
+
+  async markTarget(to: string, state: 'failing' | 'answering'): Promise<void> {
+    this.#assertOpen()
+    if (state === 'answering') this.#failing.delete(to)
+    else if (!this.#failing.has(to)) this.#failing.set(to, nowMs())
+  }
+
+  async park(id: string, reason: string): Promise<void> {
+    this.#assertOpen()
+    const found = this.#state.tasks.find(id)
+    if (found === undefined) return
+    if (this.#state.parked.size < this.#limits.parkedMax) {
+      await this.#change([['parked', found.number, nowMs(), cutReason(reason)]], { durable: true })
+      return
+    }
+    const repair = this.#state.needRepair(found.task.to, nowMs())
+    await this.#change([repair, ['done', found.number]], { durable: true })
+  }
+
+  async parked(limit: number): Promise<ParkedTask[]> {
+    this.#assertOpen()
+    const parked = [...this.#state.parked.values()].slice(0, limit)
+    return parked.map(({ id, task, reason, parkedAtMs }) => ({ id, task, reason, parkedAtMs }))
+  }
+
+  async retry(ids?: readonly string[]): Promise<number> {
+    this.#assertOpen()
+    const { parked } = this.#state
+    const numbers = new Set([...(ids ?? parked.keys())].flatMap((id) => parked.get(id)?.number ?? []))
+    await this.#change(
+      [...numbers].map((number) => ['retried', number, nowMs()]),
+      { durable: true },
+    )
+    return numbers.size
+  }
+
+  async beginRepair(to: string): Promise<number | undefined> {
+    this.#assertOpen()
+    this.#failing.delete(to)
+    const { needsRepair, repairing } = this.#state
+    if (!needsRepair.has(to) && !repairing.has(to)) return undefined
+    const changed = this.#change([this.#state.beginRepair(to)], { durable: true })
+    const sinceMs = repairing.get(to)
+    await changed
+    return sinceMs
+  }
+
+  async endRepair(to: string): Promise<void> {
+    this.#assertOpen()
+    if (this.#state.repairing.has(to)) await this.#change([this.#state.endRepair(to)])
+  }
+
+  async figures(): Promise<QueueFigures> {
+    this.#assertOpen()
+    const { tasks, parked, needsRepair, repairing } = this.#state
+    return {
+      ...tasks.counts(nowMs()),
+      parked: parked.size,
+      needsRepair: Object.fromEntries([...needsRepair, ...repairing]),
+      serversUp: 1,
+      servers: 1,
+    }
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#log.close().finally(() => this.#lock.release())
+    return this.#closing
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  /** Changes the state at once and returns the records of the change. */
+  #queue(id: string, to: string): LogRecord[] {
+    const { tasks, parked, needsRepair } = this.#state
+    if (tasks.find(id) !== undefined) return []
+    if (needsRepair.has(to)) return []
+    const found = parked.get(id)
+    if (found !== undefined) return this.#apply([['retried', found.number, nowMs()]])
+    const failingSinceMs = this.#failing.get(to)
+    const { tasksPerTargetMax, failingMsMax } = this.#limits
+    const failsTooLong = failingSinceMs !== undefined && nowMs() - failingSinceMs > failingMsMax
+    if (failsTooLong || tasks.countFor(to) >= tasksPerTargetMax) {
+      return this.#apply([this.#state.needRepair(to, nowMs())])
+    }
+    return this.#apply([['add', this.#state.nextNumber(), nowMs(), id]])
+  }
+
+  #change(records: readonly LogRecord[], { durable } = { durable: false }): Promise<void> {
+    if (records.length === 0) return Promise.resolve()
+    return this.#log.append(this.#apply(records), { durable })
+  }
+
+  #apply<Records extends readonly LogRecord[]>(records: Records): Records {
+    for (const record of records) this.#state.apply(record)
+    return records
+  }
+
+  #assertOpen(): void {
+    if (this.#closing !== undefined) throw new ClusterError('QUEUE_CLOSED', 'The queue is closed')
+  }
+}
+
+/** Milliseconds since 1970. The clock never goes back, because a task must not wait when somebody changes the system time. */
+function nowMs(): number {
+  return Math.round(performance.timeOrigin + performance.now())
+}

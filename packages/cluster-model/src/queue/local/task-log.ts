@@ -1,0 +1,289 @@
+// The file of a local queue. Records of many callers share one write and one sync (group commit): the next batch accumulates while
+// the current one is written. The file is rewritten when most of it is about closed tasks.
+import fs from 'node:fs/promises'
+import { join } from 'node:path'
+import { ClusterError } from '@backpack/protocol'
+import { closeToOthers, privateFileMode } from '@backpack/system'
+import type { QueueLog } from '../queue-limits.js'
+import { encodeRecord, type LogRecord, logHeading, decodeRecord } from './task-log-format.js'
+import type { FileHandle } from 'node:fs/promises'
+
+const pendingBytesMax = 64 * 1024 * 1024
+const rewriteChunkBytes = 1024 * 1024
+
+const windowBytes = 1024 * 1024
+const lineFeed = 0x0a
+/** No record is longer. The limit keeps a damaged file from filling the memory. */
+const lineBytesMax = 64 * 1024
+
+export interface TaskLogOptions {
+  readonly directory: string
+  /** Called with each record of the file. */
+  readonly apply: (record: LogRecord) => void
+  /** The records of the current state. Others may be applied while these are read. */
+  readonly records: () => Iterable<LogRecord>
+  /** About how many records() there are. */
+  readonly liveRecords: () => number
+  /** A file with fewer records is never rewritten. */
+  readonly rewriteRecordsMin: number
+  readonly log: QueueLog
+}
+
+interface Append {
+  readonly bytes: Buffer
+  readonly records: number
+  readonly durable: boolean
+  resolve(): void
+  reject(error: unknown): void
+}
+
+interface ReadTaskLog {
+  /** Where the last complete record ends. 0 for a file without its heading. */
+  readonly validBytes: number
+  readonly records: number
+  /** Lines between complete records that are not records. */
+  readonly damaged: number
+}
+
+export class TaskLog {
+  readonly #options: TaskLogOptions
+  #file: fs.FileHandle
+  #sizeBytes: number
+  #recordCount: number
+  #rewriteAboveRecords: number
+  /** Set after a failed write or sync. The content of the file is then unknown, so it is rewritten from memory. */
+  #broken = false
+  #pending: Append[] = []
+  #pendingBytes = 0
+  #running: Promise<void> | undefined
+
+  private constructor(
+    options: TaskLogOptions,
+    file: fs.FileHandle,
+    read: { sizeBytes: number; records: number },
+  ) {
+    this.#options = options
+    this.#file = file
+    this.#sizeBytes = read.sizeBytes
+    this.#recordCount = read.records
+    this.#rewriteAboveRecords = options.rewriteRecordsMin
+  }
+
+  /**
+   * Reads the existing file. Truncates what a killed process left half-written at the end. Throws as readTaskLog(), and errors of
+   * the file system.
+   */
+  static async open(options: TaskLogOptions): Promise<TaskLog> {
+    const { directory, apply, log } = options
+    await fs.rm(newPathIn(directory), { force: true })
+    const file = await fs.open(pathIn(directory), 'a+', privateFileMode).then(async (made) => {
+      await made.close()
+      await closeToOthers(pathIn(directory))
+      return fs.open(pathIn(directory), 'r+')
+    })
+    try {
+      const read = await readTaskLog(file, apply)
+      if (read.damaged > 0) {
+        log.warn({ damaged: read.damaged }, 'records of the queue are damaged and were passed over')
+      }
+      const opened = new TaskLog(options, file, { sizeBytes: read.validBytes, records: read.records })
+      if (read.validBytes < logHeading.length || read.damaged > 0) {
+        await opened.#rewrite()
+      } else {
+        await file.truncate(read.validBytes)
+        await file.datasync()
+      }
+      return opened
+    } catch (error) {
+      await file.close().catch(() => undefined)
+      throw error
+    }
+  }
+
+  get sizeBytes(): number {
+    return this.#sizeBytes
+  }
+
+  /**
+   * The records must already be applied. Resolves when they are written, with `durable` when they are on disk. Throws QUEUE_AWAY
+   * when the disk does not accept them.
+   */
+  append(records: readonly LogRecord[], { durable }: { durable: boolean }): Promise<void> {
+    const bytes = Buffer.concat(records.map(encodeRecord))
+    if (this.#pendingBytes + bytes.length > pendingBytesMax) {
+      // The records are already applied, so now only a rewritten file can contain them.
+      this.#broken = true
+      return Promise.reject(new ClusterError('QUEUE_AWAY', 'The disk of the queue is too slow'))
+    }
+    return new Promise((resolve, reject) => {
+      this.#pending.push({ bytes, records: records.length, durable, resolve, reject })
+      this.#pendingBytes += bytes.length
+      this.#running ??= this.#run()
+    })
+  }
+
+  /** Nothing may be appended after this. */
+  async close(): Promise<void> {
+    await this.#running
+    await this.#file.datasync().catch(() => undefined)
+    await this.#file.close()
+  }
+
+  async #run(): Promise<void> {
+    // Waits one turn of the event loop, so that everything queued in it shares the write.
+    await new Promise((resolve) => setImmediate(resolve))
+    while (this.#pending.length > 0) {
+      const batch = this.#pending
+      this.#pending = []
+      this.#pendingBytes = 0
+      try {
+        await this.#write(batch)
+        for (const { resolve } of batch) resolve()
+      } catch (cause) {
+        this.#broken = true
+        const path = pathIn(this.#options.directory)
+        const failure = new ClusterError('QUEUE_AWAY', `${path} cannot be written`, { cause })
+        for (const { reject } of batch) reject(failure)
+      }
+    }
+    this.#running = undefined
+  }
+
+  async #write(batch: readonly Append[]): Promise<void> {
+    if (this.#broken) {
+      // The new file contains this batch, because its records were applied before.
+      await this.#rewrite()
+      return
+    }
+    const bytes = Buffer.concat(batch.map((append) => append.bytes))
+    await writeAt(this.#file, bytes, this.#sizeBytes)
+    if (batch.some(({ durable }) => durable)) await this.#file.datasync()
+    this.#sizeBytes += bytes.length
+    this.#recordCount += batch.reduce((sum, { records }) => sum + records, 0)
+    if (this.#recordCount > this.#rewriteAboveRecords) await this.#rewriteWhenMostlyDead()
+  }
+
+  async #rewriteWhenMostlyDead(): Promise<void> {
+    const { liveRecords, rewriteRecordsMin, log } = this.#options
+    if (this.#recordCount < 2 * liveRecords()) return
+    try {
+      await this.#rewrite()
+    } catch (error) {
+      log.warn({ err: error }, 'the log of the queue cannot be written anew; it goes on growing')
+    }
+    this.#rewriteAboveRecords = Math.max(rewriteRecordsMin, 2 * this.#recordCount)
+  }
+
+  /** Replaces the file with one of the current state, and syncs it. The old file stays until the new one is complete. */
+  async #rewrite(): Promise<void> {
+    const { directory, records } = this.#options
+    const file = await fs.open(newPathIn(directory), 'w', privateFileMode)
+    let sizeBytes = 0
+    let count = 0
+    try {
+      let chunk: Buffer[] = [logHeading]
+      let chunkBytes = logHeading.length
+      const flush = async () => {
+        await writeAt(file, Buffer.concat(chunk), sizeBytes)
+        sizeBytes += chunkBytes
+        chunk = []
+        chunkBytes = 0
+      }
+      for (const record of records()) {
+        const bytes = encodeRecord(record)
+        chunk.push(bytes)
+        chunkBytes += bytes.length
+        count++
+        if (chunkBytes >= rewriteChunkBytes) await flush()
+      }
+      await flush()
+      await file.datasync()
+      await fs.rename(newPathIn(directory), pathIn(directory))
+      await syncDirectory(directory)
+    } catch (error) {
+      await file.close()
+      await fs.rm(newPathIn(directory), { force: true })
+      throw error
+    }
+    await this.#file.close().catch(() => undefined)
+    this.#file = file
+    this.#sizeBytes = sizeBytes
+    this.#recordCount = count
+    this.#broken = false
+  }
+}
+
+function pathIn(directory: string): string {
+  return join(directory, 'tasks.log')
+}
+
+function newPathIn(directory: string): string {
+  return join(directory, 'tasks.log.new')
+}
+
+/** The kernel may write less than it was given. */
+async function writeAt(file: fs.FileHandle, bytes: Buffer, position: number): Promise<void> {
+  let done = 0
+  while (done < bytes.length) {
+    const { bytesWritten } = await file.write(bytes, done, bytes.length - done, position + done)
+    if (bytesWritten === 0) throw new Error('A write wrote nothing')
+    done += bytesWritten
+  }
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await fs.open(path, 'r')
+  try {
+    await directory.sync()
+  } finally {
+    await directory.close()
+  }
+}
+
+/**
+ * Reads the local queue's file from its beginning. Passes every complete record to `apply`. Throws INVALID_OPTIONS when the file is
+ * of another kind or of a later version. Such a file must not be changed.
+ */
+async function readTaskLog(file: FileHandle, apply: (record: LogRecord) => void): Promise<ReadTaskLog> {
+  const heading = Buffer.alloc(logHeading.length)
+  const { bytesRead } = await file.read(heading, 0, heading.length, 0)
+  if (!logHeading.subarray(0, bytesRead).equals(heading.subarray(0, bytesRead))) {
+    throw new ClusterError('INVALID_OPTIONS', 'tasks.log is no log of a queue that this version can read')
+  }
+  if (bytesRead < heading.length) return { validBytes: 0, records: 0, damaged: 0 }
+
+  let validBytes = heading.length
+  let records = 0
+  let damaged = 0
+  let damagedSince = 0
+  let lineAt = heading.length
+  let rest = Buffer.alloc(0)
+  const window = Buffer.allocUnsafe(windowBytes)
+  while (true) {
+    const { bytesRead: read } = await file.read(window, 0, windowBytes, lineAt + rest.length)
+    if (read === 0) return { validBytes, records, damaged }
+    const bytes = Buffer.concat([rest, window.subarray(0, read)])
+    let from = 0
+    for (let end = bytes.indexOf(lineFeed); end !== -1; end = bytes.indexOf(lineFeed, from)) {
+      const record = decodeRecord(bytes.subarray(from, end))
+      lineAt += end + 1 - from
+      from = end + 1
+      if (record === undefined) {
+        damagedSince++
+        continue
+      }
+      apply(record)
+      records++
+      // Bad lines are damage only if a complete record follows them. Otherwise they are an unfinished write at the end.
+      damaged += damagedSince
+      damagedSince = 0
+      validBytes = lineAt
+    }
+    rest = bytes.subarray(from)
+    if (rest.length > lineBytesMax) {
+      lineAt += rest.length
+      rest = Buffer.alloc(0)
+      damagedSince++
+    }
+  }
+}

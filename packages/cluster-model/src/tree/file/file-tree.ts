@@ -1,0 +1,318 @@
+// The model of a cluster on one machine: one JSON file, replaced as a whole at each change. Several processes may have it open,
+// such as an admin command beside the server. They see each other's changes when they read, and they poll for changes.
+import { mkdir } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
+import { ClusterError, isClusterError } from '@backpack/protocol'
+import { closeToOthers, privateDirectoryMode } from '@backpack/system'
+import type { ClusterTree, TreeNode, TreeState } from '../cluster-tree.js'
+import { takeFileLock } from './file-lock.js'
+import {
+  type Changed,
+  childrenOf,
+  createNode,
+  differences,
+  emptyContent,
+  removeNode,
+  setNode,
+  type TreeContent,
+  withoutOwners,
+} from './content.js'
+import { TreeFile } from './tree-file.js'
+import { TreeListeners } from '../tree-listeners.js'
+import { isOwnerGone, removeGoneOwners, TreeOwner, TreeProcesses } from './tree-processes.js'
+import { checkData, checkPath, operationMs, treeErrors } from '../tree-rules.js'
+
+/** How soon changes by other processes are noticed. */
+const pollMs = 200
+/** How many changes of this tree may wait. */
+const changesMax = 1_000
+
+export class FileTree implements ClusterTree {
+  readonly #file: TreeFile
+  readonly #processes: TreeProcesses
+  readonly #listeners = new TreeListeners()
+  readonly #refreshes = new SerialReads(() => this.#refresh())
+  #view: TreeContent = emptyContent
+  #state: TreeState = 'connected'
+  #owner: TreeOwner | undefined
+  #timer: NodeJS.Timeout | undefined
+  #changes: Promise<unknown> = Promise.resolve()
+  #changesWaiting = 0
+  #closing: Promise<void> | undefined
+
+  private constructor(path: string) {
+    this.#file = new TreeFile(path)
+    this.#processes = new TreeProcesses(path)
+  }
+
+  /**
+   * `path` is the JSON file. It and its directory are created when missing. Throws TREE_DAMAGED when the file is not a tree,
+   * TREE_AWAY when it cannot be read or written.
+   */
+  static async open({ path }: { readonly path: string }): Promise<FileTree> {
+    const tree = new FileTree(resolve(path))
+    await tree.#start()
+    return tree
+  }
+
+  get state(): TreeState {
+    return this.#state
+  }
+
+  async get(path: string): Promise<TreeNode | undefined> {
+    checkPath(path)
+    const node = (await this.#read()).nodes.get(path)
+    if (node === undefined) return undefined
+    const { data, version, owner } = node
+    // A copy, because the caller may write into it.
+    const found = { data: Buffer.from(data), version }
+    if (owner === undefined) return found
+    return { ...found, ephemeral: owner === this.#owner?.identity ? 'own' : 'foreign' }
+  }
+
+  async set(path: string, data: Buffer, version: number): Promise<number> {
+    checkPath(path)
+    checkData(path, data)
+    const copy = Buffer.from(data)
+    return this.#change((content) => setNode(content, path, { data: copy, version }))
+  }
+
+  async create(path: string, data: Buffer, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
+    checkPath(path)
+    checkData(path, data)
+    const copy = Buffer.from(data)
+    return this.#change((content) => {
+      const owner = options.ephemeral === true ? this.#ownerIdentity() : undefined
+      return createNode(content, path, { data: copy, owner })
+    })
+  }
+
+  async remove(path: string, version?: number): Promise<void> {
+    checkPath(path)
+    return this.#change((content) => removeNode(content, path, version))
+  }
+
+  async children(path: string): Promise<string[] | undefined> {
+    checkPath(path)
+    return childrenOf(await this.#read(), path)
+  }
+
+  watchNode(path: string, changed: () => void): () => void {
+    checkPath(path)
+    return this.#listeners.add('node', path, changed)
+  }
+
+  watchChildren(path: string, changed: () => void): () => void {
+    checkPath(path)
+    return this.#listeners.add('children', path, changed)
+  }
+
+  onState(changed: (state: TreeState) => void): () => void {
+    return this.#listeners.ofState.add(changed)
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  async #start(): Promise<void> {
+    try {
+      await mkdir(dirname(this.#file.path), { recursive: true, mode: privateDirectoryMode })
+    } catch (cause) {
+      throw new ClusterError('TREE_AWAY', `${dirname(this.#file.path)} cannot be made`, { cause })
+    }
+    await closeToOthers(this.#file.path)
+    const found = this.#file.read()
+    if (found === undefined) await this.#makeFile()
+    else this.#view = this.#visible(found)
+    await this.#refreshes.next()
+    this.#timer = setInterval(() => {
+      // The state shows the problem, and the next reader gets the error.
+      this.#refreshes.next().catch(() => undefined)
+    }, pollMs).unref()
+  }
+
+  async #makeFile(): Promise<void> {
+    const lock = await takeFileLock(this.#processes, performance.now() + operationMs)
+    try {
+      if (this.#file.read() === undefined) await this.#file.replace(emptyContent, lock)
+    } finally {
+      lock.release()
+    }
+  }
+
+  async #read(): Promise<TreeContent> {
+    this.#throwIfClosed()
+    return this.#refreshes.next()
+  }
+
+  /** Reads the file. Listeners are notified of a change before the caller gets it. */
+  async #refresh(): Promise<TreeContent> {
+    // A caller may read in a loop until something changes. It must leave time for that change.
+    await setImmediate()
+    try {
+      const view = this.#visible(this.#readFile())
+      const { nodes, children } = differences(this.#view, view)
+      this.#view = view
+      const reconnected = this.#setState('connected')
+      if (reconnected) this.#listeners.callAll()
+      for (const path of reconnected ? [] : nodes) this.#listeners.call('node', path)
+      for (const path of reconnected ? [] : children) this.#listeners.call('children', path)
+      return view
+    } catch (error) {
+      this.#setState('away')
+      throw error
+    }
+  }
+
+  #readFile(): TreeContent {
+    const content = this.#file.read()
+    if (content !== undefined) return content
+    throw new ClusterError('TREE_AWAY', `${this.#file.path} was removed while it was in use`)
+  }
+
+  #visible(content: TreeContent): TreeContent {
+    return withoutOwners(content, (owner) => {
+      return owner !== this.#owner?.identity && isOwnerGone(this.#processes, owner)
+    })
+  }
+
+  /** Serializes changes. The lock keeps out other changes of this process as well. */
+  async #change<Result>(plan: (content: TreeContent) => Changed<Result>): Promise<Result> {
+    this.#throwIfClosed()
+    if (this.#changesWaiting >= changesMax) {
+      throw new ClusterError('TREE_AWAY', `${changesMax} changes of ${this.#file.path} are waiting already`)
+    }
+    const deadlineMs = performance.now() + operationMs
+    this.#changesWaiting++
+    const change = this.#changes.then(() => this.#changeNow(plan, deadlineMs))
+    this.#changes = change.catch(() => undefined)
+    try {
+      return await change
+    } finally {
+      this.#changesWaiting--
+    }
+  }
+
+  async #changeNow<Result>(
+    plan: (content: TreeContent) => Changed<Result>,
+    deadlineMs: number,
+  ): Promise<Result> {
+    const lock = await takeFileLock(this.#processes, deadlineMs)
+    try {
+      const { content, result } = plan(this.#visible(this.#readFile()))
+      await this.#file.replace(content, lock)
+      removeGoneOwners(this.#processes)
+      this.#processes.sweep()
+      return result
+    } finally {
+      lock.release()
+      // Listeners are notified of the change before the caller is. If the file cannot be read, the next reader gets the error.
+      await this.#refreshes.next().catch(() => undefined)
+    }
+  }
+
+  #ownerIdentity(): string {
+    this.#owner ??= new TreeOwner(this.#processes, () => this.#loseOwner())
+    return this.#owner.identity
+  }
+
+  /** Like an expired session: the ephemeral nodes are gone, and listeners must read again. */
+  #loseOwner(): void {
+    this.#owner = undefined
+    this.#setState('away')
+    this.#refreshes.next().catch(() => undefined)
+  }
+
+  async #close(): Promise<void> {
+    clearInterval(this.#timer)
+    this.#setState('closed')
+    this.#listeners.clear()
+    await this.#changes
+    try {
+      await this.#releaseNodes()
+    } finally {
+      this.#processes.close()
+    }
+  }
+
+  async #releaseNodes(): Promise<void> {
+    const owner = this.#owner
+    if (owner === undefined) return
+    // From here on nobody sees the owner's nodes, even if the file cannot be written.
+    owner.release()
+    this.#owner = undefined
+    try {
+      await this.#sweep()
+    } catch (error) {
+      if (!isClusterError(error)) throw error
+    }
+  }
+
+  async #sweep(): Promise<void> {
+    const lock = await takeFileLock(this.#processes, performance.now() + operationMs)
+    try {
+      const content = this.#readFile()
+      const swept = this.#visible(content)
+      if (swept !== content) await this.#file.replace({ ...swept, revision: content.revision + 1 }, lock)
+    } finally {
+      lock.release()
+    }
+  }
+
+  /** Returns true when the state was 'away' before. */
+  #setState(state: TreeState): boolean {
+    const before = this.#state
+    if (before === state || before === 'closed') return false
+    this.#state = state
+    this.#listeners.ofState.call(state)
+    return before === 'away'
+  }
+
+  #throwIfClosed(): void {
+    if (this.#state === 'closed') throw treeErrors.closed()
+  }
+}
+
+/**
+ * Runs a read one at a time. next() returns a read that begins after the call, so it sees everything done before. Callers that wait
+ * for the same read share it.
+ */
+class SerialReads<Result> {
+  readonly #read: () => Promise<Result>
+  #running: Promise<unknown> | undefined
+  #waiting: Promise<Result> | undefined
+
+  constructor(read: () => Promise<Result>) {
+    this.#read = read
+  }
+
+  next(): Promise<Result> {
+    if (this.#waiting !== undefined) return this.#waiting
+    if (this.#running === undefined) return this.#run()
+    this.#waiting = this.#running.then(() => {
+      this.#waiting = undefined
+      return this.#run()
+    })
+    return this.#waiting
+  }
+
+  #run(): Promise<Result> {
+    const result = this.#read()
+    const running = result.then(
+      () => undefined,
+      () => undefined,
+    )
+    this.#running = running
+    void running.then(() => {
+      if (this.#running === running) this.#running = undefined
+    })
+    return result
+  }
+}

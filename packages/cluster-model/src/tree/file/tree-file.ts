@@ -1,0 +1,135 @@
+// The file of a tree. It is read when it has changed, and replaced as a whole, so that a reader sees either the old or the new
+// state. Everything but a sync runs on the calling thread. The file is small and in memory, and the thread pool would take ten
+// times as long.
+import fs, { type BigIntStats, type Stats } from 'node:fs'
+import { dirname } from 'node:path'
+import { promisify } from 'node:util'
+import { ClusterError, isClusterError } from '@backpack/protocol'
+import { closedMode, privateFileMode } from '@backpack/system'
+import type { FileLock } from './file-lock.js'
+import type { TreeContent } from './content.js'
+import { damaged, decodeTree, encodeTree, fileBytesMax } from './format.js'
+
+/** Longer than a tick of the clock for file times. */
+const settleMs = 100
+
+export class TreeFile {
+  readonly path: string
+  #content: TreeContent | undefined
+  /** The bytes that `#content` was read from. */
+  #bytes: Buffer | undefined
+  #seen = ''
+  /** False when the file was read right after a write. File times are too coarse to show the next write then. */
+  #seenSettled = false
+
+  constructor(path: string) {
+    this.path = path
+  }
+
+  /** The current content. Undefined when there is no file. Throws TREE_DAMAGED, and TREE_AWAY when the file cannot be read. */
+  read(): TreeContent | undefined {
+    try {
+      const now = fs.statSync(this.path, { bigint: true })
+      if (this.#content !== undefined && this.#seenSettled && identify(now) === this.#seen)
+        return this.#content
+      const file = fs.openSync(this.path, 'r')
+      try {
+        const opened = fs.fstatSync(file, { bigint: true })
+        if (opened.size > BigInt(fileBytesMax)) throw damaged(this.path, `it has ${opened.size} bytes`)
+        this.#take(fs.readFileSync(file))
+        this.#seen = identify(opened)
+        this.#seenSettled = Date.now() - Number(opened.mtimeMs) > settleMs
+        return this.#content
+      } finally {
+        fs.closeSync(file)
+      }
+    } catch (error) {
+      if (isClusterError(error)) throw error
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+      throw this.#unreachableError('read', error)
+    }
+  }
+
+  /**
+   * When it returns, `content` survives a power cut. An existing file keeps its mode, unless
+   * everybody could read it: it contains tokens. Throws NODE_TOO_LARGE, and TREE_AWAY; after
+   * that the file has the old or the new content.
+   */
+  async replace(content: TreeContent, lock: FileLock): Promise<void> {
+    const bytes = encodeTree(content)
+    if (bytes.length > fileBytesMax) {
+      throw new ClusterError('NODE_TOO_LARGE', `${this.path} would grow to ${bytes.length} bytes`)
+    }
+    try {
+      await writeSynced(lock.temporaryPath, bytes, fs.statSync(this.path, { throwIfNoEntry: false }))
+      // Another process may have presumed this one dead, and may be writing by now.
+      if (!lock.isHeld()) throw new Error('The lock was taken away')
+      fs.renameSync(lock.temporaryPath, this.path)
+      await syncDirectory(dirname(this.path))
+    } catch (error) {
+      removeIfPossible(lock.temporaryPath)
+      throw this.#unreachableError('written', error)
+    }
+  }
+
+  #take(bytes: Buffer): void {
+    if (this.#content !== undefined && this.#bytes?.equals(bytes) === true) return
+    this.#content = undefined
+    this.#content = decodeTree(this.path, bytes)
+    this.#bytes = bytes
+  }
+
+  #unreachableError(what: string, cause: unknown): ClusterError {
+    const message = `${this.path} cannot be ${what}: ${(cause as Error).message}`
+    return new ClusterError('TREE_AWAY', message, { path: this.path, cause })
+  }
+}
+
+/** Each write makes another inode. The times help when an inode number is used again. */
+function identify({ dev, ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
+  return [dev, ino, size, mtimeNs, ctimeNs].join(' ')
+}
+
+const sync = promisify(fs.fsync)
+
+async function writeSynced(path: string, bytes: Buffer, former: Stats | undefined): Promise<void> {
+  const file = fs.openSync(path, 'wx', privateFileMode)
+  try {
+    if (former !== undefined) {
+      // The daemons must still be able to read the file after an edit by root.
+      if (process.getuid?.() === 0) fs.fchownSync(file, former.uid, former.gid)
+      fs.fchmodSync(file, closedMode(former.mode) & 0o777)
+    }
+    writeFully(file, bytes)
+    await sync(file)
+  } finally {
+    fs.closeSync(file)
+  }
+}
+
+/** The kernel may write less than it was given, without an error. */
+function writeFully(file: number, bytes: Buffer): void {
+  let done = 0
+  while (done < bytes.length) {
+    const written = fs.writeSync(file, bytes, done)
+    if (written === 0) throw new Error('A write wrote nothing: no space left on device')
+    done += written
+  }
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = fs.openSync(path, 'r')
+  try {
+    await sync(directory)
+  } finally {
+    fs.closeSync(directory)
+  }
+}
+
+function removeIfPossible(path: string): void {
+  try {
+    fs.rmSync(path, { force: true })
+  } catch {
+    // The next change removes what a failed write has left.
+  }
+}

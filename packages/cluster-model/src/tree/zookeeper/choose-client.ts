@@ -1,0 +1,82 @@
+// Chooses between the two ZooKeeper clients, and loads only the chosen one. docs/decisions/0021-second-zookeeper-client.md has the
+// reasons.
+import { isMainThread } from 'node:worker_threads'
+import { ClusterError, messageOf } from '@backpack/protocol'
+import type { StartClient } from './client.js'
+
+const variable = 'BACKPACK_ZOOKEEPER_CLIENT'
+/** The headers of this version of Node lack a name that `zookeeper` 7.3 uses. */
+const firstUnsupportedNode = 26
+
+export interface ClientChoice {
+  readonly name: 'native' | 'javascript'
+  /** Why this one, as a clause for logs and `doctor`. */
+  readonly reason: string
+  readonly start: StartClient
+}
+
+/**
+ * The npm package `zookeeper` if it loads, otherwise the JavaScript client. BACKPACK_ZOOKEEPER_CLIENT overrides that. Throws
+ * INVALID_OPTIONS for an unknown value, and CLIENT_MISSING if the value is `native` and that client cannot be used.
+ */
+export async function chooseZooKeeperClient(): Promise<ClientChoice> {
+  const wanted = process.env[variable] || 'auto'
+  const forced = `${variable} is ${wanted}`
+  if (wanted === 'javascript') return chooseJavaScript(forced)
+  if (wanted !== 'native' && wanted !== 'auto') {
+    const problem = `${variable} must be auto, native or javascript, not ${JSON.stringify(wanted)}`
+    throw new ClusterError('INVALID_OPTIONS', problem, { problems: [problem] })
+  }
+  const native = await tryNative()
+  if ('start' in native) {
+    const reason = wanted === 'native' ? forced : 'the npm package zookeeper loads'
+    return { name: 'native', reason, start: native.start }
+  }
+  if (wanted === 'auto') return chooseJavaScript(native.problem)
+  const message = `${forced}, but ${native.problem}. Without that variable, the built-in JavaScript client is used`
+  throw new ClusterError('CLIENT_MISSING', message, { cause: native.cause })
+}
+
+async function tryNative(): Promise<{ start: StartClient } | { problem: string; cause?: unknown }> {
+  if (!isMainThread) return { problem: 'the npm package zookeeper crashes in worker threads' }
+  const { loadNativeClient } = await import('./native-client.js')
+  try {
+    return { start: await loadNativeClient() }
+  } catch (cause) {
+    return { problem: explainLoadError(cause, Number.parseInt(process.versions.node, 10)), cause }
+  }
+}
+
+async function chooseJavaScript(reason: string): Promise<ClientChoice> {
+  const { JavaScriptZooKeeperClient } = await import('./javascript-client.js')
+  return {
+    name: 'javascript',
+    reason,
+    start: (options, events) => new JavaScriptZooKeeperClient(options, events),
+  }
+}
+
+/** Why the import of `zookeeper` failed, and what to do. Pure. Neither Node nor node-gyp-build has a code for each cause. */
+export function explainLoadError(error: unknown, nodeMajor: number): string {
+  const text = messageOf(error)
+  const explain = (state: string, remedy: string) =>
+    nodeMajor >= firstUnsupportedNode
+      ? `the npm package zookeeper ${state}, and its version 7.3 does not compile on Node ${nodeMajor}`
+      : `the npm package zookeeper ${state} (${remedy})`
+  if (error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND') {
+    // Package managers remove an optional package whose build fails, and leave no record of it.
+    const remedy =
+      'it was omitted, or its compilation failed: install g++, make and python3, then run npm install zookeeper'
+    return explain('is not installed', remedy)
+  }
+  if (text.startsWith('No native build was found')) {
+    return explain(
+      'is not built',
+      'its install script was skipped or failed: allow it, then run npm rebuild zookeeper',
+    )
+  }
+  if (/did not self-register|NODE_MODULE_VERSION|undefined symbol: _ZN(?:2v8|4node)/.test(text)) {
+    return explain('was built for another version of Node', 'run npm rebuild zookeeper')
+  }
+  return explain(`does not load: ${text.split('\n')[0]}`, 'try npm rebuild zookeeper')
+}

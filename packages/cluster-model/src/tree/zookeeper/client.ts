@@ -1,0 +1,137 @@
+// What a tree needs of a ZooKeeper client, and the meaning of its result codes. There are two clients: the npm package `zookeeper`,
+// and one in JavaScript.
+import { ClusterError } from '@backpack/protocol'
+import { treeErrors } from '../tree-rules.js'
+
+export interface ZooKeeperStat {
+  readonly version: number
+  /** Each child that is created or removed adds one. */
+  readonly cversion: number
+  /** The transaction that created the node. It distinguishes the node from an earlier one at the same path. */
+  readonly czxid: number
+  /** The id of the session that owns the node. '0': it is not ephemeral. */
+  readonly ephemeralOwner: string
+}
+
+export interface ZooKeeperNode {
+  readonly stat: ZooKeeperStat
+  readonly data: Buffer
+}
+
+export interface ZooKeeperChildren {
+  readonly names: readonly string[]
+  readonly stat: ZooKeeperStat
+}
+
+export interface ClientEvents {
+  /** The connection is established, for the first time or again. */
+  connected(): void
+  /** The connection is lost. May be called more than once. The client looks for another server by itself. */
+  lost(): void
+  /** The session has ended, and the object cannot be used any more. Not called after close(). */
+  ended(code: number): void
+  changed(event: ChangeEvent, path: string): void
+}
+
+/** Each event ends the watch that reported it. */
+export type ChangeEvent = 'created' | 'deleted' | 'changed' | 'child'
+
+export interface ClientOptions {
+  /** `address:port,…`, with IP addresses. Those of IPv6 have no brackets. */
+  readonly addresses: string
+  /** The session timeout to request. */
+  readonly timeoutMs: number
+}
+
+/**
+ * Starts to connect. After that `connected` is called, or nothing at all. Undefined when the client gave up at once, as with a
+ * server that refuses: it would never recover.
+ */
+export type StartClient = (options: ClientOptions, events: ClientEvents) => ZooKeeperClient | undefined
+
+/** One session, from its start to close(). Requests are executed in order, and their promises never reject. */
+export interface ZooKeeperClient {
+  /** The session timeout that the server agreed to. */
+  readonly timeoutMs: number
+  readonly sessionId: string
+  /** Whether the client sets its watches again after a reconnection. Otherwise the caller must. */
+  readonly restoresWatches: boolean
+  /** Later reads see everything that was done anywhere before this call. */
+  sync(): Promise<Answer<void>>
+  get(path: string): Promise<Answer<ZooKeeperNode>>
+  exists(path: string, options?: { readonly watch?: boolean }): Promise<Answer<ZooKeeperStat>>
+  children(path: string, options?: { readonly watch?: boolean }): Promise<Answer<ZooKeeperChildren>>
+  create(path: string, data: Buffer, options: { readonly ephemeral: boolean }): Promise<Answer<void>>
+  set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>>
+  /** Without `version`, any version is deleted. */
+  delete(path: string, version?: number): Promise<Answer<void>>
+  /**
+   * Ends the session if there is a connection, and waits some seconds at most for the server to confirm that. Idempotent. Must not
+   * be called from within an event or response of the client.
+   */
+  close(): Promise<void>
+}
+
+/** How a request ended. 'lost': it is unknown whether it was carried out. */
+export type Outcome =
+  | 'done'
+  | 'missing'
+  | 'exists'
+  | 'mismatch'
+  | 'notEmpty'
+  | 'parentEphemeral'
+  | 'lost'
+  | 'refused'
+
+const outcomeByCode = new Map<number, Outcome>([
+  [0, 'done'],
+  // Connection loss, marshalling error (while it closes), timeout, invalid state, expired, closing, session moved.
+  [-4, 'lost'],
+  [-5, 'lost'],
+  [-7, 'lost'],
+  [-9, 'lost'],
+  [-112, 'lost'],
+  [-116, 'lost'],
+  [-118, 'lost'],
+  [-101, 'missing'],
+  [-103, 'mismatch'],
+  [-108, 'parentEphemeral'],
+  [-110, 'exists'],
+  [-111, 'notEmpty'],
+])
+
+export interface Answer<Value> {
+  readonly outcome: Outcome
+  readonly code: number
+  /** Set when the outcome is 'done'. */
+  readonly value: Value | undefined
+}
+
+/** Drops the value unless the request is done: the client then gives null or parts of it. */
+export function responseOf<Value>(code: number, value?: Value): Answer<Value> {
+  const outcome = outcomeByCode.get(code) ?? 'refused'
+  return { outcome, code, value: outcome === 'done' ? value : undefined }
+}
+
+/** For responses that are neither done nor lost. `path` is that of the request. */
+export function errorOf({ outcome, code }: Answer<unknown>, path: string): Error {
+  switch (outcome) {
+    case 'missing':
+      return treeErrors.missing(path)
+    case 'exists':
+      return treeErrors.exists(path)
+    case 'mismatch':
+      return treeErrors.mismatch(path)
+    case 'notEmpty':
+      return treeErrors.notEmpty(path)
+    case 'parentEphemeral':
+      return new TypeError(`The parent of ${path} is ephemeral and has no children`)
+    case 'done':
+    case 'lost':
+    case 'refused':
+      return new ClusterError('TREE_AWAY', `ZooKeeper refused a request about ${path} (its code ${code})`, {
+        path,
+        code,
+      })
+  }
+}

@@ -1,0 +1,138 @@
+// The ZooKeeper client for installations in which the npm package `zookeeper` does not load. It carries one session from server to
+// server until the session expires or is closed.
+import { randomInt } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { HostAndPort } from '@backpack/protocol'
+import {
+  type ClientEvents,
+  type ClientOptions,
+  type ZooKeeperChildren,
+  type ZooKeeperClient,
+  type ZooKeeperNode,
+  type ZooKeeperStat,
+  type Answer,
+  responseOf,
+} from './client.js'
+import { connectionLoss, type Session, ZooKeeperConnection } from './connection.js'
+import { type Field, type FrameReader, opcodes } from './wire.js'
+
+const sessionExpired = -112
+const ephemeralFlag = 1
+const anyVersion = -1
+/** A list of one entry that gives all five permissions to everybody, as the native client does. */
+const openAcl = [1, 0b11111, 'world', 'anyone'] as const
+const connectTimeoutMsMin = 1_000
+const closeMsMax = 3_000
+/** The wait after each server was tried once. It is random, so that the clients of a restarted server do not return together. */
+const retryMs = { min: 50, max: 250 }
+
+export class JavaScriptZooKeeperClient implements ZooKeeperClient {
+  readonly restoresWatches = false
+  readonly #session: Session
+  readonly #closing = new AbortController()
+  readonly #running: Promise<void>
+  #connection: ZooKeeperConnection | undefined
+
+  /** Starts to connect. */
+  constructor({ addresses, timeoutMs }: ClientOptions, events: ClientEvents) {
+    this.#session = { id: 0n, password: Buffer.alloc(16), timeoutMs, lastZxid: 0n }
+    this.#running = this.#run(addresses.split(',').map(parseAddress), events)
+  }
+
+  get timeoutMs(): number {
+    return this.#session.timeoutMs
+  }
+
+  get sessionId(): string {
+    return this.#session.id.toString(16)
+  }
+
+  sync(): Promise<Answer<void>> {
+    return this.#request(opcodes.sync, ['/'], ignoreBody)
+  }
+
+  get(path: string): Promise<Answer<ZooKeeperNode>> {
+    return this.#request(opcodes.getData, [path, false], (frame) => ({
+      data: frame.buffer(),
+      stat: frame.stat(),
+    }))
+  }
+
+  exists(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperStat>> {
+    return this.#request(opcodes.exists, [path, watch], (frame) => frame.stat())
+  }
+
+  children(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperChildren>> {
+    return this.#request(opcodes.getChildren2, [path, watch], (frame) => ({
+      names: frame.strings(),
+      stat: frame.stat(),
+    }))
+  }
+
+  create(path: string, data: Buffer, { ephemeral }: { readonly ephemeral: boolean }): Promise<Answer<void>> {
+    return this.#request(opcodes.create, [path, data, ...openAcl, ephemeral ? ephemeralFlag : 0], ignoreBody)
+  }
+
+  set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>> {
+    return this.#request(opcodes.setData, [path, data, version], (frame) => frame.stat())
+  }
+
+  delete(path: string, version = anyVersion): Promise<Answer<void>> {
+    return this.#request(opcodes.delete, [path, version], ignoreBody)
+  }
+
+  async close(): Promise<void> {
+    if (!this.#closing.signal.aborted) {
+      const confirmed = this.#request(opcodes.closeSession, [], ignoreBody)
+      this.#closing.abort()
+      const deadline = setTimeout(() => this.#connection?.destroy(), closeMsMax)
+      await confirmed
+      clearTimeout(deadline)
+      this.#connection?.destroy()
+    }
+    await this.#running
+  }
+
+  async #request<Value>(
+    opcode: number,
+    fields: readonly Field[],
+    decode: (frame: FrameReader) => Value,
+  ): Promise<Answer<Value>> {
+    if (this.#closing.signal.aborted || this.#connection === undefined) return responseOf(connectionLoss)
+    return this.#connection.request(opcode, fields, decode)
+  }
+
+  async #run(servers: readonly HostAndPort[], events: ClientEvents): Promise<void> {
+    const { signal } = this.#closing
+    // A random start spreads the clients over the servers.
+    const first = randomInt(servers.length)
+    const order = [...servers.slice(first), ...servers.slice(0, first)]
+    while (!signal.aborted) {
+      for (const server of order) {
+        this.#connection = new ZooKeeperConnection({
+          server,
+          session: this.#session,
+          // All servers are tried before the session expires.
+          connectTimeoutMs: Math.max(connectTimeoutMsMin, this.timeoutMs / servers.length),
+          connected: () => events.connected(),
+          changed: (event, path) => {
+            // The end of the session deletes its ephemeral nodes, which fires its own watches.
+            if (!signal.aborted) events.changed(event, path)
+          },
+        })
+        const end = await this.#connection.ended
+        if (signal.aborted) return
+        if (end === 'expired') return events.ended(sessionExpired)
+        if (end === 'lost') events.lost()
+      }
+      await sleep(randomInt(retryMs.min, retryMs.max), undefined, { signal }).catch(() => undefined)
+    }
+  }
+}
+
+function parseAddress(address: string): HostAndPort {
+  const colon = address.lastIndexOf(':')
+  return { host: address.slice(0, colon), port: Number(address.slice(colon + 1)) }
+}
+
+function ignoreBody(): void {}

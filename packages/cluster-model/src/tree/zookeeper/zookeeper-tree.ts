@@ -1,0 +1,160 @@
+// The model of a cluster in ZooKeeper, below its own root.
+import { ClusterError, codeOf } from '@backpack/protocol'
+import { problemsOf, silentLog } from '@backpack/system'
+import * as z from 'zod'
+import { addressListSchema } from '../../schema/addresses.js'
+import type { ShapeOf } from '../../schema/option-schemas.js'
+import { chooseZooKeeperClient } from './choose-client.js'
+import type { ClusterTree, TreeNode, TreeState } from '../cluster-tree.js'
+import { TreeListeners } from '../tree-listeners.js'
+import { checkData, checkPath, checkPathBelowRoot, isPath } from '../tree-rules.js'
+import { WatchRegistry } from './watch-registry.js'
+import { type LinkOptions, type TreeLog, ZooKeeperLink } from './link.js'
+import { ZooKeeperRequests } from './requests.js'
+
+export interface ZooKeeperTreeOptions {
+  /** `host:port,host:port`. */
+  servers: string
+  /** For example `/backpack`. Each missing part of it is created. */
+  root: string
+  /** How long ephemeral nodes stay after their process died. The servers may change it. Default: 4,000. */
+  sessionTimeoutMs?: number | undefined
+  /** Only for open(). After that the tree looks for a connection until close(). Default: 10,000. */
+  connectTimeoutMs?: number | undefined
+  log?: TreeLog | undefined
+}
+
+const optionsSchema = z.strictObject({
+  servers: addressListSchema,
+  root: z.string().refine(isPath, 'must be a path such as /backpack'),
+  sessionTimeoutMs: z.int().min(100).max(600_000).default(4_000),
+  connectTimeoutMs: z.int().min(1).max(600_000).default(10_000),
+  log: z.custom<TreeLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
+} satisfies ShapeOf<ZooKeeperTreeOptions>)
+
+export class ZooKeeperTree implements ClusterTree {
+  /** Precedes each path at the server. '' when the root is that of ZooKeeper. */
+  readonly #prefix: string
+  readonly #listeners = new TreeListeners()
+  readonly #watches = new WatchRegistry(this.#listeners, (path) => this.#absolute(path))
+  readonly #link: ZooKeeperLink
+  readonly #requests: ZooKeeperRequests
+
+  private constructor(root: string, linkOptions: LinkOptions) {
+    this.#prefix = root === '/' ? '' : root
+    this.#link = new ZooKeeperLink(linkOptions, {
+      stateChanged: (state) => this.#listeners.ofState.call(state),
+      connected: (client) => {
+        this.#watches.connected(client)
+        this.#requests.settleDoubts()
+      },
+      changed: (event, path) => {
+        if (path === this.#prefix) this.#watches.changed(event, '/')
+        else if (path.startsWith(`${this.#prefix}/`)) {
+          this.#watches.changed(event, path.slice(this.#prefix.length))
+        }
+      },
+    })
+    this.#requests = new ZooKeeperRequests(this.#link)
+  }
+
+  /**
+   * Resolves when there is a session and the root exists. Throws INVALID_OPTIONS, CLIENT_MISSING (the native client is required and
+   * does not load), TREE_AWAY when no server responds within `connectTimeoutMs`.
+   */
+  static async open(options: ZooKeeperTreeOptions): Promise<ZooKeeperTree> {
+    const { root, connectTimeoutMs, ...linkOptions } = resolveOptions(options)
+    const tree = new ZooKeeperTree(root, { ...linkOptions, choice: await chooseZooKeeperClient() })
+    try {
+      await tree.#link.open(connectTimeoutMs)
+      await tree.#makeRoot(root)
+    } catch (error) {
+      await tree.close()
+      throw error
+    }
+    return tree
+  }
+
+  get state(): TreeState {
+    return this.#link.state
+  }
+
+  async get(path: string): Promise<TreeNode | undefined> {
+    checkPath(path)
+    const node = await this.#requests.get(this.#absolute(path))
+    if (node === undefined) return undefined
+    const { data, stat, own } = node
+    const found = { data, version: stat.version }
+    return stat.ephemeralOwner === '0' ? found : { ...found, ephemeral: own ? 'own' : 'foreign' }
+  }
+
+  async set(path: string, data: Buffer, version: number): Promise<number> {
+    checkPath(path)
+    checkData(path, data)
+    // A copy, because it may be sent later, and more than once.
+    return this.#requests.set(this.#absolute(path), Buffer.from(data), version)
+  }
+
+  async create(path: string, data: Buffer, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
+    checkPathBelowRoot(path)
+    checkData(path, data)
+    const ephemeral = options.ephemeral === true
+    await this.#requests.create(this.#absolute(path), Buffer.from(data), { ephemeral })
+  }
+
+  async remove(path: string, version?: number): Promise<void> {
+    checkPathBelowRoot(path)
+    await this.#requests.remove(this.#absolute(path), version)
+  }
+
+  async children(path: string): Promise<string[] | undefined> {
+    checkPath(path)
+    return (await this.#requests.children(this.#absolute(path)))?.sort()
+  }
+
+  watchNode(path: string, changed: () => void): () => void {
+    checkPath(path)
+    return this.#watches.add('node', path, changed)
+  }
+
+  watchChildren(path: string, changed: () => void): () => void {
+    checkPath(path)
+    return this.#watches.add('children', path, changed)
+  }
+
+  onState(changed: (state: TreeState) => void): () => void {
+    return this.#listeners.ofState.add(changed)
+  }
+
+  async close(): Promise<void> {
+    await this.#link.close()
+    this.#listeners.clear()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  #absolute(path: string): string {
+    return path === '/' ? this.#prefix || '/' : `${this.#prefix}${path}`
+  }
+
+  async #makeRoot(root: string): Promise<void> {
+    let path = ''
+    for (const segment of root.split('/').filter((each) => each !== '')) {
+      path += `/${segment}`
+      try {
+        await this.#requests.create(path, Buffer.alloc(0), { ephemeral: false })
+      } catch (error) {
+        if (codeOf(error) !== 'NODE_EXISTS') throw error
+      }
+    }
+  }
+}
+
+function resolveOptions(options: ZooKeeperTreeOptions) {
+  const parsed = optionsSchema.safeParse(options)
+  if (parsed.success) return parsed.data
+  const problems = problemsOf(parsed.error, 'options')
+  throw new ClusterError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
+}

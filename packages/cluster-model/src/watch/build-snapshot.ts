@@ -1,0 +1,171 @@
+// Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
+import {
+  type AclEntry,
+  type ClusterSnapshot,
+  type DaemonEntry,
+  type NamedBucket,
+  reservedUser,
+  type ServerNode,
+  type Shard,
+  type ShardAccess,
+} from '../cluster-snapshot.js'
+import type { ShardAclEntry, BucketEntry, BucketsMap } from '../schema/acl-schemas.js'
+import { urlOf } from '@backpack/protocol'
+import {
+  localDirectoryOf,
+  type QueueConfig,
+  type ServersMap,
+  type ShardSize,
+  type ShardsMap,
+} from '../schema/znode-schemas.js'
+
+export interface ModelContent {
+  readonly servers: ServersMap
+  readonly shards: ShardsMap
+  /** By shard id. No entry: the size is unknown. */
+  readonly sizes: ReadonlyMap<string, ShardSize>
+  /** By shard id. No entry: the shard has no ACL. 'unreadable': nobody may use the shard. */
+  readonly acls: ReadonlyMap<string, ShardAclEntry | 'unreadable'>
+  readonly buckets?: BucketsMap | undefined
+  readonly adminAcl: ShardAclEntry | 'unreadable' | undefined
+  readonly queue: QueueConfig | undefined
+  readonly daemons: readonly DaemonEntry[]
+  /** What could not be read from the tree. */
+  readonly problems: readonly string[]
+}
+
+export function buildSnapshot(content: ModelContent): ClusterSnapshot {
+  const servers = new Map(
+    [...content.servers].map(([id, address]): [string, ServerNode] => {
+      const { host, port, tls, store_uuid: storeUuid } = address
+      const localDirectory = localDirectoryOf(address)
+      const url = urlOf({ host, port, tls })
+      return [id, Object.freeze({ id, host, port, tls, url, storeUuid, localDirectory })]
+    }),
+  )
+  const unlisted = unlistedAccessOf(content)
+  const shards = new Map(
+    [...content.shards].map(([id, { nodes, leaving, read_only, max_age }]): [string, Shard] => {
+      const size = content.sizes.get(id)
+      const acl = content.acls.get(id)
+      const known = nodes.flatMap((node) => servers.get(node) ?? [])
+      const shard: Shard = {
+        id,
+        nodes: Object.freeze(known),
+        leaving: leaving && Object.freeze(leaving.flatMap((node) => servers.get(node) ?? [])),
+        readOnly: read_only === true,
+        capacityBytes: size?.capacity,
+        followsDisks: size?.follows_disks,
+        currentBytes: size?.current ?? 0,
+        access: accessOf(acl, unlisted),
+        maxAgeSeconds: max_age,
+        bucketFlags: acl === undefined || acl === 'unreadable' ? 0 : (acl.flags ?? 0),
+        usedBytesMax: acl === 'unreadable' ? undefined : acl?.['max-size'] || undefined,
+        blobsMax: acl === 'unreadable' ? undefined : acl?.['max-key-num'] || undefined,
+      }
+      return [id, Object.freeze(shard)]
+    }),
+  )
+  return Object.freeze({
+    servers,
+    shards,
+    buckets: new Map(
+      [...(content.buckets ?? [])].map(([name, entry]) => [name, bucketOf(name, entry, shards)]),
+    ),
+    queue: content.queue === undefined ? undefined : freezeQueue(content.queue),
+    daemons: Object.freeze([...content.daemons]),
+    adminAccess: accessOf(content.adminAcl, unlisted),
+    requiresKeys: requiresKeys(content),
+    problems: Object.freeze([...content.problems, ...findContradictions(content)]),
+  })
+}
+
+interface KeyContent {
+  readonly servers: ServersMap | undefined
+  readonly adminAcl?: ModelContent['adminAcl']
+}
+
+/** An admin list that cannot be parsed may have had the flag, so it counts for a one-process server. */
+export function requiresKeys(content: KeyContent): boolean {
+  return content.adminAcl === 'unreadable'
+    ? hasLocalStores(content)
+    : content.adminAcl?.requires_keys === true
+}
+
+/** Whether this is the model of a one-process server. */
+export function hasLocalStores({ servers }: KeyContent): boolean {
+  return [...(servers?.values() ?? [])].some((server) => localDirectoryOf(server) !== undefined)
+}
+
+/** Who may use a shard without a list. Earlier releases add such shards even to a model that requires keys. */
+function unlistedAccessOf({ adminAcl }: ModelContent): ShardAccess {
+  if (typeof adminAcl !== 'object' || adminAcl.requires_keys !== true) return 'open'
+  return accessOf({ acl: adminAcl.acl.filter(({ user }) => user === reservedUser) }, 'closed')
+}
+
+function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, Shard>): NamedBucket {
+  return Object.freeze({
+    name,
+    shards: Object.freeze(entry.shards.flatMap(({ id }) => shards.get(id) ?? [])),
+    writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
+    access: accessOf({ acl: entry.acl }),
+    cors: entry.cors,
+    createdAtMs: entry.createdAtMs,
+  })
+}
+
+function accessOf(acl: ShardAclEntry | 'unreadable' | undefined, ifEmpty: ShardAccess = 'open'): ShardAccess {
+  if (acl === 'unreadable') return 'closed'
+  if (acl === undefined || acl.acl.length === 0) return ifEmpty
+  const users = acl.acl.map(({ user, token, flags }): [string, AclEntry] => [
+    user,
+    Object.freeze({ user, token, flags }),
+  ])
+  return Object.freeze({ users: new Map(users) })
+}
+
+function freezeQueue({ key, servers }: QueueConfig) {
+  const addresses = servers.map(({ host, port }) => Object.freeze({ host, port }))
+  return Object.freeze({ key, servers: Object.freeze(addresses) })
+}
+
+export function findContradictions({
+  servers,
+  shards,
+  buckets,
+}: Pick<ModelContent, 'servers' | 'shards' | 'buckets'>): string[] {
+  const problems: string[] = []
+  const shardOf = new Map<string, string>()
+  for (const [id, { nodes }] of shards) {
+    for (const node of nodes) {
+      if (!servers.has(node)) problems.push(`Shard ${id} names server ${node}, which is unknown`)
+      const other = shardOf.get(node)
+      if (other !== undefined) problems.push(`Server ${node} is in two shards: ${other} and ${id}`)
+      shardOf.set(node, id)
+    }
+  }
+  for (const [name, bucket] of buckets ?? []) {
+    for (const { id } of bucket.shards)
+      if (!shards.has(id)) problems.push(`Bucket ${name} names shard ${id}, which is unknown`)
+  }
+  return problems
+}
+
+/** After a reconnection everything is read again, usually without a change. */
+export function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): boolean {
+  return describe(one) === describe(other)
+}
+
+function describe({ servers, shards, buckets, adminAccess, ...rest }: ClusterSnapshot): string {
+  const accesses = [...[...shards.values()].map(({ access }) => access), adminAccess].map(describeAccess)
+  const named = [...buckets.values()].map(({ name, writableAtMs, access, cors, createdAtMs }) => {
+    return [name, [...writableAtMs], describeAccess(access), cors, createdAtMs]
+  })
+  return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest])
+}
+
+/** Secrets hide their text, so tokens are revealed to notice a change. The text is only compared. */
+function describeAccess(access: ShardAccess): unknown {
+  if (typeof access === 'string') return access
+  return [...access.users.values()].map(({ user, token, flags }) => [user, token.reveal(), flags])
+}
