@@ -348,6 +348,9 @@ importers:
       '@types/sax':
         specifier: ^1.2.7
         version: 1.2.7
+      fast-check:
+        specifier: ^4.10.0
+        version: 4.10.2
       mime-types:
         specifier: ^3.0.2
         version: 3.0.2

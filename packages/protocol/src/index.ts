@@ -129,3 +129,23 @@ export {
   daemonSignatureHeader,
 } from './daemon-signature.js'
 export { childrenOf, childText, parseXmlDocument, type XmlElement } from './xml.js'
+export {
+  allowsRange,
+  type ByteRange,
+  evaluateConditions,
+  formatContentRange,
+  formatRange,
+  isModifiedSince,
+  parseContentRange,
+  parseRange,
+  parseRanges,
+  quoteEtag,
+  rangesMax,
+  type ReadConditions,
+  readConditionsOf,
+  type RequestedRange,
+  requireRange,
+  resolveRange,
+  resolveRanges,
+  type Validators,
+} from './ranges-and-conditions.js'

@@ -1,6 +1,6 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
 import type { Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf, requireRange } from '@backpack/protocol'
 import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
 import { findIn, findName, isLive, liveIn, type LiveNeedle } from './find-name.js'
@@ -91,7 +91,7 @@ async function openRange(
   { live: { shard, blob }, range: wanted }: { readonly live: LiveNeedle; readonly range: PhotoRange },
 ): Promise<OpenPhoto | undefined> {
   const photo = photoOf(photoName, shard.id, blob)
-  const range = rangeIn(photo, wanted)
+  const range = requireRange(wanted, photo.sizeBytes)
   const pointer = pointerIn(blob)
   if (pointer !== undefined) return { photo, range, body: await readParts(scope, pointer, range) }
   const name = storedNameOf(scope, photoName)
@@ -103,17 +103,6 @@ async function openRange(
     versionMin: blob.version,
   })
   return read && { photo, range, body: read.body }
-}
-
-/** Throws RANGE_INVALID. */
-export function rangeIn({ sizeBytes }: Photo, range: PhotoRange): NonNullable<OpenPhoto['range']> {
-  const last = sizeBytes - 1
-  const [start, end] =
-    'last' in range
-      ? [Math.max(0, sizeBytes - range.last), last]
-      : [range.start, Math.min(last, range.end ?? last)]
-  if (Number.isInteger(start) && Number.isInteger(end) && start >= 0 && start <= end) return { start, end }
-  throw new ClusterError('RANGE_INVALID', `The photo has ${sizeBytes} bytes`, { sizeBytes })
 }
 
 function ignoreUnreachable(error: unknown): undefined {

@@ -1,5 +1,5 @@
 // The rules for put and delete: content types, versions and preconditions.
-import { endSecondsMax } from '@backpack/protocol'
+import { endSecondsMax, isModifiedSince } from '@backpack/protocol'
 import { formatEtag } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs, versionMsMax } from '../volume/blob-version.js'
@@ -141,11 +141,6 @@ export function checkPreconditions(
 
 function isAmong(etag: string, tags: string | undefined): boolean {
   return tags !== undefined && (tags.trim() === '*' || tags.split(',').some((tag) => tag.trim() === etag))
-}
-
-/** HTTP dates have a resolution of one second. */
-export function isModifiedSince(modifiedAtMs: number, sinceMs = Number.POSITIVE_INFINITY): boolean {
-  return Math.floor(modifiedAtMs / 1000) * 1000 > sinceMs
 }
 
 /** Always throws VERSION_CONFLICT, with the present version in the details. */

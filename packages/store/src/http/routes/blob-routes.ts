@@ -8,6 +8,11 @@ import {
   parseHttpDate,
   photoCacheControl,
   macTagBytes,
+  allowsRange,
+  evaluateConditions,
+  formatContentRange,
+  parseRange,
+  resolveRange,
 } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -21,7 +26,6 @@ import type { Preconditions } from '../../engine/blob/put-rules.js'
 import type { Store } from '../../store.js'
 import { sendCode } from '../response-codes.js'
 import { decodeTarget } from '../blob-target.js'
-import { failsPrecondition, isNotModified, parseRange, rangeStillHolds } from '../byte-ranges.js'
 import { contentTypeFor } from '../guess-content-type.js'
 import { parseLink } from '../auth/redirect-link.js'
 import type { Permit } from '../auth/request-access.js'
@@ -140,23 +144,23 @@ async function serveGet(
   const blob = await openPresent(store, request, reply, true)
   if (blob === undefined) return reply
   const { info } = blob
-  const wanted = rangeStillHolds(request.headers['if-range'] as string | undefined, info)
-    ? parseRange(request.headers.range, info.sizeBytes)
-    : 'whole'
-  if (wanted === 'unsatisfiable') {
-    reply.header('Content-Range', `bytes */${info.sizeBytes}`)
+  const requested = allowsRange(request.headers['if-range'] as string | undefined, info.etag)
+    ? parseRange(request.headers.range, 'allowed')
+    : undefined
+  const range =
+    requested === undefined ? { start: 0, end: info.sizeBytes - 1 } : resolveRange(requested, info.sizeBytes)
+  if (range === undefined) {
+    reply.header('Content-Range', formatContentRange(undefined, info.sizeBytes))
     throw new StoreError('RANGE_INVALID', `The blob has ${info.sizeBytes} bytes`)
   }
-  const range = wanted === 'whole' ? { start: 0, end: info.sizeBytes - 1 } : wanted
   const headers = blobHeaders(info, isPersonal(reply))
   const order = { blob, range, memory: store.downloads }
   // The beginning is verified before any header is sent. If a later chunk is damaged, the connection is closed.
   const first = await readRangePart(order)
   const sizeBytes = range.end - range.start + 1
   reply.headers(headers).header('Content-Length', String(sizeBytes))
-  if (wanted !== 'whole') {
-    reply.code(206).header('Content-Range', `bytes ${range.start}-${range.end}/${info.sizeBytes}`)
-  }
+  if (requested !== undefined)
+    reply.code(206).header('Content-Range', formatContentRange(range, info.sizeBytes))
   store.gets.add(sizeBytes, performance.now() - startedAtMs)
   return sendData(reply, { order, first, log })
 }
@@ -218,10 +222,11 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
     await sendCode(setCacheControl(reply, photoCacheControl), 'DELETED', 'The blob was deleted')
     return undefined
   }
-  if (failsPrecondition(request.headers, blob.info)) {
+  const outcome = evaluateConditions(request.headers, blob.info)
+  if (outcome === 'failed') {
     throw new StoreError('PRECONDITION_FAILED', 'The blob is not the one that was expected')
   }
-  if (isNotModified(request.headers, blob.info)) {
+  if (outcome === 'unchanged') {
     await reply
       .code(304)
       .headers(unchangedHeaders(blob.info, isPersonal(reply)))

@@ -1,14 +1,14 @@
 // GET /redirect/BUCKET/KEY responds 302 with a link to a node that has the blob. The link is valid for a limited time.
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
-import { checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
+import { checkName, ClusterError, codeOf, pathOfName, parseRanges, resolveRanges } from '@backpack/protocol'
 import type { FastifyPluginCallback, FastifyRequest } from 'fastify'
 import { requireShard } from '../authorize.js'
 import { blobMissing } from '../gateway-responses.js'
 import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
-import { parseRangeHeader, placeRanges, sliceOfQuery } from '../read/byte-ranges.js'
 import { redirectHeaders } from '../read/redirect-link.js'
+import { sliceOfQuery } from '../read/slice.js'
 
 export const redirect: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
@@ -62,10 +62,10 @@ function rangeCheckOf({ raw, target }: FastifyRequest): (sizeBytes: number) => b
       'A redirect leads to the whole blob, or to the Range that the client sends on: use /get for offset and size',
     )
   }
-  const requested = parseRangeHeader(raw.headers.range)
+  const requested = parseRanges(raw.headers.range)
   if (requested === 'malformed') throw new ClusterError('REQUEST_INVALID', 'The Range is none')
   if (requested === undefined) return () => true
-  return (sizeBytes) => placeRanges(requested, sizeBytes) !== 'unsatisfiable'
+  return (sizeBytes) => resolveRanges(requested, sizeBytes) !== 'unsatisfiable'
 }
 
 interface Holder {

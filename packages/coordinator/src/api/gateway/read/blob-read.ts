@@ -1,7 +1,7 @@
 // What a request to /get asks for, and how a gateway changes the head of a node's response.
 import { blobMissing } from '../gateway-responses.js'
 import { type Shard } from '@backpack/cluster-model'
-import { ClusterError, type PhotoLifetime } from '@backpack/protocol'
+import { ClusterError, type PhotoLifetime, parseContentRange } from '@backpack/protocol'
 import {
   type ResponseShape,
   drain,
@@ -11,8 +11,8 @@ import {
   type UndecidedHeaders,
 } from '@backpack/store-client'
 import { buffer } from 'node:stream/consumers'
-import { type RequestedSlice, parseContentRange, placeSlice } from './byte-ranges.js'
 import { namedType, sampleBytesMax, sniffedType, type TypedSuffix, unknownType } from './content-type.js'
+import { type RequestedSlice, placeSlice } from './slice.js'
 
 export interface BlobRead {
   readonly shard: Shard

@@ -1,7 +1,7 @@
 // The frame of a multipart/byteranges body (RFC 9110, section 14.6): the text before each part and after the last one, and
 // the total length. Pure, except for the random boundary.
+import { type ByteRange, formatContentRange } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
-import type { ByteRange } from './byte-ranges.js'
 
 export interface MultipartFrame {
   readonly contentType: string
@@ -25,7 +25,7 @@ export function frameMultipart(
       ...(at === 0 ? [] : ['']),
       `--${boundary}`,
       `Content-Type: ${contentType}`,
-      `Content-Range: bytes ${range.start}-${range.end}/${sizeBytes}`,
+      `Content-Range: ${formatContentRange(range, sizeBytes)}`,
       '',
       '',
     ]

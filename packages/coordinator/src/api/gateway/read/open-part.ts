@@ -1,11 +1,10 @@
 // Reads one range of one version of a blob, from the first node that has exactly this, as a part of a larger response.
-import { pathOfName } from '@backpack/protocol'
+import { pathOfName, type ByteRange, parseContentRange, formatRange } from '@backpack/protocol'
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import { drain, type ReadEnd, unwantedResponse } from '@backpack/store-client'
 import type { GatewayContext } from '../gateway-context.js'
 import type { BlobRead } from './blob-read.js'
-import { type ByteRange, parseContentRange, rangeHeaderOf } from './byte-ranges.js'
 
 export interface PartOrder {
   readonly range: ByteRange
@@ -33,7 +32,7 @@ export async function openPart(
       const reply = await context.reads.ask(node, {
         method: 'GET',
         path: pathOfName(read.name),
-        headers: { range: rangeHeaderOf({ first: range.start, last: range.end }), 'if-match': etag },
+        headers: { range: formatRange(range), 'if-match': etag },
       })
       const { status, headers, body } = reply
       const given = parseContentRange(headers['content-range'] as string | undefined)

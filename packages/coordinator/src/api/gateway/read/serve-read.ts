@@ -1,22 +1,24 @@
 // Serves GET and HEAD of a blob through the gateway: the whole blob, one range, or several.
 import { type Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf, detailOf, forwardedHeaders, pathOfName } from '@backpack/protocol'
+import {
+  ClusterError,
+  codeOf,
+  detailOf,
+  forwardedHeaders,
+  pathOfName,
+  type RequestedRange,
+  parseRanges,
+  formatRange,
+  rangesMax,
+} from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { proxyRead } from '@backpack/store-client'
 import { firstOf } from '../../auth/read-credentials.js'
 import type { GatewayContext } from '../gateway-context.js'
 import type { GatewayTarget } from '../gateway-request.js'
 import { type BlobRead, errorResponseOfRead, shapeFor } from './blob-read.js'
-import {
-  type RequestedRange,
-  type RequestedSlice,
-  parseRangeHeader,
-  rangeHeaderOf,
-  rangeOfSlice,
-  rangesMax,
-  sliceOfQuery,
-} from './byte-ranges.js'
 import { serveSeveral } from './serve-several.js'
+import { type RequestedSlice, rangeOfSlice, sliceOfQuery } from './slice.js'
 
 export interface ReadOrder {
   readonly shard: Shard
@@ -43,7 +45,7 @@ export async function serveRead(
     // A HEAD ignores Range (RFC 9110, 14.2).
     if (method === 'HEAD') await serveOne(context, read, { response })
     else if (slice !== undefined) await serveSlice(context, read, { slice, response })
-    else await serveRanges(context, read, { asked: parseRangeHeader(range), response })
+    else await serveRanges(context, read, { asked: parseRanges(range), response })
   } catch (error) {
     if (codeOf(error) !== 'NODES_AWAY' || detailOf(error, 'damaged') !== true) throw error
     throw new ClusterError('BLOB_MISSING', 'Every copy of the blob is damaged', { cause: error })
@@ -63,7 +65,7 @@ function serveSlice(
 async function serveRanges(
   context: GatewayContext,
   read: BlobRead,
-  { asked, response }: { asked: ReturnType<typeof parseRangeHeader>; response: ServerResponse },
+  { asked, response }: { asked: ReturnType<typeof parseRanges>; response: ServerResponse },
 ): Promise<void> {
   if (asked === undefined || (asked !== 'malformed' && asked.length > rangesMax)) {
     return serveOne(context, read, { response })
@@ -92,7 +94,7 @@ async function serveOne(
   const { method, conditions, name, lifetime } = read
   const path = pathOfName(name)
   const bufferBytesMax = context.limits.answerBufferBytesMax
-  const headers = range === undefined ? conditions : { ...conditions, range: rangeHeaderOf(range) }
+  const headers = range === undefined ? conditions : { ...conditions, range: formatRange(range) }
   const result = await context.readFromNodes(read, (node) => {
     const stores = context.reads
     const shape = shapeFor(read, { stores, node, path }, slice)

@@ -1,12 +1,18 @@
 // Serves several ranges of one blob as multipart/byteranges. Each part is fetched separately, from any node, but always
 // from the same version, so that one response never mixes two versions.
-import { ClusterError, pathOfName } from '@backpack/protocol'
+import {
+  ClusterError,
+  pathOfName,
+  type RequestedRange,
+  type ByteRange,
+  resolveRanges,
+  allowsRange,
+} from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ServerResponse } from 'node:http'
 import type { GatewayContext } from '../gateway-context.js'
 import { requestHead, type BlobHead } from './request-head.js'
 import { requestedType, type BlobRead, knownType, rangeInvalid } from './blob-read.js'
-import { type RequestedRange, type ByteRange, placeRanges } from './byte-ranges.js'
 import { frameMultipart, type MultipartFrame, newBoundary } from './multipart-body.js'
 import { closePart, openPart, type PartOrder, sendPart } from './open-part.js'
 
@@ -30,20 +36,15 @@ export async function serveSeveral(
       response.end()
       return 'answered'
     }
-    if (!rangeStillHolds(read.conditions['if-range'], head)) return 'whole'
-    const ranges = placeRanges(asked, head.sizeBytes)
+    if (!allowsRange(read.conditions['if-range'], head.etag)) return 'whole'
+    const ranges = resolveRanges(asked, head.sizeBytes)
     if (ranges === 'whole') return 'whole'
     if (ranges === 'unsatisfiable') throw rangeInvalid(`bytes */${head.sizeBytes}`)
     const [first, second] = ranges
-    if (first !== undefined && second === undefined) return { first: first.start, last: first.end }
+    if (first !== undefined && second === undefined) return first
     if (await sendRanges(context, read, { head, ranges, response })) return 'answered'
   }
   throw new ClusterError('NODES_AWAY', 'The blob changes while it is read')
-}
-
-/** Whether the client has a part of this version. A store decides in the same way for one range. */
-function rangeStillHolds(ifRange: string | undefined, { etag }: BlobHead): boolean {
-  return ifRange === undefined || ifRange.trim() === etag
 }
 
 interface RangesOrder {

@@ -1,10 +1,23 @@
 // Responses with a variant or an original: their headers, conditions and ranges.
-import { crc32, documentPolicyFor, documentPolicyHeader, cachedUntil, uncached } from '@backpack/protocol'
+import {
+  crc32,
+  documentPolicyFor,
+  documentPolicyHeader,
+  cachedUntil,
+  uncached,
+  allowsRange,
+  ClusterError,
+  evaluateConditions,
+  formatChecksum,
+  formatContentRange,
+  parseRange,
+  type ReadConditions,
+  readConditionsOf,
+  requireRange,
+  type Validators,
+} from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { Photo } from '../../../core/bucket/bucket.js'
-import { rangeIn } from '../../../core/bucket/read-photo.js'
-import { formatChecksum } from '../../../core/receive/receive-upload.js'
-import { isRangeWanted, isUnchanged, parseRange } from '../../s3/operations/conditions.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import type { Original } from '../../../core/variants.js'
 import type { SizedPicture } from '../variant-maker.js'
@@ -39,11 +52,11 @@ export function variantResponse(
       nowMs,
     )
   }
-  let conditions = responseContext.request.headers
+  let conditions = readConditionsOf(responseContext.request.headers)
   // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail.
-  if (conditions.has('if-modified-since') && mayHaveExif(picture))
-    conditions = new Map([...conditions].filter(([name]) => name !== 'if-modified-since'))
-  if (isUnchanged({ etag, modifiedAtMs: photo.modifiedAtMs }, conditions)) return { status: 304, headers }
+  if (conditions['if-modified-since'] !== undefined && mayHaveExif(picture))
+    conditions = { ...conditions, 'if-modified-since': undefined }
+  if (isUnchanged(conditions, { etag, modifiedAtMs: photo.modifiedAtMs })) return { status: 304, headers }
   headers['content-type'] = contentType
   headers['x-backpack-size'] = isNew ? 'made' : 'kept'
   return { status: 200, headers, body: data }
@@ -54,7 +67,7 @@ export async function originalResponse(responseContext: Answering): Promise<ApiR
   const { request, original } = responseContext
   const { photo } = original
   const common = commonHeaders(responseContext, photo.etag)
-  if (isUnchanged(photo, request.headers)) return { status: 304, headers: common }
+  if (isUnchanged(readConditionsOf(request.headers), photo)) return { status: 304, headers: common }
   const headers: ResponseHeaders = {
     ...photo.headers,
     ...common,
@@ -64,15 +77,25 @@ export async function originalResponse(responseContext: Answering): Promise<ApiR
   const policy = documentPolicyFor(photo.contentType)
   if (policy !== undefined) headers[documentPolicyHeader] = policy
   if (request.method === 'HEAD') return { status: 200, headers, sizeBytes: photo.sizeBytes }
-  const requested = isRangeWanted(photo, request.headers)
+  const requested = allowsRange(request.headers.get('if-range'), photo.etag, 'lenient')
     ? parseRange(request.headers.get('range'))
     : undefined
-  const range = requested && rangeIn(photo, requested)
+  const range = requested && requireRange(requested, photo.sizeBytes)
   const body = await original.open(range)
   if (body === undefined || range === undefined)
     return body && { status: 200, headers, body, sizeBytes: photo.sizeBytes }
-  headers['content-range'] = `bytes ${range.start}-${range.end}/${photo.sizeBytes}`
+  headers['content-range'] = formatContentRange(range, photo.sizeBytes)
   return { status: 206, headers, body, sizeBytes: range.end - range.start + 1 }
+}
+
+/** Throws PRECONDITION_FAILED. */
+function isUnchanged(conditions: ReadConditions, validators: Validators): boolean {
+  const outcome = evaluateConditions(conditions, validators, 'lenient')
+  if (outcome !== 'failed') return outcome === 'unchanged'
+  throw new ClusterError(
+    'PRECONDITION_FAILED',
+    'At least one of the pre-conditions you specified did not hold',
+  )
 }
 
 /** A variant may be cached as long as its original. */

@@ -1,5 +1,5 @@
 // CompleteMultipartUpload: checks the list of parts and what the client declares about the whole object, and creates the object.
-import { parseEtag } from '@backpack/protocol'
+import { parseEtag, quoteEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import {
   checksumKinds,
@@ -14,7 +14,7 @@ import { ApiError } from '../../common/api-error.js'
 import { encodePath, wholeNumberIn } from '../../common/target.js'
 import { fields, xmlResponse } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
-import { quoted, writeConditionsOf } from './conditions.js'
+import { writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'
 import { statedExpiryOf } from './put-object.js'
 
@@ -79,7 +79,7 @@ function readPart(part: XmlElement): NamedPart {
   const given = textOf(part, 'ETag')
   if (!/^\d{1,9}$/.test(number) || given === undefined)
     throw malformedXml('each Part needs a PartNumber and an ETag')
-  const etag = quoted(given)
+  const etag = quoteEtag(given)
   const checksum = parseEtag(etag)?.checksum ?? ''
   const declared = textOf(part, 'ChecksumCRC32')?.trim()
   if (declared && declared !== crc32InBase64(checksum))

@@ -1,5 +1,5 @@
 // DeleteObject and DeleteObjects. Deleting a missing object succeeds.
-import { meaningOf } from '@backpack/protocol'
+import { meaningOf, quoteEtag } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import type { WriteConditions } from '../../../core/bucket/bucket.js'
 import type { ApiResponse } from '../../common/messages.js'
@@ -7,7 +7,7 @@ import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-
 import { asApiError, isConditionOnMissing, ApiError } from '../../common/api-error.js'
 import { element, fields, xmlResponse } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
-import { checkVersionId, quoted, writeConditionsOf } from './conditions.js'
+import { checkVersionId, writeConditionsOf } from './conditions.js'
 
 const objectsMax = 1_000
 /** A thousand of the longest keys have more than 1 MiB. */
@@ -57,7 +57,7 @@ function readObject(object: XmlElement) {
   return {
     key,
     versionId: textOf(object, 'VersionId') || undefined,
-    ifMatch: etag ? quoted(etag) : undefined,
+    ifMatch: etag ? quoteEtag(etag) : undefined,
   }
 }
 

@@ -1,12 +1,12 @@
 // GetObject and HeadObject.
-import { ClusterError } from '@backpack/protocol'
-import type { OpenPhoto, Photo, PhotoRange } from '../../../core/bucket/bucket.js'
+import { allowsRange, formatContentRange, parseRange, requireRange } from '@backpack/protocol'
+import type { OpenPhoto } from '../../../core/bucket/bucket.js'
 import { crc32Header, crc32InBase64 } from '../body/checksums.js'
 import type { ResponseHeaders, ApiResponse } from '../../common/messages.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { bucketOf, type Call } from './call.js'
-import { hasReadConditions, isRangeWanted, isUnchanged, parseRange } from './conditions.js'
+import { hasReadConditions, isUnchanged } from './conditions.js'
 import { objectHeaders, overridesOf, withoutContentHeaders } from './object-headers.js'
 
 /** How many times the conditions are checked again because the object was replaced meanwhile. */
@@ -29,9 +29,9 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     const photo = found(await bucket.head(key), key)
     if (isUnchanged(photo, headers))
       return { status: 304, headers: withoutContentHeaders(objectHeaders(call, photo, overrides)) }
-    const range = isRangeWanted(photo, headers) ? requested : undefined
+    const range = allowsRange(headers.get('if-range'), photo.etag, 'lenient') ? requested : undefined
     if (method === 'HEAD')
-      return responseOf(call, { photo, range: range && resolveRange(photo, range) }, overrides)
+      return responseOf(call, { photo, range: range && requireRange(range, photo.sizeBytes) }, overrides)
     const open = found(await bucket.get(key, { range }), key)
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
@@ -44,13 +44,6 @@ function found<Found>(value: Found | undefined, key: string): Found {
   return value
 }
 
-function resolveRange({ sizeBytes }: Photo, range: PhotoRange): OpenPhoto['range'] {
-  const start = 'last' in range ? Math.max(0, sizeBytes - range.last) : range.start
-  if (start >= sizeBytes)
-    throw new ClusterError('RANGE_INVALID', 'The range is not in the object', { sizeBytes })
-  return { start, end: Math.min(('last' in range ? undefined : range.end) ?? sizeBytes, sizeBytes - 1) }
-}
-
 function responseOf(
   call: Call,
   { photo, range, body }: Omit<OpenPhoto, 'body'> & Pick<ApiResponse, 'body'>,
@@ -58,7 +51,7 @@ function responseOf(
 ): ApiResponse {
   const headers = objectHeaders(call, photo, overrides)
   if (range !== undefined) {
-    headers['Content-Range'] = `bytes ${range.start}-${range.end}/${photo.sizeBytes}`
+    headers['Content-Range'] = formatContentRange(range, photo.sizeBytes)
     return { status: 206, headers, body, sizeBytes: range.end - range.start + 1 }
   }
   if (call.request.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED') {
