@@ -1,29 +1,69 @@
-// Decides whether the bytes from a socket are a request that a fast path may serve. It must be a GET, HEAD or PUT of a blob. It must
-// be complete in one chunk, except for the body, and its headers must not change the response. If in doubt, the fast path declines the
-// request.
+// Decides whether the bytes from a socket are a GET, HEAD or PUT of a blob that a fast path may serve. Its headers must not change
+// the response.
 import { isUtf8 } from 'node:buffer'
 import { isPresignedTarget } from '../s3-request.js'
-import { type FastPathHeaders, type OwnHeaders, readFastPathHeaders } from './fast-path-headers.js'
+import { FastPathHead, type HeaderLine, readHeaderLines } from './fast-path-head.js'
 
 const space = 0x20
 const percent = 0x25
-const questionMark = 0x3f
 const headBytesMax = 4096
-const headEnd = Buffer.from('\r\n\r\n')
-const versionEnd = Buffer.from(' HTTP/1.1\r\n')
-/** The first four bytes of a request as a little-endian number, and where its target begins. */
-const methods = {
-  GET: { word: 0x2054_4547, targetStart: 4 },
-  HEAD: { word: 0x4441_4548, targetStart: 5 },
-  PUT: { word: 0x2054_5550, targetStart: 4 },
-} as const
+/** Requests with more headers than this go to node:http. */
+const headersMax = 64
+const hostValue = /^[\w.:[\]-]*$/
+const lengthValue = /^[1-9]\d{0,7}$/
+const bodyHeaders = new Set(['content-length', 'content-type'])
 
-export type FastPathMethod = keyof typeof methods
+/** `connection` is accepted only with the value keep-alive. The headers in `bodyHeaders` are accepted only with a body. */
+const harmless = new Set([
+  'accept',
+  'accept-encoding',
+  'accept-language',
+  'cache-control',
+  'cookie',
+  'dnt',
+  'forwarded',
+  'origin',
+  'pragma',
+  'priority',
+  'referer',
+  'user-agent',
+  'via',
+  'x-forwarded-for',
+  'x-forwarded-host',
+  'x-forwarded-port',
+  'x-forwarded-proto',
+  'x-real-ip',
+  'x-request-id',
+])
 
-/** Headers that were accepted before. Most clients send the same headers every time. */
-interface KnownHeaders<Own> extends FastPathHeaders<Own> {
-  readonly bytes: Buffer
+/** With a body, node:http decides whether a page of this origin may write, and the blob keeps its Cache-Control. */
+const withoutBodyOnly = new Set(['cache-control', 'origin'])
+
+/** The headers that only one daemon knows. Their names are in lower case. */
+export interface OwnHeaders<Own> {
+  /** Those that are accepted with a body. */
+  readonly withBody: ReadonlySet<string>
+  /** Those that change nothing without a body. */
+  readonly ignored: ReadonlySet<string>
+  /** Receives those of a request with a body. Returns undefined if node:http must validate them. */
+  readonly read: (values: ReadonlyMap<string, string>) => Own | undefined
 }
+
+export interface FastPathHeaders<Own> {
+  /** 0 without a body. */
+  readonly bodyBytes: number
+  /** As the client sent it; '' if it sent none. */
+  readonly contentType: string
+  readonly own: Own
+}
+
+interface HeaderRange {
+  readonly start: number
+  readonly end: number
+  readonly withBody: boolean
+}
+
+export type FastPathMethod = 'GET' | 'HEAD' | 'PUT'
 
 export class FastPathRequest<Own> {
   method: FastPathMethod = 'GET'
@@ -40,37 +80,26 @@ export class FastPathRequest<Own> {
   contentType = ''
   /** The values of the daemon's own headers. Undefined before the first request. */
   own: Own | undefined
-  #targetStart = 0
-  #targetEnd = 0
   readonly #decoded = Buffer.allocUnsafe(headBytesMax)
-  readonly #ownHeaders: OwnHeaders<Own>
-  #known: KnownHeaders<Own> | undefined
-  #knownWithBody: KnownHeaders<Own> | undefined
+  readonly #head: FastPathHead<FastPathHeaders<Own>>
 
   constructor(ownHeaders: OwnHeaders<Own>) {
-    this.#ownHeaders = ownHeaders
+    this.#head = new FastPathHead({
+      headBytesMax,
+      accept: (lines, isPut) => acceptHeaders(lines, isPut, ownHeaders),
+    })
   }
 
   /** Returns true if `chunk` is such a request. Then the fields above are set. */
   parse(chunk: Buffer): boolean {
-    const method = methodOf(chunk)
-    if (method === undefined) return false
-    this.method = method
-    const { targetStart } = methods[method]
-    const targetEnd = this.#readTarget(chunk, targetStart)
-    if (targetEnd === undefined) return false
-    this.#targetStart = targetStart
-    this.#targetEnd = targetEnd
-    const start = targetEnd + versionEnd.length
-    if (start > chunk.length || chunk.compare(versionEnd, 0, versionEnd.length, targetEnd, start) !== 0) {
-      return false
-    }
-    const headers = this.#readHeaders(chunk, start)
+    const head = this.#head
+    if (!head.readRequestLine(chunk) || head.method === 'POST' || head.method === 'DELETE') return false
+    const headers = this.#readName(chunk) ? head.readHeaders(chunk) : undefined
     if (headers === undefined) return false
-    this.bodyStart = start + headers.bytes.length
+    this.method = head.method
+    this.bodyStart = head.bodyStart
     this.bodyBytes = headers.bodyBytes
-    this.missingBytes = this.bodyStart + this.bodyBytes - chunk.length
-    if (this.missingBytes < 0) return false
+    this.missingBytes = head.missingBytes
     this.contentType = headers.contentType
     this.own = headers.own
     return true
@@ -78,21 +107,7 @@ export class FastPathRequest<Own> {
 
   /** Returns the target of the request in `chunk` as it was sent. */
   targetText(chunk: Buffer): string {
-    return chunk.toString('latin1', this.#targetStart, this.#targetEnd)
-  }
-
-  #readHeaders(chunk: Buffer, start: number): KnownHeaders<Own> | undefined {
-    const withBody = this.method === 'PUT'
-    const known = withBody ? this.#knownWithBody : this.#known
-    if (known !== undefined && matchesAt(chunk, start, known.bytes)) return known
-    const linesEnd = chunk.subarray(0, headBytesMax).indexOf(headEnd, start) + 2
-    if (linesEnd < start) return undefined
-    const read = readFastPathHeaders(chunk, { start, end: linesEnd, withBody }, this.#ownHeaders)
-    if (read === undefined) return undefined
-    const headers = { ...read, bytes: Buffer.from(chunk.subarray(start, linesEnd + 2)) }
-    if (withBody) this.#knownWithBody = headers
-    else this.#known = headers
-    return headers
+    return this.#head.targetText(chunk)
   }
 
   /** Returns the name as text, or undefined if it is not UTF-8. */
@@ -102,26 +117,15 @@ export class FastPathRequest<Own> {
     return name.toString('utf8', nameStart, nameEnd)
   }
 
-  /** Returns the position after the target, or undefined if the target is not for the fast path. */
-  #readTarget(chunk: Buffer, start: number): number | undefined {
-    if (chunk[start] !== 0x2f) return undefined
-    const limit = Math.min(chunk.length, headBytesMax)
-    let at = start + 1
-    let escaped = false
-    let hasQuery = false
-    for (; at < limit; at++) {
-      const byte = chunk[at] as number
-      if (byte <= space || byte >= 0x7f || byte === 0x23) break
-      if (byte === percent) escaped = true
-      else if (byte === questionMark) hasQuery = true
-    }
-    if (chunk[at] !== space || at === start + 1) return undefined
-    if (hasQuery && isPresignedTarget(chunk.toString('latin1', start, at))) return undefined
-    if (escaped) return this.#decode(chunk, start + 1, at) && !this.#isReserved() ? at : undefined
+  /** Returns false if the target is not for the fast path. */
+  #readName(chunk: Buffer): boolean {
+    const { targetStart, targetEnd, hasQuery, isEscaped } = this.#head
+    if (targetEnd === targetStart + 1 || (hasQuery && isPresignedTarget(this.targetText(chunk)))) return false
+    if (isEscaped) return this.#decode(chunk, targetStart + 1, targetEnd) && !this.#isReserved()
     this.name = chunk
-    this.nameStart = start + 1
-    this.nameEnd = at
-    return this.#isReserved() ? undefined : at
+    this.nameStart = targetStart + 1
+    this.nameEnd = targetEnd
+    return !this.#isReserved()
   }
 
   #decode(chunk: Buffer, start: number, end: number): boolean {
@@ -153,22 +157,57 @@ export class FastPathRequest<Own> {
   }
 }
 
-function matchesAt(chunk: Buffer, start: number, bytes: Buffer): boolean {
-  const end = start + bytes.length
-  return end <= chunk.length && chunk.compare(bytes, 0, bytes.length, start, end) === 0
-}
-
-function methodOf(chunk: Buffer): FastPathMethod | undefined {
-  if (chunk.length < 18) return undefined
-  const word = chunk.readUInt32LE(0)
-  if (word === methods.GET.word) return 'GET'
-  if (word === methods.PUT.word) return 'PUT'
-  return word === methods.HEAD.word && chunk[4] === space ? 'HEAD' : undefined
-}
-
 function hexValue(byte: number | undefined): number {
   if (byte === undefined) return -1
   if (byte >= 0x30 && byte <= 0x39) return byte - 0x30
   const letter = byte | 0x20
   return letter >= 0x61 && letter <= 0x66 ? letter - 0x61 + 10 : -1
+}
+
+/**
+ * Reads the header lines in `bytes[start..end)`, each with its line end. Returns undefined if the fast path does not accept one of
+ * them. A body must be announced if `withBody` is set, and must not be announced otherwise.
+ */
+export function readFastPathHeaders<Own>(
+  bytes: Buffer,
+  { start, end, withBody }: HeaderRange,
+  own: OwnHeaders<Own>,
+): FastPathHeaders<Own> | undefined {
+  const lines = readHeaderLines(bytes, start, end)
+  return lines && acceptHeaders(lines, withBody, own)
+}
+
+/** Like readFastPathHeaders(), for lines that are parsed already. */
+function acceptHeaders<Own>(
+  lines: readonly HeaderLine[],
+  withBody: boolean,
+  own: OwnHeaders<Own>,
+): FastPathHeaders<Own> | undefined {
+  if (lines.length > headersMax) return undefined
+  const body = new Map<string, string>()
+  let hosts = 0
+  for (const [name, value] of lines) {
+    if (name === 'host') {
+      if (++hosts > 1 || !hostValue.test(value)) return undefined
+    } else if (name === 'connection') {
+      if (value.toLowerCase() !== 'keep-alive') return undefined
+    } else if (bodyHeaders.has(name) || (withBody && own.withBody.has(name))) {
+      if (!withBody || body.has(name)) return undefined
+      body.set(name, value)
+    } else if (
+      withBody
+        ? !harmless.has(name) || withoutBodyOnly.has(name)
+        : !harmless.has(name) && !own.ignored.has(name)
+    ) {
+      return undefined
+    }
+  }
+  if (hosts !== 1) return undefined
+  const length = body.get('content-length') ?? ''
+  if (withBody && !lengthValue.test(length)) return undefined
+  // For a form upload, the response from node:http explains how to send a file.
+  const contentType = body.get('content-type') ?? ''
+  if (contentType.toLowerCase().startsWith('multipart/')) return undefined
+  const read = own.read(body)
+  return read === undefined ? undefined : { bodyBytes: withBody ? Number(length) : 0, contentType, own: read }
 }
