@@ -1,5 +1,5 @@
 // A replicator from open to close. A task goes through work/work-loop.ts, copy/run-task.ts and work/settle-task.ts.
-import { Jobs } from '@backpack/system'
+import { Jobs, Throttle } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -13,7 +13,6 @@ import {
 import { HttpNodeClient } from '@backpack/store-client'
 import { CircuitBreakers } from './circuit-breakers.js'
 import { copyBatch } from './copy/copy-batch.js'
-import { BandwidthLimit } from './copy/bandwidth-limit.js'
 import { runTask } from './copy/run-task.js'
 import { ReplicatorCounters, type ReplicatorStats } from './counters.js'
 import type { StatusServer } from './http/status-server.js'
@@ -130,7 +129,7 @@ function startContext(
     await breakers.close()
     await notes.idle()
   })
-  const bandwidth = new BandwidthLimit(bandwidthBytesPerSecond)
+  const bandwidth = new Throttle(bandwidthBytesPerSecond, { burstMs: 100, chunkBytes: 64 * 1024 })
   const copy: CopyContext = { model, nodes, batches: nodes.batches, breakers, bandwidth, limits, log }
   const counters = new ReplicatorCounters()
   const acknowledger = new Acknowledger(queue)

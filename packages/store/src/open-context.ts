@@ -1,8 +1,7 @@
 // Opens the components of a store in order: the lock, the identity, the recovered volumes, the key map.
-import { privateDirectoryMode, type ProcessLock, Jobs } from '@backpack/system'
+import { privateDirectoryMode, type ProcessLock, Jobs, makeDirectory } from '@backpack/system'
 import { Tombstones } from './replication/digest/tombstones.js'
 import { DirectoryLock } from './engine/disk/directory-lock.js'
-import { makeDirectory } from './engine/disk/make-directory.js'
 import { warnOfSmallDisk } from './engine/disk/space-guard.js'
 import { createKeyMap } from './engine/key-map/create-key-map.js'
 import type { KeyMap } from './engine/key-map/key-map.js'
@@ -40,7 +39,7 @@ export async function openContext(given: StoreOptions): Promise<StoreContext> {
   const { path, files, log } = options
   const writable = !options.readOnly
   if (writable) await refuseForeignFiles(path)
-  if (writable) await makeDirectory(path, files, privateDirectoryMode)
+  if (writable) await makeDirectory(path, privateDirectoryMode, files)
   const lock = writable ? DirectoryLock.take(path) : undefined
   try {
     const directory = volumesDirectory(path)

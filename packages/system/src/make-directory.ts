@@ -3,9 +3,14 @@ import { dirname, resolve } from 'node:path'
 
 /**
  * Makes the directory and its missing parents. Does not use Node's recursive mkdir, which never returns on a file system
- * that does not allow new directories, such as /proc. `mode` does not apply to the parents.
+ * that does not allow new directories, such as /proc. `mode` does not apply to the parents. With `files`, the new directories
+ * survive a power cut when it resolves.
  */
-export async function makeDirectory(path: string, mode = 0o777): Promise<void> {
+export async function makeDirectory(
+  path: string,
+  mode = 0o777,
+  files?: { syncDirectory(path: string): Promise<void> },
+): Promise<void> {
   const parent = dirname(resolve(path))
   try {
     await mkdir(path, mode)
@@ -13,9 +18,10 @@ export async function makeDirectory(path: string, mode = 0o777): Promise<void> {
     const { code } = error as NodeJS.ErrnoException
     if (code === 'EEXIST' && (await isDirectory(path))) return
     if (code !== 'ENOENT' || (await isDirectory(parent))) throw error
-    await makeDirectory(parent)
-    await makeDirectory(path, mode)
+    await makeDirectory(parent, undefined, files)
+    return makeDirectory(path, mode, files)
   }
+  await files?.syncDirectory(parent)
 }
 
 async function isDirectory(path: string): Promise<boolean> {

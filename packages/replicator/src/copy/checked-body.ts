@@ -1,9 +1,9 @@
 // The bytes of a blob in transit from one node to another. The length, and the checksum in the source's ETag, are checked
 // before the target gets the last chunk. So a blob that was damaged in transit is stored nowhere.
+import type { Throttle } from '@backpack/system'
 import type { NodeBlob } from '@backpack/store-client'
 import { ClusterError, crc32 } from '@backpack/protocol'
 import { Readable } from 'node:stream'
-import type { BandwidthLimit } from './bandwidth-limit.js'
 
 const etagChecksum = /-([0-9a-f]{8})"$/
 
@@ -24,7 +24,7 @@ export interface PassingBodyContext {
   readonly blob: NodeBlob
   /** Fetches the same body again. A body that must be signed is read once for that, and once to be sent. */
   readonly again: () => Promise<Readable>
-  readonly bandwidth: BandwidthLimit
+  readonly bandwidth: Throttle
   readonly signal: AbortSignal
 }
 
@@ -32,7 +32,7 @@ export interface PassingBodyContext {
 export class PassingBody {
   readonly #body: Readable
   readonly #blob: NodeBlob
-  readonly #bandwidth: BandwidthLimit
+  readonly #bandwidth: Throttle
   readonly #signal: AbortSignal
   readonly #again: () => Promise<Readable>
   #opened = false

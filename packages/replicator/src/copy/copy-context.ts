@@ -1,9 +1,8 @@
 // The dependencies of a replicator's tasks. replicator.ts assembles them.
 import type { NodeClient, PhotoBatches } from '@backpack/store-client'
 import type { CircuitBreakers } from '../circuit-breakers.js'
-import type { BandwidthLimit } from './bandwidth-limit.js'
 import type { ReplicatorLimits } from '../limits.js'
-import type { DaemonLog } from '@backpack/system'
+import type { DaemonLog, Throttle } from '@backpack/system'
 import type { PresentModel } from '../present-model.js'
 
 export interface CopyContext {
@@ -11,7 +10,7 @@ export interface CopyContext {
   readonly nodes: NodeClient
   readonly batches: Pick<PhotoBatches, 'knows' | 'fetch' | 'store'>
   readonly breakers: CircuitBreakers
-  readonly bandwidth: BandwidthLimit
+  readonly bandwidth: Throttle
   readonly limits: ReplicatorLimits
   readonly log: DaemonLog
 }

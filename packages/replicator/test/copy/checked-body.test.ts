@@ -1,13 +1,13 @@
+import { Throttle } from '@backpack/system'
 import { Readable } from 'node:stream'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
-import { BandwidthLimit } from '../../src/copy/bandwidth-limit.js'
 import { PassingBody, readWhole } from '../../src/copy/checked-body.js'
 
 const data = patternBytes(10_000)
 const parts = [data.subarray(0, 4_000), data.subarray(4_000, 4_001), data.subarray(4_001)]
-const unlimited = new BandwidthLimit(undefined)
+const unlimited = new Throttle(undefined)
 
 function blobOf(bytes: Buffer) {
   const version = '0000000000000001'

@@ -5,7 +5,7 @@ import { measureVolume } from './compact/measure-volume.js'
 import { currentContext } from './compact/volume-remover.js'
 import { isShortOf } from '../engine/disk/space-guard.js'
 import { Eraser } from './erase/eraser.js'
-import { notePromise } from './erase/promise-file.js'
+import { writeDeadline } from './erase/deadline-file.js'
 import { StoreError } from '../errors.js'
 import { DamageReport } from './scrub/damage-report.js'
 import { Scrubber } from './scrub/scrubber.js'
@@ -29,7 +29,7 @@ export class Upkeep {
     const { compactGarbageRatio, compactIntervalMs, eraseAfterMs, scrubDays, readOnly, log } = options
     if (readOnly) return
     if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
-    this.#noting = notePromise(options.path, options).catch((err: unknown) =>
+    this.#noting = writeDeadline(options.path, options).catch((err: unknown) =>
       log.warn({ err }, '`backpack erased` does not know when blobs are erased'),
     )
     if (eraseAfterMs !== undefined) this.#eraser = new Eraser(context, eraseAfterMs)

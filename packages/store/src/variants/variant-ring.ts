@@ -1,11 +1,10 @@
 // The volumes of variants in order of creation. New variants go to the last one, and the first one is evicted when space is needed.
 // Every variant can be regenerated, so a volume that causes any error is removed.
-import { privateDirectoryMode, silentLog } from '@backpack/system'
+import { privateDirectoryMode, silentLog, makeDirectory } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { type NeedleDraft, NeedleWriter } from '../engine/blob/write-needles.js'
-import { makeDirectory } from '../engine/disk/make-directory.js'
 import { hashKeyBytes, NameHash } from '../engine/key-map/name-hash.js'
 import type { StoreContext } from '../open-context.js'
 import { variantsDirectory } from '../engine/recovery/open-directory.js'
@@ -133,7 +132,7 @@ export class VariantRing {
   /** Creates a volume that is not in the ring. */
   async create(volumeId: number): Promise<VariantVolume> {
     const { options, storeId } = this.#context
-    await makeDirectory(this.#directory, options.files, privateDirectoryMode)
+    await makeDirectory(this.#directory, privateDirectoryMode, options.files)
     return new VariantVolume(
       await Volume.create(options.files, this.#directory, { volumeId, storeId }),
       this.#hash,

@@ -1,10 +1,9 @@
 // Finds the variants whose originals are gone. It reclaims their space, and overwrites them if the store has promised that.
-import type { PeriodicJob } from '@backpack/system'
+import { type PeriodicJob, Throttle } from '@backpack/system'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import { NeedleWriter } from '../engine/blob/write-needles.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
 import { erasureTimes } from '../maintenance/erase/erasure-times.js'
-import { Pace } from '../maintenance/erase/throttle.js'
 import { StoreError } from '../errors.js'
 import type { StoreContext } from '../open-context.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
@@ -103,8 +102,8 @@ export class VariantSweeper {
       if (deadBytes === 0 || deadBytes < garbageRatioMin * variants.volume.usedBytes) return
       // Nothing is erased in a copy before it is complete, so it gets a quarter of the promised time at most.
       const bytesPerSecondMin = (variants.volume.usedBytes / (eraseAfterMs / 4)) * 1000
-      const throttle = new Pace(Math.max(bytesPerSecondMax, bytesPerSecondMin), signal)
-      if (!dryRun) await this.#shrink(variants, deadBytes, throttle)
+      const throttle = new Throttle(Math.max(bytesPerSecondMax, bytesPerSecondMin))
+      if (!dryRun) await this.#shrink(variants, deadBytes, throttle, signal)
       regainedBytes += deadBytes
     }, signal)
     return regainedBytes
@@ -156,7 +155,7 @@ export class VariantSweeper {
   async #erase(variants: VariantVolume): Promise<void> {
     const { signal } = this.#closing
     const { file } = variants.volume
-    const throttle = new Pace(ownBytesPerSecondMax, signal)
+    const throttle = new Throttle(ownBytesPerSecondMax)
     let mustSync = false
     try {
       for await (const { record, at } of this.#dead(variants, signal)) {
@@ -164,14 +163,19 @@ export class VariantSweeper {
         mustSync = true
         await whileOpen(file, () => overwriteVariant(file, record))
         variants.marks[at] = marks.erased
-        await throttle.wrote(record.lengthBytes)
+        await throttle.take(record.lengthBytes, signal)
       }
     } finally {
       if (mustSync) await whileOpen(file, () => file.file.dataSync())
     }
   }
 
-  async #shrink(old: VariantVolume, deadBytes: number, throttle: Pace): Promise<void> {
+  async #shrink(
+    old: VariantVolume,
+    deadBytes: number,
+    throttle: Throttle,
+    signal: AbortSignal,
+  ): Promise<void> {
     const ring = this.#ring
     const { options } = this.#context
     const { file } = old.volume
@@ -185,7 +189,7 @@ export class VariantSweeper {
     const copy = await ring.create(twinOf(file.id))
     const writer = new NeedleWriter()
     let next = 0
-    const copyRest = async (copyThrottle?: Pace) => {
+    const copyRest = async (copyThrottle?: Throttle) => {
       for await (const { records } of old.pages(next)) {
         for (const record of records) {
           const mark = old.marks[next++] as number
@@ -194,7 +198,7 @@ export class VariantSweeper {
             const draft = await draftOfCopy(file, record)
             if (draft !== undefined) await copy.append(writer, draft, mark)
           })
-          await copyThrottle?.wrote(record.lengthBytes)
+          await copyThrottle?.take(record.lengthBytes, signal)
         }
       }
     }

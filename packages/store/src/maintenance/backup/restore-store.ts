@@ -1,8 +1,7 @@
 // Creates a new store from volumes in a backup. It has a new identity and no epoch history, so it serves everything at once.
-import { privateDirectoryMode, silentLog } from '@backpack/system'
+import { privateDirectoryMode, silentLog, makeDirectory } from '@backpack/system'
 import { join } from 'node:path'
 import { nodeDiskFiles as files } from '../../engine/disk/disk-files.js'
-import { makeDirectory } from '../../engine/disk/make-directory.js'
 import { writeFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
 import { readIdentity, volumesDirectory } from '../../engine/recovery/open-directory.js'
@@ -27,7 +26,7 @@ export interface RestoreStoreOptions {
 export async function restoreStore(directory: string, options: RestoreStoreOptions): Promise<string> {
   const { volumes, signal, onBytes } = options
   const folder = volumesDirectory(directory)
-  for (const each of [directory, folder]) await makeDirectory(each, files, privateDirectoryMode)
+  for (const each of [directory, folder]) await makeDirectory(each, privateDirectoryMode, files)
   for (const [at, volume] of volumes.entries()) {
     // Needles do not depend on the id of their volume, and those of two stores would collide.
     const volumeId = at + 1

@@ -1,10 +1,9 @@
 // The segment files of a backup. Each is named after the SHA-256 of its bytes, so writing one never changes what a manifest refers to.
-import { privateDirectoryMode } from '@backpack/system'
+import { privateDirectoryMode, makeDirectory } from '@backpack/system'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../engine/disk/disk-files.js'
-import { makeDirectory } from '../../engine/disk/make-directory.js'
 import { readFully, writeFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
 import type { Segment } from './backup-records.js'
@@ -88,7 +87,7 @@ export class SegmentFiles {
     const resumed = await this.#resume(source, isValid)
     if (resumed !== undefined) return resumed
     const files = this.#files
-    await makeDirectory(this.#directory, files, privateDirectoryMode)
+    await makeDirectory(this.#directory, privateDirectoryMode, files)
     await files.remove(this.#temporary)
     const copy = await files.open(this.#temporary, 'wx+')
     let sha256: string
@@ -105,7 +104,7 @@ export class SegmentFiles {
       await copy.close()
     }
     const path = this.pathOf(sha256)
-    await makeDirectory(dirname(path), files, privateDirectoryMode)
+    await makeDirectory(dirname(path), privateDirectoryMode, files)
     await files.rename(this.#temporary, path)
     this.#unsyncedFolders.add(dirname(path))
     this.writtenBytes += source.sizeBytes

@@ -1,7 +1,6 @@
 // Reclaims the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
 // removed. Reads and writes continue. One volume is moved at a time, so the disk needs room for the surviving needles of one.
-import type { DaemonLog } from '@backpack/system'
-import { setTimeout as delay } from 'node:timers/promises'
+import { type DaemonLog, Throttle } from '@backpack/system'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { currentNeedles, replacedNeedles } from '../../replication/digest/current-needles.js'
 import { StoreError } from '../../errors.js'
@@ -138,7 +137,7 @@ export class Compactor {
       garbageRatioMin,
       isDamaged: (id) => (all.get(id)?.damagedRegions ?? 0) > 0,
     })
-    const throttle = new Throttle(
+    const onMoved = progressCounter(
       options,
       plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0),
     )
@@ -148,7 +147,7 @@ export class Compactor {
       if (volume === undefined) continue
       const done = dryRun
         ? { ...unmoved(use, 'planned'), lackingBytes: await this.#lackingBytes(use) }
-        : await this.#compact(volume, use, throttle, options.signal)
+        : await this.#compact(volume, use, onMoved, options.signal)
       if (done === undefined) continue
       volumes.push(done)
       options.onVolume?.(done)
@@ -161,7 +160,7 @@ export class Compactor {
   async #compact(
     volume: Volume,
     use: VolumeUse,
-    throttle: Throttle,
+    onMoved: OnMoved,
     signal: AbortSignal,
   ): Promise<CompactedVolume | undefined> {
     const { writers, remover, retired, log } = this.#context
@@ -173,8 +172,8 @@ export class Compactor {
     volume.file.retired = true
     if (volume.file.isTaken && !volume.file.sealed) return undefined
     for (const writer of writers) await writer.leave(volume)
-    const moved = await this.#moveAll(volume, throttle, signal)
-    const trashedBytes = await this.#moveToTrash(volume, throttle, signal)
+    const moved = await this.#moveAll(volume, onMoved, signal)
+    const trashedBytes = await this.#moveToTrash(volume, onMoved, signal)
     const result = { ...use, ...moved, movedBytes: moved.movedBytes + trashedBytes, lackingBytes: 0 }
     if (!(await remover.isEmptied(volume, signal))) {
       log.warn({ volumeId: volume.id }, 'a volume has damage, and is not removed')
@@ -191,7 +190,7 @@ export class Compactor {
     return movingBytes === 0 ? 0 : Math.max(0, movingBytes + spareBytes - (await this.#context.freeBytes()))
   }
 
-  async #moveAll(volume: Volume, throttle: Throttle, signal: AbortSignal) {
+  async #moveAll(volume: Volume, onMoved: OnMoved, signal: AbortSignal) {
     const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
     const { keyMap, census } = this.#context
@@ -214,7 +213,7 @@ export class Compactor {
           0,
         )
         movedBytes += bytes
-        await throttle.moved(volume.id, bytes)
+        await onMoved(volume.id, bytes)
         signal.throwIfAborted()
       }
     }
@@ -222,7 +221,7 @@ export class Compactor {
   }
 
   /** Returns the bytes that moved. */
-  async #moveToTrash(volume: Volume, throttle: Throttle, signal: AbortSignal): Promise<number> {
+  async #moveToTrash(volume: Volume, onMoved: OnMoved, signal: AbortSignal): Promise<number> {
     const { keyMap, census, bin } = this.#context
     let movedBytes = 0
     const add = async (records: readonly IndexRecord[]) => {
@@ -230,7 +229,7 @@ export class Compactor {
       const sizes = await allSettled(records.map((record) => bin.add(volume.id, record)))
       const bytes = sizes.reduce((sum, size) => sum + size, 0)
       movedBytes += bytes
-      await throttle.moved(volume.id, bytes)
+      await onMoved(volume.id, bytes)
       signal.throwIfAborted()
     }
     for await (const { cursor, places, present } of replacedNeedles(currentContext(keyMap, signal), volume)) {
@@ -259,25 +258,18 @@ async function allSettled<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   return Promise.all(promises)
 }
 
-type ThrottleOptions = Pick<CompactOptions, 'bytesPerSecondMax' | 'onProgress' | 'signal'>
+type OnMoved = (volumeId: number, bytes: number) => Promise<void>
 
-class Throttle {
-  readonly #options: ThrottleOptions
-  readonly #totalBytes: number
-  readonly #startedAtMs = performance.now()
-  #movedBytes = 0
-
-  constructor(options: ThrottleOptions, totalBytes: number) {
-    this.#options = options
-    this.#totalBytes = totalBytes
-  }
-
-  async moved(volumeId: number, bytes: number): Promise<void> {
-    const { bytesPerSecondMax, onProgress, signal } = this.#options
-    this.#movedBytes += bytes
-    onProgress?.({ volumeId, movedBytes: this.#movedBytes, totalBytes: this.#totalBytes })
-    if (bytesPerSecondMax === undefined) return
-    const dueMs = (this.#movedBytes / bytesPerSecondMax) * 1000 - (performance.now() - this.#startedAtMs)
-    if (dueMs > 0) await delay(dueMs, undefined, { signal }).catch(() => signal?.throwIfAborted())
+/** The returned function reports the progress, and waits while the average rate is above the limit. */
+function progressCounter(
+  { bytesPerSecondMax, onProgress, signal }: CompactOptions,
+  totalBytes: number,
+): OnMoved {
+  const throttle = new Throttle(bytesPerSecondMax, { burstMs: Number.POSITIVE_INFINITY })
+  let movedBytes = 0
+  return (volumeId, bytes) => {
+    movedBytes += bytes
+    onProgress?.({ volumeId, movedBytes, totalBytes })
+    return throttle.take(bytes, signal)
   }
 }

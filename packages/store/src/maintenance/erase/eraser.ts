@@ -1,10 +1,9 @@
 // Overwrites the bytes of deleted and replaced needles in place, within the promised time.
-import type { PeriodicJob } from '@backpack/system'
+import { type PeriodicJob, Throttle } from '@backpack/system'
 import { isHeld } from '../compact/hold.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { type ErasureTimes, erasureTimes } from './erasure-times.js'
-import { Pace } from './throttle.js'
 import { VolumeErasure } from './volume-erasure.js'
 
 const bytesPerSecondMax = 32 * 1024 * 1024
@@ -15,7 +14,7 @@ export class Eraser {
   readonly #context: MaintenanceContext
   readonly #eraseAfterMs: number
   readonly #times: ErasureTimes
-  readonly #throttle: Pace
+  readonly #throttle = new Throttle(bytesPerSecondMax)
   readonly #erasures = new WeakMap<Volume, VolumeErasure>()
   readonly #job: PeriodicJob
 
@@ -32,7 +31,6 @@ export class Eraser {
       run: () => this.#run(),
     })
     this.#job.runWithin(firstPassAfterMs)
-    this.#throttle = new Pace(bytesPerSecondMax, this.#job.signal)
   }
 
   /** When it resolves, it does not touch the directory any more. What is half erased is finished after the next start. */
@@ -74,7 +72,7 @@ export class Eraser {
     let erasure = this.#erasures.get(volume)
     if (erasure === undefined) {
       const { signal } = this.#job
-      const context = { ...this.#context, pace: this.#throttle, signal, eraseAfterMs: this.#eraseAfterMs }
+      const context = { ...this.#context, throttle: this.#throttle, signal, eraseAfterMs: this.#eraseAfterMs }
       erasure = new VolumeErasure(volume, context)
       this.#erasures.set(volume, erasure)
     }

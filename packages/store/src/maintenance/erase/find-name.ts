@@ -20,7 +20,7 @@ import { type IndexRecord, isErased } from '../../engine/volume/index-format.js'
 import { hasOldBytes, isOnlyZeros } from '../../engine/volume/old-bytes.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { diedAtMs } from './erasure-times.js'
-import { readPromise } from './promise-file.js'
+import { readDeadline } from './deadline-file.js'
 
 export interface NeedleOnDisk {
   readonly name: string
@@ -80,7 +80,7 @@ export async function findName(
     ...blobs.flatMap((found) => found.records),
     ...variants.flatMap((found) => found.records.map((record) => ({ ...record, isSize: true }))),
   ]
-  const eraseAfterMs = readPromise(directory)
+  const eraseAfterMs = readDeadline(directory)
   return {
     needles: names.flatMap((name) =>
       judge(

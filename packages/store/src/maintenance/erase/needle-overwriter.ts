@@ -1,19 +1,20 @@
 // Overwrites needles in one volume, so that the disk has a valid needle there at every moment: first the original one, then an erased
 // one with old bytes in it, then zeros.
+import type { Throttle } from '@backpack/system'
 import { isDiskFull } from '../../engine/disk/disk-errors.js'
 import type { DiskFiles } from '../../engine/disk/disk-files.js'
 import { writeFully, zeros } from '../../engine/disk/whole-io.js'
 import { encodeErasedPrefix, erasingBytes } from '../../engine/volume/erased-needle.js'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
-import type { Pace } from './throttle.js'
 
 const writeBytesMax = 1024 * 1024
 const nothing = Buffer.alloc(0)
 
 export interface OverwriterContext {
   readonly files: DiskFiles
-  readonly pace: Pace
+  readonly throttle: Throttle
+  readonly signal: AbortSignal
   readonly onFatal: (error: Error) => void
 }
 
@@ -62,7 +63,7 @@ export class NeedleOverwriter {
       const bytes = Math.min(writeBytesMax, lengthBytes - done)
       const buffers = done === 0 ? [start, ...zeros(bytes - start.length)] : zeros(bytes)
       await this.#write(buffers, offsetBytes + done)
-      await this.#context.pace.wrote(bytes)
+      await this.#context.throttle.take(bytes, this.#context.signal)
     }
   }
 

@@ -1,5 +1,6 @@
 // Finds the needles of one volume that must be erased, and overwrites them. It remembers what it has done, so that it reads the index
 // log again only when there is something to do.
+import type { Throttle } from '@backpack/system'
 import { join } from 'node:path'
 import { isSamePlace, type PresentNeedle } from '../../engine/blob/blob-finder.js'
 import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
@@ -13,7 +14,6 @@ import { indexFileName } from '../../engine/volume/volume-file.js'
 import { DamageEraser } from './damage-eraser.js'
 import { diedAtMs, type ErasureTimes } from './erasure-times.js'
 import { NeedleOverwriter } from './needle-overwriter.js'
-import type { Pace } from './throttle.js'
 
 /** The headers of this many needles are read at once. */
 const atOnce = 32
@@ -25,7 +25,7 @@ const publishedWithinMs = 60_000
 const pageBytes = 4096
 
 export interface ErasureContext extends MaintenanceContext {
-  readonly pace: Pace
+  readonly throttle: Throttle
   readonly signal: AbortSignal
   readonly eraseAfterMs: number
 }
@@ -115,7 +115,7 @@ export class VolumeErasure {
           ...some.filter((_, index) => results[index]?.status === 'fulfilled' && results[index].value),
         )
         for (const result of results) if (result.status === 'rejected') throw result.reason
-        await this.#context.pace.wrote(some.length * pageBytes)
+        await this.#context.throttle.take(some.length * pageBytes, this.#context.signal)
       }
       if (round.mustMove) break
       if (begun.length >= batchMax) {
