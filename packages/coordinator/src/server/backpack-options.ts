@@ -1,6 +1,6 @@
 // The options and the result of startBackpack().
 import type { DaemonLog } from '@backpack/system'
-import type { ImageOptions } from '../core/image-options.js'
+import type { ImageOptions } from '../core/index.js'
 
 /** The options of Store.open() that apply to every store of a server. The defaults are those of `backpack serve`. */
 export interface StoreSettings {

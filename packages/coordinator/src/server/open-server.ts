@@ -16,8 +16,7 @@ import { type DaemonLog, importPackage, Jobs } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
 import { Coordinator } from '../coordinator.js'
-import type { ImageOptions } from '../core/image-options.js'
-import type { CoordinatorLimits } from '../core/limits.js'
+import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
 import type { StoreSettings } from './backpack-options.js'
 import {
   dataFiles,

@@ -14,7 +14,7 @@ import {
 } from '@backpack/command-line'
 import { versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
-import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
+import { parseBucketAddress } from '../../core/index.js'
 import { type ListedPhoto, listVersions, undeletePhoto } from '../request-undelete.js'
 import { clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'

@@ -12,7 +12,7 @@ import {
 } from '@backpack/command-line'
 import { namespaceOf } from '@backpack/protocol'
 import * as z from 'zod'
-import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
+import { parseBucketAddress } from '../../core/index.js'
 import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
 import { queryCoordinators, type CoordinatorResponse } from '../why/query-coordinators.js'

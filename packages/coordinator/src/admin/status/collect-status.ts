@@ -1,7 +1,6 @@
 // Collects everything that `status` shows. `status --json` prints the same object.
 import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@backpack/cluster-model'
-import type { ShownRepair } from '../../core/alarms/judge-cluster.js'
-import { countByTarget } from '../../core/alarms/parked-copies.js'
+import { type ShownRepair, countByTarget } from '../../core/index.js'
 import type { QueueAccess } from '../queue-access.js'
 import { queryCondition, type ShownAlarm } from './query-condition.js'
 import type { NodeState } from './query-nodes.js'

@@ -6,12 +6,14 @@ import {
   type ServerNode,
 } from '@backpack/cluster-model'
 import { HttpNodeClient } from '@backpack/store-client'
-import type { NodeFacts } from '../../core/alarms/cluster-facts.js'
-import { judgeCluster } from '../../core/alarms/judge-cluster.js'
-import { ReplicatorNotes } from '../../core/alarms/replicator-notes.js'
-import { coordinatorLimits } from '../../core/limits.js'
-import type { NodeFigures } from '../../core/nodes/measurements.js'
-import { figuresOf } from '../../core/nodes/read-figures.js'
+import {
+  type NodeFacts,
+  judgeCluster,
+  ReplicatorNotes,
+  coordinatorLimits,
+  type NodeFigures,
+  figuresOf,
+} from '../../core/index.js'
 import type { ShownCondition } from './query-condition.js'
 import type { NodeState } from './query-nodes.js'
 

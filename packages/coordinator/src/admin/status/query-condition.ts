@@ -1,8 +1,7 @@
 // Queries the coordinators for the cluster's problems, so that `status` reports the same as they do.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
-import { severities } from '../../core/alarms/alarm-kinds.js'
-import type { ShownRepair } from '../../core/alarms/judge-cluster.js'
+import { severities, type ShownRepair } from '../../core/index.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { signedRead } from '../sign-from-model.js'
 

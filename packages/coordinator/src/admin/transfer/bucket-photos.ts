@@ -3,7 +3,7 @@ import { CliError } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from '@backpack/transfer'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Bucket, ListedPhoto } from '../../core/bucket/bucket.js'
+import type { Bucket, ListedPhoto } from '../../core/index.js'
 import {
   type FoundPhoto,
   type ListedFacts,

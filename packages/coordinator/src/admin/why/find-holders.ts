@@ -2,7 +2,7 @@
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { HttpNodeClient, type NodeClient } from '@backpack/store-client'
 import { pathOfName, type Secret } from '@backpack/protocol'
-import { orderNodes } from '../../core/nodes/node-order.js'
+import { orderNodes } from '../../core/index.js'
 
 const timeoutMs = 2_000
 const concurrencyMax = 32
