@@ -1,15 +1,13 @@
 // Reads the index log of one volume without opening a store. This works even if the rest of the directory is lost.
 import { CliError, printNote } from '@backpack/command-line'
 import { basename } from 'node:path'
-import { readRecords, surveyIndex } from '../engine/volume/read-index.js'
+import { readRecords, surveyIndex } from '../engine/volume/index-log-reader.js'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { needleKinds } from '../engine/volume/needle-format.js'
 import { recoverVolume } from '../engine/recovery/recover-volume.js'
 import { noteLog } from './open-store.js'
-
-const volumeFile = /^\d{8}\.volume$/
-const indexFile = /^\d{8}\.index$/
+import { indexFilePattern, volumeFilePattern } from '../engine/volume/volume-file.js'
 
 /**
  * Returns the records of an index log. For a volume, it returns the records of its log and those of needles that the log does not
@@ -17,8 +15,8 @@ const indexFile = /^\d{8}\.index$/
  */
 export function readIndex(path: string): AsyncGenerator<IndexRecord, void, undefined> {
   const name = basename(path)
-  if (indexFile.test(name)) return recordsOfLog(path)
-  if (volumeFile.test(name)) return recordsOfVolume(path)
+  if (indexFilePattern.test(name)) return recordsOfLog(path)
+  if (volumeFilePattern.test(name)) return recordsOfVolume(path)
   throw new CliError(`${path}: is neither an index log nor a volume`, {
     advice: 'They are in <directory>/volumes and are called 00000001.index and 00000001.volume.',
   })

@@ -1,6 +1,5 @@
 // One volume of variants, with a table of its own. So when the volume is removed, nothing has to be taken out of a table.
-import type { NeedleDraft, NeedleWriter } from '../engine/blob/write-needles.js'
-import { noteInIndex } from '../engine/blob/note-in-index.js'
+import { type NeedleDraft, type NeedleWriter, noteInIndex } from '../engine/blob/write-needles.js'
 import type { NameHash } from '../engine/key-map/name-hash.js'
 import { entryAt, slotOf, TableSegments, toPlace, toWhere } from '../engine/key-map/table-segments.js'
 import { IndexCursor, type IndexRecord } from '../engine/volume/index-format.js'

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { NameLocks } from '../../src/engine/blob/name-locks.js'
+import { NameLocks } from '../../src/engine/blob/blob-writer.js'
 import { versionMs } from '../../src/engine/volume/blob-version.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'

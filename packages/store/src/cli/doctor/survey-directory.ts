@@ -6,9 +6,7 @@ import { volumesDirectory } from '../../engine/recovery/open-directory.js'
 import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { IndexCursor } from '../../engine/volume/index-format.js'
 import { IndexLogReader } from '../../engine/volume/index-log-reader.js'
-
-const volumeFile = /^\d{8}\.volume$/
-const indexFile = /^\d{8}\.index$/
+import { indexFilePattern, volumeFilePattern } from '../../engine/volume/volume-file.js'
 
 /** New blobs go to four volumes at a time: one for small blobs and three for large ones. */
 const logsRead = 4
@@ -54,8 +52,8 @@ export async function lookAtPlace(given: string): Promise<Place> {
     nearest,
     fileInTheWay,
     ownerPid: exists ? ownerOf(directory) : undefined,
-    volumes: files.filter(({ path }) => volumeFile.test(basename(path))),
-    indexLogs: files.filter(({ path }) => indexFile.test(basename(path))),
+    volumes: files.filter(({ path }) => volumeFilePattern.test(basename(path))),
+    indexLogs: files.filter(({ path }) => indexFilePattern.test(basename(path))),
   }
 }
 

@@ -1,8 +1,8 @@
+import { formatChecksum } from '@backpack/protocol'
 import { parseArguments, pathArgument, printLines, showName, toJson } from '@backpack/command-line'
 import * as z from 'zod'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'
-import { formatChecksum } from '../../engine/volume/format-checksum.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
 import { endOf, readIndex, recordLine } from '../read-index.js'
 

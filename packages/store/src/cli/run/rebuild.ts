@@ -19,8 +19,7 @@ import { noteLog } from '../open-store.js'
 import { type RebuiltIndex, rebuildIndex } from '../../engine/recovery/rebuild-index.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import type { Place } from '../../engine/volume/needle-location.js'
-
-const volumeFile = /^\d{8}\.volume$/
+import { volumeFilePattern } from '../../engine/volume/volume-file.js'
 
 const schema = z.object({ directory: pathArgument, json: z.boolean(), quiet: z.boolean() })
 
@@ -62,7 +61,7 @@ export async function runRebuild(given: unknown, signal: AbortSignal): Promise<n
 async function volumesIn(folder: string): Promise<string[]> {
   const names: string[] = []
   for (const name of (await readdir(folder)).sort()) {
-    if (volumeFile.test(name) && !(await isUnborn(folder, name))) names.push(name)
+    if (volumeFilePattern.test(name) && !(await isUnborn(folder, name))) names.push(name)
   }
   return names
 }

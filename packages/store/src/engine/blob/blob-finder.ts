@@ -1,13 +1,13 @@
 // Finds the needle of a name and verifies it. This takes one lookup in the key map and one read.
 import { StoreError } from '../../errors.js'
-import { type IndexRecord, isErased } from '../volume/index-format.js'
+import { isErased } from '../volume/index-format.js'
 import type { KeyMap } from '../key-map/key-map.js'
 import { hasEnded } from '../volume/blob-metadata.js'
 import { compareRank, type NeedleRank } from '../volume/blob-version.js'
-import { type NeedleRead, rankOf, type ReadFault, readNeedle } from '../volume/needle-reader.js'
+import { type NeedleRead, rankOf, type ReadFault, readNeedle, readChunk } from '../volume/needle-reader.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeSet } from '../volume/volume-set.js'
-import type { NeedleLocation, Place } from '../volume/needle-location.js'
+import { isSamePlace, type NeedleLocation } from '../volume/needle-location.js'
 
 export interface FoundNeedle {
   /** The length in this location is the exact length of the needle. */
@@ -135,11 +135,7 @@ export class BlobFinder {
 
   /** The header of the needle cannot be read. Its index record still has the name and the version. */
   async #presentFromIndex(name: Buffer, entry: NeedleLocation): Promise<PresentNeedle | undefined> {
-    const volume = this.#volumes.get(entry.volumeId)
-    let record: IndexRecord | undefined
-    await volume?.index.forEach((cursor) => {
-      if (cursor.offsetBytes === entry.offsetBytes && !cursor.damage) record = cursor.record()
-    }, entry.volumeId)
+    const record = await this.#volumes.get(entry.volumeId)?.index.recordAt(entry.offsetBytes)
     if (record === undefined) {
       if (!this.#keyMap.exact) return undefined
       const rank = { version: 0n, tombstone: false, dataChecksum: 0, detailsChecksum: 0 }
@@ -158,10 +154,6 @@ export class BlobFinder {
   }
 }
 
-export function isSamePlace(entry: Place, other: Place | undefined): boolean {
-  return entry.volumeId === other?.volumeId && entry.offsetBytes === other.offsetBytes
-}
-
 async function readOrThrow(
   volume: Volume,
   entry: NeedleLocation,
@@ -175,4 +167,28 @@ async function readOrThrow(
   } finally {
     volume.file.release()
   }
+}
+
+/**
+ * Whether every chunk of a large blob matches its checksum. `onChunk` may be slow, and the volume can be closed or removed meanwhile.
+ * In that case this throws STORE_CLOSED.
+ */
+export async function chunksVerify(
+  { volume, entry, needle }: FoundNeedle,
+  onChunk?: (bytes: number) => Promise<void>,
+): Promise<boolean> {
+  const end = needle.header.dataLength - 1
+  for (let start = 0; start <= end; ) {
+    if (!volume.file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
+    let chunk: Buffer | 'data'
+    try {
+      chunk = await readChunk(volume.file, { entry, needle, range: { start, end } })
+    } finally {
+      volume.file.release()
+    }
+    if (chunk === 'data') return false
+    start += chunk.length
+    await onChunk?.(chunk.length)
+  }
+  return true
 }

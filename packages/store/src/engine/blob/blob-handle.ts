@@ -3,7 +3,7 @@ import { Readable } from 'node:stream'
 import type { BlobInfo } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import type { DownloadMemory } from './download-memory.js'
-import { type FoundNeedle, isSamePlace } from './blob-finder.js'
+import type { FoundNeedle } from './blob-finder.js'
 import type { HotReader } from './hot-reader.js'
 import { compareRank } from '../volume/blob-version.js'
 import {
@@ -16,7 +16,7 @@ import {
   readKnown,
 } from '../volume/needle-reader.js'
 import { hasEnded } from '../volume/blob-metadata.js'
-import type { NeedleLocation } from '../volume/needle-location.js'
+import { isSamePlace, type NeedleLocation } from '../volume/needle-location.js'
 import type { VolumeFile } from '../volume/volume-file.js'
 
 interface BlobHandleContext {

@@ -1,7 +1,7 @@
 // The information about a stored blob that is returned to callers.
+import { formatChecksum } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs } from '../volume/blob-version.js'
-import { formatChecksum } from '../volume/format-checksum.js'
 import { type BlobHeaders, decodeDetails } from '../volume/blob-metadata.js'
 import { detailsChecksum, metadataIn, headerVersion, isServable } from '../volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'

@@ -4,7 +4,6 @@ import type { SpaceGuard } from '@backpack/system'
 import { type BlobInfo, type Location, toBlobInfo } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import type { ReceivedBody } from './incoming/receive-body.js'
-import { NameLocks } from './name-locks.js'
 import { formatVersion, nextVersion } from '../volume/blob-version.js'
 import { detailsChecksum, needleKinds, wholeChecksumBytesMax } from '../volume/needle-format.js'
 import {
@@ -14,8 +13,7 @@ import {
   type PutOptions,
   refuseOlder,
 } from './put-rules.js'
-import { BlobFinder, type PresentNeedle } from './blob-finder.js'
-import { chunksVerify } from './chunks-verify.js'
+import { BlobFinder, type PresentNeedle, chunksVerify } from './blob-finder.js'
 import type { VolumeWriter } from './volume-writer.js'
 import type { Draft } from './write-needles.js'
 
@@ -259,5 +257,44 @@ function draftOf({
     chunkChecksums,
     data,
     replaces,
+  }
+}
+
+/** Allows one operation at a time on each name, from admission to publication. Operations on other names do not wait. */
+export class NameLocks {
+  readonly #waiting = new Map<string, (() => void)[]>()
+  readonly #idle: (() => void)[] = []
+
+  /** Returns undefined if the lock was free and is now held. Otherwise returns a promise that resolves when the lock is held. */
+  acquire(name: string): Promise<void> | undefined {
+    const waiting = this.#waiting.get(name)
+    if (waiting === undefined) {
+      this.#waiting.set(name, [])
+      return undefined
+    }
+    return new Promise((resolve) => waiting.push(resolve))
+  }
+
+  /** Takes the lock if it is free. */
+  tryAcquire(name: string): boolean {
+    if (this.#waiting.has(name)) return false
+    this.#waiting.set(name, [])
+    return true
+  }
+
+  release(name: string): void {
+    const waiting = this.#waiting.get(name)
+    const next = waiting?.shift()
+    if (next !== undefined) {
+      next()
+      return
+    }
+    this.#waiting.delete(name)
+    if (this.#waiting.size === 0) for (const wake of this.#idle.splice(0)) wake()
+  }
+
+  /** Resolves once no lock is held. */
+  async idle(): Promise<void> {
+    if (this.#waiting.size > 0) await new Promise<void>((resolve) => this.#idle.push(resolve))
   }
 }

@@ -1,13 +1,25 @@
 // The memory budget for downloads, separate from that for uploads. A slow client cannot starve the others: data that does not fit is
 // dropped while its client reads, and is read from disk again.
 import { MemoryBudget } from './incoming/memory-budget.js'
-import { giveBackReadBuffer, takeReadBuffer } from './read-buffers.js'
+import { chunkBytes, wholeChecksumBytesMax } from '../volume/needle-format.js'
 
 /**
  * The share of the memory for disk reads in flight. It is never held while waiting for a client. Four chunks keep all threads busy.
  * With more, new connections would have to wait for them.
  */
 const readingBytesMax = 1024 * 1024
+
+/** For the response head and the needle's prefix. */
+const roomBytes = 48 * 1024
+
+/**
+ * The buffers of large reads are reused: allocating one would cost as much as reading and sending the data. A buffer is for one chunk,
+ * or for all data of a blob that has no chunks. At most `freeMax` of each kind are pooled.
+ */
+const kinds = [
+  { bytes: roomBytes + chunkBytes, freeMax: 32 },
+  { bytes: roomBytes + wholeChecksumBytesMax, freeMax: 4 },
+].map((kind) => ({ ...kind, free: [] as Buffer[] }))
 
 export class DownloadMemory {
   readonly #reading: MemoryBudget
@@ -57,4 +69,17 @@ export class DownloadMemory {
     this.#held.release(lent.length)
     giveBackReadBuffer(lent)
   }
+}
+
+/** Returns a buffer with room for `dataBytes`, which are one chunk or a blob without chunks, and for what comes before them. */
+function takeReadBuffer(dataBytes: number): Buffer {
+  const kind = kinds.find(({ bytes }) => dataBytes + roomBytes <= bytes)
+  if (kind === undefined) throw new RangeError(`${dataBytes} bytes are never read at once`)
+  return kind.free.pop() ?? Buffer.allocUnsafeSlow(kind.bytes)
+}
+
+/** The buffer must not be read or written afterwards, not even by the kernel. */
+function giveBackReadBuffer(buffer: Buffer): void {
+  const kind = kinds.find(({ bytes }) => bytes === buffer.length)
+  if (kind !== undefined && kind.free.length < kind.freeMax) kind.free.push(buffer)
 }

@@ -9,14 +9,17 @@ import {
   type NeedleHeader,
   readNeedleHeader,
   wholeChecksumBytesMax,
+  isServable,
 } from '../volume/needle-format.js'
 import { chunkAt, dataMatches, isReadWhole } from '../volume/needle-reader.js'
 import type { VolumeFile } from '../volume/volume-file.js'
 import type { VolumeSet } from '../volume/volume-set.js'
-import { isPlain } from './plain-needle.js'
 
 /** The maximum size of the prefix before the first chunk of a recent blob. */
 const prefixBytesMax = 4096
+
+/** The most metadata that the fast path has room for. */
+export const hotMetadataBytesMax = 512
 
 /** A name in a larger buffer. */
 export interface NamePlace {
@@ -107,4 +110,12 @@ export class HotChunks {
     const checksum = chunkChecksum(prefix, 0, header, start / chunkBytes)
     return read === chunk.length && crc32(chunk) === checksum ? chunk : undefined
   }
+}
+
+/** Whether the needle is a blob that never expires and whose metadata fits the fast path. */
+export function isPlain(bytes: Buffer, at: number, header: NeedleHeader): boolean {
+  const { tombstone, endSeconds, detailsLength } = header
+  return (
+    !tombstone && endSeconds === 0 && detailsLength <= hotMetadataBytesMax && isServable(bytes, at, header)
+  )
 }

@@ -1,6 +1,5 @@
 // Opens a needle that the key map does not point to, if it is an intact blob that this release can serve.
-import type { FoundNeedle } from './blob-finder.js'
-import { chunksVerify } from './chunks-verify.js'
+import { type FoundNeedle, chunksVerify } from './blob-finder.js'
 import { hasEnded } from '../volume/blob-metadata.js'
 import { headerVersion, isServable } from '../volume/needle-format.js'
 import type { Place } from '../volume/needle-location.js'

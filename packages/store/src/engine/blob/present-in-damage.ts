@@ -1,14 +1,13 @@
 // Searches a damaged part of a volume for the header of a blob that has not been replaced. Its data may still be useful.
-import { readFully } from '../disk/whole-io.js'
+import { readAt } from '../disk/whole-io.js'
 import { compareRank } from '../volume/blob-version.js'
 import { isAnyMagic, readAnyHeader } from '../volume/erased-needle.js'
 import type { IndexRecord } from '../volume/index-format.js'
 import { needleAlignBytes, needlePrefixBytesMax } from '../volume/needle-format.js'
 import { nameOf, rankOf } from '../volume/needle-reader.js'
 import type { VolumeFile } from '../volume/volume-file.js'
-import type { Place } from '../volume/needle-location.js'
-import { type BlobFinder, isSamePlace } from './blob-finder.js'
-import { chunksVerify } from './chunks-verify.js'
+import { isSamePlace, type Place } from '../volume/needle-location.js'
+import { type BlobFinder, chunksVerify } from './blob-finder.js'
 
 const searchBytes = 1024 * 1024
 
@@ -20,7 +19,7 @@ export async function holdsPresentBlob(
 ): Promise<boolean> {
   const endBytes = offsetBytes + lengthBytes
   for (let start = offsetBytes; start < endBytes; start += searchBytes) {
-    const bytes = await readPart(volume, start, Math.min(searchBytes, endBytes - start))
+    const bytes = await readAt(volume.file, start, Math.min(searchBytes, endBytes - start))
     for (let at = 0; at + needleAlignBytes <= bytes.length; at += needleAlignBytes)
       if (isAnyMagic(bytes, at) && (await isNewest(volume, finder, start + at))) return true
   }
@@ -28,7 +27,7 @@ export async function holdsPresentBlob(
 }
 
 async function isNewest(volume: VolumeFile, finder: BlobFinder, offsetBytes: number): Promise<boolean> {
-  const bytes = await readPart(volume, offsetBytes, needlePrefixBytesMax)
+  const bytes = await readAt(volume.file, offsetBytes, needlePrefixBytesMax)
   const header = readAnyHeader(bytes, 0, { seed: volume.seed, offsetBytes })
   if (typeof header === 'string') return false
   const needle = { header, bytes, dataVerified: false }
@@ -48,9 +47,4 @@ async function isSoundElsewhere(finder: BlobFinder, name: Buffer, place: Place):
   if (found === undefined || isSamePlace(found.entry, place)) return false
   const { dataVerified, header } = found.needle
   return dataVerified || header.tombstone || (await chunksVerify(found))
-}
-
-async function readPart(volume: VolumeFile, position: number, lengthBytes: number): Promise<Buffer> {
-  const buffer = Buffer.alloc(lengthBytes)
-  return buffer.subarray(0, await readFully(volume.file, buffer, position))
 }

@@ -1,9 +1,8 @@
 // The rules for put and delete: content types, versions and preconditions.
-import { endSecondsMax, isModifiedSince } from '@backpack/protocol'
+import { endSecondsMax, formatChecksum, isModifiedSince } from '@backpack/protocol'
 import { formatEtag } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs, versionMsMax } from '../volume/blob-version.js'
-import { formatChecksum } from '../volume/format-checksum.js'
 import { type BlobHeaders, encodeMetadata } from '../volume/blob-metadata.js'
 import { encodeNewName } from '../volume/blob-name.js'
 import { contentTypeBytesMax } from '../volume/needle-format.js'

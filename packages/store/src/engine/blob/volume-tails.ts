@@ -13,7 +13,7 @@ import {
   type NeedleSizes,
 } from '../volume/needle-format.js'
 import type { Volume } from '../volume/volume.js'
-import type { BodyPlace, TakeEnd } from './incoming/body-place.js'
+import type { BodyPlace, TakeEnd } from './incoming/arriving-body.js'
 import type { EncodedPut } from './put-rules.js'
 import type { VolumeSyncer } from './volume-syncer.js'
 import type { VolumeWriter } from './volume-writer.js'

@@ -1,4 +1,4 @@
-// Writes the needles of one batch one after another, with as few system calls as possible.
+// Writes the needles of one batch one after another, with as few system calls as possible, and lists them in the index log.
 import type { DiskFile } from '../disk/disk-files.js'
 import { readFully, writeFully } from '../disk/whole-io.js'
 import { StoreError } from '../../errors.js'
@@ -10,10 +10,13 @@ import {
   paddingLength,
   prefixLength,
   writeNeedlePrefix,
+  detailsChecksum,
+  indexedKindOf,
 } from '../volume/needle-format.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeFile } from '../volume/volume-file.js'
+import type { Publication } from '../key-map/key-map.js'
 
 const copyBytes = 1024 * 1024
 const smallBytesMax = 8 * 1024
@@ -149,4 +152,39 @@ async function readReceived(file: DiskFile, chunk: Buffer, position: number): Pr
     throw new StoreError('READ_FAILED', 'A received body could not be read back', { cause })
   })
   if (read < chunk.length) throw new StoreError('READ_FAILED', 'A received body became shorter')
+}
+
+/**
+ * Lists the needles of a batch in the index log of their volume. Returns what the key map must know of the needles. The first
+ * one begins at `startBytes`.
+ */
+export function noteInIndex(
+  volume: Volume,
+  batch: readonly { readonly draft: Draft; readonly lengthBytes: number }[],
+  startBytes: number,
+): Publication[] {
+  let offsetBytes = startBytes
+  return batch.map(({ draft, lengthBytes }) => {
+    const { version, tombstone, dataLength, dataChecksum, details, endSeconds, replaces } = draft
+    const name = draft.name as Buffer
+    const contentTypeLength = draft.contentType.length
+    volume.index.append({
+      offsetBytes,
+      lengthBytes,
+      tombstone,
+      version,
+      damage: false,
+      kind: indexedKindOf(draft),
+      dataLength,
+      dataChecksum,
+      contentTypeLength,
+      endSeconds,
+      detailsChecksum: detailsChecksum(details, endSeconds),
+      name,
+    })
+    if (tombstone && volume.tombstones !== undefined) volume.tombstones++
+    const entry = { volumeId: volume.id, offsetBytes, lengthBytes, tombstone }
+    offsetBytes += lengthBytes
+    return { name, entry, version, replaces }
+  })
 }

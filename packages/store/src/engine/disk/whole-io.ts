@@ -16,6 +16,12 @@ export function readFully(file: DiskFile, buffer: Buffer, position: number): Pro
   return readInTurn(() => fill(file, buffer, position))
 }
 
+/** Like readFully(), into a new buffer. Returns the bytes that were read. */
+export async function readAt(file: DiskFile, position: number, lengthBytes: number): Promise<Buffer> {
+  const buffer = Buffer.allocUnsafe(lengthBytes)
+  return buffer.subarray(0, await readFully(file, buffer, position))
+}
+
 async function fill(file: DiskFile, buffer: Buffer, position: number): Promise<number> {
   let done = 0
   while (done < buffer.length) {

@@ -62,10 +62,6 @@ export class LocationIndex implements LocationSource {
   }
 
   async recordAt({ volumeId, offsetBytes }: NeedleLocation): Promise<RankedName | undefined> {
-    let record: IndexRecord | undefined
-    await this.#volumes.get(volumeId)?.index.forEach((cursor) => {
-      if (cursor.offsetBytes === offsetBytes && !cursor.damage) record = cursor.record()
-    }, volumeId)
-    return record
+    return this.#volumes.get(volumeId)?.index.recordAt(offsetBytes)
   }
 }

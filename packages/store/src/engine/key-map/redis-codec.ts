@@ -8,7 +8,7 @@
 import type { RedisOptions } from '../options.js'
 import { superblockBytes } from '../volume/superblock.js'
 import { volumeIdMax } from '../volume/volume-file.js'
-import type { NeedleLocation } from '../volume/needle-location.js'
+import { isSamePlace, type NeedleLocation } from '../volume/needle-location.js'
 
 export const registryKey = '\0backpack'
 const needleBytesMax = 2 ** 31
@@ -56,7 +56,7 @@ export class RedisCodec {
       const entry = this.decode(this.encodeValue(sample))
       return (
         entry !== undefined &&
-        standsWhere(entry, sample) &&
+        isSamePlace(entry, sample) &&
         entry.lengthBytes === sample.lengthBytes &&
         entry.tombstone === sample.tombstone
       )
@@ -100,10 +100,6 @@ export class RedisCodec {
       isWithin(lengthBytes, 1, needleBytesMax)
     return possible ? entry : undefined
   }
-}
-
-export function standsWhere(entry: NeedleLocation, other: NeedleLocation): boolean {
-  return entry.volumeId === other.volumeId && entry.offsetBytes === other.offsetBytes
 }
 
 function encodePlainValue({ volumeId, offsetBytes, lengthBytes, tombstone }: NeedleLocation): string {

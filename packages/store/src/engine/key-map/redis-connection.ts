@@ -3,10 +3,11 @@
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
 import { showAddress } from '@backpack/protocol'
-import { explainRedisError, type NoWrites, redisLogin } from '@backpack/system'
+import { explainRedisError, type NoWrites, redisLogin, evictionPolicyOf } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { RedisOptions } from '../options.js'
 import { type ScriptName, scripts } from './redis-scripts.js'
+import type { RedisCodec } from './redis-codec.js'
 
 const retryMsMax = 500
 const lingerMs = 200
@@ -186,4 +187,23 @@ export function noWritesOf(error: unknown): NoWrites | undefined {
 
 function isReplyError(error: unknown): error is Error {
   return error instanceof (ReplyError as new () => Error)
+}
+
+/** Throws KEY_MAP_REFUSED if Redis may drop keys. A blob whose key was dropped would be reported as missing. */
+export async function checkEviction(connection: RedisConnection): Promise<void> {
+  const policy = evictionPolicyOf(await connection.run((redis) => redis.info('memory')))
+  if (policy === undefined) return
+  throw connection.refused(
+    `would drop keys when its memory is full: maxmemory-policy is ${policy}. Set it to noeviction ` +
+      '(CONFIG SET maxmemory-policy noeviction, and in redis.conf)',
+  )
+}
+
+/** Throws KEY_MAP_REFUSED when Redis was filled with other serialisers. */
+export function checkCodec(connection: RedisConnection, codec: RedisCodec, sample: string | undefined): void {
+  if (sample === undefined || sample === codec.sample) return
+  throw connection.refused(
+    'holds the keys of this store in another encoding; use the encodeKey, encodeValue and decodeValue that wrote ' +
+      'them, or another prefix',
+  )
 }

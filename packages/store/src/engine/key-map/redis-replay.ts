@@ -2,12 +2,11 @@
 import { type IndexRecord, isErased } from '../volume/index-format.js'
 import type { LocationSource } from './key-map.js'
 import { replacesNeedle } from './newest-needle.js'
-import { type RedisCodec, standsWhere } from './redis-codec.js'
-import { checkCodec, checkEviction } from './redis-checks.js'
-import type { RedisConnection } from './redis-connection.js'
+import type { RedisCodec } from './redis-codec.js'
+import { checkCodec, checkEviction, type RedisConnection } from './redis-connection.js'
 import { type Binding, type FoundKey, keysPerCommandMax, type RedisLedger } from './redis-ledger.js'
 import { lastNeedleOf, type Marker, planReplay, type VolumeMarker } from './redis-marker.js'
-import type { NeedleLocation } from '../volume/needle-location.js'
+import { isSamePlace, type NeedleLocation } from '../volume/needle-location.js'
 import type { DaemonLog } from '@backpack/system'
 
 /** A Redis that refuses writes lacks at most a few keys, unless it was restored. Each takes about 200 bytes of memory. */
@@ -192,7 +191,7 @@ async function isNewer(
   present: NeedleLocation | undefined,
 ): Promise<boolean> {
   if (present === undefined) return true
-  if (standsWhere(present, record)) return false
+  if (isSamePlace(present, record)) return false
   const needle = (await source.needleAt(present)) ?? (await source.recordAt(present))
   if (needle === undefined || isErased(needle) || !needle.name.equals(record.name)) return true
   const { volumeId, offsetBytes } = present

@@ -1,7 +1,6 @@
 // Fills the table from the index logs. The first pass takes each fingerprint once. If a fingerprint comes again, it is an
 // overwrite or, rarely, another name. A second pass collects the names of these fingerprints and decides by rank.
 import type { IndexCursor } from '../volume/index-format.js'
-import { ContestedPlaces } from './contested-places.js'
 import type { LocationSource } from './key-map.js'
 import type { NameHash } from './name-hash.js'
 import { type PlacedNeedle, replacesNeedle } from './newest-needle.js'
@@ -16,11 +15,18 @@ import {
   toPlace,
   toWhere,
 } from './table-segments.js'
+import type { Place } from '../volume/needle-location.js'
+import type { SomePlaces } from '../volume/volume-set.js'
 
 /** This many records are collected for a segment, and then placed together. One by one, each would miss the CPU caches. */
 const batchRecordsMax = 4_096
 /** About this many names are compared in one pass over the logs. A store with many overwrites needs several passes. */
 const competingMax = 2 ** 20
+
+/** Above this, it is faster to visit all records than to search for a location in each range of a volume. */
+const searchedMax = 1_000
+/** A store with many overwrites has more. Then all names are hashed again, which takes no memory. */
+const placesMax = 2 ** 17
 
 export interface OverflowEntry {
   place: number
@@ -169,5 +175,34 @@ export class TableLoad {
         this.names++
       }
     }
+  }
+}
+
+/**
+ * The locations of needles whose names share a fingerprint. With this, a second pass over the index logs need not hash each name
+ * again.
+ */
+class ContestedPlaces implements SomePlaces {
+  readonly #offsetsByVolume = new Map<number, Set<number>>()
+  #count = 0
+
+  add({ volumeId, offsetBytes }: Place): void {
+    if (this.#count > placesMax) return
+    const offsets = this.#offsetsByVolume.get(volumeId)
+    if (offsets === undefined) this.#offsetsByVolume.set(volumeId, new Set([offsetBytes]))
+    else offsets.add(offsetBytes)
+    if (++this.#count > placesMax) this.#offsetsByVolume.clear()
+  }
+
+  /** False only if no other needle has the fingerprint of the one at this location. */
+  mayHave(place: Place): boolean {
+    if (this.#count > placesMax) return true
+    return this.#offsetsByVolume.get(place.volumeId)?.has(place.offsetBytes) === true
+  }
+
+  mayBeIn(volumeId: number, fromBytes: number, toBytes: number): boolean {
+    if (this.#count > searchedMax) return true
+    const offsets = [...(this.#offsetsByVolume.get(volumeId) ?? [])]
+    return offsets.some((offset) => offset >= fromBytes && offset < toBytes)
   }
 }

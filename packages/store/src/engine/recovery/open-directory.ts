@@ -12,11 +12,10 @@ import { StoreError } from '../../errors.js'
 import { hashKeyBytes } from '../key-map/name-hash.js'
 import { decodeSuperblock, superblockBytes } from '../volume/superblock.js'
 import type { Volume } from '../volume/volume.js'
-import { indexFileName } from '../volume/volume-file.js'
+import { indexFileName, volumeFilePattern } from '../volume/volume-file.js'
 import { type RecoverOptions, type RecoveryReport, recoverVolume } from './recover-volume.js'
 
 const formatVersion = 1
-const volumeFile = /^\d{8}\.volume$/
 
 const identitySchema = z.object({
   formatVersion: z.literal(formatVersion),
@@ -135,7 +134,7 @@ export async function recoverVolumes(
   const directory = volumesDirectory(path)
   const volumes: Volume[] = []
   const reports: RecoveryReport[] = []
-  const names = (await fs.readdir(directory)).filter((name) => volumeFile.test(name)).sort()
+  const names = (await fs.readdir(directory)).filter((name) => volumeFilePattern.test(name)).sort()
   try {
     for (const name of names) {
       if (await isUnborn(directory, name)) {

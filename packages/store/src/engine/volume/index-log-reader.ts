@@ -1,6 +1,6 @@
 // Reads an index log from its beginning, regardless of who writes to it.
 import type { DiskFile } from '../disk/disk-files.js'
-import { readFully } from '../disk/whole-io.js'
+import { readAt, readFully } from '../disk/whole-io.js'
 import {
   blockHeaderBytes,
   decodeIndexHeader,
@@ -9,14 +9,30 @@ import {
   type IndexPiece,
   readBlock,
   readBlockHeader,
+  type IndexRecord,
+  recordsOf,
 } from './index-format.js'
-import type { Superblock } from './superblock.js'
+import { type Superblock, superblockBytes } from './superblock.js'
 
 const blockBytesMax = 8 * 1024 * 1024
 const readWindowBytes = 4 * 1024 * 1024
 
+const searchBytesMax = 64 * 1024 * 1024
+const blockMagic = Buffer.from('IPBK', 'latin1')
+
 /** Whether anything in this part of the volume is wanted. */
 export type WantedRange = (fromBytes: number, toBytes: number) => boolean
+
+export interface IndexSurvey {
+  /** From the header of the log; undefined if the header is damaged. */
+  readonly superblock: Superblock | undefined
+  /** The volume offset up to which the log is complete. */
+  readonly coversToBytes: number
+  /** Bytes after the last valid block. */
+  readonly tornBytes: number
+  /** Whether valid blocks come after invalid bytes. */
+  readonly brokenInside: boolean
+}
 
 /** Reads a log block by block. It stops at the first byte that is not valid. */
 export class IndexLogReader {
@@ -49,8 +65,7 @@ export class IndexLogReader {
     coversFromBytes = 0,
     fromBytes = indexHeaderBytes,
   ): Promise<IndexLogReader> {
-    const header = Buffer.alloc(indexHeaderBytes)
-    const superblock = decodeIndexHeader(header.subarray(0, await readFully(file, header, 0)))
+    const superblock = decodeIndexHeader(await readAt(file, 0, indexHeaderBytes))
     const leftBytes = (await file.size()) - (fromBytes === indexHeaderBytes ? 0 : fromBytes)
     const windowBytes = Math.min(readWindowBytes, Math.max(blockHeaderBytes, leftBytes))
     const reader = new IndexLogReader(file, superblock, { coversFromBytes, windowBytes })
@@ -114,5 +129,38 @@ export class IndexLogReader {
     this.#bytes = this.#window.subarray(0, filled)
     this.#at = 0
     return true
+  }
+}
+
+/**
+ * Reads the whole log once, perhaps while a store is appending to it. Only the bytes that existed at the start are examined: they
+ * are whole blocks, or the beginning of one. Otherwise newer blocks could look like blocks after damage.
+ */
+export async function surveyIndex(file: DiskFile): Promise<IndexSurvey> {
+  const endBytes = await file.size()
+  const reader = await IndexLogReader.open(file, superblockBytes)
+  while ((await reader.next()) !== undefined);
+  const { superblock, validBytes, coversToBytes } = reader
+  const tornBytes = Math.max(0, endBytes - validBytes)
+  const rest = await readAt(file, validBytes, Math.min(tornBytes, searchBytesMax))
+  return { superblock, coversToBytes, tornBytes, brokenInside: holdsBlock(rest) }
+}
+
+function holdsBlock(bytes: Buffer): boolean {
+  for (let at = bytes.indexOf(blockMagic); at !== -1; at = bytes.indexOf(blockMagic, at + 1)) {
+    if (typeof readBlock(bytes, at) === 'object') return true
+  }
+  return false
+}
+
+/** Yields the records in order of offset, up to `endBytes` of the volume. Later records were written after the survey. */
+export async function* readRecords(
+  file: DiskFile,
+  endBytes: number,
+): AsyncGenerator<IndexRecord, void, undefined> {
+  const reader = await IndexLogReader.open(file, superblockBytes)
+  for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
+    yield* recordsOf(piece, ({ offsetBytes }) => offsetBytes < endBytes)
+    if (reader.coversToBytes > endBytes) return
   }
 }

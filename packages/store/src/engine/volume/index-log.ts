@@ -1,8 +1,7 @@
 // The index log of one volume. It is written in bulk after the blobs were acknowledged, and never lists what is not synced.
 import { dirname } from 'node:path'
 import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
-import { writeFully } from '../disk/whole-io.js'
-import { changedRecords, copyIndex, type RecordChange } from './copy-index.js'
+import { writeFully, readFully } from '../disk/whole-io.js'
 import type { Superblock, VolumeFormat } from './superblock.js'
 import {
   encodeBlock,
@@ -19,6 +18,9 @@ import { IndexLogReader, type WantedRange } from './index-log-reader.js'
 const blockPayloadBytesMax = 1024 * 1024
 /** The limit for records that wait for their flush. If a full disk stops the log, writers accept no more blobs above this limit. */
 export const pendingIndexBytesMax = 32 * 1024 * 1024
+
+/** Returns a replacement record with the same name, for records that change. */
+export type RecordChange = (cursor: IndexCursor) => IndexRecord | undefined
 
 export class IndexLog {
   /** Undefined if a directory is only read and its log cannot be used. Then the records are only held in memory. */
@@ -179,6 +181,15 @@ export class IndexLog {
     for await (const piece of this.pieces(isWanted)) cursor.visitAll(piece, visit)
   }
 
+  /** Returns the record of the needle at this offset. It reads the whole log. */
+  async recordAt(offsetBytes: number): Promise<IndexRecord | undefined> {
+    let record: IndexRecord | undefined
+    await this.forEach((cursor) => {
+      if (cursor.offsetBytes === offsetBytes && !cursor.damage) record = cursor.record()
+    }, 0)
+    return record
+  }
+
   /** Yields every record for which `wanted` returns true, in order. */
   async *records(wanted?: (cursor: IndexCursor) => boolean): AsyncGenerator<IndexRecord, void, undefined> {
     for await (const piece of this.pieces()) yield* recordsOf(piece, wanted)
@@ -238,4 +249,32 @@ export class IndexLog {
     await this.#flushing
     await this.#file?.close()
   }
+}
+
+/** Returns the encoded records of a piece. */
+function changedRecords(piece: IndexPiece, change: RecordChange): Buffer[] {
+  const records: Buffer[] = []
+  new IndexCursor().visitAll(piece, (cursor) => {
+    const { bytes, at, nameEnd } = cursor
+    const changed = change(cursor)
+    records.push(changed === undefined ? bytes.subarray(at, nameEnd) : encodeRecord(changed, piece.format))
+  })
+  return records
+}
+
+/**
+ * Copies an index log and changes some of its records on the way. The copy has the same length, as every record keeps its name.
+ * Returns how many bytes of the log are valid and were copied.
+ */
+async function copyIndex(from: DiskFile, to: DiskFile, change: RecordChange): Promise<number> {
+  const header = Buffer.alloc(indexHeaderBytes)
+  await readFully(from, header, 0)
+  await writeFully(to, [header], 0)
+  const reader = await IndexLogReader.open(from)
+  let { validBytes } = reader
+  for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
+    await writeFully(to, [encodeBlock(changedRecords(piece, change), reader.coversToBytes)], validBytes)
+    validBytes = reader.validBytes
+  }
+  return validBytes
 }

@@ -9,3 +9,7 @@ export interface NeedleLocation extends Place {
   readonly lengthBytes: number
   readonly tombstone: boolean
 }
+
+export function isSamePlace(entry: Place, other: Place | undefined): boolean {
+  return entry.volumeId === other?.volumeId && entry.offsetBytes === other.offsetBytes
+}

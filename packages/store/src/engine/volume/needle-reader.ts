@@ -1,6 +1,6 @@
 // Reads needles and verifies them. No byte leaves the store before its checksum was compared.
 import { crc32 } from '@backpack/protocol'
-import { readFully } from '../disk/whole-io.js'
+import { readAt, readFully } from '../disk/whole-io.js'
 import { storedNameBytesMax } from './blob-name.js'
 import { readAnyHeader } from './erased-needle.js'
 import { sizeClassOf, sizeOfClass } from './size-class.js'
@@ -53,26 +53,17 @@ export async function readNeedle(
 ): Promise<NeedleRead | ReadFault> {
   if (entry.offsetBytes >= volume.committedBytes) return 'past-end'
   const whole = withData && isReadWhole(entry.lengthBytes)
-  const first = await readPart(
-    volume,
-    entry,
-    whole ? entry.lengthBytes : Math.min(entry.lengthBytes, prefixGuessBytes),
-  )
-  let bytes = first
+  const firstBytes = whole ? entry.lengthBytes : Math.min(entry.lengthBytes, prefixGuessBytes)
+  let bytes = await readAt(volume.file, entry.offsetBytes, firstBytes)
   let header = readAnyHeader(bytes, 0, { seed: volume.seed, offsetBytes: entry.offsetBytes })
   if (header === 'truncated') {
-    bytes = await readPart(volume, entry, Math.min(entry.lengthBytes, needlePrefixBytesMax))
+    bytes = await readAt(volume.file, entry.offsetBytes, Math.min(entry.lengthBytes, needlePrefixBytesMax))
     header = readAnyHeader(bytes, 0, { seed: volume.seed, offsetBytes: entry.offsetBytes })
   }
   if (typeof header === 'string') return header
   if (name !== undefined && !isNameOf(bytes, 0, header, name)) return 'name'
   if (!whole) return { header, bytes, dataVerified: header.dataLength === 0 }
   return dataMatches(bytes, 0, header) ? { header, bytes, dataVerified: true } : 'data'
-}
-
-async function readPart(volume: VolumeFile, entry: NeedleLocation, lengthBytes: number): Promise<Buffer> {
-  const buffer = Buffer.allocUnsafe(lengthBytes)
-  return buffer.subarray(0, await readFully(volume.file, buffer, entry.offsetBytes))
 }
 
 export function isNameOf(bytes: Buffer, at: number, header: NeedleHeader, name: Buffer): boolean {

@@ -14,8 +14,8 @@ const newestFormat = 2
 const writerNames = [undefined, 'small', 'large', 'moved', 'bin'] as const
 
 /**
- * A store has one writer for blobs that it holds in memory, one for blobs that wait in a file, one for what compaction moves, and one
- * for the trash. Each fills its own volumes.
+ * A store has one writer for small blobs, three for large ones (two of them take bodies while they arrive), one for what compaction
+ * moves, and one for the trash. Each fills its own volumes.
  */
 export type WriterName = 'small' | 'large' | 'moved' | 'bin'
 

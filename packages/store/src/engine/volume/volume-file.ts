@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { basename, join } from 'node:path'
 import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
-import { readFully, writeFully } from '../disk/whole-io.js'
+import { readAt, writeFully } from '../disk/whole-io.js'
 import { StoreError } from '../../errors.js'
 import { volumeSeed } from './needle-format.js'
 import {
@@ -18,6 +18,8 @@ import {
 const stalledMsDefault = 10_000
 
 export const volumeIdMax = 2 ** 20 - 1
+export const volumeFilePattern = /^\d{8}\.volume$/
+export const indexFilePattern = /^\d{8}\.index$/
 
 export function volumeFileName(volumeId: number): string {
   return `${String(volumeId).padStart(8, '0')}.volume`
@@ -98,9 +100,7 @@ export class VolumeFile {
   ): Promise<VolumeFile> {
     const file = await files.open(path, writable ? 'r+' : 'r')
     try {
-      const bytes = Buffer.alloc(superblockBytes)
-      const read = await readFully(file, bytes, 0)
-      const superblock = decodeSuperblock(bytes.subarray(0, read)) ?? fallback
+      const superblock = decodeSuperblock(await readAt(file, 0, superblockBytes)) ?? fallback
       if (superblock === undefined || volumeFileName(superblock.volumeId) !== basename(path)) {
         throw new StoreError(
           'VOLUME_UNREADABLE',
@@ -117,9 +117,7 @@ export class VolumeFile {
 
   /** Whether the superblock on disk is still valid. The one in memory may come from the index log. */
   async hasSuperblock(): Promise<boolean> {
-    const bytes = Buffer.alloc(superblockBytes)
-    const read = await readFully(this.file, bytes, 0)
-    return decodeSuperblock(bytes.subarray(0, read)) !== undefined
+    return decodeSuperblock(await readAt(this.file, 0, superblockBytes)) !== undefined
   }
 
   /** Keeps the file open until release(). Returns false if the file is already being closed. */

@@ -1,9 +1,8 @@
 // Handles POST /-/blobs/head: returns for each name what the response to a HEAD would contain.
-import { type BatchRecord, encodeBatch, type ReceivedRecord } from '@backpack/protocol'
+import { type BatchRecord, encodeBatch, formatChecksum, type ReceivedRecord } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { encodeMetadata } from '../../engine/volume/blob-metadata.js'
-import { formatChecksum } from '../../engine/volume/format-checksum.js'
 import { responseCatalogue, errorResponseOf } from '../response-codes.js'
 
 interface HeadContext {

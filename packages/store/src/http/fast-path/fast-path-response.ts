@@ -2,14 +2,14 @@
 // write without being copied together. Heads with the same content type differ only in a few fields of fixed width. So a head is
 // copied from a template and patched, because building a string costs several times as much.
 import {
-  metadataHeader,
   documentPolicyFor,
   documentPolicyHeader,
+  formatChecksum,
+  metadataHeader,
   ownCacheControlHeader,
   photoCacheControl,
 } from '@backpack/protocol'
 import { STATUS_CODES } from 'node:http'
-import { formatChecksum } from '../../engine/volume/format-checksum.js'
 import { detailsChecksum, type NeedleHeader } from '../../engine/volume/needle-format.js'
 import type { ErrorResponse } from '../response-codes.js'
 import { DateFormatter, defaultContentType } from '../response-head.js'

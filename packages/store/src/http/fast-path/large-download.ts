@@ -3,7 +3,7 @@
 import type { FastPathConnection } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/system'
 import type { BlobHandle } from '../../engine/blob/blob-handle.js'
-import { isPlain } from '../../engine/blob/plain-needle.js'
+import { isPlain } from '../../engine/blob/hot-chunks.js'
 import type { Store } from '../../store.js'
 import type { HttpLimits } from '../http-limits.js'
 import { headRoomBytes, type FastPathNeedle } from './fast-path-response.js'

@@ -6,7 +6,12 @@ import { DirectoryLock } from '../../engine/disk/directory-lock.js'
 import { type DiskFiles, nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { StoreError } from '../../errors.js'
 import { isUnborn, readIdentity, volumesDirectory } from '../../engine/recovery/open-directory.js'
-import { indexFileName, volumeFileName } from '../../engine/volume/volume-file.js'
+import {
+  indexFileName,
+  indexFilePattern,
+  volumeFileName,
+  volumeFilePattern,
+} from '../../engine/volume/volume-file.js'
 import type { CheckReport, VolumeReport } from './check-report.js'
 import { checkVolume } from './check-volume.js'
 
@@ -18,8 +23,6 @@ export interface CheckOptions {
 }
 
 const silentLog = { info() {}, warn() {}, error() {} }
-const volumePattern = /^\d{8}\.volume$/
-const indexPattern = /^\d{8}\.index$/
 
 /**
  * Reads every needle of every volume, verifies it, and compares the index logs with the volumes. It takes no lock and changes
@@ -66,13 +69,13 @@ async function findVolumes(
   const problems: string[] = []
   for (const name of names) {
     const path = join(folder, name)
-    if (indexPattern.test(name)) {
+    if (indexFilePattern.test(name)) {
       const volumeId = Number.parseInt(name, 10)
       const volume = volumeFileName(volumeId)
       // The volume may be new: the listing is not a snapshot, and a running daemon adds volumes.
       if (names.includes(volume) || existsSync(join(folder, volume))) continue
       problems.push(`${volume} is missing, though ${indexFileName(volumeId)} is there`)
-    } else if (volumePattern.test(name) && !(await isUnborn(folder, name))) {
+    } else if (volumeFilePattern.test(name) && !(await isUnborn(folder, name))) {
       volumes.push({ path, sizeBytes: (await fs.stat(path)).size })
     }
   }

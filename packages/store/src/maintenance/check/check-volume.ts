@@ -8,7 +8,7 @@ import { superblockBytes } from '../../engine/volume/superblock.js'
 import { indexFileName, sealFileName, VolumeFile } from '../../engine/volume/volume-file.js'
 import { type DamagedRegion, describeProblems, type IndexReport, type VolumeReport } from './check-report.js'
 import { IndexComparison } from './index-comparison.js'
-import { type IndexSurvey, readRecords, surveyIndex } from '../../engine/volume/read-index.js'
+import { type IndexSurvey, readRecords, surveyIndex } from '../../engine/volume/index-log-reader.js'
 
 export interface CheckVolumeOptions {
   readonly files: DiskFiles

@@ -1,12 +1,11 @@
 // Finds a needle that is going to be moved, and holds its bytes until it has moved.
 import { detailOf } from '@backpack/protocol'
 import type { BlobFinder, FoundNeedle } from '../../engine/blob/blob-finder.js'
-import { isSamePlace } from '../../engine/blob/blob-finder.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import { readAnyHeader } from '../../engine/volume/erased-needle.js'
 import { isErased } from '../../engine/volume/index-format.js'
 import type { NeedlePlace } from '../../engine/volume/needle-format.js'
-import type { NeedleLocation, Place } from '../../engine/volume/needle-location.js'
+import { isSamePlace, type NeedleLocation, type Place } from '../../engine/volume/needle-location.js'
 import { dataMatches, isNameOf, isReadWhole, type NeedleRead } from '../../engine/volume/needle-reader.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'

@@ -1,6 +1,5 @@
 // Copies one needle to another volume, as it is. The name stays locked meanwhile, so that an overwrite or a delete cannot be lost.
-import { type FoundNeedle, isSamePlace } from '../../engine/blob/blob-finder.js'
-import { chunksVerify } from '../../engine/blob/chunks-verify.js'
+import { type FoundNeedle, chunksVerify } from '../../engine/blob/blob-finder.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
@@ -13,7 +12,7 @@ import {
   headerVersion,
   needleKinds,
 } from '../../engine/volume/needle-format.js'
-import type { Place } from '../../engine/volume/needle-location.js'
+import { isSamePlace, type Place } from '../../engine/volume/needle-location.js'
 import { isReadWhole, nameOf } from '../../engine/volume/needle-reader.js'
 import { findToMove, type HeldNeedle, type MoveSource } from './find-to-move.js'
 import { dataAsFile } from './source-data.js'

@@ -2,7 +2,7 @@
 // log again only when there is something to do.
 import type { Throttle } from '@backpack/system'
 import { join } from 'node:path'
-import { isSamePlace, type PresentNeedle } from '../../engine/blob/blob-finder.js'
+import type { PresentNeedle } from '../../engine/blob/blob-finder.js'
 import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import { hasEnded } from '../../engine/volume/blob-metadata.js'
@@ -14,6 +14,7 @@ import { indexFileName } from '../../engine/volume/volume-file.js'
 import { DamageEraser } from './damage-eraser.js'
 import { diedAtMs, type ErasureTimes } from './erasure-times.js'
 import { NeedleOverwriter } from './needle-overwriter.js'
+import { isSamePlace } from '../../engine/volume/needle-location.js'
 
 /** The headers of this many needles are read at once. */
 const atOnce = 32

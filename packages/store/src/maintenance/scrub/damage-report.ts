@@ -1,10 +1,9 @@
 // Tracks the names of the needles that are known to be damaged and still needed. The list of damaged needles has only their locations.
-import { isSamePlace } from '../../engine/blob/blob-finder.js'
 import { currentNeedles } from '../../replication/digest/current-needles.js'
 import { StoreError } from '../../errors.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
-import type { Place } from '../../engine/volume/needle-location.js'
+import { isSamePlace, type Place } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 
 const namesMax = 100

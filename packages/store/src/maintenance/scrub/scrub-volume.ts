@@ -1,11 +1,12 @@
 // Reads the needles of one volume that are still needed, and notes which of them are damaged.
 import type { DaemonLog } from '@backpack/system'
-import { type BlobFinder, isSamePlace } from '../../engine/blob/blob-finder.js'
+import type { BlobFinder } from '../../engine/blob/blob-finder.js'
 import { currentNeedles, type CurrentNeedlesContext } from '../../replication/digest/current-needles.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { ScrubPass } from './scrub-pass.js'
 import { hasSuperblock, type ListedNeedle, needleUnder, needleVerifies } from './verify-needle.js'
+import { isSamePlace } from '../../engine/volume/needle-location.js'
 
 export interface ScrubContext extends CurrentNeedlesContext {
   readonly finder: BlobFinder

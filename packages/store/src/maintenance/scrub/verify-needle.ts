@@ -1,5 +1,5 @@
 // Reads one needle where the index log says it is, or the superblock, and compares every checksum there.
-import { chunksVerify } from '../../engine/blob/chunks-verify.js'
+import { chunksVerify } from '../../engine/blob/blob-finder.js'
 import { StoreError } from '../../errors.js'
 import { hasEnded } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'

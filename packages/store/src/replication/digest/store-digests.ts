@@ -1,6 +1,6 @@
 // Makes digests of a store and lists the names behind them. The nodes of a shard compare these to find what a node lacks.
+import { formatChecksum } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
-import { formatChecksum } from '../../engine/volume/format-checksum.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import type { DamagedNeedles } from '../../engine/volume/damaged-needles.js'

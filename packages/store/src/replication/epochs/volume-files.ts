@@ -3,9 +3,8 @@ import { existsSync, type Stats } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Volume } from '../../engine/volume/volume.js'
-import { volumeFileName } from '../../engine/volume/volume-file.js'
+import { volumeFileName, volumeFilePattern } from '../../engine/volume/volume-file.js'
 
-const volumeFile = /^\d{8}\.volume$/
 /** The tolerance between the creation time that a new volume records and that of its file. */
 const creationMsMax = 1_000
 
@@ -36,7 +35,7 @@ export async function lookAtVolumeFiles(directory: string): Promise<VolumeFiles>
 }
 
 async function volumesIn(directory: string): Promise<string[]> {
-  return (await readdir(directory)).filter((each) => volumeFile.test(each))
+  return (await readdir(directory)).filter((each) => volumeFilePattern.test(each))
 }
 
 /** The latest change of any volume, in ms since 1970. 0 if there are none. */

@@ -3,14 +3,35 @@ import type { SpaceGuard } from '@backpack/system'
 import { writeError } from '../../disk/disk-errors.js'
 import { StoreError } from '../../../errors.js'
 import { chunkBytes } from '../../volume/needle-format.js'
-import type { BodyPlace } from './body-place.js'
 import { BodySums, type Sums } from './body-sums.js'
+import type { VolumeWriter } from '../volume-writer.js'
+import type { NeedleData } from '../write-needles.js'
+import { join } from 'node:path'
+import type { DiskFile, DiskFiles } from '../../disk/disk-files.js'
+import { writeFully } from '../../disk/whole-io.js'
 
 interface ArrivingBodyContext {
   readonly bytesMax: number
   /** Uploads that fit individually may not fit together, so their bytes are counted as they arrive. */
   readonly space: SpaceGuard
 }
+
+/** Where a body is written while it arrives. */
+export interface BodyPlace {
+  /** What a needle gets as its data when the body is complete. */
+  readonly data: NeedleData
+  /** Only this writer can append that needle. Undefined: any can. */
+  readonly writer: Pick<VolumeWriter, 'append'> | undefined
+  /** Whether a volume keeps the bytes of a complete body after discard(). */
+  readonly isStored: boolean
+  /** `position` counts from the beginning of the body. Throws the errors of the disk, and STORE_CLOSED. */
+  write(buffers: readonly Buffer[], position: number): Promise<void>
+  /** Removes what is not stored. It never rejects, and may be called at any time. */
+  discard(): Promise<void>
+}
+
+/** Returns a destination for a body of this length at the tail of a volume, or undefined if none is free. */
+export type TakeEnd = (dataLength: number) => Promise<BodyPlace | undefined>
 
 export class ArrivingBody {
   readonly place: BodyPlace
@@ -86,5 +107,45 @@ export class ArrivingBody {
     this.#space.giveBack(freedBytes)
     await this.place.discard()
     this.#space.removed(freedBytes)
+  }
+}
+
+/**
+ * A file in `incoming/` that holds a body while it arrives. When the body is complete, it is copied to a volume. The file is
+ * never synced, because the blob does not exist before that.
+ */
+export class IncomingFile implements BodyPlace {
+  readonly data: DiskFile
+  readonly writer = undefined
+  /** A completely received body is normally copied to a volume. */
+  readonly isStored = true
+  readonly #path: string
+  readonly #files: DiskFiles
+
+  private constructor(file: DiskFile, files: DiskFiles, path: string) {
+    this.data = file
+    this.#files = files
+    this.#path = path
+  }
+
+  /** `id` becomes its name. Throws DISK_FULL and WRITE_FAILED. */
+  static async create(files: DiskFiles, directory: string, id: number): Promise<IncomingFile> {
+    const path = join(directory, `${id}.part`)
+    try {
+      return new IncomingFile(await files.open(path, 'wx+'), files, path)
+    } catch (cause) {
+      throw writeError(cause, 'An upload could not be begun')
+    }
+  }
+
+  write(buffers: readonly Buffer[], position: number): Promise<void> {
+    return writeFully(this.data, buffers, position)
+  }
+
+  async discard(): Promise<void> {
+    // An error does not matter here. It does not change whether the blob was stored, and the next open removes files that are
+    // left.
+    await this.data.close().catch(() => undefined)
+    await this.#files.remove(this.#path).catch(() => undefined)
   }
 }

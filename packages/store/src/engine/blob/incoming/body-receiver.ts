@@ -3,7 +3,7 @@ import type { SpaceGuard } from '@backpack/system'
 import type { DiskFiles } from '../../disk/disk-files.js'
 import { incomingDirectory } from '../../recovery/open-directory.js'
 import type { PutOptions } from '../put-rules.js'
-import type { TakeEnd } from './body-place.js'
+import type { TakeEnd } from './arriving-body.js'
 import { type MemoryBudget, uploadMemory } from './memory-budget.js'
 import { type BodySource, type ReceivedBody, receiveBody } from './receive-body.js'
 

@@ -10,12 +10,9 @@ import { heldBytesMax } from '../../options.js'
 import { chunkBytes, wholeChecksumBytesMax } from '../../volume/needle-format.js'
 import type { VolumeWriter } from '../volume-writer.js'
 import type { NeedleData } from '../write-needles.js'
-import { ArrivingBody } from './arriving-body.js'
-import type { TakeEnd } from './body-place.js'
+import { ArrivingBody, type TakeEnd, IncomingFile } from './arriving-body.js'
 import { BodySums, type Sums } from './body-sums.js'
-import { IncomingFile } from './incoming-file.js'
 import type { MemoryBudget } from './memory-budget.js'
-import { chunksInTime } from './chunks-in-time.js'
 
 /** The memory that a body in a file is charged for: one chunk that is collected and one that is written. */
 const streamBytes = 2 * chunkBytes
@@ -152,8 +149,7 @@ async function receiveStream(
   let receivedBytes = 0
   try {
     for await (const chunk of chunks) {
-      if (signal?.aborted === true)
-        throw new StoreError('ABORTED', 'The upload was given up', { cause: signal.reason })
+      throwIfAborted(signal)
       receivedBytes += chunk.byteLength
       if (sizeBytes !== undefined && receivedBytes > sizeBytes) break
       if (goesStraight) {
@@ -161,8 +157,7 @@ async function receiveStream(
       } else if (!isHeld && (isLarge || receivedBytes > wholeChecksumBytesMax)) await spill.open()
       await spill.add(toBuffer(chunk))
     }
-    if (signal?.aborted === true)
-      throw new StoreError('ABORTED', 'The upload was given up', { cause: signal.reason })
+    throwIfAborted(signal)
     if (sizeBytes !== undefined && receivedBytes !== sizeBytes) {
       throw new StoreError('LENGTH_MISMATCH', `${sizeBytes} bytes were announced, ${receivedBytes} came`)
     }
@@ -252,6 +247,37 @@ async function sumsOf(bytes: Buffer): Promise<Sums> {
   return sums.finish()
 }
 
+function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted === true)
+    throw new StoreError('ABORTED', 'The upload was given up', { cause: signal.reason })
+}
+
 function toBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+}
+
+/**
+ * Forwards the chunks of a body, and calls `onLate` once if it is not complete within `ms`. No chunk is forwarded while that runs, and
+ * its error is thrown here.
+ */
+async function* chunksInTime(
+  source: AsyncIterable<Uint8Array>,
+  { ms, onLate }: { ms: number; onLate: () => Promise<void> },
+): AsyncGenerator<Uint8Array, void, undefined> {
+  let late: Promise<void> | undefined
+  const timer = setTimeout(() => {
+    late = onLate()
+    // It may reject while no chunk is being awaited.
+    late.catch(() => undefined)
+  }, ms)
+  try {
+    for await (const chunk of source) {
+      await late
+      yield chunk
+    }
+    await late
+  } finally {
+    clearTimeout(timer)
+    await late?.catch(() => undefined)
+  }
 }

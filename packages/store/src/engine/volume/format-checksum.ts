@@ -1,1 +1,0 @@
-export { formatChecksum } from '@backpack/protocol'
