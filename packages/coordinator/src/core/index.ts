@@ -49,12 +49,12 @@ export { parseBucketAddress } from './undelete/bucket-address.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
 export type { Alarm } from './alarms/alarm.js'
-export { type AlarmCode, severities, type Severity } from './alarms/alarm-kinds.js'
-export type { AlarmNews } from './alarms/alarm-news.js'
+export { type AlarmCode, severities, type Severity } from './alarms/alarm.js'
+export type { AlarmNews } from './alarms/alarm-watch.js'
 export type { NodeFacts } from './alarms/cluster-facts.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
-export { countByTarget } from './alarms/parked-copies.js'
-export { ReplicatorNotes } from './alarms/replicator-notes.js'
+export { countByTarget } from './alarms/cluster-facts.js'
+export { ReplicatorNotes } from './alarms/cluster-facts.js'
 export { figuresOf } from './nodes/read-figures.js'
 
 // The pure rules of placement, which the package exports

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { alarmKinds } from '../../src/core/alarms/alarm-kinds.js'
+import { alarmKinds } from '../../src/core/alarms/alarm.js'
 
 const rulesFile = fileURLToPath(new URL('../../../../docs/alerts.yaml', import.meta.url))
 const docs = readFileSync(new URL('../../../../docs/coordinator-metrics.md', import.meta.url), 'utf8')

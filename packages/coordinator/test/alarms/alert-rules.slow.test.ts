@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { alarmKinds } from '../../src/core/alarms/alarm-kinds.js'
+import { alarmKinds } from '../../src/core/alarms/alarm.js'
 
 const rulesFile = fileURLToPath(new URL('../../../../docs/alerts.yaml', import.meta.url))
 

@@ -1,6 +1,6 @@
 import type { Shard } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import { alarmCodes } from '../../src/core/alarms/alarm-kinds.js'
+import { alarmCodes } from '../../src/core/alarms/alarm.js'
 import type { ClusterFacts } from '../../src/core/alarms/cluster-facts.js'
 import { judgeCluster } from '../../src/core/alarms/judge-cluster.js'
 import { atMs, copying, daemonOf, endedWith, idle, serverOf, shardOf, someFacts } from './some-facts.js'

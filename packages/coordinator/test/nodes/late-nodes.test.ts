@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Stragglers } from '../../src/core/nodes/stragglers.js'
+import { Stragglers } from '../../src/core/nodes/node-health.js'
 
 test('a straggler is tried by one upload per period, and by all once it has responded in time', () => {
   vi.useFakeTimers({ toFake: ['performance'] })

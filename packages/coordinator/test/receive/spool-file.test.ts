@@ -5,8 +5,7 @@ import { expect, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { until } from '@backpack/test-cluster/until'
-import { guardSpool } from '../../src/core/receive/spool-space.js'
-import { prepareSpool, SpoolFile } from '../../src/core/receive/spool-file.js'
+import { guardSpool, prepareSpool, SpoolFile } from '../../src/core/receive/spool-file.js'
 
 test('a missing directory is created, and only the leftovers of a killed coordinator are removed from it', async () => {
   const directory = join(temporaryDirectory(), 'a/b')

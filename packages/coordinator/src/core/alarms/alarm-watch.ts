@@ -1,17 +1,14 @@
 // Collects what a coordinator knows and evaluates it. Keeps the state that spans rounds: when each alarm began, and what the shards
 // had before their nodes became unreachable.
 import type { Jobs, PeriodicJob } from '@backpack/system'
-import { type ClusterTree, type ClusterWatch, type QueueFigures } from '@backpack/cluster-model'
+import type { ClusterTree, ClusterWatch, QueueFigures } from '@backpack/cluster-model'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from '../nodes/node-health.js'
 import type { NodeStats } from '../nodes/node-stats.js'
 import type { QueueLink } from '../queue/queue-link.js'
 import { type Alarm, keyOf } from './alarm.js'
-import { type AlarmNews, NewsFinder } from './alarm-news.js'
-import type { ClusterFacts } from './cluster-facts.js'
+import { type ClusterFacts, countByTarget, ReplicatorNotes } from './cluster-facts.js'
 import { type ClusterCondition, judgeCluster } from './judge-cluster.js'
-import { countByTarget } from './parked-copies.js'
-import { ReplicatorNotes } from './replicator-notes.js'
 
 export interface AlarmWatchContext {
   readonly tree: ClusterTree
@@ -143,5 +140,27 @@ export class AlarmWatch {
       this.#sinceMs.set(key, sinceMs)
       return { ...alarm, sinceMs }
     })
+  }
+}
+
+export interface AlarmNews {
+  readonly begun: readonly Alarm[]
+  readonly ended: readonly Alarm[]
+}
+
+/** Finds the alarms that are new. An alarm counts only if two consecutive rounds have it, so that a restart raises none. */
+export class NewsFinder {
+  #last = new Map<string, Alarm>()
+  readonly #reported = new Map<string, Alarm>()
+
+  /** Call it once in each round with the alarms of that moment. */
+  next(alarms: readonly Alarm[]): AlarmNews {
+    const now = new Map(alarms.map((alarm) => [keyOf(alarm), alarm]))
+    const begun = [...now].filter(([key]) => this.#last.has(key) && !this.#reported.has(key))
+    const ended = [...this.#reported].filter(([key]) => !now.has(key))
+    for (const [key, alarm] of begun) this.#reported.set(key, alarm)
+    for (const [key] of ended) this.#reported.delete(key)
+    this.#last = now
+    return { begun: begun.map(([, alarm]) => alarm), ended: ended.map(([, alarm]) => alarm) }
   }
 }

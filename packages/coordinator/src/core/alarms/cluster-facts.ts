@@ -1,6 +1,17 @@
 // Everything that the alarms depend on: plain values of one moment. A coordinator has them anyway. `backpack-cluster status` requests
 // them if no coordinator responds.
-import type { ClusterSnapshot, EpochRecord, QueueFigures, RepairState } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type EpochRecord,
+  type QueueFigures,
+  type RepairState,
+  type ParkedTask,
+  type ClusterTree,
+  epochRecordCodec,
+  repairStateCodec,
+  treePaths,
+  WatchedFolder,
+} from '@backpack/cluster-model'
 import type { NodeFigures } from '../nodes/measurements.js'
 
 export interface NodeFacts {
@@ -27,4 +38,35 @@ export interface ClusterFacts {
   /** The progress of repairs, by shard id. */
   readonly repairs: ReadonlyMap<string, RepairState>
   readonly clockDifferenceMsMax: number
+}
+
+/** How many of these copies each node waits for, by its id. */
+export function countByTarget(parked: readonly ParkedTask[]): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>()
+  for (const { task } of parked) {
+    if (task.op === 'copy') counts.set(task.to, (counts.get(task.to) ?? 0) + 1)
+  }
+  return counts
+}
+
+// What replicators write to the tree about nodes and repairs.
+
+export class ReplicatorNotes {
+  readonly #epochRecords: WatchedFolder<EpochRecord>
+  readonly #repairs: WatchedFolder<RepairState>
+
+  constructor(tree: ClusterTree) {
+    this.#epochRecords = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
+    this.#repairs = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
+  }
+
+  async read(): Promise<Pick<ClusterFacts, 'pasts' | 'repairs'>> {
+    const [pasts, repairs] = await Promise.all([this.#epochRecords.read(), this.#repairs.read()])
+    return { pasts, repairs }
+  }
+
+  close(): void {
+    this.#epochRecords.close()
+    this.#repairs.close()
+  }
 }

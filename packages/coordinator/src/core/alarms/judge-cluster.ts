@@ -1,12 +1,10 @@
 // Works out what is wrong with a cluster. The command, the HTTP response, the metrics and the page all show this. Pure.
-import { isOneProcess, type RepairState } from '@backpack/cluster-model'
-import { type Alarm, raise, sortAlarms } from './alarm.js'
+import { isOneProcess, type RepairState, type QueueFigures, warnOfSharedHosts } from '@backpack/cluster-model'
+import { type Alarm, raise, sortAlarms, type AlarmCode } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
-import { withLocalRemedy } from './local-remedies.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
-import { alarmsOfModel } from './model-alarms.js'
 import { alarmsOfNode } from './node-alarms.js'
-import { alarmsOfQueue } from './queue-alarms.js'
+import { countOf, formatCount, formatBytes } from '@backpack/command-line'
 
 export interface ClusterCondition {
   /** The worst first. */
@@ -68,4 +66,155 @@ function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): Alarm[] {
     const message = `The last repair of shard ${id} left something to do: ${last.problems.join('; ')}`
     return [raise('REPAIR_INCOMPLETE', message, { shard: id, sinceMs: last.endedAtMs })]
   })
+}
+
+// What is wrong with the queue of missing copies. Pure.
+
+/** Replicators need seconds. After a queue server is lost, its tasks are due after one more minute. */
+const lateMs = 120_000
+
+function alarmsOfQueue(facts: ClusterFacts): Alarm[] {
+  const { queue } = facts
+  if (queue === undefined || queue.serversUp === 0)
+    return [raise('QUEUE_AWAY', 'No server of the queue answers: uploads need all nodes of a shard')]
+  return [...alarmsOfServers(queue), ...alarmsOfTasks(queue, facts)]
+}
+
+function alarmsOfServers({ servers, serversUp, serversTaking = serversUp }: QueueFigures): Alarm[] {
+  if (serversTaking === 0) {
+    const why = 'they are full, cannot save to their disk, or are replicas'
+    return [raise('QUEUE_AWAY', `No server of the queue takes tasks: ${why}`)]
+  }
+  if (serversTaking >= servers) return []
+  const silent = servers - serversUp
+  const refusing = serversUp - serversTaking
+  const clauses = [
+    ...(silent > 0 ? [`${silent} of ${countOf(servers, 'server')} of the queue do not answer`] : []),
+    ...(refusing > 0 ? [`${refusing} of ${countOf(servers, 'server')} of the queue take no tasks`] : []),
+  ]
+  return [raise('QUEUE_SERVER_AWAY', clauses.join(', and '))]
+}
+
+function alarmsOfTasks(queue: QueueFigures, { atMs, node }: ClusterFacts): Alarm[] {
+  const { parked, total, oldestAgeMs, byTarget } = queue
+  const alarms: Alarm[] = []
+  if (parked > 0) {
+    const tasks = countOf(parked, 'parked task')
+    alarms.push(raise('TASKS_PARKED', `${tasks}: these copies or deletes could not be made`))
+  }
+  // Tasks for a node that is down have to wait, and the node has an alarm of its own.
+  const hasTasksForOthers = byTarget === undefined || Object.keys(byTarget).some((id) => node(id).isUp)
+  if (total > 0 && hasTasksForOthers && oldestAgeMs > lateMs) {
+    const minutes = Math.floor(oldestAgeMs / 60_000)
+    const message = `The oldest of ${formatCount(total)} missing copies has waited for ${minutes} minutes`
+    alarms.push(raise('TASKS_LATE', message, { sinceMs: atMs - oldestAgeMs }))
+  }
+  return alarms
+}
+
+// What is wrong with the model, and with the daemons that it names. Pure.
+
+/** With less than this fraction of their capacity, the shards are nearly full. */
+const freeRatioMin = 0.05
+const kinds = ['store', 'replicator', 'coordinator'] as const
+
+function alarmsOfModel(facts: ClusterFacts): Alarm[] {
+  const { isTreeAway, model } = facts
+  return [
+    ...(isTreeAway ? [raise('ZOOKEEPER_AWAY', 'ZooKeeper does not answer')] : []),
+    ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
+    ...alarmsOfRoom(facts),
+    ...alarmsOfReplicators(facts),
+    ...alarmsOfMachines(facts),
+    ...alarmsOfVersions(facts),
+  ]
+}
+
+/** Of the capacity that the model gives the shards, not of their disks. */
+function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
+  const writable = [...model.shards.values()].filter(({ readOnly }) => !readOnly)
+  if (writable.length === 0) return [raise('NO_WRITABLE_SHARD', 'No shard takes uploads')]
+  let roomBytes = 0
+  let allBytes = 0
+  for (const { capacityBytes, currentBytes } of writable) {
+    // A problem of the model, which is reported anyway.
+    if (capacityBytes === undefined) return []
+    allBytes += capacityBytes
+    roomBytes += Math.max(0, capacityBytes - currentBytes)
+  }
+  if (roomBytes >= freeRatioMin * allBytes) return []
+  const message = `The shards that take uploads have room for ${formatBytes(roomBytes)} more`
+  return [raise('ROOM_LOW', message)]
+}
+
+function alarmsOfReplicators({ model: { shards, daemons } }: ClusterFacts): Alarm[] {
+  const hasCopies = [...shards.values()].some(({ nodes }) => nodes.length > 1)
+  const isRunning = daemons.some(({ kind }) => kind === 'replicator')
+  return !hasCopies || isRunning ? [] : [raise('NO_REPLICATOR', 'No replicator is running')]
+}
+
+/** A cluster on one machine is a trial: nothing can be done about it there. */
+function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): Alarm[] {
+  const hosts = new Set([...servers.values()].map(({ host }) => host.toLowerCase()))
+  if (hosts.size < 2) return []
+  return [...shards.values()].flatMap(({ id, nodes }) => {
+    // The disks of a one-process server share a machine on purpose.
+    const [, ...further] = nodes.filter(({ localDirectory }) => localDirectory !== undefined)
+    const ids = nodes.filter((node) => !further.includes(node)).map((node) => node.id)
+    return warnOfSharedHosts(id, ids, servers).map((message) =>
+      raise('COPIES_TOGETHER', message, { shard: id }),
+    )
+  })
+}
+
+/** Each kind of daemon has versions of its own. */
+function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): Alarm[] {
+  const versions = new Map(kinds.map((kind) => [kind, new Set<string>()]))
+  for (const { kind, packageVersion } of daemons) versions.get(kind)?.add(packageVersion)
+  for (const id of servers.keys()) {
+    const { figures } = node(id)
+    if (figures !== undefined) versions.get('store')?.add(figures.packageVersion ?? 'an earlier one')
+  }
+  const mixed = [...versions].flatMap(([kind, found]) => {
+    return found.size < 2 ? [] : [`${kind}s: ${[...found].toSorted().join(', ')}`]
+  })
+  return mixed.length === 0
+    ? []
+    : [raise('VERSIONS_MIXED', `Daemons of several versions are running (${mixed.join('; ')})`)]
+}
+
+// The remedies for a one-process server, which has neither Redis nor ZooKeeper, and no daemons to start one by one. Pure.
+
+const start = 'Run `backpack start` with the data directory.'
+const replace = 'run `backpack-cluster server replace <id> <empty directory>`'
+
+const remedies: Partial<Record<AlarmCode, string>> = {
+  SHARD_AWAY: `${start} If it is running, check that its disks are mounted and its replicas are reachable.`,
+  NODE_DOWN: `${start} If it is running, check that the disk is mounted: its log has the cause. If the disk is lost, ${replace}.`,
+  NODE_MISPLACED: `Mount the disks where they belong, or ${replace}.`,
+  NODE_NOT_READY: 'Wait, if `backpack start` is starting or stopping. Otherwise see its log.',
+  VOLUME_SEALED: `Check the disk soon, with \`dmesg\` and \`smartctl\`. If it fails, ${replace}.`,
+  DISK_FULL:
+    'Free some space on the disk, enlarge it, or give `backpack start` a lower `--reserve-bytes`. Reads and deletes still work.',
+  DISK_NEARLY_FULL: 'Enlarge the disk, delete photos, or give `backpack start` a lower `--reserve-bytes`.',
+  ROOM_LOW:
+    'Enlarge the disks or delete photos. If the disks have more room than the shard, run `backpack-cluster shard resize`.',
+  QUEUE_AWAY: `${start} If it is running, check that the disk of that directory is neither full nor failing.`,
+  NO_REPLICATOR: start,
+  TASKS_LATE: 'See the log of `backpack start`, and check that its disks and replicas respond.',
+  ZOOKEEPER_AWAY:
+    'Check the disk of the data directory and its `cluster.json`. Until then `backpack start` uses the last model that it read.',
+  VERSIONS_MIXED: 'Finish the upgrade: first the replicas, then `backpack start`.',
+}
+
+const messages: Partial<Record<AlarmCode, string>> = {
+  ZOOKEEPER_AWAY: 'The file of the model cannot be read',
+  QUEUE_AWAY: 'The queue is unavailable: uploads need all nodes of a shard',
+}
+
+/** An alarm about a replica stays as it is, because that store runs by itself. */
+function withLocalRemedy(alarm: Alarm, { servers }: ClusterFacts['model']): Alarm {
+  const { code, node, message, remedy } = alarm
+  if (node !== undefined && servers.get(node)?.localDirectory === undefined) return alarm
+  return { ...alarm, message: messages[code] ?? message, remedy: remedies[code] ?? remedy }
 }

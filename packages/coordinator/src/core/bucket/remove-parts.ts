@@ -2,7 +2,7 @@
 import type { TreeLock } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
 import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
-import { lockName } from './conditions.js'
+import { lockName } from './write-photo.js'
 import { type Finding, findName, isLive } from './find-name.js'
 import { listNames, walkNames } from './list-names.js'
 import { listPrefix, readPartList } from './part-list.js'

@@ -11,7 +11,7 @@ import type {
   UploadAddress,
   UploadedPart,
 } from './bucket.js'
-import { withQuotes } from './conditions.js'
+import { withQuotes, metadataOfPhoto, putPhoto } from './write-photo.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
@@ -19,7 +19,6 @@ import { listPrefix, type PartList, readPartList, readParts } from './part-list.
 import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
 import { type NeedleToWrite, writeNeedle } from './write-needle.js'
-import { metadataOfPhoto, putPhoto } from './write-photo.js'
 
 export const partsMax = 10_000
 const nothing = Buffer.alloc(0)

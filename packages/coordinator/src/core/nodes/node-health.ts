@@ -1,5 +1,6 @@
 // What this process knows about the nodes that it talks to. Other modules use it: nodes that are down are read from last
 // and get no first copies, and `node-probe.ts` probes them until they respond.
+import type { ServerNode } from '@backpack/cluster-model'
 
 export class NodeHealth {
   /** By node id, in ms since 1970. */
@@ -48,5 +49,46 @@ export class NodeHealth {
   /** When the node began to fail, in ms since 1970. Undefined if it responded to the last request, or nothing is known. */
   downSinceMs(nodeId: string): number | undefined {
     return this.#downSinceMs.get(nodeId)
+  }
+}
+
+/**
+ * Returns the nodes that are up, because each of the others would delay every request to all nodes until a deadline. If none is up,
+ * returns all, because that knowledge may be out of date.
+ */
+export function nodesToQuery(
+  { isUp }: { readonly isUp: (node: ServerNode) => boolean },
+  nodes: readonly ServerNode[],
+): readonly ServerNode[] {
+  const up = nodes.filter(isUp)
+  return up.length > 0 ? up : nodes
+}
+
+// Nodes that respond, but were too slow to store a copy. If every upload tried them, every upload would be slow.
+
+export class Stragglers {
+  readonly #triedEveryMs: number
+  /** When the next upload may try the node, by its id. */
+  readonly #nextMs = new Map<string, number>()
+
+  constructor(triedEveryMs: number) {
+    this.#triedEveryMs = triedEveryMs
+  }
+
+  noteLate(nodeId: string): void {
+    this.#nextMs.set(nodeId, performance.now() + this.#triedEveryMs)
+  }
+
+  noteInTime(nodeId: string): void {
+    this.#nextMs.delete(nodeId)
+  }
+
+  /** Whether this upload should try the node. For a straggler that is true once in a while, for one upload. */
+  mayTry(nodeId: string): boolean {
+    const nextMs = this.#nextMs.get(nodeId)
+    if (nextMs === undefined) return true
+    if (performance.now() < nextMs) return false
+    this.noteLate(nodeId)
+    return true
   }
 }

@@ -3,7 +3,7 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade } from '@backpack/store-client'
 import { queryNode } from '../nodes/query-node.js'
-import { nodesToQuery } from '../nodes/nodes-to-query.js'
+import { nodesToQuery } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 import { mergeVersions, type NodeSaid, type ShardVersions } from './merge-versions.js'
 

@@ -1,5 +1,5 @@
 // An upload, step by step: receive → choose a shard → send it to its nodes → queue what they did not take.
-import { type ServerNode, type Shard } from '@backpack/cluster-model'
+import type { ServerNode, Shard } from '@backpack/cluster-model'
 import {
   type BlobMetadata,
   checkName,
@@ -9,15 +9,25 @@ import {
   meaningOf,
   pathOfName,
 } from '@backpack/protocol'
-import { checkMayWrite, chooseShard, type Predecessor } from '../placement/choose-shard.js'
+import {
+  checkMayWrite,
+  chooseShard,
+  type Predecessor,
+  type PlacementRequest,
+} from '../placement/choose-shard.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { ImageFacts } from '../image-options.js'
 import type { CoreContext } from '../core-context.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import { type UploadEnd, UploadMoved } from '../receive/upload-counters.js'
-import { isInShard, secureCopies } from './secure-copies.js'
-import { EarlyUpload } from './early-upload.js'
-import { uploadBlob } from './upload-blob.js'
+import {
+  isInShard,
+  secureCopies,
+  uploadBlob,
+  type StoredBlob,
+  type Arrival,
+  type UploadedBlob,
+} from './upload-blob.js'
 
 export interface PutRequest {
   readonly name: string
@@ -202,4 +212,96 @@ async function storeSomewhere(
 function isFailureOfShard(error: unknown): boolean {
   const code = codeOf(error)
   return code === 'NO_NODE_TOOK_IT' || code === 'QUEUE_AWAY'
+}
+
+// Sends a large blob to the nodes of a shard while it arrives. If that fails, or the shard may not be used any more at the end, the
+// blob is sent again from its spool file.
+
+interface EarlyOptions {
+  readonly arriving: ArrivingBody
+  readonly blob: Omit<UploadedBlob, 'body' | 'sizeBytes' | 'checksum' | 'arrival'>
+  readonly placement: Omit<PlacementRequest, 'sizeBytes' | 'tried'>
+}
+
+class EarlyUpload {
+  readonly #context: CoreContext
+  readonly #options: EarlyOptions
+  readonly #shard: Shard
+  readonly #arrival: Arrival = { wholeAtMs: undefined }
+  readonly #stored: Promise<StoredBlob>
+  #isInFlight = true
+
+  private constructor(context: CoreContext, shard: Shard, options: EarlyOptions) {
+    const { arriving, blob, placement } = options
+    const { sizeBytes, body } = arriving
+    this.#context = context
+    this.#options = options
+    this.#shard = shard
+    context.inFlight.add(shard.id, sizeBytes)
+    const whole = { ...blob, sizeBytes, body, checksum: '', arrival: this.#arrival }
+    const { copies, predecessor } = placement
+    this.#stored = uploadBlob(context, { shard, blob: whole, copies, newerThan: predecessor?.version })
+    // Nothing awaits it if the client disconnects.
+    this.#stored.catch(() => undefined)
+  }
+
+  /** Whether a node failed before the whole body arrived. It may accept the blob now: a slow client can make a node time out. */
+  get wasInterrupted(): boolean {
+    return this.#arrival.wasInterrupted === true
+  }
+
+  /** Undefined if no shard fits now. One can still be chosen once the whole body has arrived. */
+  static begin(context: CoreContext, options: EarlyOptions): EarlyUpload | undefined {
+    const { arriving, placement } = options
+    try {
+      const shard = chooseShard(context, { ...placement, sizeBytes: arriving.sizeBytes, tried: new Set() })
+      return shard && new EarlyUpload(context, shard, options)
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error
+      return undefined
+    }
+  }
+
+  /**
+   * The shard as it is now. Undefined if it may not be used any more, or a server that gets the blob leaves it: soon nobody may find the
+   * blob there. Call it when the whole body has arrived.
+   */
+  shardNow(): Shard | undefined {
+    const { arriving, placement } = this.#options
+    this.#endInFlight()
+    try {
+      const request = { ...placement, onChoice: undefined, shardId: this.#shard.id }
+      const shard = chooseShard(this.#context, {
+        ...request,
+        sizeBytes: arriving.sizeBytes,
+        tried: new Set(),
+      })
+      if (this.#shard.nodes.every((node) => isInShard(shard, node))) return shard
+      arriving.cutOff()
+      return undefined
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error
+      arriving.cutOff()
+      return undefined
+    }
+  }
+
+  /** Lets the nodes have the last bytes. Throws like uploadBlob(). */
+  finish(checksum: string): Promise<StoredBlob> {
+    this.#arrival.checksum = checksum
+    this.#arrival.wholeAtMs = performance.now()
+    this.#options.arriving.letGo()
+    return this.#stored
+  }
+
+  /** Unless it was finished, no node gets the blob. Idempotent. */
+  end(): void {
+    this.#endInFlight()
+    this.#options.arriving.cutOff()
+  }
+
+  #endInFlight(): void {
+    if (this.#isInFlight) this.#context.inFlight.remove(this.#shard.id, this.#options.arriving.sizeBytes)
+    this.#isInFlight = false
+  }
 }
