@@ -55,7 +55,7 @@ export type { NodeFacts } from './alarms/cluster-facts.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
 export { countByTarget } from './alarms/cluster-facts.js'
 export { ReplicatorNotes } from './alarms/cluster-facts.js'
-export { figuresOf } from './nodes/read-figures.js'
+export { figuresOf } from './nodes/node-figures.js'
 
 // The pure rules of placement, which the package exports
 export type { Measurements, NodeFigures, NodeMeasurement, WriteMeasurement } from './nodes/measurements.js'

@@ -6,7 +6,7 @@ import * as z from 'zod'
 import { bucketOf, type BucketScope } from './bucket-scope.js'
 import type { OpenPhoto } from './bucket.js'
 import { findName, liveIn } from './find-name.js'
-import type { PlacedPart } from '../nodes/known-places.js'
+import type { PlacedPart } from '../nodes/bucket-caches.js'
 import { folderOfUpload, type PartsPointer } from './photo-of.js'
 import { readNeedle } from './read-needle.js'
 

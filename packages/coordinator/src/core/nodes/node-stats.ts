@@ -7,7 +7,7 @@ import { queryNode } from './query-node.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from './node-health.js'
 import type { NodeFigures } from './measurements.js'
-import { figuresOf } from './read-figures.js'
+import { figuresOf } from './node-figures.js'
 
 export interface NodeStatsContext {
   readonly watch: ClusterWatch

@@ -27,7 +27,7 @@ import {
   type StoredBlob,
   type Arrival,
   type UploadedBlob,
-} from './upload-blob.js'
+} from './write-replicas.js'
 
 export interface PutRequest {
   readonly name: string

@@ -2,8 +2,8 @@
 import type { PeriodicJob } from '@backpack/system'
 import { StatsD } from 'hot-shots'
 import { hostname } from 'node:os'
-import { sizesOf } from './cluster-stats.js'
-import type { CoreContext } from './core-context.js'
+import { sizesOf } from '../cluster-stats.js'
+import type { CoreContext } from '../core-context.js'
 
 /** Metrics are collected into datagrams of this size, which every network delivers in one piece. */
 const datagramBytesMax = 1_400
