@@ -1,5 +1,11 @@
 // Finds the cluster for a command: by its options, else by environment variables, else the embedded cluster in ./data.
-import { type ClusterTree, openTree, type TreeAddress } from '@backpack/cluster-model'
+import {
+  type ClusterTree,
+  openTree,
+  type TreeAddress,
+  type ClusterWatch,
+  watchCluster,
+} from '@backpack/cluster-model'
 import { CliError, readClusterSecret, usageError } from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
 import { existsSync, statSync } from 'node:fs'
@@ -78,4 +84,19 @@ export async function withCluster<Result>(
   } finally {
     await tree.close()
   }
+}
+
+/** Like withCluster(), with a watch of the model. Throws MODEL_MISSING if the cluster is not initialised. */
+export function withWatch<Result>(
+  given: ClusterArguments,
+  work: (watch: ClusterWatch, tree: ClusterTree, address: TreeAddress) => Promise<Result>,
+): Promise<Result> {
+  return withCluster(given, async (tree, address) => {
+    const watch = await watchCluster(tree, { mustExist: true })
+    try {
+      return await work(watch, tree, address)
+    } finally {
+      watch.close()
+    }
+  })
 }

@@ -7,8 +7,8 @@ import {
   type QueueFigures,
 } from '@backpack/cluster-model'
 import { CliError, readRedisAccess, type RedisAccessArguments } from '@backpack/command-line'
-import * as z from 'zod'
 import { signedFromModel, signedRead } from './sign-from-model.js'
+import * as z from 'zod'
 
 const timeoutMs = 5_000
 const retryPath = '/-/queue/retry'
@@ -120,5 +120,26 @@ async function fetchJson<Schema extends z.ZodType>(
   } catch (cause) {
     const reason = (cause as Error).cause instanceof Error ? (cause as Error).cause : cause
     throw new CliError(`The coordinator did not answer ${url}: ${(reason as Error).message}`, { cause })
+  }
+}
+
+/** Opens the queue at the first call, or at a later one if that failed. */
+export class LazyQueue {
+  readonly #watch: ClusterWatch
+  readonly #access: RedisAccessArguments
+  #opened: QueueAccess | undefined
+
+  constructor(watch: ClusterWatch, access: RedisAccessArguments) {
+    this.#watch = watch
+    this.#access = access
+  }
+
+  async open(): Promise<QueueAccess> {
+    this.#opened ??= await openQueueAccess(this.#watch, this.#access)
+    return this.#opened
+  }
+
+  async close(): Promise<void> {
+    await this.#opened?.close()
   }
 }

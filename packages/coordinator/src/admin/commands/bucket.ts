@@ -33,7 +33,7 @@ const listCommand: Command = {
     ['$0 bucket list', 'A table'],
     ['$0 bucket list --json', 'One JSON array'],
   ],
-  load: async () => (await import('../run/bucket-list.js')).runBucketList,
+  load: async () => (await import('../run/bucket.js')).runBucketList,
 }
 
 const growCommand: Command = {

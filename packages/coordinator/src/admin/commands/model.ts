@@ -1,3 +1,4 @@
+// The commands for the model as a whole: init, save and restore.
 import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
 import { editOptions } from './shared-options.js'
 
@@ -31,4 +32,25 @@ export const modelCommands: CommandGroup = {
   isRare: true,
   commands: [saveCommand, restoreCommand],
   examples: [['$0 model save /backup/model.json', 'Every night, beside the backup of the photos']],
+}
+
+export const initCommand: Command = {
+  usage: 'init <servers>',
+  describe: 'Make the maps and the queue where missing',
+  positionals: {
+    servers: { type: 'string', describe: 'Redis servers of the queue, host:port,host:port' },
+  },
+  options: {
+    key: {
+      type: 'string',
+      default: 'backpack-queue',
+      describe: "What the queue's keys in Redis begin with",
+    },
+    ...editOptions,
+  },
+  examples: [
+    ['$0 init one:13001,two:13002 --zookeeper one:2181', 'A new cluster below /backpack'],
+    ['$0 init one:13001,two:13002 --dry-run', 'Only say what is missing'],
+  ],
+  load: async () => (await import('../run/model.js')).runInit,
 }

@@ -12,7 +12,7 @@ const setCommand: Command = {
   },
   options: editOptions,
   examples: [['$0 queue set backpack-queue one:13001,two:13002', 'Two servers; either may fail']],
-  load: async () => (await import('../run/queue-set.js')).runQueueSet,
+  load: async () => (await import('../run/model.js')).runQueueSet,
 }
 
 const showCommand: Command = {

@@ -1,4 +1,5 @@
-import { type Command, jsonOption, redisAccessOptions } from '@backpack/command-line'
+// The commands that only look at a cluster: status, doctor, stats and why.
+import { type Command, jsonOption, redisAccessOptions, clusterSecretOption } from '@backpack/command-line'
 
 export const statusCommand: Command = {
   usage: 'status',
@@ -14,4 +15,60 @@ export const statusCommand: Command = {
     ['$0 status --json', 'One JSON object; with --watch one per line'],
   ],
   load: async () => (await import('../run/status.js')).runStatus,
+}
+
+export const doctorCommand: Command = {
+  usage: 'doctor',
+  describe: 'Say what could cost photos, with remedies',
+  options: { ...clusterSecretOption, ...redisAccessOptions, ...jsonOption },
+  examples: [
+    [
+      '$0 doctor --zookeeper one:2181',
+      'Model, copies, write access, daemons, stores, clocks, ZooKeeper and Redis',
+    ],
+    ['$0 doctor --json', 'One JSON object, for scripts'],
+  ],
+  epilogue:
+    'Exit code 0: nothing failed; there may be warnings. 1: something did.\nIt changes nothing. What happens now is in status.',
+  load: async () => (await import('../run/doctor.js')).runDoctor,
+}
+
+export const statsCommand: Command = {
+  usage: 'stats',
+  describe: 'Show the totals of the cluster',
+  isRare: true,
+  options: jsonOption,
+  examples: [
+    ['$0 stats', 'For people'],
+    ['$0 stats --json', 'For machines'],
+  ],
+  load: async () => (await import('../run/stats.js')).runStats,
+}
+
+export const whyCommand: Command = {
+  usage: 'why <what>',
+  describe: 'Say where uploads go, or who has a photo',
+  isRare: true,
+  positionals: { what: { type: 'string', describe: 'The id of a shard, or the name of a photo' } },
+  options: {
+    as: {
+      type: 'string',
+      choices: ['name', 'shard'],
+      describe: 'What it is; without it: a shard when there is one of this id',
+    },
+    size: { type: 'string', default: '64kb', describe: 'Of the upload that is asked about' },
+    coordinator: {
+      type: 'string',
+      describe: 'Ask the coordinator at this address; without it: all that are registered',
+    },
+    ...clusterSecretOption,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 why 2', 'Why shard 2 gets the uploads that it gets, or none'],
+    ['$0 why pets/cat.jpg', 'Who has it, in which order they are asked, where a new one would go'],
+    ['$0 why 2 --as name --size 10mb', 'A photo whose name is the id of a shard'],
+    ['$0 why 2 --coordinator http://one:12001 --json', 'One JSON object'],
+  ],
+  load: async () => (await import('../run/why.js')).runWhy,
 }

@@ -1,4 +1,5 @@
-// Caches whole responses on disk, keyed by the request target as the client sent it. Pure functions.
+// The two tiers that cache: the frontend chooses the cache, and the cache stores whole responses on disk, keyed by the request
+// target as the client sent it. Pure functions.
 import {
   block,
   conditionalHeaders,
@@ -9,14 +10,14 @@ import {
   saidControl,
   serversOf,
   upstream,
+  type TierText,
+  tierKeepalive,
+  tryNextServer,
 } from './configuration-text.js'
 import { photoMaxAgeSeconds } from '@backpack/protocol'
 import type { NginxOptions } from './nginx-options.js'
 import { listedTargetMaps } from './picture-sizes.js'
-import type { TierText } from './tier-text.js'
 
-const keepalive = 64
-const triesMax = 3
 /** Short, because a missing photo may be uploaded right now. */
 const missingSeconds = 5
 const lockSeconds = 10
@@ -56,10 +57,14 @@ export function cacheTier(options: NginxOptions): TierText {
         servers: serversOf(upstreams, 'the resizers or the storage edges'),
         // So that two of them do not make the same variant.
         ...(ofImages && { balance: 'hash $uri consistent' }),
-        keepalive,
+        keepalive: tierKeepalive,
       }),
       ...(isSeparate
-        ? upstream({ name: 'backpack-storage', servers: serversOf(storage, 'the storage edges'), keepalive })
+        ? upstream({
+            name: 'backpack-storage',
+            servers: serversOf(storage, 'the storage edges'),
+            keepalive: tierKeepalive,
+          })
         : []),
       '',
       ...(resized ? listedTargetMaps(sizes) : []),
@@ -114,8 +119,7 @@ export function cacheTier(options: NginxOptions): TierText {
         : ['proxy_cache_use_stale error timeout updating http_500 http_502 http_503 http_504;']),
       'add_header X-Backpack-Cache $upstream_cache_status always;',
       '',
-      'proxy_next_upstream error timeout;',
-      `proxy_next_upstream_tries ${triesMax};`,
+      ...tryNextServer,
       // Range and conditional headers are not passed on. nginx fetches whole responses and applies these headers itself.
       ...requestHeaders(hostHeader),
       ...imageHeaders,
@@ -144,4 +148,24 @@ function cacheSeconds(validSeconds: number): number {
 function keysBytes(cacheSizeBytes: number): number {
   const wanted = Math.ceil(cacheSizeBytes / diskBytesPerKeyByte)
   return Math.min(keysBytesMax, Math.max(keysBytesMin, wanted))
+}
+
+/** The tier that clients connect to. Each URL belongs to one cache, so that nothing is cached twice. */
+export function frontendTier({ caches }: NginxOptions): TierText {
+  return {
+    http: [
+      ...upstream({
+        name: 'backpack-caches',
+        servers: serversOf(caches, 'the caches'),
+        // With consistent hashing, a cache that is added or removed moves only its own share of the URLs.
+        balance: 'hash $request_uri consistent',
+        keepalive: tierKeepalive,
+      }),
+      '',
+      ...tryNextServer,
+      'proxy_max_temp_file_size 0;',
+      ...requestHeaders(hostHeader, 'Accept', 'Origin', ...conditionalHeaders, ...rangeHeaders),
+    ],
+    server: block('location /', 'proxy_pass http://backpack-caches$request_uri;'),
+  }
 }

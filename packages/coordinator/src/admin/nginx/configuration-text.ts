@@ -8,6 +8,18 @@ const failTimeoutSeconds = 5
 /** Enough for more than a hundred servers. */
 const zoneBytes = 128 * 1024
 
+/** What a tier puts into the configuration that all tiers share. */
+export interface TierText {
+  /** Lines of the main context, before everything else. */
+  readonly main?: readonly string[]
+  /** Lines of the http block. */
+  readonly http: readonly string[]
+  /** Lines of the server block. It gets only GET and HEAD requests. */
+  readonly server: readonly string[]
+  /** Sentences for the user who runs the command. */
+  readonly warnings?: readonly string[]
+}
+
 export function block(head: string, ...lines: readonly (string | readonly string[])[]): string[] {
   return [`${head} {`, ...lines.flat().map((line) => (line === '' ? '' : `  ${line}`)), '}']
 }
@@ -56,6 +68,11 @@ export function requestHeaders(...names: readonly string[]): string[] {
   })
   return ['proxy_set_header Connection "";', 'proxy_set_header Content-Length "";', ...passed]
 }
+
+/** How many idle connections each worker process keeps to the tier behind it. */
+export const tierKeepalive = 64
+/** Statuses such as 502 are not retried: that server works, and another one would get the same response from upstream. */
+export const tryNextServer = ['proxy_next_upstream error timeout;', 'proxy_next_upstream_tries 3;']
 
 /** For another tier, which may have the same `--server-name`. */
 export const hostHeader = 'Host'

@@ -1,15 +1,13 @@
 // Makes a complete nginx configuration for one tier of the edge. Pure: the same model and options give the same text.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { join } from 'node:path'
-import { cacheTier } from './cache-tier.js'
-import { block, quote } from './configuration-text.js'
-import { frontendTier } from './frontend-tier.js'
+import { cacheTier, frontendTier } from './cache-tier.js'
+import { block, quote, type TierText } from './configuration-text.js'
 import type { NginxOptions } from './nginx-options.js'
 import type { NginxTier } from './nginx-tiers.js'
-import { pagePolicy } from './page-policy.js'
 import { resizerTier } from './resizer-tier.js'
 import { storageTier } from './storage-tier.js'
-import type { TierText } from './tier-text.js'
+import { documentPolicy, safeTypes } from '@backpack/protocol'
 
 export interface NginxConfiguration {
   readonly text: string
@@ -131,5 +129,26 @@ function serverLines({ listen, serverNames }: NginxOptions): string[] {
     ...listen.map((each) => `listen ${each};`),
     `server_name ${serverNames.length === 0 ? '_' : serverNames.join(' ')};`,
     'if ($request_method !~ "^(?:GET|HEAD)$") { return 403; }',
+  ]
+}
+
+/**
+ * Prevents uploaded pages from running scripts where the response has no such policy itself: it comes from an older store, or a
+ * cache has stored it from one. A cache revalidates such a copy by its ETag, and may keep it for years. Pure.
+ */
+function pagePolicy(): string[] {
+  return [
+    ...block(
+      'map $upstream_http_content_type $backpack_type_policy',
+      `default "${documentPolicy}";`,
+      '"" "";',
+      `"~*${safeTypes.source}" "";`,
+    ),
+    ...block(
+      'map $upstream_http_content_security_policy $backpack_policy',
+      'default $backpack_type_policy;',
+      '"~sandbox" "";',
+    ),
+    'add_header Content-Security-Policy $backpack_policy;',
   ]
 }

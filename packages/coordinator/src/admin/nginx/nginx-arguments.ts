@@ -1,7 +1,6 @@
 // Checks the options of `backpack-cluster nginx`, each by itself and all together.
 import { pathArgument, capacityArgument, usageError, wholeNumberArgument } from '@backpack/command-line'
 import { join, resolve } from 'node:path'
-import * as z from 'zod'
 import {
   addressArgument,
   listenArgument,
@@ -9,8 +8,8 @@ import {
   quotablePath,
   serverNameArgument,
 } from './nginx-options.js'
-import { type NginxTier, nginxTiers, systemCache } from './nginx-tiers.js'
-import { resizeSideMax } from './default-sizes.js'
+import { type NginxTier, nginxTiers, systemCache, resizeSideMax } from './nginx-tiers.js'
+import * as z from 'zod'
 
 const validSecondsMax = 30 * 24 * 3600
 

@@ -1,7 +1,6 @@
 // The command line of `backpack-cluster nginx`.
 import type { Command } from '@backpack/command-line'
-import { nginxTiers, systemCache } from './nginx-tiers.js'
-import { defaultSizes } from './default-sizes.js'
+import { nginxTiers, systemCache, defaultSizes } from './nginx-tiers.js'
 
 const debianModule = '/usr/lib/nginx/modules/ngx_http_image_filter_module.so'
 

@@ -26,7 +26,7 @@ export interface NginxOptions {
   readonly storage: readonly Address[]
   readonly cacheDirectory: string
   readonly cacheSizeBytes: number
-  /** How long a cached photo is served without checking whether it has changed. */
+  /** How long readers may see an overwritten or deleted photo: its time in the cache and in browsers together. */
   readonly cacheValidSeconds: number
   /** The widths and heights of variants, in pixels: ascending, at least one. */
   readonly sizes: readonly number[]

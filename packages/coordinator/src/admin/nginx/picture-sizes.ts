@@ -1,7 +1,7 @@
 // The variants of a photo at the edge. Anyone can request any dimensions, and each variant processes the whole original.
 // So a side that is not on the list becomes the next larger one that is. Pure functions.
 import { block } from './configuration-text.js'
-import { resizeSideMax } from './default-sizes.js'
+import { resizeSideMax } from './nginx-tiers.js'
 
 /** Replaces the original if the requested dimensions are refused. */
 export const refusedSize = '-'

@@ -9,13 +9,13 @@ import {
   requestHeaders,
   serversOf,
   upstream,
+  type TierText,
+  tierKeepalive,
+  tryNextServer,
 } from './configuration-text.js'
 import type { NginxOptions } from './nginx-options.js'
 import { refusedSize, sizeMaps } from './picture-sizes.js'
-import type { TierText } from './tier-text.js'
 
-const keepalive = 64
-const triesMax = 3
 /** Larger originals get a 415 response. */
 const originalBytesMax = 32 * 2 ** 20
 const jpegQuality = 85
@@ -29,13 +29,12 @@ export function resizerTier({ storage, imageFilterModule, sizes }: NginxOptions)
       ...upstream({
         name: 'backpack-storage',
         servers: serversOf(storage, 'the storage edges'),
-        keepalive,
+        keepalive: tierKeepalive,
       }),
       '',
       ...sizeMaps(sizes),
       '',
-      'proxy_next_upstream error timeout;',
-      `proxy_next_upstream_tries ${triesMax};`,
+      ...tryNextServer,
       'proxy_max_temp_file_size 0;',
       ...passCacheTime,
     ],

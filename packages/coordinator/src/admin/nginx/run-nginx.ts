@@ -1,13 +1,12 @@
 // `backpack-cluster nginx`: prints, writes or keeps up to date the configuration of one tier of the edge.
-import { type ClusterSnapshot, readCluster, watchCluster } from '@backpack/cluster-model'
+import { type ClusterSnapshot, readCluster } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, printNote } from '@backpack/command-line'
-import * as z from 'zod'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterShape, withCluster, withWatch } from '../cluster-options.js'
 import { type CheckResult, checkText, replaceFile } from './configuration-file.js'
-import { followModel } from './follow-model.js'
+import { followModel, InstalledConfiguration } from './installed-configuration.js'
 import { generateNginx } from './generate-nginx.js'
-import { InstalledConfiguration } from './installed-configuration.js'
 import { nginxShape, toNginxOptions } from './nginx-arguments.js'
+import * as z from 'zod'
 
 const schema = z.object({ ...nginxShape, ...clusterShape })
 
@@ -52,14 +51,9 @@ async function keepUpToDate(
   args: Arguments,
   signal: AbortSignal,
 ): Promise<number> {
-  await withCluster(args, async (tree) => {
-    const watch = await watchCluster(tree, { mustExist: true })
-    try {
-      printNote(`${installed.path} follows the model. Ctrl-C ends it.`)
-      await followModel(watch, (snapshot) => installed.bringUpTo(snapshot), { signal })
-    } finally {
-      watch.close()
-    }
+  await withWatch(args, (watch) => {
+    printNote(`${installed.path} follows the model. Ctrl-C ends it.`)
+    return followModel(watch, (snapshot) => installed.bringUpTo(snapshot), { signal })
   })
   return exitCodes.done
 }

@@ -9,10 +9,10 @@ import {
   requestHeaders,
   saidControl,
   upstream,
+  type TierText,
 } from './configuration-text.js'
 import { photoCacheControl } from '@backpack/protocol'
 import { showServer } from './nginx-options.js'
-import type { TierText } from './tier-text.js'
 
 const keepalive = 16
 /** After this time no further node is tried, but the last one still has its read timeout. */

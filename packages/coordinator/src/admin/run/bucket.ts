@@ -1,3 +1,4 @@
+// The commands that show buckets, and the one that imports Backrunner's bucket file.
 import {
   type ClusterSnapshot,
   formatSize,
@@ -5,6 +6,7 @@ import {
   type NamedBucket,
   readCluster,
   type Shard,
+  type ShardAccess,
 } from '@backpack/cluster-model'
 import {
   capacityArgument,
@@ -18,14 +20,22 @@ import {
   printLine,
   printNote,
   showName,
+  formatTime,
 } from '@backpack/command-line'
-import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
-import { accessWord, adminWord, describeAdmins, describeUsers, userRows } from '../describe-access.js'
-import { placeOfFault } from '../json-fault.js'
+import {
+  accessWord,
+  adminWord,
+  describeAdmins,
+  describeUsers,
+  userRows,
+  keysOf,
+  unsignedUsersOf,
+} from '../describe-access.js'
+import { placeOfFault, repeatedKeys } from '../repeated-keys.js'
 import { nameOfInput, readInput } from '../read-input.js'
-import { repeatedKeys } from '../repeated-keys.js'
 import { editShape, runEdits } from '../run-edit.js'
+import * as z from 'zod'
 
 /** Enough for many shards, each with a znode of 1 MB. */
 const bucketFileBytesMax = 256 * 2 ** 20
@@ -146,4 +156,37 @@ function renderBuckets(shards: readonly Shard[], { adminAccess, buckets }: Clust
     'Administration',
     ...formatTable(['user', 'may', 'token'], admins).map((line) => `  ${line}`),
   ]
+}
+
+const listSchema = z.object({ json: z.boolean(), ...clusterShape })
+
+export async function runBucketList(given: unknown): Promise<void> {
+  const { json, ...args } = parseArguments(listSchema, given)
+  const { buckets, problems } = await withCluster(args, readCluster)
+  for (const problem of problems) printNote(`Warning: ${showName(problem)}.`)
+  const all = [...buckets.values()]
+    .map(({ name, access, shards, createdAtMs }) => ({
+      name,
+      access: exposureOf(access),
+      keys: keysOf(access).map(({ user }) => user),
+      shards: shards.map(({ id }) => id),
+      createdAtMs,
+    }))
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+  if (json) return printJson(all)
+  const rows = all.map(({ name, access, keys, shards, createdAtMs }) => [
+    name,
+    access,
+    shards.join(','),
+    formatTime(createdAtMs),
+    keys.map(showName).join(', ') || 'none',
+  ])
+  for (const line of formatTable(['bucket', 'access', 'shards', 'created', 'keys'], rows)) printLine(line)
+  printLine(countOf(all.length, 'bucket'))
+}
+
+/** What is possible without a secret. */
+function exposureOf(access: ShardAccess): 'open' | 'public-read' | 'private' {
+  if (access === 'open' || unsignedUsersOf(access, 'write').length > 0) return 'open'
+  return unsignedUsersOf(access, 'unsigned').length > 0 ? 'public-read' : 'private'
 }

@@ -1,4 +1,4 @@
-import { addressListSchema, watchCluster } from '@backpack/cluster-model'
+import { addressListSchema } from '@backpack/cluster-model'
 import {
   exitCodeOf,
   type Finding,
@@ -10,10 +10,10 @@ import {
   redisAccessArguments,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { clusterSecretOf, clusterShape, describeAddress, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
 import { judgeCondition } from '../doctor/judge-condition.js'
-import { LazyQueue } from '../lazy-queue.js'
+import { LazyQueue } from '../queue-access.js'
 import { collectStatus } from '../status/collect-status.js'
 
 const schema = z.object({
@@ -27,9 +27,8 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
   const { json, ...args } = parseArguments(schema, given)
   const secret = await clusterSecretOf(args)
   const access = await readRedisAccess(args)
-  return withCluster(args, async (tree, address) => {
+  return withWatch(args, async (watch, tree, address) => {
     const cluster = describeAddress(address)
-    const watch = await watchCluster(tree, { mustExist: true })
     const lazyQueue = new LazyQueue(watch, args)
     try {
       const { servers, queue } = watch.snapshot
@@ -53,7 +52,6 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       return exitCodeOf(findings)
     } finally {
       await lazyQueue.close()
-      watch.close()
     }
   })
 }

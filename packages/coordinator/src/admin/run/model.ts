@@ -1,10 +1,10 @@
-import { restoreModel, saveModel } from '@backpack/cluster-model'
+// The commands for the model as a whole, and for the place of the queue in it.
+import { restoreModel, saveModel, addressListSchema, initCluster, setQueue } from '@backpack/cluster-model'
 import { countOf, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
-import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
-import { placeOfFault } from '../json-fault.js'
-import { repeatedKeys } from '../repeated-keys.js'
+import { placeOfFault, repeatedKeys } from '../repeated-keys.js'
 import { editShape, runEdits } from '../run-edit.js'
+import * as z from 'zod'
 
 const saveSchema = z.object({ path: pathArgument, json: z.boolean(), ...clusterShape })
 
@@ -29,4 +29,21 @@ function checkJson(text: string): string[] {
     return [`not valid JSON: see ${placeOfFault(text)}`]
   }
   return repeatedKeys(text)
+}
+
+const queueSchema = z.object({
+  key: z.string().min(1, 'must not be empty'),
+  servers: addressListSchema,
+  ...editShape,
+})
+
+export function runInit(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const args = parseArguments(queueSchema, given)
+  const request = { queueKey: args.key, queueServers: args.servers }
+  return runEdits(args, signal, [(tree, options) => initCluster(tree, request, options)])
+}
+
+export function runQueueSet(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const { key, servers, ...args } = parseArguments(queueSchema, given)
+  return runEdits(args, signal, [(tree, options) => setQueue(tree, { key, servers }, options)])
 }

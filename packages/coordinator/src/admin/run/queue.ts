@@ -1,4 +1,4 @@
-import { type ParkedTask, watchCluster } from '@backpack/cluster-model'
+import type { ParkedTask } from '@backpack/cluster-model'
 import {
   CliError,
   countOf,
@@ -11,7 +11,7 @@ import {
   wholeNumberArgument,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
+import { type ClusterArguments, clusterShape, withWatch } from '../cluster-options.js'
 import { describeFigures } from '../status/describe-figures.js'
 import { openQueueAccess, type QueueAccess } from '../queue-access.js'
 
@@ -72,17 +72,12 @@ function withQueue(
   args: ClusterArguments & RedisAccessArguments,
   work: (queue: QueueAccess) => Promise<void>,
 ): Promise<void> {
-  return withCluster(args, async (tree) => {
-    const watch = await watchCluster(tree, { mustExist: true })
+  return withWatch(args, async (watch) => {
+    const queue = await openQueueAccess(watch, args)
     try {
-      const queue = await openQueueAccess(watch, args)
-      try {
-        await work(queue)
-      } finally {
-        await queue.close()
-      }
+      await work(queue)
     } finally {
-      watch.close()
+      await queue.close()
     }
   })
 }

@@ -8,12 +8,11 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
-import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
-import { ProgressLines } from '../repair/progress-lines.js'
-import { renderProgress, renderResult } from '../repair/render-repair.js'
+import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
+import * as z from 'zod'
 
 /** A repair that ends sooner is reported at once, also without --watch. */
 const shortMs = 3_000

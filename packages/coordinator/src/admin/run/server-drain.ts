@@ -12,13 +12,12 @@ import {
 } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, wholeNumberArgument } from '@backpack/command-line'
 import { setTimeout as sleep } from 'node:timers/promises'
-import * as z from 'zod'
 import { withCluster } from '../cluster-options.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { followRepairs } from '../repair/follow-repairs.js'
-import { ProgressLines } from '../repair/progress-lines.js'
-import { renderProgress, renderResult } from '../repair/render-repair.js'
+import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
 import { editShape, printReport } from '../run-edit.js'
+import * as z from 'zod'
 
 /** Until every coordinator knows the new nodes of the shard, and has finished the uploads that it had begun. */
 const uploadsMs = 5_000

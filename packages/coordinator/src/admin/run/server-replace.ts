@@ -8,14 +8,14 @@ import {
   replaceServer,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments } from '@backpack/command-line'
-import type { Secret } from '@backpack/protocol'
+import { type Secret, detailOf, lineageTarget } from '@backpack/protocol'
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import * as z from 'zod'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
-import { queryStore } from '../repair/query-store.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
+import * as z from 'zod'
 
 const schema = z.object({
   id: z.string(),
@@ -23,6 +23,19 @@ const schema = z.object({
   clusterSecretFile: z.string().optional(),
   ...editShape,
 })
+
+const timeoutMs = 3_000
+
+const epochHistorySchema = z.object({
+  /** Its server id when it was last compared. */
+  node: z.string().optional(),
+  isEmpty: z.boolean(),
+})
+
+/**
+ * 'silent': nothing responds. 'unknown': something other than a store of this release responds. 'refusing': it needs another secret.
+ */
+type StoreResponse = z.output<typeof epochHistorySchema> | 'silent' | 'unknown' | 'refusing'
 
 export async function runServerReplace(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { id, url, ...args } = parseArguments(schema, given)
@@ -116,4 +129,20 @@ async function replace(
   }
   const report = options.dryRun === true ? planned : await replaceServer(tree, { id, url }, options)
   return { ...report, done: [...report.done, ...done], warnings: [...report.warnings, ...warnings] }
+}
+
+/** Queries the identity of a store before it joins the cluster. */
+async function queryStore(
+  node: StoreNode,
+  { signal, clusterSecret }: { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
+): Promise<StoreResponse> {
+  await using client = new HttpNodeClient({ clusterSecret })
+  try {
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+    return epochHistorySchema.safeParse(await client.getJson(node, lineageTarget, deadline)).data ?? 'unknown'
+  } catch (error) {
+    signal.throwIfAborted()
+    if (detailOf(error, 'status') === 403) return 'refusing'
+    return detailOf(error, 'status') === undefined ? 'silent' : 'unknown'
+  }
 }

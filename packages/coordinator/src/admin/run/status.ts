@@ -1,9 +1,8 @@
-import { watchCluster } from '@backpack/cluster-model'
 import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments } from '@backpack/command-line'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
-import { clusterShape, describeAddress, withCluster } from '../cluster-options.js'
-import { LazyQueue } from '../lazy-queue.js'
+import { clusterShape, describeAddress, withWatch } from '../cluster-options.js'
+import { LazyQueue } from '../queue-access.js'
 import { type ClusterStatus, collectStatus } from '../status/collect-status.js'
 import { renderStatus } from '../status/render-status.js'
 
@@ -22,8 +21,7 @@ const schema = z.object({
 
 export async function runStatus(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { watch: again, json, ...args } = parseArguments(schema, given)
-  return withCluster(args, async (tree, address) => {
-    const watch = await watchCluster(tree, { mustExist: true })
+  return withWatch(args, async (watch, tree, address) => {
     const queue = new LazyQueue(watch, args)
     const collect = () => {
       const cluster = describeAddress(address)
@@ -39,7 +37,6 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
       return exitCodes.done
     } finally {
       await queue.close()
-      watch.close()
     }
   })
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { runProgram } from '../../../src/admin/nginx/run-program.js'
+import { runProgram } from '../../../src/admin/nginx/configuration-file.js'
 
 const limitMs = 20_000
 

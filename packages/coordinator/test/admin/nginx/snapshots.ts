@@ -1,8 +1,7 @@
 // Fixed models, and configuration options with the defaults of the command.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import type { Address, NginxOptions } from '../../../src/admin/nginx/nginx-options.js'
-import type { NginxTier } from '../../../src/admin/nginx/nginx-tiers.js'
-import { defaultSizes } from '../../../src/admin/nginx/default-sizes.js'
+import { type NginxTier, defaultSizes } from '../../../src/admin/nginx/nginx-tiers.js'
 
 export const imageFilterModule = '/usr/lib/nginx/modules/ngx_http_image_filter_module.so'
 
