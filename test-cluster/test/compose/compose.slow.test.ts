@@ -5,13 +5,13 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { readYaml, type YamlValue } from '../../src/helpers/read-yaml.js'
+import { parse } from 'yaml'
 import { runProgram } from '../../src/servers/run-program.js'
 import { ZooKeeperEnsemble } from '../../src/servers/zookeeper-ensemble.js'
 
 const packageFolder = fileURLToPath(new URL('../..', import.meta.url))
 const workspaceFolder = dirname(packageFolder.replace(/\/$/, ''))
-const compose = readYaml(readFileSync(join(packageFolder, 'compose.yaml'), 'utf8'))
+const compose = mapOf(parse(readFileSync(join(packageFolder, 'compose.yaml'), 'utf8'), { merge: true }))
 const services = mapOf(compose['services'])
 
 describe('compose.yaml', () => {
@@ -80,13 +80,14 @@ describe('compose.yaml', () => {
   })
 })
 
-function mapOf(value: YamlValue): { [key: string]: YamlValue } {
-  if (value === undefined) return {}
-  if (typeof value !== 'object' || Array.isArray(value)) throw new TypeError(`${String(value)} is no map`)
-  return value
+function mapOf(value: unknown): Record<string, unknown> {
+  if (value === undefined || value === null) return {}
+  if (typeof value !== 'object' || Array.isArray(value))
+    throw new TypeError(`${JSON.stringify(value)} is no map`)
+  return value as Record<string, unknown>
 }
 
-function listOf(value: YamlValue): string[] {
-  if (!Array.isArray(value)) throw new TypeError(`${String(value)} is no list`)
+function listOf(value: unknown): string[] {
+  if (!Array.isArray(value)) throw new TypeError(`${JSON.stringify(value)} is no list`)
   return value.map(String)
 }

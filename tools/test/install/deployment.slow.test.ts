@@ -4,7 +4,6 @@
 // @module-tag linux
 // @module-tag openssl
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
-import { readYaml } from '@backpack/test-cluster/read-yaml'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
@@ -12,6 +11,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { parse } from 'yaml'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { compilers, installNode, programsWithout } from './program-path.js'
 import { below, buildImage, type ScratchImage } from './scratch-image.js'
@@ -32,8 +32,7 @@ interface Compose {
 }
 
 const folder = join(workspaceRoot, 'docs', 'docker')
-const readCompose = (name: string) =>
-  readYaml(fs.readFileSync(join(folder, name), 'utf8')) as unknown as Compose
+const readCompose = (name: string) => parse(fs.readFileSync(join(folder, name), 'utf8')) as Compose
 const compose = readCompose('compose.yaml')
 const service = compose.services.backpack
 const withTls = readCompose('compose.tls.yaml').services.backpack
