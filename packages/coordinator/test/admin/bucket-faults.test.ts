@@ -1,7 +1,7 @@
 // Bucket files with duplicates, limits, and the output when nobody may administer.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { beforeEach, expect, test } from 'vitest'
-import { repeatedKeys } from '../../src/admin/repeated-keys.js'
+import { repeatedKeys } from '../../src/admin/json-problems.js'
 import { BucketCluster } from './bucket-cluster.js'
 
 let cluster: BucketCluster

@@ -7,7 +7,7 @@ import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ense
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { judgeCondition } from '../../src/admin/doctor/judge-condition.js'
-import { stateIn, judgeQueue, judgeZooKeeper } from '../../src/admin/doctor/examine-base.js'
+import { stateIn, judgeQueue, judgeZooKeeper } from '../../src/admin/doctor/examine-services.js'
 import { backpackCluster } from './backpack-cluster.js'
 
 interface Finding {

@@ -1,7 +1,7 @@
 // Makes a complete nginx configuration for one tier of the edge. Pure: the same model and options give the same text.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { join } from 'node:path'
-import { cacheTier, frontendTier } from './cache-tier.js'
+import { cacheTier, frontendTier } from './cache-tiers.js'
 import { block, quote, type TierText } from './configuration-text.js'
 import type { NginxOptions } from './nginx-options.js'
 import type { NginxTier } from './nginx-tiers.js'

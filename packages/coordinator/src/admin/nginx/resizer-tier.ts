@@ -14,7 +14,7 @@ import {
   tryNextServer,
 } from './configuration-text.js'
 import type { NginxOptions } from './nginx-options.js'
-import { refusedSize, sizeMaps } from './picture-sizes.js'
+import { refusedSize, sizeMaps } from './variant-sizes.js'
 
 /** Larger originals get a 415 response. */
 const originalBytesMax = 32 * 2 ** 20

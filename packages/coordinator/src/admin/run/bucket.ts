@@ -32,7 +32,7 @@ import {
   keysOf,
   unsignedUsersOf,
 } from '../describe-access.js'
-import { placeOfFault, repeatedKeys } from '../repeated-keys.js'
+import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
 import * as z from 'zod'

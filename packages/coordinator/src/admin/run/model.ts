@@ -2,7 +2,7 @@
 import { restoreModel, saveModel, addressListSchema, initCluster, setQueue } from '@backpack/cluster-model'
 import { countOf, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
 import { clusterShape, withCluster } from '../cluster-options.js'
-import { placeOfFault, repeatedKeys } from '../repeated-keys.js'
+import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'
 import * as z from 'zod'
 

@@ -2,10 +2,10 @@
 import { type ClusterSnapshot, readCluster } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, printNote } from '@backpack/command-line'
 import { clusterShape, withCluster, withWatch } from '../cluster-options.js'
-import { type CheckResult, checkText, replaceFile } from './configuration-file.js'
-import { followModel, InstalledConfiguration } from './installed-configuration.js'
-import { generateNginx } from './generate-nginx.js'
-import { nginxShape, toNginxOptions } from './nginx-arguments.js'
+import { type CheckResult, checkText, replaceFile } from '../nginx/configuration-file.js'
+import { followModel, InstalledConfiguration } from '../nginx/watch-configuration.js'
+import { generateNginx } from '../nginx/generate-nginx.js'
+import { nginxShape, toNginxOptions } from '../nginx/nginx-arguments.js'
 import * as z from 'zod'
 
 const schema = z.object({ ...nginxShape, ...clusterShape })

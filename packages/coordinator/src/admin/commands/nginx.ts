@@ -1,6 +1,6 @@
 // The command line of `backpack-cluster nginx`.
 import type { Command } from '@backpack/command-line'
-import { nginxTiers, systemCache, defaultSizes } from './nginx-tiers.js'
+import { nginxTiers, systemCache, defaultSizes } from '../nginx/nginx-tiers.js'
 
 const debianModule = '/usr/lib/nginx/modules/ngx_http_image_filter_module.so'
 
@@ -91,5 +91,5 @@ export const nginxCommand: Command = {
     ['$0 nginx --tier frontend --listen 80 --caches c1:8080,c2:8080', 'In front of two caches'],
     ['$0 nginx --tier cache --resizers r1:8080 --cache-size 500gb', 'One of these'],
   ],
-  load: async () => (await import('./run-nginx.js')).runNginx,
+  load: async () => (await import('../run/nginx.js')).runNginx,
 }

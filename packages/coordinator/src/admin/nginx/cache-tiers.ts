@@ -16,7 +16,7 @@ import {
 } from './configuration-text.js'
 import { photoMaxAgeSeconds } from '@backpack/protocol'
 import type { NginxOptions } from './nginx-options.js'
-import { listedTargetMaps } from './picture-sizes.js'
+import { listedTargetMaps } from './variant-sizes.js'
 
 /** Short, because a missing photo may be uploaded right now. */
 const missingSeconds = 5
