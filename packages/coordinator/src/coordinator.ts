@@ -234,8 +234,8 @@ export class Coordinator implements AsyncDisposable {
   async listenGateway({ configFile }: { readonly configFile: string }): Promise<GatewayListening> {
     return this.#start(async () => {
       // Imported only here: most coordinators have no gateway, and its modules take a while to load.
-      const { openGateway } = await import('./api/gateway/open-gateway.js')
-      return openGateway(this.#core, this.#gateway, configFile)
+      const { startGateway } = await import('./api/gateway/start-gateway.js')
+      return startGateway(this.#core, this.#gateway, configFile)
     })
   }
 

@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs'
 import { send } from '@backpack/test-cluster/http-request'
 import { buildGateway } from '../../src/api/gateway/build-gateway.js'
 import type { GatewayContext } from '../../src/api/gateway/gateway-context.js'
-import { type AppContext, buildApp } from '../../src/api/status/own-routes.js'
+import { buildApp } from '../../src/api/status/status-routes.js'
 import { coordinatorLimits } from '../../src/core/limits.js'
 import type { SmallGateway } from './small-gateway.js'
+import type { Core } from '../../src/core/index.js'
 
 export interface AccessRoute {
   /** Decoded; `key` differs for each request. */
@@ -75,8 +76,9 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
 
 /** What the listeners serve, as the table writes it: `gateway GET /get`. */
 export async function servedRoutes(gateway: SmallGateway): Promise<string[]> {
-  const app = await buildGateway({ limits: coordinatorLimits } as unknown as GatewayContext)
-  const plain = buildApp({ limits: coordinatorLimits } as unknown as AppContext)
+  const core = { limits: coordinatorLimits } as Core
+  const app = await buildGateway({ core } as GatewayContext)
+  const plain = buildApp(core, { draining: () => false })
   await plain.ready()
   const methodsAt = async (target: string) =>
     ((await send(gateway.port, 'PATCH', target)).headers.allow ?? '').split(', ')

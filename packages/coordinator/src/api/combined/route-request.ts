@@ -1,6 +1,6 @@
 // Decides which API of the combined port a request is for. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { variantParameters } from '../images/variant.js'
+import { variantParameters } from '../images/index.js'
 import { getObject } from '../s3/operations/get-object.js'
 import { routeOf } from '../s3/handle-s3-request.js'
 import { ApiError } from '../common/api-error.js'

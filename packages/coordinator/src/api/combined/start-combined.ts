@@ -5,8 +5,6 @@ import { ClusterError, uncached } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { sendCode, sendJson, sendThrown } from '../common/responses.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
-import type { ImageContext } from '../images/image-context.js'
-import type { ImageService } from '../images/serve/image-service.js'
 import type { CoordinatorContext } from '../../core/context.js'
 import { handleS3Request } from '../s3/handle-s3-request.js'
 import { S3FastPath } from '../s3/s3-fast-path.js'
@@ -19,6 +17,7 @@ import { foreignHostAdvice } from '../auth/foreign-host.js'
 import type { Readiness } from '../../core/status/readiness.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 import { apiOf, isProtected, isRebindable, type RequestLine } from './route-request.js'
+import { type ImageContext, type ImageService, openImageService } from '../images/index.js'
 
 /** None of them changes anything, because the port shares its origin with uploaded files. */
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster'])
@@ -39,10 +38,9 @@ export async function startCombined(
   let status: Promise<StatusRoutes> | undefined
   let endpoint = ''
 
-  const imageService = () =>
-    (images ??= import('../images/serve/image-service.js').then(
-      async ({ ImageService }) => new ImageService(context, await openImages()),
-    ))
+  const imageService = () => (images ??= openImages().then((opened) => openImageService(context, opened)))
+  const moreMetrics = async () =>
+    `\n${(await (await imageService()).renderMetrics({ withProcess: false })).text}`
 
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
     const { method, url = '' } = response.req
@@ -61,8 +59,8 @@ export async function startCombined(
       const ready = !isDraining() && (await readiness.isReady()) && !isDraining()
       return sendJson(response, ready ? 200 : 503, { ready }, ready ? {} : { 'Retry-After': '1' })
     }
-    status ??= import('./combined-status.js').then(({ openCombinedStatus }) =>
-      openCombinedStatus(context, imageService, isDraining),
+    status ??= import('../status/status-routes.js').then(({ openStatusRoutes }) =>
+      openStatusRoutes(context, { draining: isDraining, moreMetrics }),
     )
     const routes = await status
     routes.serve(response.req, response)

@@ -1,6 +1,6 @@
 // Opens the port of a listener, with the limits of the coordinator, and counts its connections for the metrics.
 import { type Endpoint, listen, type ListenerOptions, type ListenHandler } from '@backpack/http-server'
-import type { CoordinatorContext } from '../../core/context.js'
+import type { Core } from '../../core/index.js'
 
 export interface ListenOptions {
   readonly host: string
@@ -34,7 +34,7 @@ type PortOptions = Endpoint & Pick<ListenerOptions, 'rules' | 'fastPath' | 'onDr
 
 /** Like listen(). */
 export async function openPort(
-  { limits, log, served }: CoordinatorContext,
+  { limits, log, served }: Core,
   handler: ListenHandler,
   { host, port, tls, ...options }: PortOptions,
 ): Promise<CombinedListening> {

@@ -5,12 +5,12 @@ import { WholeBody } from '@backpack/store-client'
 import { logFailure } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
-import type { CoordinatorContext } from '../../core/context.js'
+import type { Core } from '../../core/index.js'
 import type { RequestBody, RequestHeaders, ApiResponse, ApiRequest } from './messages.js'
 
 /** Rejects only if `responseOf` does. */
 export async function serveHttp(
-  context: CoordinatorContext,
+  context: Core,
   response: ServerResponse,
   responseOf: (request: ApiRequest) => Promise<ApiResponse>,
 ): Promise<void> {
@@ -48,7 +48,7 @@ export async function serveHttp(
 }
 
 export function logBrokenResponse(
-  { log }: CoordinatorContext,
+  { log }: Core,
   { method, target }: Pick<ApiRequest, 'method' | 'target'>,
   error: unknown,
 ): void {
@@ -67,11 +67,7 @@ export function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
   return headers
 }
 
-function bodyOf(
-  { receiver, limits }: CoordinatorContext,
-  response: ServerResponse,
-  client: string,
-): RequestBody {
+function bodyOf({ receiver, limits }: Core, response: ServerResponse, client: string): RequestBody {
   const request = response.req
   const begin = () => {
     // In S3 this header covers the body without its framing, so the body reader must not check it.

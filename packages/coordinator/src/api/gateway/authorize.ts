@@ -6,6 +6,7 @@ import { checkAccess, type Credentials, isPersonal } from '../auth/check-access.
 import { readCredentials } from '../auth/read-credentials.js'
 import type { GatewayContext } from './gateway-context.js'
 import { type GatewayTarget, parseGatewayTarget } from './gateway-request.js'
+import type { Core } from '../../core/index.js'
 
 /**
  * 'read' and 'write' are rights to the shard that the path names after the handler. A 'chooser' picks a shard among those
@@ -51,12 +52,12 @@ function authorize(context: GatewayContext, request: FastifyRequest, { raw }: Fa
     case 'write': {
       const right = request.routeOptions.config.access
       if (right === 'write') refuseConditions(request.headers)
-      request.shard = shardOf(context, request.target)
+      request.shard = shardOf(context.core, request.target)
       checkAccess(request.shard?.access ?? 'closed', { credentials, right })
       return
     }
     case 'admin': {
-      const { adminAccess } = context.snapshot()
+      const { adminAccess } = context.core.snapshot()
       if (adminAccess === 'open') {
         throw new ClusterError('ACCESS_DENIED', 'There is no admin ACL, so that nobody may do this')
       }
@@ -76,7 +77,7 @@ function authorize(context: GatewayContext, request: FastifyRequest, { raw }: Fa
  * Undefined if there is no such bucket, but others have an ACL. The response must then be the same as for a bucket that the user may
  * not use, or the user could find out which ones exist.
  */
-function shardOf({ snapshot }: GatewayContext, { handler, rest }: GatewayTarget): Shard | undefined {
+function shardOf({ snapshot }: Core, { handler, rest }: GatewayTarget): Shard | undefined {
   const slash = rest.indexOf('/')
   const id = slash < 0 ? rest : rest.slice(0, slash)
   if (id === '') throw new ClusterError('REQUEST_INVALID', `The address is /${handler}/<bucket>/…`)

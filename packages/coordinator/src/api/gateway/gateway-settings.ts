@@ -1,6 +1,6 @@
 // Settings of the whole coordinator that come from the gateway's configuration. That is read after the coordinator was
 // opened, and may change at any time.
-import type { ResolvedOptions } from '../../core/options.js'
+import type { ResolvedOptions } from '../../core/index.js'
 import type { LiveConfig } from './config/live-config.js'
 
 export interface GatewaySettings {

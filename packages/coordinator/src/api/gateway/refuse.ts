@@ -8,7 +8,7 @@ import type { GatewayContext } from './gateway-context.js'
 
 /** Sends one line of text. With `fields` it sends JSON: the error, its code and these fields. */
 export function refuse(
-  { recentErrors, clients, log }: GatewayContext,
+  { recentErrors, clients, core }: GatewayContext,
   { request, reply }: { readonly request: FastifyRequest; readonly reply: FastifyReply },
   thrown: unknown,
   fields?: object,
@@ -23,7 +23,7 @@ export function refuse(
     error,
     status,
   })
-  if (status >= 500) logFailure(log, thrown, { method, status }, 'request failed')
+  if (status >= 500) logFailure(core.log, thrown, { method, status }, 'request failed')
   endUnread(raw, reply.raw)
   reply.code(status).headers(headers)
   if (status === 404 && !reply.raw.hasHeader('cache-control'))

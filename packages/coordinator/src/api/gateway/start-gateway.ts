@@ -1,16 +1,17 @@
 // Listens for the gateway, on HTTP and HTTPS as configured. Both have the same handlers and share one count of connections.
 import { type Endpoint, listen } from '@backpack/http-server'
-import { showHost } from '@backpack/protocol'
+import { showHost, ClusterError } from '@backpack/protocol'
 import { buildGateway } from './build-gateway.js'
 import { ClientAddresses } from './client-addresses.js'
 import type { ListenAddress } from '../common/listen-address.js'
-import type { LiveConfig } from './config/live-config.js'
+import { LiveConfig } from './config/live-config.js'
 import { ConnectionTraffic } from './connection-traffic.js'
 import { plainText } from './gateway-responses.js'
-import type { GatewayCoordinator } from './gateway-context.js'
 import { handlerOf } from './gateway-request.js'
 import { RecentErrors } from './recent-errors.js'
 import { RequestRates } from './request-rates.js'
+import type { Core } from '../../core/index.js'
+import type { GatewaySettings } from './gateway-settings.js'
 
 export interface GatewayListening {
   /** `url` and `port` are those of the first of `doors`. */
@@ -35,30 +36,39 @@ export interface GatewayDoor {
 }
 
 /**
- * Resolves when the gateway listens on all addresses. Never closes the configuration. Rejects with the error of listen(2),
- * such as EADDRINUSE.
+ * Resolves when the gateway listens on all addresses. It follows the configuration file until it is drained. Throws INVALID_OPTIONS, or
+ * the error of listen(2), such as EADDRINUSE.
  */
 export async function startGateway(
-  coordinator: GatewayCoordinator,
-  liveConfig: LiveConfig,
+  core: Core,
+  settings: GatewaySettings,
+  configFile: string,
 ): Promise<GatewayListening> {
-  const { limits, log } = coordinator
+  const liveConfig = await LiveConfig.open(configFile, { log: core.log })
+  const forget = async () => {
+    if (settings.liveConfig === liveConfig) settings.liveConfig = undefined
+    await liveConfig.close()
+  }
+  try {
+    if (settings.liveConfig !== undefined)
+      throw new ClusterError('INVALID_OPTIONS', 'This coordinator has a gateway already')
+    settings.liveConfig = liveConfig
+    const listening = await listenOn(core, liveConfig)
+    return { ...listening, drain: () => listening.drain().then(forget) }
+  } catch (error) {
+    await forget()
+    throw error
+  }
+}
+
+async function listenOn(core: Core, liveConfig: LiveConfig): Promise<GatewayListening> {
+  const { limits, log } = core
   const config = () => liveConfig.config
   const rates = new RequestRates()
   const traffic = new ConnectionTraffic()
   const clients = new ClientAddresses(() => config().trustedProxies)
   const recentErrors = new RecentErrors()
-  let isDraining = false
-  const draining = () => isDraining
-  const app = await buildGateway({
-    ...coordinator,
-    config,
-    liveConfig,
-    rates,
-    recentErrors,
-    clients,
-    draining,
-  })
+  const app = await buildGateway({ core, config, liveConfig, rates, recentErrors, clients })
   const endpoints = endpointsOf(liveConfig)
   let unsubscribe: () => void = () => undefined
   const { server, ports, reload, drain } = await listen(app.routing, {
@@ -83,10 +93,7 @@ export async function startGateway(
         rates.count(handlerOf(request.url ?? ''), response.statusCode, traffic.bytesOf(request))
       })
     },
-    onDrain: () => {
-      isDraining = true
-      unsubscribe()
-    },
+    onDrain: () => unsubscribe(),
     onClosed: () => app.close(),
   })
   const setTimeouts = () => {

@@ -1,18 +1,19 @@
 // Measures an image before it is stored, and generates its presets afterwards. Neither step ever fails an upload.
 import { type BlobMetadata, headersToStore } from '@backpack/protocol'
 import { readBytes } from '@backpack/store-client'
-import { headersOfFacts, type ImageFacts } from '../../core/image-options.js'
-import type { CoordinatorContext, UploadedImage, UploadWatcher } from '../../core/context.js'
 import type { ImageContext } from './image-context.js'
-import { findOriginal } from '../../core/variants.js'
+import {
+  headersOfFacts,
+  type ImageFacts,
+  type Core,
+  type UploadedImage,
+  type UploadWatcher,
+} from '../../core/index.js'
 
 /** Many clients send no content type for an image, or a wrong one. But none sends one of these. */
 const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
 
-export function watchUploads(
-  context: CoordinatorContext,
-  { config, pool, maker }: ImageContext,
-): UploadWatcher {
+export function watchUploads(core: Core, { config, pool, maker }: ImageContext): UploadWatcher {
   const { limits, presets, describe } = config
   const mayBePicture = ({ sizeBytes, contentType = '' }: Pick<UploadedImage, 'sizeBytes' | 'contentType'>) =>
     sizeBytes > 0 && sizeBytes <= limits.originalBytesMax && !otherType.test(contentType)
@@ -27,19 +28,19 @@ export function watchUploads(
         })) as ImageFacts
         return { image, details: withFacts(details, image) }
       } catch (err) {
-        context.log.info({ err }, 'an upload was not measured')
+        core.log.info({ err }, 'an upload was not measured')
         return undefined
       }
     },
     stored(address, image) {
       if (presets.length === 0 || (describe && image === undefined)) return
-      findOriginal(context, address).then(
+      core.variants.findOriginal(address).then(
         (original) => {
           // Nearly all browsers accept WebP. AVIF is generated on the first request for it.
           for (const variant of mayBePicture(original.photo) ? presets : [])
             maker.makeLater(original, variant.negotiates ? { ...variant, format: 'webp' } : variant)
         },
-        (err: unknown) => context.log.info({ err, name: address.name }, 'no sizes were made ahead'),
+        (err: unknown) => core.log.info({ err, name: address.name }, 'no sizes were made ahead'),
       )
     },
   }

@@ -5,8 +5,8 @@ import { problemsOf, readSecret } from '@backpack/system'
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
-import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/image-options.js'
 import { parseVariantText, type Size } from './variant.js'
+import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {
   readonly sizes: ReadonlyMap<string, Size>

@@ -1,16 +1,12 @@
 // Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
 // stored on those nodes.
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { StoredVariants, readBytes } from '@backpack/store-client'
-import type { ImageLimits } from '../../core/image-options.js'
-import { queryNode } from '../../core/nodes/query-node.js'
-import { orderNodes } from '../../core/nodes/node-order.js'
-import type { CoordinatorContext } from '../../core/context.js'
-import type { Original } from '../../core/variants.js'
+import { readBytes } from '@backpack/store-client'
 import { keyOf, type Size } from './variant.js'
 import { fromStoredVariant, toStoredVariant } from './stored-variant.js'
 import type { Picture } from './work/jobs.js'
 import type { Turn, WorkerPool } from './work/worker-pool.js'
+import { type ImageLimits, type Core, type Original } from '../../core/index.js'
 
 /** How long a failed variant is not retried. Repeated requests must not keep the child processes busy. */
 const retryDelaysMs: Readonly<Record<string, number>> = {
@@ -35,37 +31,24 @@ interface Failure {
 
 export class VariantMaker {
   readonly counts = { made: 0, found: 0, failed: 0 }
-  readonly #context: CoordinatorContext
+  readonly #core: Core
   readonly #pool: WorkerPool
   readonly #limits: ImageLimits
-  readonly #stored: StoredVariants
   readonly #inFlight = new Map<string, { turn: Turn; picture: Promise<SizedPicture | undefined> }>()
   readonly #failures = new Map<string, Failure>()
 
-  constructor(context: CoordinatorContext, pool: WorkerPool, limits: ImageLimits) {
-    this.#context = context
+  constructor(core: Core, pool: WorkerPool, limits: ImageLimits) {
+    this.#core = core
     this.#pool = pool
     this.#limits = limits
-    this.#stored = new StoredVariants(context.reads)
   }
 
   /** Undefined if no reachable node has it in a form that may be served. */
-  async find(
-    { shard, photo: { name, version } }: Original,
-    variant: Size,
-  ): Promise<SizedPicture | undefined> {
-    const { health, isUp } = this.#context
-    const address = { name, version, key: keyOf(variant) }
-    for (const node of orderNodes(shard.nodes, name, isUp).filter(isUp)) {
-      const stored = await queryNode(health, node, () => this.#stored.get(node, address)).catch(
-        ignoreNodeError,
-      )
-      const picture = stored && fromStoredVariant(stored)
-      if (picture === undefined) continue
-      this.counts.found++
-      return { contentType: picture.contentType, data: picture.data, isNew: false }
-    }
-    return undefined
+  async find(original: Original, variant: Size): Promise<SizedPicture | undefined> {
+    const picture = await this.#core.variants.read(original, keyOf(variant), fromStoredVariant)
+    if (picture === undefined) return undefined
+    this.counts.found++
+    return { contentType: picture.contentType, data: picture.data, isNew: false }
   }
 
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
@@ -100,7 +83,7 @@ export class VariantMaker {
     if (failure !== undefined && performance.now() - failure.atMs < backgroundRetryDelayMs) return false
     if (this.#inFlight.has(id)) return true
     this.get(original, variant, { isUrgent: false }).catch((err: unknown) => {
-      this.#context.log.info({ err, name: original.photo.name }, 'a size was not made ahead')
+      this.#core.log.info({ err, name: original.photo.name }, 'a size was not made ahead')
     })
     return true
   }
@@ -111,7 +94,7 @@ export class VariantMaker {
     try {
       const picture = await this.#make(original, variant, turn)
       if (picture === undefined) return undefined
-      const isStored = await this.#store(original, variant, toStoredVariant(picture))
+      const isStored = await this.#core.variants.store(original, keyOf(variant), toStoredVariant(picture))
       this.counts.made++
       if (!isStored) this.#recordFailure(idOf(original, variant), undefined)
       return { ...picture, isNew: true }
@@ -143,21 +126,6 @@ export class VariantMaker {
     })
   }
 
-  async #store(
-    { shard, photo: { name, version } }: Original,
-    variant: Size,
-    picture: Picture,
-  ): Promise<boolean> {
-    const { health, isUp } = this.#context
-    const address = { name, version, key: keyOf(variant) }
-    const writes = shard.nodes
-      .filter(isUp)
-      .map((node) =>
-        queryNode(health, node, () => this.#stored.put(node, address, picture)).catch(ignoreNodeError),
-      )
-    return (await Promise.all(writes)).includes(true)
-  }
-
   #recordFailure(id: string, error: Error | undefined): void {
     if (this.#failures.size >= failuresMax) this.#failures.clear()
     this.#failures.set(id, { error, atMs: performance.now() })
@@ -166,10 +134,4 @@ export class VariantMaker {
 
 function idOf({ shard, photo }: Original, variant: Size): string {
   return `${shard.id} ${photo.etag} ${keyOf(variant)} ${photo.name}`
-}
-
-/** A variant can be regenerated, so no node is required to have it or to store it. */
-function ignoreNodeError(error: unknown): undefined {
-  if (codeOf(error) === undefined) throw error
-  return undefined
 }

@@ -1,5 +1,5 @@
 import type { MetricsRegistry } from '@backpack/http-server'
-import type { ClusterCondition } from '../../core/alarms/judge-cluster.js'
+import type { ClusterCondition } from '../../core/index.js'
 
 export function setAlarms(
   registry: MetricsRegistry,

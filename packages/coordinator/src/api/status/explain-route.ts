@@ -3,17 +3,15 @@ import { problemsOf } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Server } from 'node:http'
 import * as z from 'zod'
-import { weighShards } from '../../core/placement/choose-shard.js'
-import { explainChoice } from '../../core/placement/explain-choice.js'
-import type { CoordinatorContext } from '../../core/context.js'
+import { type Core } from '../../core/index.js'
 
 /** The default size of the upload. */
 const photoBytes = 64 * 1024
 const copiesMax = 100
 
-export function registerExplainRoute(app: FastifyInstance<Server>, context: CoordinatorContext): void {
+export function registerExplainRoute(app: FastifyInstance<Server>, core: Core): void {
   const querySchema = z.strictObject({
-    size: z.coerce.number().int().min(1).max(context.limits.blobBytesMax).default(photoBytes),
+    size: z.coerce.number().int().min(1).max(core.limits.blobBytesMax).default(photoBytes),
     copies: z.coerce.number().int().min(1).max(copiesMax).optional(),
   })
   app.get('/-/explain', async (request, reply) => {
@@ -22,7 +20,6 @@ export function registerExplainRoute(app: FastifyInstance<Server>, context: Coor
       return reply
         .code(400)
         .send({ error: problemsOf(parsed.error, 'query').join('; '), code: 'BAD_REQUEST' })
-    const { size: sizeBytes, copies = context.copies } = parsed.data
-    return explainChoice(weighShards(context, { copies, sizeBytes, tried: new Set() }), { sizeBytes })
+    return core.status.explain(parsed.data.size, parsed.data.copies)
   })
 }

@@ -1,20 +1,16 @@
 // The metrics of a coordinator. Events are counted where they happen.
 import { MetricsRegistry } from '@backpack/http-server'
 import { setAlarms } from './alarm-metrics.js'
-import { sizesOf } from '../../core/cluster-stats.js'
-import { measurementsOf } from '../../core/placement/measurements-of.js'
-import type { CoordinatorContext } from '../../core/context.js'
-import { isRated, scoreShards } from '../../core/placement/score-shards.js'
+import { type Core } from '../../core/index.js'
 
-/** The weights of the shards are shown for an upload of this size. */
-const photoBytes = 64 * 1024
+type Figures = ReturnType<Core['status']['figures']>
 
 export class CoordinatorMetrics {
   readonly #registry = new MetricsRegistry('backpack_coordinator_')
-  readonly #context: CoordinatorContext
+  readonly #core: Core
 
-  constructor(context: CoordinatorContext) {
-    this.#context = context
+  constructor(core: Core) {
+    this.#core = core
   }
 
   get contentType(): string {
@@ -22,24 +18,25 @@ export class CoordinatorMetrics {
   }
 
   async render(): Promise<string> {
-    this.#registry.setRequests(this.#context.served.answers)
-    this.#setOwn()
-    this.#setCluster()
-    this.#setChoice()
+    this.#registry.setRequests(this.#core.served.answers)
+    const figures = this.#core.status.figures()
+    this.#setOwn(figures)
+    this.#setCluster(figures)
+    this.#setChoice(figures)
     await this.#setQueue()
-    setAlarms(this.#registry, await this.#context.alarms.look())
+    setAlarms(this.#registry, await this.#core.status.alarms.look())
     return this.#registry.render()
   }
 
-  #setOwn(): void {
-    const { uploads, receiver, served } = this.#context
+  #setOwn({ uploads, bodyMemoryBytes, spoolFiles }: Figures): void {
+    const { served } = this.#core
     this.#registry.set('connections', 'Open connections', served.connections)
     this.#registry.total(
       'connections_refused',
       'Connections refused since the start',
       served.connectionsRefused,
     )
-    this.#registry.set('uploads_under_way', 'Uploads under way', uploads.underWay)
+    this.#registry.set('uploads_under_way', 'Uploads under way', uploads.inFlight)
     this.#registry.total('files_uploaded', 'Uploads taken since the start', uploads.uploaded)
     this.#registry.total('files_read', 'Photos sent since the start', served.filesRead)
     this.#registry.total(
@@ -67,32 +64,27 @@ export class CoordinatorMetrics {
       'Copies that uploads left to the queue since the start',
       uploads.queuedCopies,
     )
-    this.#registry.set('body_memory_bytes', 'Memory held by bodies under way', receiver.memoryBytes)
-    this.#registry.set('spool_files', 'Bodies under way in spool files', receiver.spoolFiles)
+    this.#registry.set('body_memory_bytes', 'Memory held by bodies under way', bodyMemoryBytes)
+    this.#registry.set('spool_files', 'Bodies under way in spool files', spoolFiles)
   }
 
-  #setCluster(): void {
-    const { watch, isUp, inFlight } = this.#context
-    const { snapshot } = watch
-    const { totalBytes, usedBytes, shards, writableShards } = sizesOf(snapshot)
-    const nodes = [...snapshot.servers.values()]
+  #setCluster({ sizes, nodes, inFlightBytesByShard }: Figures): void {
+    const { totalBytes, usedBytes, shards, writableShards } = sizes
+    const { problems } = this.#core.snapshot()
     this.#registry.set('shards', 'Shards', shards)
     this.#registry.set('writable_shards', 'Shards that take uploads', writableShards)
     this.#registry.set('capacity_bytes', 'Capacity of all shards', totalBytes)
     this.#registry.set('used_bytes', 'Used bytes of all shards', usedBytes)
     this.#registry.set('nodes', 'Store nodes', nodes.length)
-    this.#registry.set('nodes_up', 'Store nodes that answer', nodes.filter(isUp).length)
-    this.#registry.set('model_problems', 'Parts of the model that cannot be used', snapshot.problems.length)
+    this.#registry.set('nodes_up', 'Store nodes that answer', nodes.filter(({ isUp }) => isUp).length)
+    this.#registry.set('model_problems', 'Parts of the model that cannot be used', problems.length)
     const perShard = this.#registry.labelled('in_flight_bytes', 'Bytes on their way to a shard', 'shard')
     perShard.reset()
-    for (const [shard, bytes] of inFlight.bytesByShard) perShard.set({ shard }, bytes)
+    for (const [shard, bytes] of inFlightBytesByShard) perShard.set({ shard }, bytes)
   }
 
-  #setChoice(): void {
-    const { watch, writes } = this.#context
-    const { snapshot } = watch
-    const measurements = measurementsOf(this.#context)
-    const pains = this.#registry.labelled(
+  #setChoice({ nodes, shardWeights }: Figures): void {
+    const latencies = this.#registry.labelled(
       'node_write_us_per_byte',
       'Microseconds per byte of recent uploads',
       'node',
@@ -107,12 +99,11 @@ export class CoordinatorMetrics {
       'How far the clock of the coordinator is ahead of that of a node',
       'node',
     )
-    for (const gauge of [pains, failures, clocks]) gauge.reset()
-    for (const node of snapshot.servers.keys()) {
-      const { write, figures } = measurements.node(node)
-      if (figures?.clockAheadMs !== undefined) clocks.set({ node }, figures.clockAheadMs / 1000)
-      if (write !== undefined) pains.set({ node }, write.usPerByte)
-      failures.inc({ node }, writes.failuresOf(node))
+    for (const gauge of [latencies, failures, clocks]) gauge.reset()
+    for (const { id: node, clockAheadMs, writeUsPerByte, writeFailures } of nodes) {
+      if (clockAheadMs !== undefined) clocks.set({ node }, clockAheadMs / 1000)
+      if (writeUsPerByte !== undefined) latencies.set({ node }, writeUsPerByte)
+      failures.inc({ node }, writeFailures)
     }
     const weights = this.#registry.labelled(
       'shard_weight',
@@ -120,13 +111,11 @@ export class CoordinatorMetrics {
       'shard',
     )
     weights.reset()
-    for (const score of scoreShards(snapshot, measurements, photoBytes)) {
-      weights.set({ shard: score.shard.id }, isRated(score) ? score.weight : 0)
-    }
+    for (const { id, weight } of shardWeights) weights.set({ shard: id }, weight)
   }
 
   async #setQueue(): Promise<void> {
-    const figures = await this.#context.queue.figures()
+    const figures = await this.#core.status.queueFigures()
     this.#registry.set('queue_servers_up', 'Servers of the queue that answer', figures?.serversUp ?? 0)
     if (figures === undefined) return
     const tasks = this.#registry.labelled('queue_tasks', 'Tasks in the queue, by state', 'state')

@@ -3,14 +3,11 @@ import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/c
 import { plainRights } from '../auth/plain-access.js'
 import { bucketOfPath } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
-import type { CoordinatorContext } from '../../core/context.js'
+import type { Core } from '../../core/index.js'
 
-export async function parkedTasksFor(
-  request: IncomingMessage,
-  { watch, queue, limits }: Pick<CoordinatorContext, 'watch' | 'queue' | 'limits'>,
-): Promise<ParkedTask[]> {
-  const parked = await queue.queue.parked(limits.parkedListedMax)
-  const { snapshot } = watch
+export async function parkedTasksFor(request: IncomingMessage, core: Core): Promise<ParkedTask[]> {
+  const parked = await core.status.queue.parked(core.limits.parkedListedMax)
+  const snapshot = core.snapshot()
   const { shards, buckets, adminAccess } = snapshot
   const guarded = [...shards.values(), ...buckets.values()].some(({ access }) => access !== 'open')
   const mayDo = plainRights(request)

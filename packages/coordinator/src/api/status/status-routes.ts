@@ -1,9 +1,19 @@
-// Serves /stats and the routes below /-/ for one listener. They need fastify and prom-client, which load with this file.
-import type { IncomingMessage, ServerResponse } from 'node:http'
+// What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/. fastify and prom-client
+// load with this file.
+import { makeApp } from '@backpack/http-server'
+import { errorResponseOf, uncached } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
+import { checkPlainAccess } from '../auth/plain-access.js'
+import { withoutSignature } from '../common/without-signature.js'
+import type { FastifyInstance } from 'fastify'
+import { type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import * as z from 'zod'
+import { readClusterPage } from './cluster-page.js'
+import { registerExplainRoute } from './explain-route.js'
 import { CoordinatorMetrics } from './metrics.js'
-import { buildApp } from './own-routes.js'
-import type { CoordinatorContext } from '../../core/context.js'
+import { parkedTasksFor } from './parked-tasks.js'
 import { hasAdminKey } from '../auth/admin-key.js'
+import { type Core } from '../../core/index.js'
 
 export interface StatusRoutes {
   /** The caller has checked who may read them. */
@@ -17,27 +27,122 @@ export interface StatusOptions {
   readonly moreMetrics?: () => Promise<string>
 }
 
-export async function openStatusRoutes(
-  context: CoordinatorContext,
-  { draining, moreMetrics }: StatusOptions,
-): Promise<StatusRoutes> {
-  const { watch, served } = context
-  const own = new CoordinatorMetrics(context)
-  const app = buildApp({
-    ...context,
-    draining,
-    metrics: {
-      contentType: own.contentType,
-      render: async () => (await own.render()) + ((await moreMetrics?.()) ?? ''),
-    },
-    hasRequiredKey: (request) => watch.snapshot.requiresKeys && hasAdminKey(watch.snapshot, request),
-  })
+/** More than 1.6 KB for each id. One with the longest usual name has 1.2 KB. */
+const retryBytesMax = 16 * 1024 * 1024
+const retrySchema = z.strictObject({ ids: z.array(z.string().min(1)).max(10_000).optional() })
+
+export async function openStatusRoutes(core: Core, options: StatusOptions): Promise<StatusRoutes> {
+  const app = buildApp(core, options)
   await app.ready()
   return {
     serve(request, response) {
-      response.once('close', () => served.answers.add(request.method ?? '', response.statusCode))
+      response.once('close', () => core.served.answers.add(request.method ?? '', response.statusCode))
       app.routing(request, response)
     },
     close: () => app.close(),
   }
+}
+
+/** Its router never sees the name of a photo. */
+export function buildApp(core: Core, options: StatusOptions): FastifyInstance<Server> {
+  const { log } = core
+  const app = makeApp({ exposeHeadRoutes: true })
+  app.setErrorHandler((error: Error & { statusCode?: number }, request, reply) => {
+    const own = errorResponseOf(error)
+    // Errors of fastify itself, such as for an invalid JSON body, have a status but no code of ours.
+    const { status, code, headers } =
+      own.code === 'INTERNAL' && (error.statusCode ?? 500) < 500
+        ? { status: error.statusCode as number, code: 'BAD_REQUEST', headers: {} }
+        : own
+    if (status >= 500)
+      log.error(
+        { err: error, method: request.method, target: withoutSignature(request.url ?? '') },
+        'request failed',
+      )
+    return reply
+      .code(status)
+      .headers(headers)
+      .send({ error: status < 500 ? error.message : own.error, code })
+  })
+  app.setNotFoundHandler((_request, reply) => {
+    return reply.code(404).send({ error: 'There is nothing at this reserved target', code: 'NOT_FOUND' })
+  })
+  registerRoutes(app, core, options)
+  return app
+}
+
+function registerRoutes(
+  app: FastifyInstance<Server>,
+  core: Core,
+  { draining, moreMetrics }: StatusOptions,
+): void {
+  const { status } = core
+  const metrics = new CoordinatorMetrics(core)
+  /** Whether the server requires keys, and the request has that of an administrator. */
+  const hasRequiredKey = (request: IncomingMessage) =>
+    core.snapshot().requiresKeys && hasAdminKey(core.snapshot(), request)
+  const startedAtMs = performance.now()
+
+  // If there is an admin ACL, only administrators may change anything.
+  app.addHook('onRequest', (request, _reply, done) => {
+    const reads = request.method === 'GET' || request.method === 'HEAD'
+    if (!reads && !hasRequiredKey(request.raw))
+      checkPlainAccess(core.snapshot().adminAccess, request.raw, 'admin')
+    done()
+  })
+
+  app.get('/stats', () => status.statsOf2013(startedAtMs))
+
+  app.get('/-/live', () => ({ live: true }))
+
+  app.get('/-/ready', async ({ raw }, reply) => {
+    const reasons = await whyNotReady(core, draining())
+    if (reasons.length > 0) reply.code(503).header('Retry-After', '1')
+    const ready = reasons.length === 0
+    if (core.snapshot().requiresKeys && !hasRequiredKey(raw)) return reply.send({ ready })
+    return reply.send({ ready, reasons, alarms: status.alarms.codes })
+  })
+
+  registerExplainRoute(app, core)
+
+  app.get('/-/cluster', () => status.describe())
+
+  app.get('/-/ui', async (_request, reply) => {
+    const page = await readClusterPage()
+    if (page === undefined)
+      return reply.code(404).send({ error: 'The page is not installed', code: 'NOT_FOUND' })
+    return reply.headers(page.headers).send(page.html)
+  })
+
+  app.get('/-/metrics', async (_request, reply) => {
+    reply.header('Content-Type', metrics.contentType)
+    return reply.send((await metrics.render()) + ((await moreMetrics?.()) ?? ''))
+  })
+
+  app.get('/-/queue/parked', async ({ raw }, reply) => {
+    reply.header('Cache-Control', uncached)
+    const parked = hasRequiredKey(raw)
+      ? await status.queue.parked(core.limits.parkedListedMax)
+      : await parkedTasksFor(raw, core)
+    return reply.send({ parked })
+  })
+
+  app.post('/-/queue/retry', { bodyLimit: retryBytesMax }, async (request, reply) => {
+    const parsed = retrySchema.safeParse(request.body ?? {})
+    if (!parsed.success)
+      return reply.code(400).send({ error: problemsOf(parsed.error, 'body').join('; '), code: 'BAD_REQUEST' })
+    return { retried: await status.queue.retry(parsed.data.ids) }
+  })
+}
+
+/** Without a queue the coordinator is not ready, but uploads still work where all nodes respond. */
+async function whyNotReady(core: Core, isDraining: boolean): Promise<string[]> {
+  const reasons: string[] = []
+  if (isDraining) reasons.push('the coordinator is stopping')
+  if (core.snapshot().shards.size === 0) reasons.push('the model has no shards')
+  const figures = await core.status.queueFigures()
+  if (figures === undefined || figures.serversUp === 0) reasons.push('no queue server answers')
+  else if (figures.serversTaking === 0)
+    reasons.push('no queue server takes tasks: they are full, cannot save to their disk, or are replicas')
+  return reasons
 }

@@ -11,6 +11,7 @@ import type { GatewayContext } from '../gateway-context.js'
 import { senderOf } from '../sender-of.js'
 import { isSmallList } from './is-small-list.js'
 import { parseJson, readBody, textOf } from './read-body.js'
+import type { Core } from '../../../core/index.js'
 
 const keysMax = 10_000
 /** Enough for `keysMax` keys of the greatest length, with some escapes. */
@@ -23,7 +24,7 @@ const reasonsLoggedMax = 3
 const bodySchema = z.object({ keys: z.array(z.string()).min(1).max(keysMax) })
 
 export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
-  const inFlight = new FairShares({ max: requestsMax, spareRatio: context.limits.spareRatio })
+  const inFlight = new FairShares({ max: requestsMax, spareRatio: context.core.limits.spareRatio })
   app.route({
     method: ['POST', 'PUT'],
     url: '/bulk_delete',
@@ -44,7 +45,7 @@ export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, context, 
         const exchange = { request: request.raw, response: reply.raw }
         const keys = parseKeys(await readBody(context, exchange, bodyBytesMax))
         request.raw.socket.setTimeout(0)
-        return await deleteAll(context, shard, { keys, gone: disconnectSignal(reply) })
+        return await deleteAll(context.core, shard, { keys, gone: disconnectSignal(reply) })
       } finally {
         inFlight.give(client)
       }
@@ -63,7 +64,7 @@ function parseKeys(body: Buffer): ReadonlySet<string> {
 
 /** Returns the keys that were not deleted, with reasons. */
 async function deleteAll(
-  context: GatewayContext,
+  core: Core,
   { id: shardId }: Shard,
   { keys, gone }: { keys: ReadonlySet<string>; gone: AbortSignal },
 ): Promise<Record<string, string>> {
@@ -74,8 +75,8 @@ async function deleteAll(
     for (const name of waiting) {
       if (gone.aborted) return
       try {
-        const version = await context.delete({ shardId, name })
-        if (version === undefined) failed.set(name, 'There is no blob of this key')
+        const { outcome } = await core.shard(shardId).delete(name)
+        if (outcome !== 'deleted') failed.set(name, 'There is no blob of this key')
       } catch (error) {
         const response = gatewayErrorResponseOf(error)
         if (response.status >= 500) failures.push(error)
@@ -84,12 +85,12 @@ async function deleteAll(
     }
   }
   await Promise.all(Array.from({ length: deleteConcurrency }, deleteOne))
-  if (failures.length > 0) logFailures(context, failures, { shard: shardId, keys: keys.size })
+  if (failures.length > 0) logFailures(core, failures, { shard: shardId, keys: keys.size })
   return Object.fromEntries(failed)
 }
 
 /** Logs one line for the whole list. An unexpected error takes precedence over known ones. */
-function logFailures({ log }: GatewayContext, failures: readonly unknown[], list: object): void {
+function logFailures({ log }: Core, failures: readonly unknown[], list: object): void {
   const first = failures.find((failure) => !isExpected(failure)) ?? failures[0]
   const reasons = [...new Set(failures.map((failure) => gatewayErrorResponseOf(failure).error))]
   logFailure(

@@ -3,6 +3,7 @@ import type { FastifyPluginCallback } from 'fastify'
 import { hostname } from 'node:os'
 import { describeConfig } from '../config/gateway-config.js'
 import type { GatewayContext } from '../gateway-context.js'
+import { packageVersion } from '../../../package-version.js'
 
 export const proxyStat: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   const startedAtMs = Date.now()
@@ -19,22 +20,19 @@ export const proxyStat: FastifyPluginCallback<GatewayContext> = (app, context, d
   done()
 }
 
-function describeGateway(
-  { version, snapshot, config, liveConfig, statsAskedAtMs }: GatewayContext,
-  startedAtMs: number,
-): object {
+function describeGateway({ core, config, liveConfig }: GatewayContext, startedAtMs: number): object {
   const current = config()
   const nowMs = Date.now()
   return {
     ...timeOf('StartTime', startedAtMs),
-    ...timeOf('StatTime', statsAskedAtMs()),
+    ...timeOf('StatTime', core.status.nodesPolledAtMs),
     ...timeOf('ConfigTime', liveConfig.checkedAtMs),
     ...timeOf('CurrentTime', nowMs),
-    BucketNum: snapshot().shards.size,
+    BucketNum: core.snapshot().shards.size,
     Hostname: hostname(),
     ConfigUpdateInterval: current.bucketUpdateIntervalMs / 1000,
     StatUpdateInterval: current.statUpdateIntervalMs / 1000,
-    Version: version,
+    Version: packageVersion(),
     ProxyConfig: describeConfig(current),
   }
 }

@@ -1,4 +1,5 @@
 // Reads a whole body into memory. It has a size limit and the minimum speed of an upload.
+import { buffer } from 'node:stream/consumers'
 import { announcedBytes, ClusterError } from '@backpack/protocol'
 import { decodeText } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -25,7 +26,13 @@ export async function readBody(
     )
   }
   if (headers.expect !== undefined) response.writeContinue()
-  return context.receive({ request, sizeBytes, sender: senderOf(context, request) })
+  const received = await context.core.receiver.receiveRequest(request, sizeBytes, senderOf(context, request))
+  try {
+    const { body } = received
+    return Buffer.isBuffer(body) ? body : await buffer(body())
+  } finally {
+    received.release()
+  }
 }
 
 /** Throws REQUEST_INVALID if the body is not text. */

@@ -4,17 +4,18 @@ import { ClusterError, showAddress } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
 import type { GatewayContext } from '../gateway-context.js'
 import { groupOf } from '../read/lookup-result.js'
+import type { Core } from '../../../core/index.js'
 
 const queryConcurrency = 16
 
-export const stat: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
+export const stat: FastifyPluginCallback<GatewayContext> = (app, { core }, done) => {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/stat',
     config: { access: 'admin' },
     handler: async ({ target }) => {
-      const shards = chosenShards(context, target.rest)
-      const stats = await queryAll(context, [...new Set(shards.flatMap(({ nodes }) => nodes))])
+      const shards = chosenShards(core, target.rest)
+      const stats = await queryAll(core, [...new Set(shards.flatMap(({ nodes }) => nodes))])
       const buckets = shards.map((shard) => [shard.id, describeBucket(shard, stats)] as const)
       return { Buckets: Object.fromEntries(buckets), StatTime: new Date().toISOString() }
     },
@@ -23,7 +24,7 @@ export const stat: FastifyPluginCallback<GatewayContext> = (app, context, done) 
 }
 
 /** Accepts `b1,b2`, with or without brackets. An empty string means all buckets. Throws SHARD_UNKNOWN. */
-function chosenShards({ snapshot }: GatewayContext, rest: string): Shard[] {
+function chosenShards({ snapshot }: Core, rest: string): Shard[] {
   const { shards } = snapshot()
   const ids = rest
     .replace(/^\[(.*)\]\/?$/, '$1')
@@ -40,16 +41,13 @@ function chosenShards({ snapshot }: GatewayContext, rest: string): Shard[] {
 }
 
 /** The statistics of each node, or why it did not respond. */
-async function queryAll(
-  context: GatewayContext,
-  nodes: readonly ServerNode[],
-): Promise<Map<string, unknown>> {
+async function queryAll(core: Core, nodes: readonly ServerNode[]): Promise<Map<string, unknown>> {
   const responses = new Map<string, unknown>()
   const waiting = nodes.values()
   const queryRemaining = async () => {
     for (const node of waiting) {
       try {
-        responses.set(node.id, await context.statsAt(node))
+        responses.set(node.id, await core.replicas.stats(node))
       } catch (error) {
         responses.set(node.id, { error: (error as Error).message })
       }

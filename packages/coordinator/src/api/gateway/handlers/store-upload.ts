@@ -14,12 +14,13 @@ import {
 import { expectsContinue } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
-import type { GatewayContext, StoredUpload } from '../gateway-context.js'
+import type { GatewayContext } from '../gateway-context.js'
 import { isSignedByUser } from '../../auth/check-access.js'
 import { firstOf } from '../../auth/read-credentials.js'
 import { refuse } from '../refuse.js'
 import { senderOf } from '../sender-of.js'
 import { lookupResultOf } from '../read/lookup-result.js'
+import type { PutReceipt } from '../../../core/index.js'
 
 export interface UploadPlace {
   readonly key: string
@@ -43,20 +44,22 @@ export async function storeUpload(
   const copies = copiesWanted(headers)
   const details = metadataOfUpload(isForm(raw) ? fileHeaders(headers) : headers)
   const choice = recordChoice(headers)
-  let stored: StoredUpload
+  const { core } = context
+  const sender = senderOf(context, raw)
+  let stored: PutReceipt
   try {
-    stored = await context.put({
+    stored = await core.put({
       name: key,
       shardId,
       mayUse,
-      request: raw,
-      sizeBytes,
-      sender: senderOf(context, raw),
+      client: sender.client,
+      announcedBytes: sizeBytes,
       contentType: headers['content-type'],
       details,
       copies,
-      beforeBody: () => {
+      receive: (onArriving) => {
         if (expectsContinue(raw)) reply.raw.writeContinue()
+        return core.receiver.receiveRequest(raw, sizeBytes, { ...sender, mayBeEmpty: true, onArriving })
       },
       onChoice: choice.onChoice,
     })
@@ -75,7 +78,7 @@ export async function storeUpload(
   })
   const blob = { ...details, version, etag, sizeBytes: stored.sizeBytes }
   const findings = nodes.map((node) => ({ node, blob }))
-  const access = context.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
+  const access = core.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
   const showsAddresses = isSignedByUser(access, request.credentials)
   const found = lookupResultOf(key, findings, { showsAddresses })
   return reply.send({ bucket: stored.shardId, key, reply: found, image: stored.image, ...choice.fields() })

@@ -15,7 +15,7 @@ export const updateLocalConfig: FastifyPluginCallback<GatewayContext> = (app, co
       const value = parseJson(textOf(await readBody(context, exchange, configBytesMax)))
       const { heldMs, fileReadInMs, ignored } = await context.liveConfig.replace(value)
       const { user } = request.credentials
-      context.log.warn({ user, heldMs, ignored }, 'the configuration was replaced over HTTP')
+      context.core.log.warn({ user, heldMs, ignored }, 'the configuration was replaced over HTTP')
       const sooner = heldMs > 0 ? '' : ', or as soon as it changes'
       const lines = [
         `The configuration is in use, until the file has its say again: in ${fileReadInMs / 1000} s${sooner}`,

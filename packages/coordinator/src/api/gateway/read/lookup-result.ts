@@ -1,15 +1,17 @@
 // Backrunner's LookupResult: what each node of a shard reports about one blob. Pure functions.
-import { type BlobHeaders, pathOfName, showAddress } from '@backpack/protocol'
+import { type BlobHeaders, pathOfName, showAddress, msOfVersion } from '@backpack/protocol'
 import { type ServerNode } from '@backpack/cluster-model'
 import type { NodeBlob } from '@backpack/store-client'
 import { hash } from 'node:crypto'
+import type { ReplicaState } from '../../../core/index.js'
 
-/** A node's response, or why there was none. */
-export type NodeFinding = { readonly node: ServerNode } & (
-  | { readonly blob: Pick<NodeBlob, 'version' | 'etag' | 'sizeBytes' | 'headers' | 'expiresAtMs'> }
-  | { readonly absent: 'missing' | 'deleted' }
-  | { readonly away: string }
-)
+/** After an upload, less is known about the blob than after a lookup. */
+type NodeFinding =
+  | ReplicaState
+  | {
+      readonly node: ServerNode
+      readonly blob: Pick<NodeBlob, 'version' | 'etag' | 'sizeBytes' | 'headers' | 'expiresAtMs'>
+    }
 
 /** An error in the form of Elliptics: a negative errno and a sentence. */
 export interface LookupError {
@@ -74,7 +76,7 @@ export function lookupResultOf(
       filename: blob === undefined ? '' : pathOfName(key),
       size: blob?.sizeBytes ?? 0,
       'offset-within-data-file': 0,
-      mtime: blob === undefined ? null : timeOf(blob.version),
+      mtime: blob === undefined ? null : new Date(msOfVersion(blob.version)).toISOString(),
       ...(blob?.headers && { headers: blob.headers }),
       ...(blob?.expiresAtMs !== undefined && { expires: new Date(blob.expiresAtMs).toISOString() }),
       server: showsAddresses ? showAddress(node) : '',
@@ -95,11 +97,6 @@ export function groupOf(nodeId: string): number | string {
 
 function checksumOf(etag: string): string {
   return /-([0-9a-f]{8})"$/.exec(etag)?.[1] ?? ''
-}
-
-/** The upper 48 bits of a version are milliseconds since 1970. */
-function timeOf(version: string): string {
-  return new Date(Number.parseInt(version.slice(0, 12), 16)).toISOString()
 }
 
 function errorOf(finding: NodeFinding, showsAddresses: boolean): LookupError | null {

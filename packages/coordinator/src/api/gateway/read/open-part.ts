@@ -3,8 +3,8 @@ import { pathOfName, type ByteRange, parseContentRange, formatRange } from '@bac
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import { drain, type ReadEnd, unwantedResponse } from '@backpack/store-client'
-import type { GatewayContext } from '../gateway-context.js'
 import type { BlobRead } from './blob-read.js'
+import type { Core } from '../../../core/index.js'
 
 export interface PartOrder {
   readonly range: ByteRange
@@ -22,14 +22,14 @@ export interface PartBody {
 
 /** Undefined if no node has this version any more. Throws NODES_AWAY. */
 export async function openPart(
-  context: GatewayContext,
+  core: Core,
   read: BlobRead,
   { range, etag, sizeBytes }: PartOrder,
 ): Promise<PartBody | undefined> {
   let part: PartBody | undefined
-  await context.readFromNodes(read, async (node): Promise<ReadEnd> => {
+  await core.replicas.forward(read, async (node, stores): Promise<ReadEnd> => {
     try {
-      const reply = await context.reads.ask(node, {
+      const reply = await stores.ask(node, {
         method: 'GET',
         path: pathOfName(read.name),
         headers: { range: formatRange(range), 'if-match': etag },

@@ -1,14 +1,8 @@
 // Sends a HEAD request to the first node that has a blob, with the client's conditions. Keeps the node's headers unchanged.
 import { pathOfName, type PhotoCaching, photoCachingOf } from '@backpack/protocol'
-import {
-  drain,
-  headersToPassOn,
-  type ReadEnd,
-  type StoreNode,
-  unwantedResponse,
-} from '@backpack/store-client'
-import type { GatewayContext } from '../gateway-context.js'
-import { type BlobRead, errorResponseOfRead } from './blob-read.js'
+import { drain, headersToPassOn, type ReadEnd, unwantedResponse } from '@backpack/store-client'
+import { type BlobRead, errorResponseOfRead, type NodePlace } from './blob-read.js'
+import type { Core } from '../../../core/index.js'
 
 export interface BlobHead {
   /** 200 or 304. */
@@ -20,16 +14,16 @@ export interface BlobHead {
   readonly etag: string
   readonly sizeBytes: number
   /** The node that responded. */
-  readonly node: StoreNode
+  readonly place: NodePlace
 }
 
 /** Throws like serveRead(). */
-export async function requestHead(context: GatewayContext, read: BlobRead): Promise<BlobHead> {
+export async function requestHead(core: Core, read: BlobRead): Promise<BlobHead> {
   let head: BlobHead | undefined
-  const result = await context.readFromNodes(read, async (node): Promise<ReadEnd> => {
+  const result = await core.replicas.forward(read, async (node, stores): Promise<ReadEnd> => {
     try {
       const path = pathOfName(read.name)
-      const response = await context.reads.ask(node, { method: 'HEAD', path, headers: read.conditions })
+      const response = await stores.ask(node, { method: 'HEAD', path, headers: read.conditions })
       await drain(response)
       const { status, headers } = response
       const unwanted = unwantedResponse(status)
@@ -41,13 +35,20 @@ export async function requestHead(context: GatewayContext, read: BlobRead): Prom
       if (status === 200 && (etag === '' || !Number.isSafeInteger(sizeBytes))) {
         return { outcome: 'failed', status, cause: new Error('The node does not answer as a store does') }
       }
-      head = { status, headers: passedOn, caching: photoCachingOf(headers), etag, sizeBytes, node }
+      head = {
+        status,
+        headers: passedOn,
+        caching: photoCachingOf(headers),
+        etag,
+        sizeBytes,
+        place: { stores, node, path },
+      }
       return { outcome: 'sent', whole: true }
     } catch (cause) {
       return { outcome: 'failed', status: undefined, cause }
     }
   })
   if (result.outcome === 'missing' || result.outcome === 'refused') throw errorResponseOfRead(result)
-  if (head === undefined) throw new Error('A node that was asked left nothing')
+  if (head === undefined) throw new Error('A node that was requested left nothing')
   return head
 }

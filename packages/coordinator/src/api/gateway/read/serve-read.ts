@@ -19,6 +19,7 @@ import type { GatewayTarget } from '../gateway-request.js'
 import { type BlobRead, errorResponseOfRead, shapeFor } from './blob-read.js'
 import { serveSeveral } from './serve-several.js'
 import { type RequestedSlice, rangeOfSlice, sliceOfQuery } from './slice.js'
+import type { Core } from '../../../core/index.js'
 
 export interface ReadOrder {
   readonly shard: Shard
@@ -31,21 +32,21 @@ export interface ReadOrder {
  * RANGE_INVALID, PRECONDITION_FAILED, NODE_REFUSED or NODES_AWAY.
  */
 export async function serveRead(
-  context: GatewayContext,
+  { core, config }: GatewayContext,
   { shard, name, query }: ReadOrder,
   { request, response }: { request: IncomingMessage; response: ServerResponse },
 ): Promise<void> {
   const method = request.method === 'HEAD' ? 'HEAD' : 'GET'
   const { range, ...conditions } = forwardedHeaders(request.headers)
-  const { contentTypes } = context.config()
+  const { contentTypes } = config()
   const lifetime = { version: firstOf(query, 'v'), maxAgeSeconds: shard.maxAgeSeconds }
   const read: BlobRead = { shard, name, method, conditions, contentTypes, lifetime }
   const slice = sliceOfQuery(query)
   try {
     // A HEAD ignores Range (RFC 9110, 14.2).
-    if (method === 'HEAD') await serveOne(context, read, { response })
-    else if (slice !== undefined) await serveSlice(context, read, { slice, response })
-    else await serveRanges(context, read, { asked: parseRanges(range), response })
+    if (method === 'HEAD') await serveOne(core, read, { response })
+    else if (slice !== undefined) await serveSlice(core, read, { slice, response })
+    else await serveRanges(core, read, { requested: parseRanges(range), response })
   } catch (error) {
     if (codeOf(error) !== 'NODES_AWAY' || detailOf(error, 'damaged') !== true) throw error
     throw new ClusterError('BLOB_MISSING', 'Every copy of the blob is damaged', { cause: error })
@@ -54,29 +55,28 @@ export async function serveRead(
 
 /** Ignores If-Range: a client that asks for a slice has no earlier part of the blob to compare. */
 function serveSlice(
-  context: GatewayContext,
+  core: Core,
   read: BlobRead,
   { slice, response }: { slice: RequestedSlice; response: ServerResponse },
 ): Promise<void> {
   const { 'if-range': _, ...conditions } = read.conditions
-  return serveOne(context, { ...read, conditions }, { range: rangeOfSlice(slice), slice, response })
+  return serveOne(core, { ...read, conditions }, { range: rangeOfSlice(slice), slice, response })
 }
 
 async function serveRanges(
-  context: GatewayContext,
+  core: Core,
   read: BlobRead,
-  { asked, response }: { asked: ReturnType<typeof parseRanges>; response: ServerResponse },
+  { requested, response }: { requested: ReturnType<typeof parseRanges>; response: ServerResponse },
 ): Promise<void> {
-  if (asked === undefined || (asked !== 'malformed' && asked.length > rangesMax)) {
-    return serveOne(context, read, { response })
+  if (requested === undefined || (requested !== 'malformed' && requested.length > rangesMax)) {
+    return serveOne(core, read, { response })
   }
   // A malformed Range counts as outside of the blob: the response is 416, as in Backrunner.
-  const ranges = asked === 'malformed' ? [] : asked
+  const ranges = requested === 'malformed' ? [] : requested
   const [first, second] = ranges
-  if (first !== undefined && second === undefined) return serveOne(context, read, { range: first, response })
-  const rest = await serveSeveral(context, read, { asked: ranges, response })
-  if (rest !== 'answered')
-    await serveOne(context, read, { range: rest === 'whole' ? undefined : rest, response })
+  if (first !== undefined && second === undefined) return serveOne(core, read, { range: first, response })
+  const rest = await serveSeveral(core, read, { requested: ranges, response })
+  if (rest !== 'served') await serveOne(core, read, { range: rest === 'whole' ? undefined : rest, response })
 }
 
 interface SingleResponse {
@@ -87,16 +87,15 @@ interface SingleResponse {
 }
 
 async function serveOne(
-  context: GatewayContext,
+  core: Core,
   read: BlobRead,
   { range, slice, response }: SingleResponse,
 ): Promise<void> {
   const { method, conditions, name, lifetime } = read
   const path = pathOfName(name)
-  const bufferBytesMax = context.limits.answerBufferBytesMax
+  const bufferBytesMax = core.limits.answerBufferBytesMax
   const headers = range === undefined ? conditions : { ...conditions, range: formatRange(range) }
-  const result = await context.readFromNodes(read, (node) => {
-    const stores = context.reads
+  const result = await core.replicas.forward(read, (node, stores) => {
     const shape = shapeFor(read, { stores, node, path }, slice)
     return proxyRead({ stores, node, method, path, headers, shape, bufferBytesMax, lifetime }, response)
   })

@@ -2,7 +2,6 @@
 // from the same version, so that one response never mixes two versions.
 import {
   ClusterError,
-  pathOfName,
   type RequestedRange,
   type ByteRange,
   resolveRanges,
@@ -10,39 +9,39 @@ import {
 } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ServerResponse } from 'node:http'
-import type { GatewayContext } from '../gateway-context.js'
 import { requestHead, type BlobHead } from './request-head.js'
 import { requestedType, type BlobRead, knownType, rangeInvalid } from './blob-read.js'
 import { frameMultipart, type MultipartFrame, newBoundary } from './multipart-body.js'
 import { closePart, openPart, type PartOrder, sendPart } from './open-part.js'
+import type { Core } from '../../../core/index.js'
 
 /** If the blob is overwritten this often during the request, the response is 503. */
 const startsMax = 3
 
-/** 'answered', or what the caller must send instead: the whole blob, or the only range that lies in it. */
-export type SeveralEnd = 'answered' | 'whole' | RequestedRange
+/** 'served', or what the caller must send instead: the whole blob, or the only range that lies in it. */
+export type SeveralEnd = 'served' | 'whole' | RequestedRange
 
 /** Throws like serveRead(), before anything is sent. */
 export async function serveSeveral(
-  context: GatewayContext,
+  core: Core,
   read: BlobRead,
-  { asked, response }: { asked: readonly RequestedRange[]; response: ServerResponse },
+  { requested, response }: { requested: readonly RequestedRange[]; response: ServerResponse },
 ): Promise<SeveralEnd> {
   for (let start = 0; start < startsMax; start++) {
-    const head = await requestHead(context, read)
-    if (response.destroyed) return 'answered'
+    const head = await requestHead(core, read)
+    if (response.destroyed) return 'served'
     if (head.status === 304) {
       response.writeHead(304, headersFor(response, read, head))
       response.end()
-      return 'answered'
+      return 'served'
     }
     if (!allowsRange(read.conditions['if-range'], head.etag)) return 'whole'
-    const ranges = resolveRanges(asked, head.sizeBytes)
+    const ranges = resolveRanges(requested, head.sizeBytes)
     if (ranges === 'whole') return 'whole'
     if (ranges === 'unsatisfiable') throw rangeInvalid(`bytes */${head.sizeBytes}`)
     const [first, second] = ranges
     if (first !== undefined && second === undefined) return first
-    if (await sendRanges(context, read, { head, ranges, response })) return 'answered'
+    if (await sendRanges(core, read, { head, ranges, response })) return 'served'
   }
   throw new ClusterError('NODES_AWAY', 'The blob changes while it is read')
 }
@@ -55,18 +54,16 @@ interface RangesOrder {
 
 /** False if no node has this version any more and nothing was sent. If that happens later, the connection is closed. */
 async function sendRanges(
-  context: GatewayContext,
+  core: Core,
   read: BlobRead,
   { head, ranges, response }: RangesOrder,
 ): Promise<boolean> {
   const { etag, sizeBytes, headers } = head
-  const contentType =
-    knownType(read, headers) ??
-    (await requestedType({ stores: context.reads, node: head.node, path: pathOfName(read.name) }, etag))
+  const contentType = knownType(read, headers) ?? (await requestedType(head.place, etag))
   const frame = frameMultipart(ranges, { sizeBytes, contentType, boundary: newBoundary() })
   for (const { range, head: partHead } of frame.parts) {
     const order: PartOrder = { etag, sizeBytes, range, response }
-    const body = await tryOpenPart(context, read, order)
+    const body = await tryOpenPart(core, read, order)
     if (response.destroyed) {
       // An unread body would keep its connection to the node busy.
       if (body !== undefined) await closePart(body)
@@ -87,12 +84,12 @@ async function sendRanges(
 }
 
 /** Once the response has begun, the client cannot be told that nodes are unreachable. */
-async function tryOpenPart(context: GatewayContext, read: BlobRead, order: PartOrder) {
+async function tryOpenPart(core: Core, read: BlobRead, order: PartOrder) {
   try {
-    return await openPart(context, read, order)
+    return await openPart(core, read, order)
   } catch (error) {
     if (!order.response.headersSent) throw error
-    context.log.warn({ err: error, shard: read.shard.id }, 'a read of several ranges ended early')
+    core.log.warn({ err: error, shard: read.shard.id }, 'a read of several ranges ended early')
     return undefined
   }
 }

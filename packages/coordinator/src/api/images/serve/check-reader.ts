@@ -5,15 +5,12 @@ import { checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
 import { readCredentials } from '../../auth/read-credentials.js'
 import { checkName, ClusterError } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
-import { bucketOf, storedNameOf } from '../../../core/bucket/bucket-scope.js'
-import type { CoordinatorContext } from '../../../core/context.js'
-import { shardToRead } from '../../../core/read/shard-to-read.js'
 import { readClaim, Signature } from '../../auth/sigv4.js'
 import { may } from '../../auth/bucket-rights.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
-import type { OriginalAddress } from '../../../core/variants.js'
 import { isGetObject, isVariantParameter } from './signed-operation.js'
+import { type Core, type OriginalAddress } from '../../../core/index.js'
 
 export interface ImageRequest extends ApiRequest {
   readonly raw: IncomingMessage
@@ -27,8 +24,8 @@ export interface Reading extends OriginalAddress {
 }
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
-export function checkReader(context: CoordinatorContext, request: ImageRequest, target: Target): Reading {
-  const { access, name, shardId } = addressOf(context, request, target)
+export function checkReader(core: Core, request: ImageRequest, target: Target): Reading {
+  const { access, name, shardId } = addressOf(core, request, target)
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
   const signable = [asSent, bare]
@@ -38,8 +35,7 @@ export function checkReader(context: CoordinatorContext, request: ImageRequest, 
     isS3Signed && shardId === undefined ? readClaim(request.headers, target, Date.now()) : undefined
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
   const isSameObject =
-    request.s3Target !== undefined ||
-    bucketOfHost(context.watch.snapshot, request.headers.get('host')) === undefined
+    request.s3Target !== undefined || bucketOfHost(core.snapshot(), request.headers.get('host')) === undefined
   if (claim && isSameObject && isGetObject(target)) {
     // A variant shows the whole photo, so none can be added to a signature for a range.
     const candidates = claim.signedHeaders.includes('range') ? [asSent] : signable
@@ -65,22 +61,22 @@ export function checkReader(context: CoordinatorContext, request: ImageRequest, 
 
 /** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
 function addressOf(
-  context: CoordinatorContext,
+  core: Core,
   { s3Target }: ImageRequest,
   { path, bucket, key }: Target,
 ): OriginalAddress & { access: ShardAccess } {
-  const isBucket = s3Target !== undefined || context.watch.snapshot.buckets.has(bucket)
+  const isBucket = s3Target !== undefined || core.snapshot().buckets.has(bucket)
   const [, shardId, name = ''] = isBucket
     ? []
     : (/^\/([^/:]+):(.*)$/s.exec(path) ?? /^\/get\/([^/]+)\/(.*)$/s.exec(path) ?? [])
   if (shardId === undefined) {
     if (key === '')
       throw new ClusterError('BLOB_MISSING', 'The address of a photo is /<bucket>/<name> or /<shard>:<name>')
-    const scope = { context, bucketName: bucket }
-    return { access: bucketOf(scope).access, name: storedNameOf(scope, key) }
+    const photos = core.bucket(bucket)
+    return { access: photos.model().access, name: photos.storedName(key) }
   }
   checkName(name)
-  const shard = shardToRead(context, shardId)
+  const shard = core.shard(shardId).model()
   if (shard === undefined)
     throw new ClusterError('BLOB_MISSING', `There is no shard ${JSON.stringify(shardId)}`)
   return { access: shard.access, name, shardId }

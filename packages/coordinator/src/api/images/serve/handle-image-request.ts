@@ -8,17 +8,16 @@ import {
   uncached,
 } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
-import type { CoordinatorContext } from '../../../core/context.js'
 import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import type { ImageContext } from '../image-context.js'
-import { findOriginal } from '../../../core/variants.js'
 import { accepts, type Size } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type Answering, originalResponse, variantResponse } from './image-responses.js'
 import { requestedVariant } from './requested-variant.js'
+import type { Core } from '../../../core/index.js'
 
 /** The original may be replaced while its variant is being generated. */
 const triesMax = 3
@@ -31,25 +30,24 @@ const codesOfStatus: Readonly<Record<number, string>> = {
 
 /** Never rejects. The caller reads a stream in the response to its end, or destroys it. */
 export async function handleImageRequest(
-  context: CoordinatorContext,
+  core: Core,
   images: ImageContext,
   request: ImageRequest,
 ): Promise<ApiResponse> {
   const { method } = request
   let target: Target | undefined
-  const rulesOf = () => context.watch.snapshot.buckets.get(target?.bucket ?? '')?.cors ?? []
+  const rulesOf = () => core.snapshot().buckets.get(target?.bucket ?? '')?.cors ?? []
   let response: ApiResponse
   try {
     target = request.s3Target ?? parseTarget(request.target)
     if (method === 'OPTIONS') response = preflightResponse(rulesOf(), request.headers)
-    else if (method === 'GET' || method === 'HEAD')
-      response = await read(context, images, { request, target })
+    else if (method === 'GET' || method === 'HEAD') response = await read(core, images, { request, target })
     else throw new ApiError('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
   } catch (error) {
     response = refusal(error, request)
     // The query is left out: it may have a signature.
     if (response.status >= 500)
-      logFailure(context.log, error, { method, target: target?.rawPath }, 'request failed')
+      logFailure(core.log, error, { method, target: target?.rawPath }, 'request failed')
   }
   const { status, headers, body, sizeBytes } = response
   headers['x-content-type-options'] = 'nosniff'
@@ -60,21 +58,22 @@ export async function handleImageRequest(
 }
 
 async function read(
-  context: CoordinatorContext,
+  core: Core,
   images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
-  const reading = checkReader(context, request, target)
+  const reading = checkReader(core, request, target)
   const variant = requestedVariant(images.config, request.target, target.query)
   for (let tries = 0; tries < triesMax; tries++) {
-    const original = await findOriginal(context, reading)
+    const original = await core.variants.findOriginal(reading)
     const responseContext = {
       request,
       original,
       isPersonal: reading.isPersonal,
       version: target.query.get('v'),
     }
-    const isStillThere = async () => (await findOriginal(context, reading)).photo.etag === original.photo.etag
+    const isStillThere = async () =>
+      (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
     const response = await (variant === undefined
       ? originalResponse(responseContext)
       : serveVariant(images, responseContext, { size: variant, isStillThere }))

@@ -1,17 +1,21 @@
-import type { MetricsRegistry } from '@backpack/http-server'
-import type { ImageService } from './image-service.js'
+// The metrics of the image server. prom-client loads with this file.
+import { MetricsRegistry, type ResponseCounts } from '@backpack/http-server'
+import type { ImageContext } from '../image-context.js'
 
-export const imageMetricsPrefix = 'backpack_images_'
+export class ImageMetrics {
+  readonly #registry: MetricsRegistry
 
-export function renderImageMetrics(
-  metrics: MetricsRegistry,
-  { answers, images }: ImageService,
-): Promise<string> {
-  const { counts } = images.maker
-  metrics.setRequests(answers)
-  metrics.total('made_total', 'Sizes that were made', counts.made)
-  metrics.total('found_total', 'Sizes that a store had kept', counts.found)
-  metrics.total('failed_total', 'Sizes that could not be made', counts.failed)
-  metrics.set('waiting', 'Pictures that wait for a child process', images.pool.waiting)
-  return metrics.render()
+  constructor(withProcess: boolean) {
+    this.#registry = new MetricsRegistry('backpack_images_', { withProcess })
+  }
+
+  async render({ maker: { counts }, pool }: ImageContext, responses: ResponseCounts) {
+    const registry = this.#registry
+    registry.setRequests(responses)
+    registry.total('made_total', 'Sizes that were made', counts.made)
+    registry.total('found_total', 'Sizes that a store had kept', counts.found)
+    registry.total('failed_total', 'Sizes that could not be made', counts.failed)
+    registry.set('waiting', 'Pictures that wait for a child process', pool.waiting)
+    return { contentType: registry.contentType, text: await registry.render() }
+  }
 }

@@ -17,11 +17,10 @@ import {
   type Validators,
 } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
-import type { Photo } from '../../../core/bucket/bucket.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
-import type { Original } from '../../../core/variants.js'
 import type { SizedPicture } from '../variant-maker.js'
 import { mayHaveExif } from '../stored-variant.js'
+import type { Photo, Original } from '../../../core/index.js'
 
 /** How long an image may be cached while its AVIF variant is being generated. */
 const interimSeconds = 60

@@ -2,41 +2,49 @@
 import { ResponseCounts, FairShares } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
-import type { CoordinatorContext } from '../../../core/context.js'
 import { serveHttp } from '../../common/serve-http.js'
 import type { ApiResponse } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
 import type { ImageContext } from '../image-context.js'
 import { handleImageRequest, refusal } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
+import type { ImageMetrics } from './image-metrics.js'
+import type { Core } from '../../../core/index.js'
 
 /** The memory limit for variants that wait for slow clients. */
 const responseBytesMax = 256 * 1024 ** 2
 
 export class ImageService {
-  readonly answers = new ResponseCounts()
-  readonly images: ImageContext
-  readonly #context: CoordinatorContext
+  readonly responses = new ResponseCounts()
+  readonly #images: ImageContext
+  readonly #core: Core
   readonly #memory: FairShares
+  #metrics: Promise<ImageMetrics> | undefined
 
-  constructor(context: CoordinatorContext, images: ImageContext) {
-    this.images = images
-    this.#context = context
-    this.#memory = new FairShares({ max: responseBytesMax, spareRatio: context.limits.spareRatio })
+  constructor(core: Core, images: ImageContext) {
+    this.#images = images
+    this.#core = core
+    this.#memory = new FairShares({ max: responseBytesMax, spareRatio: core.limits.spareRatio })
   }
 
   /** `s3Target` is given if the address must mean what it means in S3. */
   async serve(response: ServerResponse, s3Target?: Target): Promise<void> {
     const raw = response.req
-    await serveHttp(this.#context, response, (sent) => this.#respond({ ...sent, raw, s3Target }, response))
-    this.answers.add(raw.method ?? '', response.statusCode)
+    await serveHttp(this.#core, response, (sent) => this.#respond({ ...sent, raw, s3Target }, response))
+    this.responses.add(raw.method ?? '', response.statusCode)
+  }
+
+  /** In the text format of Prometheus. The first call decides whether the metrics of the process are included. */
+  async renderMetrics({ withProcess }: { withProcess: boolean }): ReturnType<ImageMetrics['render']> {
+    this.#metrics ??= import('./image-metrics.js').then(({ ImageMetrics }) => new ImageMetrics(withProcess))
+    return (await this.#metrics).render(this.#images, this.responses)
   }
 
   async #respond(request: ImageRequest, response: ServerResponse): Promise<ApiResponse> {
     const { client } = request
-    const result = await handleImageRequest(this.#context, this.images, request)
+    const result = await handleImageRequest(this.#core, this.#images, request)
     const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0
-    if (bytes <= this.#context.limits.answerBufferBytesMax || response.destroyed) return result
+    if (bytes <= this.#core.limits.answerBufferBytesMax || response.destroyed) return result
     if (!this.#memory.take(client, bytes))
       return refusal(
         new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait for their clients: try again'),

@@ -1,7 +1,7 @@
 // The messages between the daemon and its child processes.
 import type { ClusterErrorCode } from '@backpack/protocol'
-import type { ImageFacts, ImageLimits } from '../../../core/image-options.js'
 import type { Size } from '../variant.js'
+import type { ImageFacts, ImageLimits } from '../../../core/index.js'
 
 export interface Picture {
   readonly contentType: string

@@ -1,7 +1,7 @@
 // Plans the output from the header of an original, before anything is decoded. Pure.
 import { ClusterError } from '@backpack/protocol'
-import type { ImageLimits } from '../../../core/image-options.js'
 import { enlarges, type Format, type Size } from '../variant.js'
+import type { ImageLimits } from '../../../core/index.js'
 
 export interface Header {
   /** As sharp calls it. */

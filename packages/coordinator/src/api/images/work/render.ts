@@ -2,11 +2,11 @@
 import { ClusterError } from '@backpack/protocol'
 import sharp, { type Metadata, type Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
-import type { ImageFacts } from '../../../core/image-options.js'
 import { parseVariantText } from '../variant.js'
 import { copyrightIn } from './copyright.js'
 import type { Job, Picture } from './jobs.js'
 import { type Header, type PicturePlan, planPicture } from './plan-picture.js'
+import type { ImageFacts } from '../../../core/index.js'
 
 // A system-wide libvips may have many more loaders, some of which start other programs.
 const loaders = ['Jpeg', 'Png', 'Nsgif', 'Webp', 'Heif', 'Svg', 'Tiff']

@@ -1,7 +1,7 @@
 // Queues jobs for the child processes, in bounded queues. An original is read only when its job starts, so queued jobs use no memory.
 import { ClusterError } from '@backpack/protocol'
-import type { ImageLimits } from '../../../core/image-options.js'
 import { Worker } from './worker.js'
+import type { ImageLimits } from '../../../core/index.js'
 
 export interface Turn {
   /** Whether a client waits for the result. After a change, call hurry(). */

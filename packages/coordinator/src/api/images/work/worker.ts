@@ -2,8 +2,8 @@
 import { ClusterError } from '@backpack/protocol'
 import { findBuiltFile, forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
-import type { ImageFacts } from '../../../core/image-options.js'
 import type { Job, JobEnd, Picture } from './jobs.js'
+import type { ImageFacts } from '../../../core/index.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
