@@ -12,7 +12,7 @@ import { setTimeout } from 'node:timers/promises'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
-import type { ImageContext } from './api/images/image-context.js'
+import type { ImageContext } from './api/images/open-images.js'
 import type { CoordinatorContext } from './core/context.js'
 import {
   type AlarmNews,

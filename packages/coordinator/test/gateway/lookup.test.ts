@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
-import type { LookupResult } from '../../src/api/gateway/read/lookup-result.js'
+import type { LookupResult } from '../../src/api/gateway/handlers/lookup.js'
 import { falseNode } from '../helpers/false-node.js'
 import { smallGateway } from './small-gateway.js'
 

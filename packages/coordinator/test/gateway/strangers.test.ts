@@ -2,7 +2,7 @@
 import type { Task } from '@backpack/cluster-model'
 import { describe, expect, it } from 'vitest'
 import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
-import type { LookupResult } from '../../src/api/gateway/read/lookup-result.js'
+import type { LookupResult } from '../../src/api/gateway/handlers/lookup.js'
 import { falseNode } from '../helpers/false-node.js'
 import { aclLine, authorizationOf, linkOf, type SmallGateway, smallGateway } from './small-gateway.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'

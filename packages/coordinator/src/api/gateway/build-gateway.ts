@@ -1,26 +1,22 @@
-// Assembles the gateway's routes from fastify plugins, one file each. It never listens.
+// Assembles the gateway's routes from fastify plugins. It never listens.
 // fastify's router sees only the name of the handler, never a key.
 import { endUnread, makeApp } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { FastifyInstance, FastifyPluginCallback, FastifyReply, FastifyRequest } from 'fastify'
 import { registerAccess } from './authorize.js'
-import { bulkDelete } from './handlers/bulk-delete.js'
-import { deleteBlob } from './handlers/delete.js'
+import { bulkDelete, deleteBlob } from './handlers/delete.js'
 import type { GatewayContext } from './gateway-context.js'
-import { handlerOf } from './gateway-request.js'
-import type { HandlerName } from './handler-names.js'
+import { handlerOf, type HandlerName } from './gateway-request.js'
 import { getBlob } from './handlers/get.js'
 import { lookup } from './handlers/lookup.js'
-import { nobucketUpload } from './handlers/nobucket-upload.js'
-import { ping } from './handlers/ping.js'
-import { preflightResponse } from './preflight.js'
-import { proxyStat } from './handlers/proxy-stat.js'
+import { nobucketUpload, upload } from './handlers/upload.js'
+import { ping, proxyStat, stat } from './handlers/stat.js'
 import { redirect } from './handlers/redirect.js'
-import { refuse } from './refuse.js'
-import { stat } from './handlers/stat.js'
+import { refuse } from './gateway-responses.js'
 import { staticFiles } from './handlers/static-files.js'
 import { updateLocalConfig } from './handlers/update-local-config.js'
-import { upload } from './handlers/upload.js'
+import type { IncomingHttpHeaders } from 'node:http'
+import type { GatewayConfig } from './config/gateway-config.js'
 
 /** The handlers, by the first segment of their path. */
 const handlers = {
@@ -41,6 +37,13 @@ const handlers = {
 const staticRoute = '/static/'
 
 const routes: ReadonlyMap<string, string> = new Map(Object.keys(handlers).map((name) => [name, `/${name}`]))
+
+interface PreflightRequest {
+  readonly method?: string | undefined
+  readonly headers: IncomingHttpHeaders
+}
+
+const originHeader = 'access-control-allow-origin'
 
 export async function buildGateway(context: GatewayContext): Promise<FastifyInstance> {
   const app = makeApp({
@@ -80,4 +83,28 @@ function handleWrongMethod(
   const headers = { Allow: allowedMethods.join(', ') }
   const error = new ClusterError('REQUEST_INVALID', `This takes ${allowedMethods.join(' and ')}`, { headers })
   return refuse(context, { request, reply }, error)
+}
+
+/**
+ * Handles the OPTIONS request that a browser sends, without credentials, before a page of another origin may upload or sign by
+ * header (Fetch standard, CORS-preflight request). If the configured headers allow other origins, everybody gets a response. It
+ * reveals nothing beyond the configuration and the API. The headers of the 204. If a header is also configured, the configured one
+ * is sent. Undefined if this is not a preflight request or no Access-Control-Allow-Origin is configured.
+ */
+function preflightResponse(
+  { method, headers }: PreflightRequest,
+  { allowedMethods, config }: { readonly allowedMethods: readonly string[]; readonly config: GatewayConfig },
+): Record<string, string> | undefined {
+  const { origin, 'access-control-request-method': wanted } = headers
+  const configured = new Set(config.headers.map(([name]) => name.toLowerCase()))
+  if (method !== 'OPTIONS' || origin === undefined || wanted === undefined || !configured.has(originHeader))
+    return undefined
+  const own = {
+    Allow: allowedMethods.join(', '),
+    'Access-Control-Allow-Methods': allowedMethods.join(', '),
+    // Signed headers can have any name, so all are allowed here. The rights are checked with each request.
+    'Access-Control-Allow-Headers':
+      headers['access-control-request-headers'] ?? 'Authorization, Content-Type',
+  }
+  return Object.fromEntries(Object.entries(own).filter(([name]) => !configured.has(name.toLowerCase())))
 }

@@ -15,6 +15,23 @@ export interface GatewayTarget {
   readonly query: readonly (readonly [string, string])[] | undefined
 }
 
+/** The first segments of the gateway's paths; everything else is a static file. */
+export const handlerNames = [
+  'nobucket_upload',
+  'upload',
+  'get',
+  'lookup',
+  'redirect',
+  'delete',
+  'bulk_delete',
+  'stat',
+  'proxy_stat',
+  'ping',
+  'update_local_config',
+] as const
+
+export type HandlerName = (typeof handlerNames)[number]
+
 /** The first segment of the path, not decoded, for the router. */
 export function handlerOf(target: string): string {
   const from = target.startsWith('/') ? 1 : 0

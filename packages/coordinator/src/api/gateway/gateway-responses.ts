@@ -6,7 +6,12 @@ import {
   detailOf,
   type ErrorResponse,
   errorResponseOf,
+  missingCacheControl,
 } from '@backpack/protocol'
+import { endUnread } from '@backpack/http-server'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { logFailure } from '@backpack/system'
+import type { GatewayContext } from './gateway-context.js'
 
 /** Backrunner's statuses that differ from those of the 2013 API. */
 const gatewayStatus: Readonly<Partial<Record<ClusterErrorCode, number>>> = {
@@ -14,6 +19,8 @@ const gatewayStatus: Readonly<Partial<Record<ClusterErrorCode, number>>> = {
 }
 
 const badRequest = { status: 400, code: 'REQUEST_INVALID', error: 'This is no request that is taken here' }
+
+export const plainText = 'text/plain; charset=utf-8'
 
 /** Errors of fastify itself have a status, but no code of ours. */
 function isClientError(thrown: unknown): boolean {
@@ -32,8 +39,35 @@ export function gatewayErrorResponseOf(thrown: unknown): ErrorResponse {
   return { ...response, status, headers: { ...retry, ...response.headers, ...own } }
 }
 
-export const plainText = 'text/plain; charset=utf-8'
-
 export function blobMissing(): ClusterError {
   return new ClusterError('BLOB_MISSING', 'There is no blob of this key')
+}
+
+/**
+ * Responds to a request with the error that was thrown, and records it for /proxy_stat. Sends one line of text. With `fields` it
+ * sends JSON: the error, its code and these fields.
+ */
+export function refuse(
+  { recentErrors, clients, core }: GatewayContext,
+  { request, reply }: { readonly request: FastifyRequest; readonly reply: FastifyReply },
+  thrown: unknown,
+  fields?: object,
+): FastifyReply {
+  const { raw, originalUrl } = request
+  const { status, code, error, headers } = gatewayErrorResponseOf(thrown)
+  const method = raw.method ?? ''
+  recentErrors.add({
+    method,
+    remoteAddress: clients.addressOf(raw.socket),
+    url: originalUrl,
+    error,
+    status,
+  })
+  if (status >= 500) logFailure(core.log, thrown, { method, status }, 'request failed')
+  endUnread(raw, reply.raw)
+  reply.code(status).headers(headers)
+  if (status === 404 && !reply.raw.hasHeader('cache-control'))
+    reply.header('Cache-Control', missingCacheControl)
+  if (fields !== undefined) return reply.send({ error, code, ...fields })
+  return reply.type(plainText).send(`${error}\n`)
 }

@@ -1,7 +1,9 @@
 // Requests and bytes per second for /proxy_stat, by handler and status class, as moving averages over 1, 2 and 3 seconds.
 // The names are fixed, so clients cannot use up memory.
 
-import { handlerNames } from './handler-names.js'
+import { handlerNames } from './gateway-request.js'
+import type { IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
 
 /** All paths without a handler are static files. Backrunner calls them `/`. */
 const staticFiles = '/'
@@ -27,6 +29,13 @@ interface Moving {
   readonly requests: number[]
   readonly bytes: number[]
 }
+
+interface Counted {
+  readonly received: number
+  readonly sent: number
+}
+
+const nothing: Counted = { received: 0, sent: 0 }
 
 export class RequestRates {
   readonly #handlers = new Map<string, Map<string, Moving>>(
@@ -97,4 +106,29 @@ function statusClass(status: number): string {
 
 function rounded(rate: number): number {
   return rate < shownFrom ? 0 : Number(rate.toFixed(3))
+}
+
+/** Counts the bytes of each request and its response. The announced length of a body counts only as far as it arrived. */
+export class ConnectionTraffic {
+  /** For each connection, the bytes of earlier requests. */
+  readonly #counted = new WeakMap<Socket, Counted>()
+
+  /**
+   * Returns how many bytes of the request's body arrived and how many bytes of its response were sent, including the head.
+   * Call it once per request, in their order, when the response is complete. Bytes of the next request may have arrived by then.
+   */
+  bytesOf({ socket, headers }: IncomingMessage): number {
+    const before = this.#counted.get(socket) ?? nothing
+    const now = { received: socket.bytesRead, sent: socket.bytesWritten }
+    this.#counted.set(socket, now)
+    const receivedBytes = now.received - before.received
+    return Math.min(announcedBytes(headers), receivedBytes) + now.sent - before.sent
+  }
+}
+
+function announcedBytes({
+  'content-length': length,
+  'transfer-encoding': coding,
+}: IncomingMessage['headers']): number {
+  return coding === undefined ? Number(length ?? 0) : Infinity
 }

@@ -1,5 +1,5 @@
 // What the combined port needs of the image server. Little is loaded until the service is opened.
-import type { ImageContext } from './image-context.js'
+import type { ImageContext } from './open-images.js'
 import type { ImageService } from './serve/image-service.js'
 import type { Core } from '../../core/index.js'
 

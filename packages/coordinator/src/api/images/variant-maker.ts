@@ -3,10 +3,9 @@
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { readBytes } from '@backpack/store-client'
 import { keyOf, type Size } from './variant.js'
-import { fromStoredVariant, toStoredVariant } from './stored-variant.js'
-import type { Picture } from './work/jobs.js'
+import type { Picture } from './work/worker.js'
 import type { Turn, WorkerPool } from './work/worker-pool.js'
-import { type ImageLimits, type Core, type Original } from '../../core/index.js'
+import type { ImageLimits, Core, Original } from '../../core/index.js'
 
 /** How long a failed variant is not retried. Repeated requests must not keep the child processes busy. */
 const retryDelaysMs: Readonly<Record<string, number>> = {
@@ -28,6 +27,16 @@ interface Failure {
   /** On the clock of performance.now(). */
   readonly atMs: number
 }
+
+const metadataMark = '; metadata=2'
+
+/** The name of the EXIF block in each container. GIF has none. */
+const exifNames: ReadonlyMap<string, string> = new Map([
+  ['image/jpeg', 'Exif\0\0'],
+  ['image/png', 'eXIf'],
+  ['image/webp', 'EXIF'],
+  ['image/avif', 'Exif'],
+])
 
 export class VariantMaker {
   readonly counts = { made: 0, found: 0, failed: 0 }
@@ -134,4 +143,27 @@ export class VariantMaker {
 
 function idOf({ shard, photo }: Original, variant: Size): string {
   return `${shard.id} ${photo.etag} ${keyOf(variant)} ${photo.name}`
+}
+
+/** Compressed pixels can contain the name by chance. Such a variant is regenerated once, with the same bytes. */
+export function mayHaveExif({ contentType, data }: Picture): boolean {
+  const name = exifNames.get(contentType)
+  return name !== undefined && data.includes(name)
+}
+
+/** Returns a newly rendered variant in the form in which it is stored. */
+export function toStoredVariant(picture: Picture): Picture {
+  return mayHaveExif(picture) ? { ...picture, contentType: picture.contentType + metadataMark } : picture
+}
+
+/**
+ * Decides which stored variants may be served. Earlier releases copied the EXIF thumbnail of the original into a variant, so one
+ * with EXIF is served only if its stored content type marks it as built from the allow-list. See docs/formats/sizes.md. Returns
+ * undefined if the variant must be regenerated.
+ */
+export function fromStoredVariant(stored: Picture): Picture | undefined {
+  const { contentType, data } = stored
+  if (contentType.endsWith(metadataMark))
+    return { contentType: contentType.slice(0, -metadataMark.length), data }
+  return mayHaveExif(stored) ? undefined : stored
 }

@@ -1,19 +1,18 @@
 // What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/. fastify and prom-client
 // load with this file.
 import { makeApp } from '@backpack/http-server'
-import { errorResponseOf, uncached } from '@backpack/protocol'
+import { errorResponseOf, uncached, bucketOfPath } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
-import { checkPlainAccess } from '../auth/plain-access.js'
+import { checkPlainAccess, plainRights } from '../auth/plain-access.js'
 import { withoutSignature } from '../common/without-signature.js'
 import type { FastifyInstance } from 'fastify'
-import { type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import * as z from 'zod'
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { readClusterPage } from './cluster-page.js'
-import { registerExplainRoute } from './explain-route.js'
 import { CoordinatorMetrics } from './metrics.js'
-import { parkedTasksFor } from './parked-tasks.js'
 import { hasAdminKey } from '../auth/admin-key.js'
-import { type Core } from '../../core/index.js'
+import type { Core } from '../../core/index.js'
+import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/cluster-model'
+import * as z from 'zod'
 
 export interface StatusRoutes {
   /** The caller has checked who may read them. */
@@ -30,6 +29,10 @@ export interface StatusOptions {
 /** More than 1.6 KB for each id. One with the longest usual name has 1.2 KB. */
 const retryBytesMax = 16 * 1024 * 1024
 const retrySchema = z.strictObject({ ids: z.array(z.string().min(1)).max(10_000).optional() })
+
+/** The default size of the upload. */
+const photoBytes = 64 * 1024
+const copiesMax = 100
 
 export async function openStatusRoutes(core: Core, options: StatusOptions): Promise<StatusRoutes> {
   const app = buildApp(core, options)
@@ -145,4 +148,49 @@ async function whyNotReady(core: Core, isDraining: boolean): Promise<string[]> {
   else if (figures.serversTaking === 0)
     reasons.push('no queue server takes tasks: they are full, cannot save to their disk, or are replicas')
   return reasons
+}
+
+/** `GET /-/explain` reports where an upload would go and why, without an upload. It ignores who may write where. */
+function registerExplainRoute(app: FastifyInstance<Server>, core: Core): void {
+  const querySchema = z.strictObject({
+    size: z.coerce.number().int().min(1).max(core.limits.blobBytesMax).default(photoBytes),
+    copies: z.coerce.number().int().min(1).max(copiesMax).optional(),
+  })
+  app.get('/-/explain', async (request, reply) => {
+    const parsed = querySchema.safeParse(request.query)
+    if (!parsed.success)
+      return reply
+        .code(400)
+        .send({ error: problemsOf(parsed.error, 'query').join('; '), code: 'BAD_REQUEST' })
+    return core.status.explain(parsed.data.size, parsed.data.copies)
+  })
+}
+
+/** `GET /-/queue/parked` names blobs. So users see only the tasks of shards and buckets that they may read; administrators see all. */
+async function parkedTasksFor(request: IncomingMessage, core: Core): Promise<ParkedTask[]> {
+  const parked = await core.status.queue.parked(core.limits.parkedListedMax)
+  const snapshot = core.snapshot()
+  const { shards, buckets, adminAccess } = snapshot
+  const guarded = [...shards.values(), ...buckets.values()].some(({ access }) => access !== 'open')
+  const mayDo = plainRights(request)
+  if (!guarded || (adminAccess !== 'open' && mayDo('admin', adminAccess))) return parked
+  const readable = new Map<ShardAccess, boolean>()
+  return parked.filter(({ task }) => {
+    const bucket = bucketOfPath(task.path)
+    const owner = bucket === undefined ? shards.get(shardOf(snapshot, task) ?? '') : buckets.get(bucket)
+    const access = owner?.access ?? 'closed'
+    // To read a photo of a bucket, one has to know its name. Only writers see names here.
+    const right = bucket === undefined ? 'read' : 'write'
+    let mayRead = readable.get(access)
+    if (mayRead === undefined) {
+      mayRead = mayDo(right, access)
+      readable.set(access, mayRead)
+    }
+    return mayRead
+  })
+}
+
+/** A task that was pushed by hand names no shard, but its target belongs to one. */
+function shardOf({ shards }: ClusterSnapshot, { shard, to }: Task): string | undefined {
+  return shard ?? [...shards.values()].find(({ nodes }) => nodes.some(({ id }) => id === to))?.id
 }

@@ -1,6 +1,6 @@
 // Which bodies are parsed at all as a list of keys.
 import { expect, it } from 'vitest'
-import { isSmallList } from '../../../src/api/gateway/handlers/is-small-list.js'
+import { isSmallList } from '../../../src/api/gateway/handlers/delete.js'
 
 const isList = (text: string) => isSmallList(Buffer.from(text), 3)
 

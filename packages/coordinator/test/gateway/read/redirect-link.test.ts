@@ -1,6 +1,6 @@
 import { Secret, signedText, signText } from '@backpack/protocol'
 import { describe, expect, it } from 'vitest'
-import { redirectHeaders } from '../../../src/api/gateway/read/redirect-link.js'
+import { redirectHeaders } from '../../../src/api/gateway/handlers/redirect.js'
 
 const token = new Secret('a redirect token of many letters')
 const order = {

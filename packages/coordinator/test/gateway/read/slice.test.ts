@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { placeSlice, sliceOfQuery } from '../../../src/api/gateway/read/slice.js'
-import { frameMultipart, newBoundary } from '../../../src/api/gateway/read/multipart-body.js'
+import { placeSlice, sliceOfQuery } from '../../../src/api/gateway/read/blob-read.js'
+import { frameMultipart, newBoundary } from '../../../src/api/gateway/read/serve-multipart.js'
 
 it('the length of a multipart body is that of its frame and its ranges', () => {
   const ranges = [

@@ -1,7 +1,7 @@
 import { assert as check, property, string } from 'fast-check'
 import { posix } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { staticPathOf } from '../../../src/api/gateway/read/static-path.js'
+import { staticPathOf } from '../../../src/api/gateway/handlers/static-files.js'
 
 describe('the path of a static file', () => {
   it('is split at its slashes', () => {

@@ -3,8 +3,7 @@ import { buffer } from 'node:stream/consumers'
 import { announcedBytes, ClusterError } from '@backpack/protocol'
 import { decodeText } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { GatewayContext } from '../gateway-context.js'
-import { senderOf } from '../sender-of.js'
+import { type GatewayContext, senderOf } from '../gateway-context.js'
 
 interface Exchange {
   readonly request: IncomingMessage

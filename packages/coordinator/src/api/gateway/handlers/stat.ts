@@ -1,13 +1,18 @@
-// GET /stat/[b1,b2] shows the buckets and the statistics of each of their nodes.
-import { type ServerNode, type Shard } from '@backpack/cluster-model'
+// What a gateway reports: /stat about the buckets, /proxy_stat and /ping about itself.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, showAddress } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
 import type { GatewayContext } from '../gateway-context.js'
-import { groupOf } from '../read/lookup-result.js'
+import { groupOf } from './lookup.js'
 import type { Core } from '../../../core/index.js'
+import { hostname } from 'node:os'
+import { describeConfig } from '../config/gateway-config.js'
+import { packageVersion } from '../../../package-version.js'
+import { plainText } from '../gateway-responses.js'
 
 const queryConcurrency = 16
 
+/** GET /stat/[b1,b2] shows the buckets and the statistics of each of their nodes. */
 export const stat: FastifyPluginCallback<GatewayContext> = (app, { core }, done) => {
   app.route({
     method: ['GET', 'HEAD'],
@@ -74,4 +79,53 @@ function describeBucket(
       'max-key-num': blobsMax ?? 0,
     },
   }
+}
+
+/** GET /proxy_stat/ shows the configuration, the request rates and the latest errors of this gateway, without secrets. */
+export const proxyStat: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
+  const startedAtMs = Date.now()
+  app.route({
+    method: ['GET', 'HEAD'],
+    url: '/proxy_stat',
+    config: { access: 'admin' },
+    handler: () => ({
+      BucketCtlStat: describeGateway(context, startedAtMs),
+      handlers: context.rates.describe(),
+      errors: context.recentErrors.describe(),
+    }),
+  })
+  done()
+}
+
+function describeGateway({ core, config, liveConfig }: GatewayContext, startedAtMs: number): object {
+  const current = config()
+  const nowMs = Date.now()
+  return {
+    ...timeOf('StartTime', startedAtMs),
+    ...timeOf('StatTime', core.status.nodesPolledAtMs),
+    ...timeOf('ConfigTime', liveConfig.checkedAtMs),
+    ...timeOf('CurrentTime', nowMs),
+    BucketNum: core.snapshot().shards.size,
+    Hostname: hostname(),
+    ConfigUpdateInterval: current.bucketUpdateIntervalMs / 1000,
+    StatUpdateInterval: current.statUpdateIntervalMs / 1000,
+    Version: packageVersion(),
+    ProxyConfig: describeConfig(current),
+  }
+}
+
+/** The time in Unix seconds and in readable form. */
+function timeOf(name: string, atMs: number): object {
+  return { [name]: Math.floor(atMs / 1000), [`${name}String`]: new Date(atMs).toISOString() }
+}
+
+/** GET /ping/: 200 while the process runs. */
+export const ping: FastifyPluginCallback = (app, _context, done) => {
+  app.route({
+    method: ['GET', 'HEAD'],
+    url: '/ping',
+    config: { access: 'everyone' },
+    handler: (_request, reply) => reply.type(plainText).send('pong\n'),
+  })
+  done()
 }

@@ -1,12 +1,17 @@
 // Serves files below the configured root for all paths without a handler. It has no listings and no hidden files, and never
 // leaves the root.
 import { ClusterError } from '@backpack/protocol'
-import send from '@fastify/send'
 import type { FastifyPluginCallback } from 'fastify'
 import { access, constants, lstat, realpath } from 'node:fs/promises'
 import { join, relative, sep } from 'node:path'
 import type { GatewayContext } from '../gateway-context.js'
-import { staticPathOf } from '../read/static-path.js'
+import send from '@fastify/send'
+
+interface FoundFile {
+  readonly root: string
+  /** Relative to the root. */
+  readonly path: string
+}
 
 export const staticFiles: FastifyPluginCallback<GatewayContext> = (app, context, done) => {
   app.route({
@@ -35,12 +40,6 @@ export const staticFiles: FastifyPluginCallback<GatewayContext> = (app, context,
     },
   })
   done()
-}
-
-interface FoundFile {
-  readonly root: string
-  /** Relative to the root. */
-  readonly path: string
 }
 
 /** Follows links only if they stay below the root. */
@@ -77,4 +76,22 @@ function errorResponseOf(status: number, headers: Record<string, string>): Clust
 
 function noFile(): ClusterError {
   return new ClusterError('BLOB_MISSING', 'There is no such file')
+}
+
+/**
+ * The segments of a decoded path, to be joined to the root. Undefined if a segment is empty, begins with a dot (so `.` and `..`,
+ * too), or contains a backslash or a control character. Links are checked when the file is opened.
+ */
+export function staticPathOf(path: string): readonly string[] | undefined {
+  const segments = path.split('/').slice(1)
+  return segments.length > 0 && path.startsWith('/') && segments.every(isPlainSegment) ? segments : undefined
+}
+
+function isPlainSegment(segment: string): boolean {
+  return (
+    segment !== '' &&
+    !segment.startsWith('.') &&
+    !/[\\\u0000-\u001f\u007f]/.test(segment) &&
+    segment.isWellFormed()
+  )
 }

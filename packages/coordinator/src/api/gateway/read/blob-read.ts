@@ -1,7 +1,13 @@
 // What a request to /get asks for, and how a gateway changes the head of a node's response.
 import { blobMissing } from '../gateway-responses.js'
-import { type Shard } from '@backpack/cluster-model'
-import { ClusterError, type PhotoLifetime, parseContentRange } from '@backpack/protocol'
+import type { Shard } from '@backpack/cluster-model'
+import {
+  ClusterError,
+  type PhotoLifetime,
+  parseContentRange,
+  type ByteRange,
+  type RequestedRange,
+} from '@backpack/protocol'
 import {
   type ResponseShape,
   drain,
@@ -12,7 +18,6 @@ import {
 } from '@backpack/store-client'
 import { buffer } from 'node:stream/consumers'
 import { namedType, sampleBytesMax, sniffedType, type TypedSuffix, unknownType } from './content-type.js'
-import { type RequestedSlice, placeSlice } from './slice.js'
 
 export interface BlobRead {
   readonly shard: Shard
@@ -29,6 +34,15 @@ export interface NodePlace {
   readonly stores: StoreRequests
   readonly node: StoreNode
   readonly path: string
+}
+
+const numberPattern = /^\d{1,15}$/
+
+/** The bytes that `offset` and `size` in a query ask for. */
+export interface RequestedSlice {
+  readonly offset: number
+  /** Undefined: to the end of the blob. */
+  readonly size: number | undefined
 }
 
 /** Sets the content type of the blob. Refuses a response that has no blob, or not the whole slice. */
@@ -123,4 +137,35 @@ export function errorResponseOfRead(
 export function rangeInvalid(contentRange: string | undefined): ClusterError {
   const headers = contentRange === undefined ? {} : { 'Content-Range': contentRange }
   return new ClusterError('RANGE_INVALID', 'The range lies outside of the blob', { headers })
+}
+
+/** Undefined if the query has neither. A `size` of 0 means the rest of the blob. Throws REQUEST_INVALID. */
+export function sliceOfQuery(
+  query: readonly (readonly [string, string])[] | undefined,
+): RequestedSlice | undefined {
+  const offset = numberOf(query, 'offset')
+  const size = numberOf(query, 'size')
+  if (offset === undefined && size === undefined) return undefined
+  return { offset: offset ?? 0, size: size === 0 ? undefined : size }
+}
+
+function numberOf(
+  query: readonly (readonly [string, string])[] | undefined,
+  name: string,
+): number | undefined {
+  const text = query?.find(([each]) => each === name)?.[1]
+  if (text === undefined) return undefined
+  if (!numberPattern.test(text))
+    throw new ClusterError('REQUEST_INVALID', `${name} must be a number of bytes`)
+  return Number(text)
+}
+
+/** Undefined if a part of the slice lies outside of the blob. */
+export function placeSlice({ offset, size }: RequestedSlice, sizeBytes: number): ByteRange | undefined {
+  const end = size === undefined ? sizeBytes : offset + size
+  return offset < sizeBytes && end <= sizeBytes ? { start: offset, end: end - 1 } : undefined
+}
+
+export function rangeOfSlice({ offset, size }: RequestedSlice): RequestedRange {
+  return { start: offset, end: size === undefined ? undefined : offset + size - 1 }
 }

@@ -9,8 +9,8 @@ import { readClaim, Signature } from '../../auth/sigv4.js'
 import { may } from '../../auth/bucket-rights.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
-import { isGetObject, isVariantParameter } from './signed-operation.js'
-import { type Core, type OriginalAddress } from '../../../core/index.js'
+import type { Core, OriginalAddress } from '../../../core/index.js'
+import { variantParameters } from '../variant.js'
 
 export interface ImageRequest extends ApiRequest {
   readonly raw: IncomingMessage
@@ -22,6 +22,15 @@ export interface Reading extends OriginalAddress {
   /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
 }
+
+/** `x-amz-` covers the signature itself and the headers that SDKs move into a link. */
+const getObjectPrefix = /^(?:x-amz-|response-)/i
+/** With another value, these select something other than the whole current object. */
+const getObjectValues: ReadonlyMap<string, readonly string[]> = new Map([
+  ['x-id', ['GetObject', 'HeadObject']],
+  ['versionId', ['null', '']],
+  ['partNumber', ['1']],
+])
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
 export function checkReader(core: Core, request: ImageRequest, target: Target): Reading {
@@ -80,4 +89,24 @@ function addressOf(
   if (shard === undefined)
     throw new ClusterError('BLOB_MISSING', `There is no shard ${JSON.stringify(shardId)}`)
   return { access: shard.access, name, shardId }
+}
+
+/** Whether a parameter selects a variant, and can therefore be added to a signed link. */
+function isVariantParameter(name: string): boolean {
+  return variantParameters.has(name) || name === 'size' || name === 's'
+}
+
+/**
+ * Decides whether an S3 signature was made for reading the object that the image server would serve. ListParts, GetObjectAcl and
+ * others are GET requests for the same path, and differ only in a parameter. S3 gets new ones, so every parameter must be on an
+ * allow-list.
+ */
+function isGetObject(target: Target): boolean {
+  return target.parameters.every(
+    ([name, value]) =>
+      isVariantParameter(name) ||
+      name === 'v' ||
+      getObjectPrefix.test(name) ||
+      getObjectValues.get(name)?.includes(value) === true,
+  )
 }

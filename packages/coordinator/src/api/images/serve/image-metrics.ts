@@ -1,6 +1,6 @@
 // The metrics of the image server. prom-client loads with this file.
 import { MetricsRegistry, type ResponseCounts } from '@backpack/http-server'
-import type { ImageContext } from '../image-context.js'
+import type { ImageContext } from '../open-images.js'
 
 export class ImageMetrics {
   readonly #registry: MetricsRegistry

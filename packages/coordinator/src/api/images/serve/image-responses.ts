@@ -18,8 +18,7 @@ import {
 } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
-import type { SizedPicture } from '../variant-maker.js'
-import { mayHaveExif } from '../stored-variant.js'
+import { type SizedPicture, mayHaveExif } from '../variant-maker.js'
 import type { Photo, Original } from '../../../core/index.js'
 
 /** How long an image may be cached while its AVIF variant is being generated. */

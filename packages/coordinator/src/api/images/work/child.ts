@@ -1,6 +1,6 @@
 // A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
 import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
-import type { Job, JobEnd } from './jobs.js'
+import type { Job, JobEnd } from './worker.js'
 
 const checkEveryMs = 10
 

@@ -4,7 +4,7 @@ import sharp, { type Metadata, type Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
 import { parseVariantText } from '../variant.js'
 import { copyrightIn } from './copyright.js'
-import type { Job, Picture } from './jobs.js'
+import type { Job, Picture } from './worker.js'
 import { type Header, type PicturePlan, planPicture } from './plan-picture.js'
 import type { ImageFacts } from '../../../core/index.js'
 

@@ -1,12 +1,29 @@
 // One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, type ClusterErrorCode } from '@backpack/protocol'
 import { findBuiltFile, forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
-import type { Job, JobEnd, Picture } from './jobs.js'
-import type { ImageFacts } from '../../../core/index.js'
+import type { ImageFacts, ImageLimits } from '../../../core/index.js'
+import type { Size } from '../variant.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
+
+export interface Picture {
+  readonly contentType: string
+  readonly data: Buffer
+}
+
+/** The message from the daemon to a child process, which responds with a JobResult. */
+export interface Job {
+  readonly original: Buffer
+  /** Undefined requests the ImageFacts instead of a variant. */
+  readonly size: Size | undefined
+  readonly limits: ImageLimits
+}
+
+export type JobEnd =
+  | { readonly result: Picture | ImageFacts }
+  | { readonly code: ClusterErrorCode; readonly message: string; readonly isSpent?: true }
 
 export class Worker {
   #child: ChildProcess | undefined
