@@ -197,7 +197,7 @@ export class Coordinator implements AsyncDisposable {
 
   /** Serves the buckets to clients of S3. Rejects with the error of listen(2), such as EADDRINUSE. */
   listenS3(options: ListenOptions): Promise<Listening> {
-    return this.#start(async () => (await import('./api/s3/start-s3.js')).startS3(this.#core, options))
+    return this.#start(async () => (await import('./api/s3/index.js')).startS3(this.#core, options))
   }
 
   /** Serves image variants, as configured by the option `images`. Rejects like listenS3(). */
@@ -215,8 +215,7 @@ export class Coordinator implements AsyncDisposable {
   listenCombined(options: CombinedOptions): Promise<CombinedListening> {
     return this.#start(async () => {
       const { startCombined } = await import('./api/combined/start-combined.js')
-      const shared = { readiness: this.#core.status.readiness, openImages: () => this.#openImages({}) }
-      return startCombined(this.#core, shared, options)
+      return startCombined(this.#core, () => this.#openImages({}), options)
     })
   }
 

@@ -2,8 +2,8 @@
 // Backrunner's; docs/access.md lists them in a table. Pure, except for the default time.
 import { type AclEntry, aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { isSignatureOf, Secret, signedText } from '@backpack/protocol'
-import { accessDenied } from '../../core/placement/placement-errors.js'
 import { randomBytes } from 'node:crypto'
+import { accessDenied } from '../../core/index.js'
 
 /** The user of a request that names none. */
 export const anybody = '*'

@@ -1,51 +1,56 @@
 // Serves S3, resized images, health checks, metrics and the status page on one port. Everything but S3 and the health checks is
 // loaded by its first request.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
 import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError, uncached } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { sendCode, sendJson, sendThrown } from '../common/responses.js'
-import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
-import type { CoordinatorContext } from '../../core/context.js'
-import { handleS3Request } from '../s3/handle-s3-request.js'
-import { S3FastPath } from '../s3/s3-fast-path.js'
-import { serveHttp } from '../common/serve-http.js'
-import { endpointOf, xmlForm } from '../s3/start-s3.js'
-import type { FastPathHead } from '../s3/wire/fast-path-head.js'
-import { ApiError } from '../common/api-error.js'
+import type { Core } from '../../core/index.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
-import { foreignHostAdvice } from '../auth/foreign-host.js'
-import type { Readiness } from '../../core/status/readiness.js'
+import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
+import { ApiError } from '../common/api-error.js'
+import { ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
+import type { ApiRequest } from '../common/messages.js'
+import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
+import { sendCode, sendJson, sendThrown } from '../common/responses.js'
+import { serveHttp } from '../common/serve-http.js'
+import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
+import { type ImageContext, type ImageService, openImageService, variantParameters } from '../images/index.js'
+import { endpointOf, handleS3Request, isObjectRead, xmlForm } from '../s3/index.js'
 import type { StatusRoutes } from '../status/status-routes.js'
-import { apiOf, isProtected, isRebindable, type RequestLine } from './route-request.js'
-import { type ImageContext, type ImageService, openImageService } from '../images/index.js'
+
+interface RequestLine {
+  readonly method: string
+  readonly target: string
+  readonly host: string | undefined
+}
+
+/** A `Target` stands for a resized image. */
+type Api = 's3' | 'status' | Target
 
 /** None of them changes anything, because the port shares its origin with uploaded files. */
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster'])
 
-export interface CombinedContext {
-  readonly readiness: Readiness
-  readonly openImages: () => Promise<ImageContext>
-}
-
 /** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
 export async function startCombined(
-  context: CoordinatorContext,
-  { readiness, openImages }: CombinedContext,
+  core: Core,
+  openImages: () => Promise<ImageContext>,
   { host, port, tls, fastLane = true }: CombinedOptions,
 ): Promise<CombinedListening> {
-  const { watch, log, s3Endpoints } = context
+  const { log } = core
+  const { s3Endpoints } = core.served
+  const respond = (request: ApiRequest) => handleS3Request(core, request)
   let images: Promise<ImageService> | undefined
   let status: Promise<StatusRoutes> | undefined
   let endpoint = ''
 
-  const imageService = () => (images ??= openImages().then((opened) => openImageService(context, opened)))
+  const imageService = () => (images ??= openImages().then((opened) => openImageService(core, opened)))
   const moreMetrics = async () =>
     `\n${(await (await imageService()).renderMetrics({ withProcess: false })).text}`
 
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
     const { method, url = '' } = response.req
     const [path = ''] = url.split('?', 1)
-    if (!isHealthCheck(url) && isProtected(watch.snapshot) && !requireAdminKey(watch.snapshot, response))
+    if (!isHealthCheck(url) && isProtected(core.snapshot()) && !requireAdminKey(core.snapshot(), response))
       return
     response.setHeader('Cache-Control', uncached)
     if (!statusPaths.has(path))
@@ -56,11 +61,11 @@ export async function startCombined(
     }
     if (path === '/-/live') return sendJson(response, 200, { live: true })
     if (path === '/-/ready') {
-      const ready = !isDraining() && (await readiness.isReady()) && !isDraining()
+      const ready = !isDraining() && (await core.status.readiness.isReady()) && !isDraining()
       return sendJson(response, ready ? 200 : 503, { ready }, ready ? {} : { 'Retry-After': '1' })
     }
     status ??= import('../status/status-routes.js').then(({ openStatusRoutes }) =>
-      openStatusRoutes(context, { draining: isDraining, moreMetrics }),
+      openStatusRoutes(core, { draining: isDraining, moreMetrics }),
     )
     const routes = await status
     routes.serve(response.req, response)
@@ -68,30 +73,32 @@ export async function startCombined(
 
   const handler: ListenHandler = async (request, response, listener) => {
     const line = lineOf(request)
-    const api = apiOf(watch.snapshot, line)
-    if (isRebindable(watch.snapshot, line)) {
+    const api = apiOf(core.snapshot(), line)
+    if (isRebindable(core.snapshot(), line)) {
       if (api === 'status')
         return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
       const denial = new ApiError('AccessDenied', foreignHostAdvice)
-      return serveHttp(context, response, (sent) => handleS3Request(context, sent, denial))
+      return serveHttp(core, response, (sent) => handleS3Request(core, sent, denial))
     }
-    if (api === 's3') return serveHttp(context, response, (sent) => handleS3Request(context, sent))
+    if (api === 's3') return serveHttp(core, response, respond)
     if (api === 'status') return serveStatus(response, () => listener.isDraining)
     return (await imageService()).serve(response, api)
   }
 
-  function isForS3({ method, target, headers }: FastPathHead): boolean {
+  function accepts({ method, target, headers }: RequestHead): boolean {
     const line = { method, target, host: headers.get('host') }
-    return apiOf(watch.snapshot, line) === 's3' && !isRebindable(watch.snapshot, line)
+    return apiOf(core.snapshot(), line) === 's3' && !isRebindable(core.snapshot(), line)
   }
 
-  const listening = await openPort(context, handler, {
+  const listening = await openPort(core, handler, {
     host,
     port,
     tls: tls && { files: () => tls, watchesFiles: true },
-    rules: { ...xmlForm, judgesWrites: (request) => apiOf(watch.snapshot, lineOf(request)) === 's3' },
+    rules: { ...xmlForm, judgesWrites: (request) => apiOf(core.snapshot(), lineOf(request)) === 's3' },
     fastPath:
-      fastLane && !tls ? (own) => new S3FastPath(context, { ...own, isForS3 }).connections : undefined,
+      fastLane && !tls
+        ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, { respond, accepts }))
+        : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
     onClosed: async () => (await status)?.close(),
   })
@@ -105,4 +112,41 @@ export async function startCombined(
 
 function lineOf({ method = '', url = '', headers }: IncomingMessage): RequestLine {
   return { method, target: url, host: headers.host }
+}
+
+/** Decides which API a request is for. */
+function apiOf(snapshot: ClusterSnapshot, { method, target, host }: RequestLine): Api {
+  // No bucket can have the name `-`, but a key can begin with it.
+  if (target.startsWith('/-/') && bucketOfHost(snapshot, host) === undefined) return 'status'
+  if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'
+  try {
+    const parsed = parseTarget(target, bucketOfHost(snapshot, host))
+    const isResized = parsed.parameters.some(([name]) => variantParameters.has(name) || name === 'size')
+    // Only the S3 API can report that there is no such version.
+    const isCurrent = ['', 'null'].includes(parsed.query.get('versionId') ?? '')
+    return isResized && isCurrent && snapshot.buckets.has(parsed.bucket) && isObjectRead(method, parsed)
+      ? parsed
+      : 's3'
+  } catch (error) {
+    if (error instanceof ApiError) return 's3'
+    throw error
+  }
+}
+
+/** Whether the server has administrators, who alone may see its status. */
+function isProtected({ requiresKeys, adminAccess }: ClusterSnapshot): boolean {
+  return requiresKeys || adminAccess !== 'open'
+}
+
+/** Whether the request has a foreign Host, and is for something that needs no key. */
+function isRebindable(snapshot: ClusterSnapshot, { target, host }: RequestLine): boolean {
+  if (!isForeignHost(host) || isHealthCheck(target)) return false
+  if (!isProtected(snapshot)) return true
+  try {
+    const [path = ''] = target.split('?', 1)
+    return snapshot.buckets.get(parseTarget(path, bucketOfHost(snapshot, host)).bucket)?.access === 'open'
+  } catch (error) {
+    if (error instanceof ApiError) return false
+    throw error
+  }
 }

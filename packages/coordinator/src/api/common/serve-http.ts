@@ -10,7 +10,7 @@ import type { RequestBody, RequestHeaders, ApiResponse, ApiRequest } from './mes
 
 /** Rejects only if `responseOf` does. */
 export async function serveHttp(
-  context: Core,
+  core: Core,
   response: ServerResponse,
   responseOf: (request: ApiRequest) => Promise<ApiResponse>,
 ): Promise<void> {
@@ -22,13 +22,13 @@ export async function serveHttp(
     target,
     client,
     headers: headersOf(request),
-    body: bodyOf(context, response, client),
+    body: bodyOf(core, response, client),
   })
   const { status, headers } = result
   const body = result.body instanceof WholeBody ? result.body.copyOut() : result.body
   const stream = body instanceof Readable ? body : undefined
   const fail = (error: unknown) => {
-    if (!response.destroyed) logBrokenResponse(context, { method, target }, error)
+    if (!response.destroyed) logBrokenResponse(core, { method, target }, error)
     response.destroy()
   }
   if (stream !== undefined) {

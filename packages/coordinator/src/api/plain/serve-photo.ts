@@ -17,45 +17,35 @@ import {
 } from '@backpack/protocol'
 import { proxyRead } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { CoordinatorContext } from '../../core/context.js'
-import { handleDelete } from '../../core/delete/handle-delete.js'
-import type { ChoiceExplanation } from '../../core/placement/explain-choice.js'
-import { asIn2013 } from '../../core/placement/placement-errors.js'
-import { readFromNodes } from '../../core/read/read-from-nodes.js'
-import { shardToRead } from '../../core/read/shard-to-read.js'
-import { handlePut, type PutReceipt } from '../../core/upload/handle-put.js'
+import { asIn2013, type ChoiceExplanation, type Core, type PutReceipt } from '../../core/index.js'
 import { checkPlainAccess, mayWritePlainly, checkPlainRead } from '../auth/plain-access.js'
 import { sendCode, type JsonResponse, sendJson, sendThrown } from '../common/responses.js'
 
 export async function servePhoto(
-  context: CoordinatorContext,
+  core: Core,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   switch (request.method) {
     case 'PUT':
-      return servePut(context, request, response)
+      return servePut(core, request, response)
     case 'GET':
     case 'HEAD':
-      return serveBlob(context, request, response)
+      return serveBlob(core, request, response)
     case 'DELETE':
-      return serveDelete(context, request, response)
+      return serveDelete(core, request, response)
     default:
       response.setHeader('Allow', 'GET, HEAD, PUT, DELETE')
       sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
   }
 }
 
-async function serveDelete(
-  context: CoordinatorContext,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
+async function serveDelete(core: Core, request: IncomingMessage, response: ServerResponse): Promise<void> {
   refuseConditions(request.headers)
-  const address = addressOfTarget(request.url ?? '')
-  const access = context.watch.snapshot.shards.get(address.shardId)?.access ?? 'open'
+  const { shardId, name } = addressOfTarget(request.url ?? '')
+  const access = core.snapshot().shards.get(shardId)?.access ?? 'open'
   checkPlainAccess(access, request, 'write')
-  const receipt = await handleDelete(context, address)
+  const receipt = await core.shard(shardId).delete(name)
   if (receipt.outcome === 'missing') {
     sendCode(response, 'NOT_FOUND', 'There is no blob of this name')
     return
@@ -65,31 +55,27 @@ async function serveDelete(
 }
 
 /** PUT /<name> */
-async function servePut(
-  context: CoordinatorContext,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
+async function servePut(core: Core, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { headers } = request
   const name = nameOfTarget(request.url ?? '')
   refuseConditions(headers)
   const shardId = headers['x-backpack-shard'] as string | undefined
-  const wanted = shardId === undefined ? undefined : context.watch.snapshot.shards.get(shardId)
+  const wanted = shardId === undefined ? undefined : core.snapshot().shards.get(shardId)
   if (wanted !== undefined) checkPlainAccess(wanted.access, request, 'write')
   const sizeBytes = announcedBytes(headers)
-  const copies = copiesWanted(headers) ?? context.copies
+  const copies = copiesWanted(headers)
   const details = metadataOfUpload(headers)
   const choice = recordChoice<ChoiceExplanation>(headers)
   const client = clientOfAddress(request.socket.remoteAddress)
   let receipt: PutReceipt
   try {
-    receipt = await handlePut(context, {
+    receipt = await core.put({
       name,
       client,
       receive: (onArriving) => {
         // The client may send its body only after everything else was accepted (RFC 9110, 10.1.1).
         if (expectsContinue(request)) response.writeContinue()
-        return context.receiver.receiveRequest(request, sizeBytes, { client, onArriving })
+        return core.receiver.receiveRequest(request, sizeBytes, { client, onArriving })
       },
       announcedBytes: sizeBytes,
       contentType: headers['content-type'],
@@ -101,7 +87,7 @@ async function servePut(
     })
   } catch (thrown) {
     const error = asIn2013(thrown)
-    sendThrown(response, error, context.log, { ...reasonFields(error), ...choice.fields() })
+    sendThrown(response, error, core.log, { ...reasonFields(error), ...choice.fields() })
     return
   }
   const { value, headers: receiptHeaders } = responseOf(receipt)
@@ -120,26 +106,21 @@ export function responseOf({ shardId, version, etag, copies, image }: PutReceipt
 }
 
 /** GET and HEAD /<shard>:<name> stream a blob from a node of the shard. If that fails or has no such blob, the next node is tried. */
-async function serveBlob(
-  context: CoordinatorContext,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
+async function serveBlob(core: Core, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { shardId, name } = addressOfTarget(request.url ?? '')
-  const shard = shardToRead(context, shardId)
+  const shard = core.shard(shardId).model()
   if (shard === undefined) {
     sendCode(response, 'NOT_FOUND', `There is no shard ${JSON.stringify(shardId)}`)
     return
   }
   checkPlainRead(shard.access, request, response)
-  const { reads: stores, limits } = context
-  const bufferBytesMax = limits.answerBufferBytesMax
+  const bufferBytesMax = core.limits.answerBufferBytesMax
   const method = request.method === 'HEAD' ? 'HEAD' : 'GET'
   const headers = forwardedHeaders(request.headers)
   const read = async (name: string, version?: string) => {
     const path = pathOfName(name)
     const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }
-    const { outcome } = await readFromNodes(context, { shard, name }, (node) =>
+    const { outcome } = await core.replicas.forward({ shard, name }, (node, stores) =>
       proxyRead({ stores, node, method, path, headers, bufferBytesMax, lifetime }, response),
     )
     return outcome

@@ -10,20 +10,18 @@ import {
   versionPattern,
 } from '@backpack/protocol'
 import { logFailure, problemsOf } from '@backpack/system'
-import { checkPlainAccess } from '../auth/plain-access.js'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
-import { bucketOf } from '../../core/bucket/bucket-scope.js'
-import { deletedVersionsOf, undeletePhoto } from '../../core/bucket/undelete-photo.js'
-import type { CoordinatorContext } from '../../core/context.js'
-import { parseBucketAddress } from '../../core/undelete/bucket-address.js'
-import {
-  handleDeletedVersions,
-  handleUndelete,
-  type UndeleteReceipt,
-} from '../../core/undelete/handle-undelete.js'
-import type { ShardLook } from '../../core/undelete/look-at-nodes.js'
+import { type Core, type CoreShard, parseBucketAddress } from '../../core/index.js'
+import { checkPlainAccess } from '../auth/plain-access.js'
 import { sendCode, sendJson } from '../common/responses.js'
+
+interface RequestedPhoto {
+  /** As it appears in responses. */
+  readonly address: { readonly bucket?: string; readonly shard?: string; readonly name: string }
+  readonly access: ShardAccess
+  readonly container: Pick<CoreShard, 'deletedVersions' | 'undelete'>
+}
 
 /** An address follows. */
 export const undeleteTarget = '/-/undelete/'
@@ -36,7 +34,7 @@ const optionsSchema = z.strictObject({
 
 /** If `isAdmin` returns true, no permission on the shard or bucket is needed. */
 export async function serveUndelete(
-  context: CoordinatorContext,
+  core: Core,
   request: IncomingMessage,
   response: ServerResponse,
   isAdmin: () => boolean,
@@ -48,12 +46,12 @@ export async function serveUndelete(
     return
   }
   const allowedPhoto = () => {
-    const photo = photoAt(context, url.slice(undeleteTarget.length - 1))
+    const photo = photoAt(core, url.slice(undeleteTarget.length - 1))
     if (!isAdmin()) checkPlainAccess(photo.access, request, 'write')
     return photo
   }
   const photo = allowedPhoto()
-  if (method === 'GET') return sendWhenDone(context, response, listOf(photo))
+  if (method === 'GET') return sendWhenDone(core, response, listOf(photo))
   refuseConditions(request.headers)
   if (expectsContinue(request)) response.writeContinue()
   const options = readOptions(await textOf(request))
@@ -62,42 +60,25 @@ export async function serveUndelete(
     return
   }
   // The shard or its access list may have been added while the body arrived.
-  return sendWhenDone(context, response, undelete(allowedPhoto(), options.version))
+  return sendWhenDone(core, response, undelete(allowedPhoto(), options.version))
 }
 
-interface RequestedPhoto {
-  /** The address as it appears in responses. */
-  readonly address: object
-  readonly access: ShardAccess
-  versions(): Promise<ShardLook>
-  undelete(version: string | undefined): Promise<UndeleteReceipt>
-}
-
-function photoAt(context: CoordinatorContext, target: string): RequestedPhoto {
+function photoAt(core: Core, target: string): RequestedPhoto {
   const inBucket = parseBucketAddress(decodeTarget(target))
   if (inBucket !== undefined) {
     const { bucketName, name } = inBucket
-    const scope = { context, bucketName }
-    return {
-      address: { bucket: bucketName, name },
-      access: bucketOf(scope).access,
-      versions: () => deletedVersionsOf(scope, name),
-      undelete: (version) => undeletePhoto(scope, name, version),
-    }
+    const bucket = core.bucket(bucketName)
+    return { address: { bucket: bucketName, name }, access: bucket.model().access, container: bucket }
   }
   const { shardId, name } = addressOfTarget(target)
-  return {
-    address: { shard: shardId, name },
-    access: context.watch.snapshot.shards.get(shardId)?.access ?? 'open',
-    versions: () => handleDeletedVersions(context, { shardId, name }),
-    undelete: (version) => handleUndelete(context, { shardId, name, version }),
-  }
+  const access = core.snapshot().shards.get(shardId)?.access ?? 'open'
+  return { address: { shard: shardId, name }, access, container: core.shard(shardId) }
 }
 
-async function listOf(photo: RequestedPhoto): Promise<object> {
-  const { present, versions, keepDeletedMs, away } = await photo.versions()
+async function listOf({ address, container }: RequestedPhoto): Promise<object> {
+  const { present, versions, keepDeletedMs, away } = await container.deletedVersions(address.name)
   return {
-    ...photo.address,
+    ...address,
     present,
     versions: versions.map((version) => ({ ...version, nodes: version.nodes.map(({ id }) => id) })),
     keepDeletedMs: Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0)) || undefined,
@@ -105,9 +86,12 @@ async function listOf(photo: RequestedPhoto): Promise<object> {
   }
 }
 
-async function undelete(photo: RequestedPhoto, version: string | undefined): Promise<object> {
-  const { shardId: shard, nodes, ...restored } = await photo.undelete(version)
-  return { ...photo.address, shard, ...restored, nodes: nodes.map(({ id }) => id) }
+async function undelete(
+  { address, container }: RequestedPhoto,
+  version: string | undefined,
+): Promise<object> {
+  const { shardId: shard, nodes, ...restored } = await container.undelete(address.name, { version })
+  return { ...address, shard, ...restored, nodes: nodes.map(({ id }) => id) }
 }
 
 /** Undefined if it is too long. */
@@ -137,11 +121,7 @@ function readOptions(text: string | undefined): z.output<typeof optionsSchema> |
 }
 
 /** Throws errors that occur before the response has begun. */
-async function sendWhenDone(
-  { log }: CoordinatorContext,
-  response: ServerResponse,
-  work: Promise<object>,
-): Promise<void> {
+async function sendWhenDone({ log }: Core, response: ServerResponse, work: Promise<object>): Promise<void> {
   const result = await withinHeartbeat(work)
   if (result !== undefined) {
     sendJson(response, 200, result)

@@ -3,30 +3,31 @@ import { registerDaemon } from '@backpack/cluster-model'
 import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { sendCode, sendThrown } from '../common/responses.js'
-import { FastPath } from './fast-path.js'
-import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
-import { servePhoto } from './serve-photo.js'
-import { serveUndelete, undeleteTarget } from './serve-undelete.js'
+import type { Core } from '../../core/index.js'
 import { packageVersion } from '../../package-version.js'
-import type { CoordinatorContext } from '../../core/context.js'
 import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
+import { fastPathWith } from '../common/fast-path.js'
+import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
+import { sendCode, sendThrown } from '../common/responses.js'
 import type { StatusRoutes } from '../status/status-routes.js'
+import { PlainHandler } from './plain-handler.js'
+import { servePhoto } from './serve-photo.js'
+import { serveUndelete, undeleteTarget } from './serve-undelete.js'
 
 /** Resolves when the port is open, and registers the daemon until it is drained. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startPlain(
-  context: CoordinatorContext,
+  core: Core,
   { host, port, fastLane = true, localHostsOnly = false }: ListenOptions,
   { servesPhotos }: { readonly servesPhotos: boolean },
 ): Promise<Listening> {
-  const { watch, served, log } = context
-  const checksHost = () => (localHostsOnly || !servesPhotos) && !watch.snapshot.requiresKeys
+  const { served, log } = core
+  const checksHost = () => (localHostsOnly || !servesPhotos) && !core.snapshot().requiresKeys
   let isDraining = false
   let status: Promise<StatusRoutes> | undefined
   const openStatus = () =>
     (status ??= import('../status/status-routes.js').then(({ openStatusRoutes }) =>
-      openStatusRoutes(context, { draining: () => isDraining }),
+      openStatusRoutes(core, { draining: () => isDraining }),
     ))
   // Uptime and process metrics count from here. The admin listener may never be used, so it waits for a request.
   if (servesPhotos) await openStatus()
@@ -39,13 +40,13 @@ export async function startPlain(
 
   async function serveReserved(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { url = '', headers } = request
-    const { snapshot } = watch
+    const snapshot = core.snapshot()
     if (url.startsWith(undeleteTarget)) {
       // A signed request may also come from a user who can write to the bucket. The route checks that.
       const isSigned = /^(?!basic |AWS4-)/i.test(headers.authorization ?? 'basic ')
       if (snapshot.requiresKeys && !isSigned && !requireAdminKey(snapshot, response)) return
-      const isAdmin = () => watch.snapshot.requiresKeys && hasAdminKey(watch.snapshot, request)
-      return serveCounted(response, serveUndelete(context, request, response, isAdmin))
+      const isAdmin = () => core.snapshot().requiresKeys && hasAdminKey(core.snapshot(), request)
+      return serveCounted(response, serveUndelete(core, request, response, isAdmin))
     }
     if (snapshot.requiresKeys && !isHealthCheck(url) && !requireAdminKey(snapshot, response)) return
     const routes = await openStatus()
@@ -57,26 +58,28 @@ export async function startPlain(
     if (checksHost() && !isHealthCheck(url) && isForeignHost(headers.host))
       return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
     if (isReservedTarget(url)) return serveReserved(request, response)
-    if (servesPhotos) return serveCounted(response, servePhoto(context, request, response))
+    if (servesPhotos) return serveCounted(response, servePhoto(core, request, response))
     return sendCode(response, 'NOT_FOUND', 'This port serves no photos, only the routes for backpack-cluster')
   }
 
-  const listening = await openPort(context, handler, {
+  const listening = await openPort(core, handler, {
     host,
     port,
     rules: {
-      s3Endpoint: () => [...context.s3Endpoints][0],
-      acceptsS3Signature: (target) => watch.snapshot.requiresKeys && isReservedTarget(target),
+      s3Endpoint: () => [...served.s3Endpoints][0],
+      acceptsS3Signature: (target) => core.snapshot().requiresKeys && isReservedTarget(target),
     },
     // The fast path does not look at the Host.
     fastPath:
-      servesPhotos && fastLane && !checksHost() ? (own) => new FastPath({ ...context, ...own }) : undefined,
+      servesPhotos && fastLane && !checksHost()
+        ? fastPathWith(core, (fastPath) => new PlainHandler(fastPath))
+        : undefined,
     onDrain: () => (isDraining = true),
     onClosed: async () => (await status)?.close(),
   })
   try {
     const { url } = listening
-    const registration = await registerDaemon(context.tree, {
+    const registration = await registerDaemon(core.tree, {
       kind: 'coordinator',
       url,
       packageVersion: packageVersion(),

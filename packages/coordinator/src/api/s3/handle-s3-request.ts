@@ -3,7 +3,7 @@ import { faultOfWriteHeader } from '@backpack/http-server'
 import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
-import type { CoordinatorContext } from '../../core/context.js'
+import type { Core } from '../../core/index.js'
 import { noSuchBucket, type Right } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
 import { readClaim, Signature } from '../auth/sigv4.js'
@@ -30,7 +30,7 @@ import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { putObject } from './operations/put-object.js'
-import { errorDocument, xmlType } from './wire/write-xml.js'
+import { errorDocument, xmlType } from './xml.js'
 
 type Operation = (call: Call) => ApiResponse | Promise<ApiResponse>
 type Route = readonly [operation: Operation, right?: Right]
@@ -118,23 +118,23 @@ let requests = 0
  * processing.
  */
 export async function handleS3Request(
-  context: CoordinatorContext,
+  core: Core,
   request: ApiRequest,
   rejection?: ApiError,
 ): Promise<ApiResponse> {
   const requestId = idPrefix + (++requests).toString(16)
-  const { snapshot } = context.watch
+  const snapshot = core.snapshot()
   let target: Target | undefined
   let response: ApiResponse
   try {
     target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
     if (rejection !== undefined) throw rejection
-    response = await operate(context, request, target)
+    response = await operate(core, request, target)
   } catch (thrown) {
     // The query is left out: it may have a signature.
     if (meaningOf(thrown).status >= 500)
       logFailure(
-        context.log,
+        core.log,
         thrown,
         { method: request.method, target: target?.rawPath, requestId },
         'request failed',
@@ -153,13 +153,13 @@ export async function handleS3Request(
   // It comes last: node:http changes the bytes of a Content-Disposition that follows it.
   if (status !== 204 && status !== 304)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
-  context.served.countPhotoAnswer(request.method, status, isObject)
+  core.served.countPhotoAnswer(request.method, status, isObject)
   return request.method === 'HEAD' ? { status, headers } : response
 }
 
-async function operate(context: CoordinatorContext, sent: ApiRequest, target: Target): Promise<ApiResponse> {
+async function operate(core: Core, sent: ApiRequest, target: Target): Promise<ApiResponse> {
   const { method, headers } = sent
-  const cors = context.watch.snapshot.buckets.get(target.bucket)?.cors
+  const cors = core.snapshot().buckets.get(target.bucket)?.cors
   if (method === 'OPTIONS') {
     if (cors === undefined) throw noSuchBucket(target.bucket)
     if (hasBody(sent)) await refuseBody(sent)
@@ -173,7 +173,7 @@ async function operate(context: CoordinatorContext, sent: ApiRequest, target: Ta
   const request = claim?.isLink === true ? withHeadersOfLink(sent, target) : sent
   requirePathStyle(request, target)
   if (hasBody(request)) await checkBody(operation, request)
-  const call: Call = { context, request, target, signature, right }
+  const call: Call = { core, request, target, signature, right }
   if (right !== undefined) allowedBucket(call)
   if (method !== 'GET' && method !== 'HEAD') {
     // CORS rules apply to objects. A page that they allow to upload may not change the rules.
@@ -224,8 +224,13 @@ async function checkBody(operation: Operation, request: ApiRequest): Promise<voi
   else if (!isUpload && !documentReaders.has(operation)) await refuseBody(request)
 }
 
+/** Whether the request is a GetObject or a HeadObject. Throws like routeOf(). */
+export function isObjectRead(method: string, target: Target): boolean {
+  return routeOf(method, target)[0] === getObject
+}
+
 /** Throws NotImplemented, MethodNotAllowed or InvalidArgument. */
-export function routeOf(method: string, { bucket, key, query }: Target): Route {
+function routeOf(method: string, { bucket, key, query }: Target): Route {
   const isRead = method === 'GET' || method === 'HEAD'
   const subresources = key === '' ? bucketSubresources : objectSubresources
   let name = method

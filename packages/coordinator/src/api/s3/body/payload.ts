@@ -1,15 +1,15 @@
 // The body of a request, without its framing, verified against everything that the headers and trailers declare.
-import { createHash } from 'node:crypto'
 import { crc32 } from '@backpack/protocol'
+import { createHash } from 'node:crypto'
 import {
+  type BodyReceiver,
   formatChecksum,
   type ReceivedBody,
-  type UploadReceiver,
   type UploadSender,
-} from '../../../core/receive/receive-upload.js'
+} from '../../../core/index.js'
 import type { SignatureChain } from '../../auth/sigv4.js'
-import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../../common/messages.js'
 import { ApiError } from '../../common/api-error.js'
+import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
 import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
@@ -66,7 +66,7 @@ export class Payload {
   }
 
   /** Throws ApiError and the errors of the receiver, and leaves nothing behind then. */
-  async receive(receiver: UploadReceiver, onArriving?: UploadSender['onArriving']): Promise<ReceivedBody> {
+  async receive(receiver: BodyReceiver, onArriving?: UploadSender['onArriving']): Promise<ReceivedBody> {
     for (const check of this.#checks) {
       const begin = checksumKinds.get(check.header)?.begin
       if (begin !== undefined) check.digester = await begin()

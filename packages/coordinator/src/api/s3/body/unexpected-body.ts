@@ -1,7 +1,7 @@
 // Refuses a body that an operation would not use. A 2xx response would tell the client that its content was stored.
 import { isPlaceholderBody, placeholderBytesMax, unexpectedBody } from '@backpack/http-server'
 import type { ApiRequest } from '../../common/messages.js'
-import { parseXml } from '../wire/read-xml.js'
+import { parseXml } from '../xml.js'
 import { ApiError } from '../../common/api-error.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { ChunkDecoder } from './chunk-decoder.js'

@@ -4,32 +4,36 @@ import {
   addBucket,
   type NamedBucket,
   readCluster,
-  removeBucket,
   whyReserved,
   type CorsRule,
   setBucketCors,
 } from '@backpack/cluster-model'
-import { bucketNameRule, codeOf, isBucketName, namespaceOf, messageOf } from '@backpack/protocol'
-import { listNames } from '../../../core/bucket/list-names.js'
-import { deleteNeedle } from '../../../core/bucket/write-needle.js'
+import { bucketNameRule, codeOf, isBucketName, messageOf } from '@backpack/protocol'
+import { setTimeout as delay } from 'node:timers/promises'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
-import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
-import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
+import {
+  childrenOf,
+  malformedXml,
+  textOf,
+  type XmlElement,
+  element,
+  fields,
+  xmlResponse,
+  xmlTime,
+} from '../xml.js'
 import { bucketOf, type Call, allowedBucket, documentOf } from './call.js'
 import { owner } from './fixed-responses.js'
 
-/** The maximum number of leftover parts of deleted objects that are deleted with their bucket. */
-const leftPartsMax = 10_000
-const deletesAtOnce = 32
 const corsBytesMax = 64 * 1024
 const waitMsMax = 5_000
+const pollMs = 2
 
 /** Returns the buckets that the sender may list. */
-export function listBuckets({ context: parts, signature, target: { query } }: Call): ApiResponse {
-  const { snapshot } = parts.watch
+export function listBuckets({ core, signature, target: { query } }: Call): ApiResponse {
+  const snapshot = core.snapshot()
   const seesAll = isAdmin(snapshot, signature)
   const visible = [...snapshot.buckets.values()].filter(
     ({ access }) => seesAll || may(access, signature, 'list'),
@@ -57,8 +61,8 @@ export function listBuckets({ context: parts, signature, target: { query } }: Ca
 
 /** checkBody() has read the body. */
 export async function createBucket(call: Call): Promise<ApiResponse> {
-  const { context: parts, signature } = call
-  const { snapshot } = parts.watch
+  const { core, signature } = call
+  const snapshot = core.snapshot()
   const name = call.target.bucket
   if (!isBucketName(name))
     throw new ApiError('InvalidBucketName', `The name of a bucket has ${bucketNameRule}`)
@@ -73,9 +77,9 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
   let earlier: NamedBucket | undefined
   try {
-    await addBucket(parts.tree, { name, ...acl, leavesReserve: true })
+    await addBucket(core.tree, { name, ...acl, leavesReserve: true })
   } catch (error) {
-    if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(parts.tree)).buckets.get(name)
+    if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(core.tree)).buckets.get(name)
     if (earlier === undefined) throw error
   }
   await untilSeen(call, (bucket) => bucket !== undefined)
@@ -89,53 +93,20 @@ function alreadyExists({ signature }: Call, { name, access }: NamedBucket): ApiE
 }
 
 export async function deleteBucket(call: Call): Promise<ApiResponse> {
-  const name = call.target.bucket
-  const scope = { context: call.context, bucketName: name }
-  // Objects that exist only on an unreachable node would pass to the next owner of the name.
-  const list = (kind: 'photo' | 'part', count: number) =>
-    listNames(scope, { prefix: namespaceOf(name, kind), needs: 'every node' }, count)
-  const requireEmpty = async () => {
-    if ((await list('photo', 1)).length > 0)
-      throw new ApiError('BucketNotEmpty', 'The bucket you tried to delete is not empty', {
-        BucketName: name,
-      })
-  }
-  await requireEmpty()
-  await abortUploads(call)
-  const left = await list('part', leftPartsMax + 1)
-  if (left.length > leftPartsMax)
+  const outcome = await bucketOf(call).remove()
+  if (outcome === 'not empty')
+    throw new ApiError('BucketNotEmpty', 'The bucket you tried to delete is not empty', {
+      BucketName: call.target.bucket,
+    })
+  if (outcome === 'uploads left')
+    throw new ApiError('SlowDown', 'The bucket has more uploads to abort: try again')
+  if (outcome === 'parts left')
     throw new ApiError(
       'SlowDown',
       'The parts of deleted objects are being removed: try again in some minutes',
     )
-  // An upload may have ended meanwhile.
-  await requireEmpty()
-  await removeBucket(call.context.tree, { name })
-  // Nothing cleans up the parts of a removed bucket. Before the removal, an upload might still have needed them.
-  while (left.length > 0) {
-    const some = left.splice(0, deletesAtOnce)
-    await Promise.all(
-      some.map(
-        async ({ name: part, shard, blob }) =>
-          blob && deleteNeedle(scope, part, { shard, version: blob.version }),
-      ),
-    )
-  }
   await untilSeen(call, (bucket) => bucket === undefined)
   return { status: 204, headers: {} }
-}
-
-/** Otherwise the next owner of the name could complete them and read their parts. */
-async function abortUploads(call: Call): Promise<void> {
-  const { uploads } = bucketOf(call)
-  const page = await uploads.list()
-  for (const upload of page.uploads) {
-    await uploads.abort(upload).catch((error: unknown) => {
-      if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
-    })
-  }
-  if (page.next !== undefined)
-    throw new ApiError('SlowDown', 'The bucket has more uploads to abort: try again')
 }
 
 export function getBucketCors(call: Call): ApiResponse {
@@ -160,7 +131,7 @@ export async function deleteBucketCors(call: Call): Promise<ApiResponse> {
 
 async function setRules(call: Call, cors: CorsRule[]): Promise<void> {
   try {
-    await setBucketCors(call.context.tree, { name: call.target.bucket, cors, leavesReserve: true })
+    await setBucketCors(call.core.tree, { name: call.target.bucket, cors, leavesReserve: true })
   } catch (error) {
     // The cluster model validates the rules.
     throw codeOf(error) === 'EDIT_REFUSED' ? new ApiError('InvalidRequest', messageOf(error)) : error
@@ -210,20 +181,10 @@ function writeRules(rules: readonly CorsRule[]): string {
  * Also resolves on timeout: somebody else may have changed the bucket again.
  */
 async function untilSeen(
-  { context: { watch }, target }: Call,
+  { core, target }: Call,
   isEdited: (bucket: NamedBucket | undefined) => boolean,
 ): Promise<void> {
-  const isSeen = () => isEdited(watch.snapshot.buckets.get(target.bucket))
-  if (isSeen()) return
-  await new Promise<void>((resolve) => {
-    const finish = () => {
-      clearTimeout(timer)
-      stop()
-      resolve()
-    }
-    const timer = setTimeout(finish, waitMsMax)
-    const stop = watch.onChange(() => {
-      if (isSeen()) finish()
-    })
-  })
+  const untilMs = performance.now() + waitMsMax
+  while (!isEdited(core.snapshot().buckets.get(target.bucket)) && performance.now() < untilMs)
+    await delay(pollMs)
 }

@@ -1,19 +1,17 @@
 // The argument of every operation, and helpers to access the bucket and the body.
 import type { NamedBucket } from '@backpack/cluster-model'
 import { buffer } from 'node:stream/consumers'
-import { openBucket } from '../../../core/bucket/open-bucket.js'
-import type { CoordinatorContext } from '../../../core/context.js'
-import type { PutRequest } from '../../../core/upload/handle-put.js'
+import type { Core, CoreBucket, PutRequest } from '../../../core/index.js'
 import { checkRight, type Right, verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
 import { type Signature, SignatureChain } from '../../auth/sigv4.js'
-import { Payload } from '../body/payload.js'
-import type { ApiRequest } from '../../common/messages.js'
-import { parseXml, type XmlElement } from '../wire/read-xml.js'
 import { ApiError } from '../../common/api-error.js'
+import type { ApiRequest } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
+import { Payload } from '../body/payload.js'
+import { parseXml, type XmlElement } from '../xml.js'
 
 export interface Call {
-  readonly context: CoordinatorContext
+  readonly core: Core
   /** Its headers include those that a link has in its query. */
   readonly request: ApiRequest
   readonly target: Target
@@ -24,12 +22,12 @@ export interface Call {
 }
 
 /** Checks the sender's permission against the current model. Throws like checkRight(). */
-export function allowedBucket({ context, signature, target, right = 'manage' }: Call): NamedBucket {
-  return checkRight(context.watch.snapshot, signature, target.bucket, right)
+export function allowedBucket({ core, signature, target, right = 'manage' }: Call): NamedBucket {
+  return checkRight(core.snapshot(), signature, target.bucket, right)
 }
 
-export function bucketOf({ context, target }: Call): ReturnType<typeof openBucket> {
-  return openBucket(context, target.bucket)
+export function bucketOf({ core, target }: Call): CoreBucket {
+  return core.bucket(target.bucket)
 }
 
 /** The body of PutObject or UploadPart. The bucket calls `receive` when it has admitted the upload. */
@@ -38,9 +36,9 @@ export function uploadOf(call: Call): { readonly payload: Payload; readonly rece
   if (!headers.has('content-length') && !headers.has('transfer-encoding'))
     throw new ApiError('MissingContentLength', 'An upload needs a Content-Length')
   const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY })
-  call.context.receiver.checkSize(payload.sizeBytes)
+  call.core.receiver.checkSize(payload.sizeBytes)
   const receive: PutRequest['receive'] = async (onArriving) => {
-    const received = await payload.receive(call.context.receiver, onArriving)
+    const received = await payload.receive(call.core.receiver, onArriving)
     try {
       // The user may have lost the permission while the body was arriving.
       allowedBucket(call)
@@ -63,7 +61,7 @@ let parsing: Promise<unknown> = Promise.resolve()
 
 /** Receives and checks the body like that of an upload, and parses it. */
 export async function documentOf(call: Call, root: string, rules: BodyRules): Promise<XmlElement> {
-  const received = await payloadOf(call, rules).receive(call.context.receiver)
+  const received = await payloadOf(call, rules).receive(call.core.receiver)
   try {
     allowedBucket(call)
     const { body } = received
@@ -79,13 +77,13 @@ export async function documentOf(call: Call, root: string, rules: BodyRules): Pr
 }
 
 function payloadOf(call: Call, { bytesMax, ignoresChecksums = false }: BodyRules): Payload {
-  const { request, signature, context } = call
+  const { request, signature, core } = call
   const signed = signature?.claim.payloadHash ?? 'UNSIGNED-PAYLOAD'
   const payloadHash =
     signed === 'UNSIGNED-PAYLOAD' ? (request.headers.get('x-amz-content-sha256') ?? signed) : signed
   const chain = () => {
     const entry =
-      verifiedIn(allowedBucket(call).access, signature) ?? verifiedAnywhere(context.watch.snapshot, signature)
+      verifiedIn(allowedBucket(call).access, signature) ?? verifiedAnywhere(core.snapshot(), signature)
     return entry && signature && new SignatureChain(signature.claim, entry.token)
   }
   return new Payload(request, { payloadHash, chain, ignoresChecksums, bytesMax })

@@ -9,10 +9,9 @@ import {
   checkWholeChecksum,
 } from '../body/checksums.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
-import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
+import { childrenOf, malformedXml, textOf, type XmlElement, fields, xmlResponse } from '../xml.js'
 import { ApiError } from '../../common/api-error.js'
 import { encodePath, wholeNumberIn } from '../../common/target.js'
-import { fields, xmlResponse } from '../wire/write-xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'

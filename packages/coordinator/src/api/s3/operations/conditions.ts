@@ -1,8 +1,8 @@
 // The conditions of a request. Clients of S3 often leave the quotes of an ETag out. Pure.
 import { evaluateConditions, quoteEtag, readConditionsOf, type Validators } from '@backpack/protocol'
-import type { WriteConditions } from '../../../core/bucket/bucket.js'
-import type { RequestHeaders } from '../../common/messages.js'
+import type { WriteConditions } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
+import type { RequestHeaders } from '../../common/messages.js'
 
 function etagsIn(header: string | undefined): string[] | undefined {
   return header?.split(',').map(quoteEtag)

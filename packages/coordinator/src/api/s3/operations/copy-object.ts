@@ -1,13 +1,12 @@
 // CopyObject and UploadPartCopy. The bytes go through the coordinator, and the copy is an upload like any other.
-import type { ListedPhoto, OpenPhoto } from '../../../core/bucket/bucket.js'
-import { openBucket } from '../../../core/bucket/open-bucket.js'
-import { refuseForeignPage } from '../../auth/cors.js'
+import type { ListedPhoto, OpenPhoto } from '../../../core/index.js'
 import { checkRight } from '../../auth/bucket-rights.js'
-import { crc32InBase64 } from '../body/checksums.js'
-import type { ApiResponse } from '../../common/messages.js'
+import { refuseForeignPage } from '../../auth/cors.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
 import { parseTarget, type Target } from '../../common/target.js'
-import { fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
+import { crc32InBase64 } from '../body/checksums.js'
+import { fields, xmlResponse, xmlTime } from '../xml.js'
 import { bucketOf, type Call } from './call.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
 import { checkPartExpiry, partAddressOf } from './multipart.js'
@@ -65,14 +64,14 @@ export async function uploadPartCopy(call: Call): Promise<ApiResponse> {
 
 /** Returns the elements of the response. */
 async function copyFrom(
-  { context: parts, request, signature }: Call,
+  { core, request, signature }: Call,
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
   store: (open: OpenPhoto) => Promise<Copy>,
 ): Promise<string> {
-  const { cors } = checkRight(parts.watch.snapshot, signature, source.bucket, 'read')
+  const { cors } = checkRight(core.snapshot(), signature, source.bucket, 'read')
   // A page must not get at another bucket by copying from it.
   refuseForeignPage(cors, request, 'GET')
-  const open = await openBucket(parts, source.bucket).get(source.key, { range })
+  const open = await core.bucket(source.bucket).open(source.key, { range })
   if (open === undefined) throw noSuchKey(source.key)
   // The body can fail before the upload reads it. The upload still learns of that.
   open.body.on('error', () => undefined)

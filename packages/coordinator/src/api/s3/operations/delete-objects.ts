@@ -1,11 +1,10 @@
 // DeleteObject and DeleteObjects. Deleting a missing object succeeds.
 import { meaningOf, quoteEtag } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
-import type { WriteConditions } from '../../../core/bucket/bucket.js'
-import type { ApiResponse } from '../../common/messages.js'
-import { childrenOf, malformedXml, textOf, type XmlElement } from '../wire/read-xml.js'
+import type { WriteConditions } from '../../../core/index.js'
 import { asApiError, isConditionOnMissing, ApiError } from '../../common/api-error.js'
-import { element, fields, xmlResponse } from '../wire/write-xml.js'
+import type { ApiResponse } from '../../common/messages.js'
+import { childrenOf, malformedXml, textOf, type XmlElement, element, fields, xmlResponse } from '../xml.js'
 import { bucketOf, type Call, documentOf } from './call.js'
 import { checkVersionId, writeConditionsOf } from './conditions.js'
 
@@ -44,7 +43,7 @@ export async function deleteObjects(call: Call): Promise<ApiResponse> {
   }
   await Promise.all(Array.from({ length: deletedAtOnce }, work))
   if (failure !== undefined)
-    logFailure(call.context.log, failure, { bucket: call.target.bucket }, 'delete failed')
+    logFailure(call.core.log, failure, { bucket: call.target.bucket }, 'delete failed')
   return xmlResponse('DeleteResult', ...results)
 }
 

@@ -2,7 +2,7 @@
 import { may } from '../../auth/bucket-rights.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { noSuchKey } from '../../common/api-error.js'
-import { element, fields, xmlResponse } from '../wire/write-xml.js'
+import { element, fields, xmlResponse } from '../xml.js'
 import { allowedBucket, bucketOf, type Call } from './call.js'
 
 /** Nothing records who uploaded an object. */

@@ -1,16 +1,40 @@
-// GetObject and HeadObject.
-import { allowsRange, formatContentRange, parseRange, requireRange } from '@backpack/protocol'
-import type { OpenPhoto } from '../../../core/bucket/bucket.js'
-import { crc32Header, crc32InBase64 } from '../body/checksums.js'
-import type { ResponseHeaders, ApiResponse } from '../../common/messages.js'
+// GetObject and HeadObject, and the headers with which an object is served.
+import {
+  allowsRange,
+  formatContentRange,
+  parseRange,
+  requireRange,
+  accelExpiresHeader,
+  accelExpiresOf,
+  cacheControlOf,
+  documentPolicyFor,
+  documentPolicyHeader,
+  expiresAtHeader,
+  cachedUntil,
+  uncached,
+} from '@backpack/protocol'
+import type { OpenPhoto, Photo } from '../../../core/index.js'
+import { verifiedIn } from '../../auth/bucket-rights.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
+import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
-import { bucketOf, type Call } from './call.js'
+import { crc32Header, crc32InBase64 } from '../body/checksums.js'
+import { bucketOf, type Call, allowedBucket } from './call.js'
 import { hasReadConditions, isUnchanged } from './conditions.js'
-import { objectHeaders, overridesOf, withoutContentHeaders } from './object-headers.js'
 
 /** How many times the conditions are checked again because the object was replaced meanwhile. */
 const attemptsMax = 4
+
+const standard = [
+  'Cache-Control',
+  'Content-Disposition',
+  'Content-Encoding',
+  'Content-Language',
+  'Content-Type',
+  'Expires',
+]
+const spellings = new Map(standard.map((name) => [name.toLowerCase(), name]))
+const overriding = new Map(standard.map((name) => [`response-${name.toLowerCase()}`, name]))
 
 export async function getObject(call: Call): Promise<ApiResponse> {
   const { method, headers } = call.request
@@ -24,7 +48,7 @@ export async function getObject(call: Call): Promise<ApiResponse> {
   if ((partNumber ?? 1) !== 1)
     throw new ApiError('InvalidPartNumber', 'Every object is read as one part: ask for a range')
   if (method === 'GET' && !hasReadConditions(headers))
-    return responseOf(call, found(await bucket.get(key, { range: requested }), key), overrides)
+    return responseOf(call, found(await bucket.open(key, { range: requested }), key), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const photo = found(await bucket.head(key), key)
     if (isUnchanged(photo, headers))
@@ -32,7 +56,7 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     const range = allowsRange(headers.get('if-range'), photo.etag, 'lenient') ? requested : undefined
     if (method === 'HEAD')
       return responseOf(call, { photo, range: range && requireRange(range, photo.sizeBytes) }, overrides)
-    const open = found(await bucket.get(key, { range }), key)
+    const open = found(await bucket.open(key, { range }), key)
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
   }
@@ -63,4 +87,63 @@ function responseOf(
   const isPart = sizeBytes > 0 && call.target.query.has('partNumber')
   if (isPart) headers['Content-Range'] = `bytes 0-${sizeBytes - 1}/${sizeBytes}`
   return { status: isPart ? 206 : 200, headers, body, sizeBytes }
+}
+
+/** The headers that the `response-…` parameters request. Throws ApiError. */
+function overridesOf(call: Call): ResponseHeaders | undefined {
+  let overrides: ResponseHeaders | undefined
+  for (const [parameter, value] of call.target.query) {
+    const name = overriding.get(parameter)
+    if (name === undefined) continue
+    if (!isSigned(call)) throw new ApiError('InvalidRequest', `Only a signed request may have ${parameter}`)
+    if (/[\0-\x08\n-\x1f\x7f]/.test(value))
+      throw new ApiError('InvalidArgument', `${parameter} has characters that no header can have`)
+    overrides = { ...overrides, [name]: asHeaderValue(value) }
+  }
+  return overrides
+}
+
+/** A public bucket can be read with a signature that proves nothing. */
+function isSigned(call: Call): boolean {
+  const { access } = allowedBucket(call)
+  return (access === 'open' ? call.signature : verifiedIn(access, call.signature)) !== undefined
+}
+
+function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | undefined): ResponseHeaders {
+  const headers: ResponseHeaders = {
+    'Content-Type': photo.contentType,
+    ETag: photo.etag,
+    'Last-Modified': new Date(photo.modifiedAtMs).toUTCString(),
+    'Accept-Ranges': 'bytes',
+  }
+  for (const name in photo.headers) headers[spellings.get(name) ?? name] = photo.headers[name] ?? ''
+  addCaching(headers, call, photo)
+  if (overrides !== undefined) Object.assign(headers, overrides)
+  const policy = documentPolicyFor(headers['Content-Type'] ?? '')
+  if (policy !== undefined) headers[documentPolicyHeader] = policy
+  return headers
+}
+
+function addCaching(headers: ResponseHeaders, { signature, core, target }: Call, photo: Photo): void {
+  const { expiresAtMs } = photo
+  const own = headers['Cache-Control']
+  let control: string | undefined = uncached
+  if (signature === undefined) {
+    const maxAgeSeconds = core.snapshot().shards.get(photo.shardId)?.maxAgeSeconds
+    const lifetime = { version: target.query.get('v'), maxAgeSeconds }
+    control = cacheControlOf(200, photo.etag, lifetime, { own, ownExpires: headers['Expires'], expiresAtMs })
+  } else if (!signature.claim.isLink) {
+    // Clients treat Cache-Control as a property of the object, and apply it to their copies. So a different header prevents caching.
+    control = own && cachedUntil(own, expiresAtMs)
+    headers['Vary'] = 'Authorization'
+  }
+  if (control !== undefined) headers['Cache-Control'] = control
+  if (expiresAtMs === undefined) return
+  headers[expiresAtHeader] = new Date(expiresAtMs).toUTCString()
+  headers[accelExpiresHeader] = accelExpiresOf(control ?? '')
+}
+
+/** The headers that a 304 also has (RFC 9110, 15.4.5). */
+function withoutContentHeaders(headers: ResponseHeaders): ResponseHeaders {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith('Content-')))
 }

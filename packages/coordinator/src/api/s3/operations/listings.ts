@@ -1,9 +1,9 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
-import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/bucket/bucket.js'
-import type { ApiResponse } from '../../common/messages.js'
+import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
-import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
+import { element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { bucketOf, type Call } from './call.js'
 import { owner, ownerFields } from './fixed-responses.js'
 

@@ -1,10 +1,9 @@
 // A multipart upload, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
-import type { UploadAddress } from '../../../core/bucket/bucket.js'
-import { readUploadOptions, uploadUnknown } from '../../../core/bucket/upload-records.js'
-import type { ApiResponse } from '../../common/messages.js'
+import type { UploadAddress } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
-import { element, fields, xmlResponse, xmlTime } from '../wire/write-xml.js'
+import { element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { owner, ownerFields } from './fixed-responses.js'
 import { pageSizeIn } from './listings.js'
@@ -26,14 +25,9 @@ export function partAddressOf(call: Call): UploadAddress & { readonly number: nu
 
 /** A part cannot set an expiry. Clients that add the header to every request of an upload have set it already. */
 export async function checkPartExpiry(call: Call): Promise<void> {
-  const { context: parts, request, target } = call
-  const stated = statedExpiryOf(request.headers)
+  const stated = statedExpiryOf(call.request.headers)
   if (stated === undefined) return
-  const options = await readUploadOptions(
-    { context: parts, bucketName: target.bucket },
-    uploadAddressOf(call),
-  )
-  if (options === undefined) throw uploadUnknown()
+  const options = await bucketOf(call).uploadOptions(uploadAddressOf(call))
   if ((stated === null) === (options.expiresAtMs === undefined)) return
   const message =
     'A part cannot change the expiry: send the header with CreateMultipartUpload or CompleteMultipartUpload'

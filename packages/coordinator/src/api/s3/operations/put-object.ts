@@ -1,7 +1,6 @@
 // PutObject, and the upload headers that are stored with an object.
 import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
-import type { PhotoOptions } from '../../../core/bucket/bucket.js'
-import { headersOfFacts } from '../../../core/image-options.js'
+import { headersOfFacts, type PhotoOptions } from '../../../core/index.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { bucketOf, type Call, uploadOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'

@@ -1,11 +1,13 @@
-// Serves the S3 API on a port of its own. Only coordinators that do so import this folder.
+// Serves the S3 API on a port of its own, and exports what the combined port needs of it. Only coordinators that do so import this folder.
 import type { ListenerRules, ListenHandler } from '@backpack/http-server'
+import type { Core } from '../../core/index.js'
+import { type Api, ApiHandler, fastPathWith } from '../common/fast-path.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
-import type { CoordinatorContext } from '../../core/context.js'
-import { handleS3Request } from './handle-s3-request.js'
-import { S3FastPath } from './s3-fast-path.js'
 import { serveHttp } from '../common/serve-http.js'
-import { errorDocument, xmlType } from './wire/write-xml.js'
+import { handleS3Request } from './handle-s3-request.js'
+import { errorDocument, xmlType } from './xml.js'
+
+export { handleS3Request, isObjectRead } from './handle-s3-request.js'
 
 const faultCodes: Readonly<Record<string, string>> = {
   HEADERS_TOO_LARGE: 'RequestHeaderSectionTooLarge',
@@ -24,21 +26,21 @@ export const xmlForm: ListenerRules = {
 
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startS3(
-  context: CoordinatorContext,
+  core: Core,
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
-  const handler: ListenHandler = (_request, response) =>
-    serveHttp(context, response, (sent) => handleS3Request(context, sent))
+  const respond: Api['respond'] = (request) => handleS3Request(core, request)
+  const handler: ListenHandler = (_request, response) => serveHttp(core, response, respond)
   let endpoint = ''
-  const listening = await openPort(context, handler, {
+  const listening = await openPort(core, handler, {
     host,
     port,
     rules: xmlForm,
-    fastPath: fastLane ? (own) => new S3FastPath(context, own).connections : undefined,
-    onDrain: () => context.s3Endpoints.delete(endpoint),
+    fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, { respond })) : undefined,
+    onDrain: () => core.served.s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)
-  context.s3Endpoints.add(endpoint)
+  core.served.s3Endpoints.add(endpoint)
   return listening
 }
 

@@ -1,5 +1,7 @@
-// Writes the documents of S3. Pure.
-import type { ApiResponse } from '../../common/messages.js'
+// Writes the documents of S3, and reads those that clients send. The functions that read throw MalformedXML.
+import type { ApiResponse } from '../common/messages.js'
+import { childText, parseXmlDocument, type XmlElement } from '@backpack/protocol'
+import { ApiError } from '../common/api-error.js'
 
 const declaration = '<?xml version="1.0" encoding="UTF-8"?>\n'
 export const xmlType = 'application/xml'
@@ -41,4 +43,18 @@ export function errorDocument(values: Readonly<Record<string, string>>): string 
 /** In whole seconds, like Last-Modified: clients compare the two. */
 export function xmlTime(timeMs: number): string {
   return new Date(Math.floor(timeMs / 1000) * 1000).toISOString()
+}
+
+export { childrenOf, type XmlElement } from '@backpack/protocol'
+
+export function malformedXml(why: string): ApiError {
+  return new ApiError('MalformedXML', `The XML is not well-formed, or not what this operation takes: ${why}`)
+}
+
+export function parseXml(bytes: Buffer, root: string): Promise<XmlElement> {
+  return parseXmlDocument(bytes, root, malformedXml)
+}
+
+export function textOf(parent: XmlElement, name: string): string | undefined {
+  return childText(parent, name, malformedXml)
 }

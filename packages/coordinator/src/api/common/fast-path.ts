@@ -1,0 +1,308 @@
+// The fast path serves common requests directly on the socket, and writes the same responses as node:http. Each API has a handler that
+// takes a request or declines it. Then the connection and its bytes are handed over to node:http for good.
+import {
+  clientOfAddress,
+  FastPathBody,
+  type FastPathConnection,
+  FastPathConnections,
+  FastPathHead,
+  type HeaderLine,
+  type ListenerOptions,
+  type RequestRules,
+} from '@backpack/http-server'
+import { ClusterError, ReusedBuffers } from '@backpack/protocol'
+import { type PlainClient, WholeBody } from '@backpack/store-client'
+import { type Server, STATUS_CODES } from 'node:http'
+import { Readable } from 'node:stream'
+import { type Core, UploadMoved } from '../../core/index.js'
+import type { ApiRequest, ApiResponse, HeldBytes, RequestHeaders } from './messages.js'
+import type { JsonResponse } from './responses.js'
+import { logBrokenResponse } from './serve-http.js'
+
+export interface FastPathHandler {
+  /** Returns false if node:http must handle the request. The next read overwrites `bytes`. */
+  take(connection: FastPathConnection, bytes: Buffer): boolean
+}
+
+export interface Api {
+  /** Never rejects. */
+  readonly respond: (request: ApiRequest) => Promise<ApiResponse>
+  /** False leaves a request to node:http. Default: the API takes every request. */
+  readonly accepts?: (head: RequestHead) => boolean
+}
+
+export type RequestHead = Pick<ApiRequest, 'method' | 'target' | 'headers'>
+type HandlerFactory = (fastPath: FastPath) => FastPathHandler
+
+/** For a body that ApiHandler receives. A slower one goes to node:http, where it holds memory only if its sender may write. */
+const bodyMsMax = 250
+const nothing: HeldBytes = { bytes: Buffer.alloc(0), release: () => undefined }
+/** These headers affect the connection, or how the body is read. */
+const forNodeHttp: ReadonlySet<string> = new Set([
+  'content-digest',
+  'digest',
+  'expect',
+  'proxy-connection',
+  'repr-digest',
+  'transfer-encoding',
+  'upgrade',
+])
+
+/** The option `fastPath` of a listener. */
+export function fastPathWith(core: Core, createHandler: HandlerFactory): ListenerOptions['fastPath'] {
+  return ({ server, rules }) => new FastPath(core, server, rules, createHandler).connections
+}
+
+export class FastPath {
+  readonly core: Core
+  readonly connections: FastPathConnections
+  readonly #rules: RequestRules
+  readonly #memory = new ReusedBuffers({ freeBytesMax: 1024 * 1024 })
+  readonly #keepAlive: string
+  #second = 0
+  #date = ''
+
+  constructor(core: Core, server: Server, rules: RequestRules, createHandler: HandlerFactory) {
+    const { limits } = core
+    this.core = core
+    this.#rules = rules
+    this.#keepAlive = `Connection: keep-alive\r\nKeep-Alive: timeout=${Math.floor(limits.keepAliveMs / 1000)}\r\n\r\n`
+    this.connections = new FastPathConnections({
+      server,
+      limits,
+      onBytes: (connection, bytes) => {
+        const isReady = !this.connections.isDraining && connection.socket.writableLength === 0
+        if (!(isReady && handler.take(connection, bytes)))
+          this.connections.handOver(connection, Buffer.from(bytes))
+      },
+      errorOf: (why) =>
+        why === 'moved' ? new UploadMoved() : new ClusterError('LENGTH_MISMATCH', 'The client has gone'),
+    })
+    const handler = createHandler(this)
+  }
+
+  /** Calls `serve` when the client is next. Until connections.finish(), nothing is read but the body. */
+  schedule(connection: FastPathConnection, serve: () => void): void {
+    const { socket } = connection
+    // The timeout was set for the previous response.
+    if (socket.timeout) socket.setTimeout(0)
+    if (connection.body === undefined) this.connections.begin(connection)
+    this.#rules.takeTurn(() => clientOfAddress(socket.remoteAddress), serve)
+  }
+
+  /** Reads the rest of `request` into it. At `untilMs`, an incomplete request is handed over to node:http. */
+  receive(
+    connection: FastPathConnection,
+    request: Buffer,
+    receivedBytes: number,
+    untilMs: number,
+  ): FastPathBody {
+    const { readInto = ignore } = connection.reading
+    const { bodies } = this.core.receiver
+    connection.busy = true
+    connection.body = new FastPathBody({ request, receivedBytes, readInto, bodies, onPart: ignore, untilMs })
+    return connection.body
+  }
+
+  /** Writes head and body in one piece. */
+  send(connection: FastPathConnection, { status, headers }: ApiResponse, body?: Buffer | WholeBody): void {
+    const head = this.head(status, headers, this.connections.isDraining)
+    const bytes = this.#memory.take(head.length + (body?.length ?? 0))
+    bytes.write(head, 'latin1')
+    if (body instanceof WholeBody) body.moveTo(bytes, head.length)
+    else body?.copy(bytes, head.length)
+    this.connections.write(connection, bytes)
+    if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
+  }
+
+  /** With `closes`, the response announces the end of the connection. */
+  sendJson(
+    connection: FastPathConnection,
+    { status, value, headers }: JsonResponse,
+    { isHead = false, closes = false },
+  ): void {
+    const body = JSON.stringify(value)
+    const all = {
+      ...headers,
+      'Content-Type': 'application/json; charset=utf-8',
+      'Content-Length': String(Buffer.byteLength(body)),
+    }
+    this.connections.write(connection, Buffer.from(`${this.head(status, all, closes)}${isHead ? '' : body}`))
+  }
+
+  head(status: number, headers: Readonly<Record<string, string>>, closes = false): string {
+    let lines = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n`
+    for (const name in headers) lines += `${name}: ${headers[name]}\r\n`
+    return `${lines}Date: ${this.date()}\r\n${closes ? 'Connection: close\r\n\r\n' : this.#keepAlive}`
+  }
+
+  /** The current value of the Date header. */
+  date(): string {
+    const second = Math.floor(Date.now() / 1000)
+    if (second !== this.#second) {
+      this.#second = second
+      this.#date = new Date(second * 1000).toUTCString()
+    }
+    return this.#date
+  }
+}
+
+/**
+ * Carries a request and its response through the fast path, as serveHttp() does through node:http. The API gets a request only when
+ * all of it is in memory, so until then it can be handed over.
+ */
+export class ApiHandler implements FastPathHandler {
+  readonly #fastPath: FastPath
+  readonly #api: Api
+  readonly #head: FastPathHead<{ readonly headers: RequestHeaders; readonly bodyBytes: number }>
+
+  constructor(fastPath: FastPath, api: Api) {
+    const { headerBytesMax, headersCountMax } = fastPath.core.limits
+    this.#fastPath = fastPath
+    this.#api = api
+    this.#head = new FastPathHead({
+      headBytesMax: headerBytesMax,
+      accept: (lines) => (lines.length > headersCountMax ? undefined : acceptHeaders(lines)),
+    })
+  }
+
+  take(connection: FastPathConnection, bytes: Buffer): boolean {
+    const { receiver, limits } = this.#fastPath.core
+    const parser = this.#head
+    if (connection.reading.readInto === undefined || !parser.readRequestLine(bytes)) return false
+    const parsed = parser.readHeaders(bytes)
+    if (parsed === undefined || parsed.bodyBytes > limits.memoryBodyBytesMax) return false
+    const head = { method: parser.method, target: parser.targetText(bytes), headers: parsed.headers }
+    if (this.#api.accepts?.(head) === false) return false
+    if (parsed.bodyBytes === 0) {
+      this.#schedule(connection, head, nothing)
+      return true
+    }
+    const release = receiver.tryHold(clientOfAddress(connection.socket.remoteAddress), parsed.bodyBytes)
+    if (release === undefined) return false
+    const request = Buffer.allocUnsafeSlow(parser.bodyStart + parsed.bodyBytes)
+    request.set(bytes)
+    const held = { bytes: request.subarray(parser.bodyStart), release }
+    if (parser.missingBytes === 0) this.#schedule(connection, head, held)
+    else {
+      const body = this.#fastPath.receive(connection, request, bytes.length, Date.now() + bodyMsMax)
+      void this.#scheduleWhenWhole(connection, body, head, held)
+    }
+    return true
+  }
+
+  async #scheduleWhenWhole(
+    connection: FastPathConnection,
+    body: FastPathBody,
+    head: RequestHead,
+    held: HeldBytes,
+  ): Promise<void> {
+    await body.whole.catch(held.release)
+    // It may have gone to node:http meanwhile.
+    if (connection.body !== body) return
+    connection.body = undefined
+    if (body.isWhole) this.#schedule(connection, head, held)
+    else this.#fastPath.connections.finish(connection, body.received)
+  }
+
+  #schedule(connection: FastPathConnection, { method, target, headers }: RequestHead, held: HeldBytes): void {
+    const client = clientOfAddress(connection.socket.remoteAddress)
+    const body = { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
+    const request = { method, target, headers, client, body }
+    this.#fastPath.schedule(connection, () => void this.#serve(connection, request, held))
+  }
+
+  async #serve(connection: FastPathConnection, request: ApiRequest, held: HeldBytes): Promise<void> {
+    const fastPath = this.#fastPath
+    const response = await this.#api.respond(request)
+    held.release()
+    const { socket } = connection
+    const { body } = response
+    try {
+      if (body instanceof Readable && !(body instanceof WholeBody))
+        await this.#stream(connection, response, body)
+      else if (!socket.destroyed) fastPath.send(connection, response, body)
+    } catch (error) {
+      if (!socket.destroyed) logBrokenResponse(fastPath.core, request, error)
+      socket.destroy()
+    }
+    fastPath.connections.finish(connection, undefined)
+  }
+
+  async #stream(connection: FastPathConnection, response: ApiResponse, body: Readable): Promise<void> {
+    const client = new ReadingClient(this.#fastPath, connection)
+    this.#fastPath.send(connection, response)
+    for await (const chunk of body) {
+      if (client.isGone()) return
+      await new Promise<void>((resolve) => client.write(chunk as Buffer, resolve))
+    }
+  }
+}
+
+/** A client that receives a photo chunk by chunk. */
+export class ReadingClient implements PlainClient {
+  status = 200
+  readonly #fastPath: FastPath
+  readonly #connection: FastPathConnection
+  /** When the pending chunk began to wait for the client. */
+  #waitsSinceMs: number | undefined
+  /** How long chunks have waited in this window, and their total size in bytes. */
+  #waitedMs = 0
+  #flushedBytes = 0
+
+  constructor(fastPath: FastPath, connection: FastPathConnection) {
+    this.#fastPath = fastPath
+    this.#connection = connection
+  }
+
+  isGone(): boolean {
+    return this.#connection.socket.destroyed
+  }
+
+  headOf(status: number, headers: Readonly<Record<string, string>>): string {
+    this.status = status
+    return this.#fastPath.head(status, headers)
+  }
+
+  write(bytes: Buffer, onFlushed: () => void): boolean {
+    const { socket } = this.#connection
+    this.#fastPath.connections.write(this.#connection, bytes, () => {
+      if (this.#waitsSinceMs !== undefined) this.#recordFlushed(bytes.length, this.#waitsSinceMs)
+      onFlushed()
+    })
+    const isFlushed = socket.writableLength === 0
+    if (!isFlushed) this.#waitsSinceMs = performance.now()
+    return isFlushed
+  }
+
+  /** Closes the connection of a client that keeps reading chunks, but too slowly. */
+  #recordFlushed(bytes: number, sinceMs: number): void {
+    const { answerWindowMs, answerBytesPerSecondMin } = this.#fastPath.core.limits
+    this.#waitsSinceMs = undefined
+    this.#waitedMs += performance.now() - sinceMs
+    this.#flushedBytes += bytes
+    if (this.#waitedMs < answerWindowMs) return
+    if (this.#flushedBytes < (answerBytesPerSecondMin * this.#waitedMs) / 1000) this.breakOff()
+    this.#waitedMs = 0
+    this.#flushedBytes = 0
+  }
+
+  breakOff(): void {
+    this.#connection.socket.destroy()
+  }
+}
+
+/** Undefined unless the headers are ordinary, and each is there once. */
+function acceptHeaders(lines: readonly HeaderLine[]) {
+  const headers = new Map<string, string>()
+  for (const [name, value] of lines) {
+    if (forNodeHttp.has(name) || /[^ -~]/.test(value)) return undefined
+    headers.set(name, value)
+  }
+  if (lines.length > headers.size || !headers.has('host')) return undefined
+  if ((headers.get('connection')?.toLowerCase() ?? 'keep-alive') !== 'keep-alive') return undefined
+  const length = headers.get('content-length') ?? '0'
+  return /^\d{1,8}$/.test(length) ? { headers, bodyBytes: Number(length) } : undefined
+}
+
+function ignore(): void {}

@@ -1,0 +1,236 @@
+// Serves plain reads and uploads on the fast path, like serve-photo.ts. A read is forwarded from a node of the shard. A body is read
+// into the buffer from which it is sent. A large one that arrives slowly goes to node:http, which forwards it while it arrives.
+import type { ClusterSnapshot, Shard } from '@backpack/cluster-model'
+import {
+  clientOfAddress,
+  endAndLinger,
+  type FastPathBody,
+  type FastPathConnection,
+  FastPathRequest,
+  type OwnHeaders,
+} from '@backpack/http-server'
+import { checkName, copiesWanted, crc32, pathOfName, reasonFields, ReusedBuffers } from '@backpack/protocol'
+import { KnownHeads, readPlainly } from '@backpack/store-client'
+import { asIn2013, formatChecksum, type ReceivedBody } from '../../core/index.js'
+import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'
+import { blobMissing, type JsonResponse, responseTo } from '../common/responses.js'
+import { responseOf } from './serve-photo.js'
+
+interface Read {
+  readonly method: 'GET' | 'HEAD'
+  readonly shard: Shard
+  readonly name: string
+  readonly request: Buffer
+}
+
+interface UploadHeaders {
+  readonly copies: number | undefined
+  readonly shardId: string | undefined
+}
+
+interface Upload extends UploadHeaders {
+  readonly name: string
+  readonly client: string
+  readonly target: string
+  readonly contentType: string | undefined
+  /** The request, or a buffer for it if its body is still arriving. */
+  readonly request: Buffer
+  readonly bodyStart: number
+  readonly isLarge: boolean
+  /** Undefined if the whole request arrived at once. */
+  readonly arriving: FastPathBody | undefined
+  /** Frees the memory. */
+  readonly release: () => void
+}
+
+/** The request to the node needs a full HTTP client. */
+class NotPlain extends Error {}
+
+const copiesHeader = 'x-backpack-copies'
+const shardHeader = 'x-backpack-shard'
+
+/** The headers of an upload that only coordinators know. */
+const uploadHeaders: OwnHeaders<UploadHeaders> = {
+  withBody: new Set([copiesHeader, shardHeader]),
+  ignored: new Set(),
+  read(values) {
+    try {
+      const copies = copiesWanted({ [copiesHeader]: values.get(copiesHeader) })
+      return { copies, shardId: values.get(shardHeader) }
+    } catch {
+      return undefined
+    }
+  },
+}
+
+const isOpen = ({ access }: Shard) => access === 'open'
+
+export class PlainHandler implements FastPathHandler {
+  readonly #fastPath: FastPath
+  readonly #request = new FastPathRequest(uploadHeaders)
+  readonly #heads = new KnownHeads(() => this.#fastPath.date())
+  /** For large bodies. A small one may still wait in a batch for a straggler after its response. */
+  readonly #buffers = new ReusedBuffers({ freeMax: 16 })
+  #seen: ClusterSnapshot | undefined
+  #allOpen = false
+
+  constructor(fastPath: FastPath) {
+    this.#fastPath = fastPath
+  }
+
+  take(connection: FastPathConnection, bytes: Buffer): boolean {
+    if (!this.#request.parse(bytes)) return false
+    const { method } = this.#request
+    return method === 'PUT' ? this.#takeUpload(connection, bytes) : this.#takeRead(connection, method, bytes)
+  }
+
+  #takeRead(connection: FastPathConnection, method: Read['method'], bytes: Buffer): boolean {
+    const address = this.#request.nameText() ?? ''
+    const colon = address.indexOf(':')
+    const shard = colon < 1 ? undefined : this.#fastPath.core.snapshot().shards.get(address.slice(0, colon))
+    // The address may have a query that is not part of the name.
+    if (shard?.access !== 'open' || address.includes('?')) return false
+    const name = address.slice(colon + 1)
+    if (!isValidName(name)) return false
+    const read: Read = { method, shard, name, request: Buffer.from(bytes) }
+    this.#fastPath.schedule(connection, () => void this.#forward(connection, read))
+    return true
+  }
+
+  async #forward(connection: FastPathConnection, read: Read): Promise<void> {
+    const { core, connections } = this.#fastPath
+    const { method, shard, name } = read
+    const path = pathOfName(name)
+    const lifetime = { maxAgeSeconds: shard.maxAgeSeconds }
+    const client = new ReadingClient(this.#fastPath, connection)
+    const heads = this.#heads
+    let failure: JsonResponse | undefined
+    try {
+      const { outcome } = await core.replicas.forward({ shard, name }, async (node, stores) => {
+        const result = await readPlainly({ stores, node, method, path, lifetime, heads }, client)
+        if (result === undefined) throw new NotPlain()
+        return result
+      })
+      if (outcome === 'missing') failure = blobMissing
+    } catch (thrown) {
+      if (thrown instanceof NotPlain) {
+        connections.finish(connection, read.request)
+        return
+      }
+      const [, target = ''] = read.request.toString('latin1').split(' ', 2)
+      failure = responseTo(thrown, { method, target, log: core.log })
+    }
+    if (failure !== undefined && !client.isGone())
+      this.#fastPath.sendJson(connection, failure, { isHead: method === 'HEAD' })
+    core.served.countPhotoAnswer(method, failure?.status ?? client.status)
+    connections.finish(connection, undefined)
+  }
+
+  #takeUpload(connection: FastPathConnection, bytes: Buffer): boolean {
+    const { receiver, limits } = this.#fastPath.core
+    const request = this.#request
+    const { bodyBytes, bodyStart, missingBytes, own } = request
+    const name = request.nameText()
+    if (name === undefined || !isValidName(name) || own === undefined || !this.#isOpenTo(own.shardId))
+      return false
+    if (missingBytes > 0 && connection.reading.readInto === undefined) return false
+    const client = clientOfAddress(connection.socket.remoteAddress)
+    const release = receiver.tryHold(client, bodyBytes)
+    if (release === undefined) return false
+    const isLarge = bodyBytes > limits.memoryBodyBytesMax
+    const wholeBytes = bodyStart + bodyBytes
+    const whole = isLarge ? this.#buffers.take(wholeBytes) : Buffer.allocUnsafeSlow(wholeBytes)
+    whole.set(bytes)
+    const untilMs = isLarge ? Date.now() + limits.quickBodyMs : Number.POSITIVE_INFINITY
+    // Field by field, here and below: V8 makes slow objects of spreads.
+    const upload: Upload = {
+      name,
+      client,
+      bodyStart,
+      isLarge,
+      release,
+      copies: own.copies,
+      shardId: own.shardId,
+      target: request.targetText(bytes),
+      contentType: request.contentType === '' ? undefined : request.contentType,
+      request: whole,
+      arriving:
+        missingBytes > 0 ? this.#fastPath.receive(connection, whole, bytes.length, untilMs) : undefined,
+    }
+    this.#fastPath.schedule(connection, () => void this.#store(connection, upload))
+    return true
+  }
+
+  /** Whether everybody may write to the shards in question. Other cases are left to node:http. */
+  #isOpenTo(shardId: string | undefined): boolean {
+    const snapshot = this.#fastPath.core.snapshot()
+    if (snapshot !== this.#seen) {
+      this.#seen = snapshot
+      this.#allOpen = [...snapshot.shards.values()].every(isOpen)
+    }
+    return this.#allOpen && (shardId === undefined || snapshot.shards.has(shardId))
+  }
+
+  async #store(connection: FastPathConnection, upload: Upload): Promise<void> {
+    const { name, client, copies, shardId, contentType, target, arriving } = upload
+    const { core, connections } = this.#fastPath
+    const { socket } = connection
+    let response: JsonResponse
+    try {
+      const receipt = await core.put({
+        name,
+        client,
+        shardId,
+        contentType,
+        copies,
+        receive: () => received(upload),
+        announcedBytes: upload.request.length - upload.bodyStart,
+        mayUse: isOpen,
+      })
+      response = responseOf(receipt)
+      // Each node has received all of it, or its connection is closed.
+      if (upload.isLarge) this.#buffers.giveBack(upload.request)
+    } catch (thrown) {
+      // The connection may have closed, or gone to node:http.
+      if (connection.body !== arriving || socket.destroyed) return
+      if (arriving?.isOver === false) {
+        // node:http rejects it again, and decides what happens to the rest of the body.
+        connection.body = undefined
+        arriving.stop()
+        connections.finish(connection, arriving.received)
+        return
+      }
+      const error = asIn2013(thrown)
+      response = responseTo(error, { method: 'PUT', target, log: core.log, fields: reasonFields(error) })
+    } finally {
+      upload.release()
+    }
+    if (socket.destroyed) return
+    const closes = arriving?.isWhole === false
+    core.served.answers.add('PUT', response.status)
+    this.#fastPath.sendJson(connection, response, { closes })
+    if (closes) {
+      // The rest of the body is ignored.
+      endAndLinger(socket)
+      return
+    }
+    connection.body = undefined
+    connections.finish(connection, undefined)
+  }
+}
+
+async function received({ request, bodyStart, arriving, release }: Upload): Promise<ReceivedBody> {
+  await arriving?.whole
+  const body = request.subarray(bodyStart)
+  return { sizeBytes: body.length, body, checksum: formatChecksum(crc32(body)), release }
+}
+
+/** If not, the error is reported through node:http. */
+function isValidName(name: string): boolean {
+  try {
+    checkName(name)
+    return true
+  } catch {
+    return false
+  }
+}
