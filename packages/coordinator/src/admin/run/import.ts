@@ -15,10 +15,10 @@ import { stat } from 'node:fs/promises'
 import * as z from 'zod'
 import { clusterAddress } from '../cluster-options.js'
 import { BucketReport } from '../transfer/bucket-report.js'
-import { ListedSource } from '../transfer/listed-source.js'
+import { ListedSource } from '../../../../transfer/src/sources/listed-source.js'
 import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
-import { S3Photos } from '../transfer/s3-photos.js'
-import { StorePhotos } from '../transfer/store-photos.js'
+import { S3Photos } from '../../../../transfer/src/sources/s3-photos.js'
+import { StorePhotos } from '../../../../transfer/src/sources/store-photos.js'
 import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
 
 const schema = z.object({

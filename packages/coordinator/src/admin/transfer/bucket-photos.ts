@@ -10,7 +10,7 @@ import {
   type PhotoService,
   readFrom,
   type WholeFacts,
-} from './listed-source.js'
+} from '../../../../transfer/src/sources/listed-source.js'
 
 type Codes = ReadonlySet<string | undefined>
 

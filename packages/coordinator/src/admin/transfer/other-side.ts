@@ -3,7 +3,7 @@ import { CliError, pathArgument, readSecretFile, urlArgument, usageError } from 
 import { nameOfPath, Secret } from '@backpack/protocol'
 import { connectionErrors, TransferError } from '@backpack/transfer'
 import * as z from 'zod'
-import type { S3Address } from './s3-photos.js'
+import type { S3Address } from '../../../../transfer/src/sources/s3-photos.js'
 
 /** `folder` is empty, or ends with a slash. */
 export type OtherSide =

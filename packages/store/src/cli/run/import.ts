@@ -33,7 +33,7 @@ import {
 import { DataFiles2013 } from '../../transfer/from-2013/data-files.js'
 import { LogSource2013 } from '../../transfer/from-2013/log-source.js'
 import { RedisSource2013 } from '../../transfer/from-2013/redis-source.js'
-import { NdjsonSource } from '../../transfer/import/ndjson-source.js'
+import { NdjsonSource } from '../../../../transfer/src/sources/ndjson-source.js'
 import { StoreTarget } from '../../transfer/store-target.js'
 import { explainUrl, lockedBy } from '../explain-url.js'
 import { redisAddressArgument, refuseAccessAlone } from '../key-map-arguments.js'

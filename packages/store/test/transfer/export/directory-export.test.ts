@@ -4,7 +4,7 @@ import { join, relative } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { DirectorySink, ownFolder } from '@backpack/transfer'
-import { type ExportSummary, runExport } from '../../../src/transfer/export/run-export.js'
+import { type ExportSummary, runExport } from '../../../src/transfer/store-source.js'
 import type { Store } from '../../../src/index.js'
 import { openStore } from '../../helpers/open-store.js'
 

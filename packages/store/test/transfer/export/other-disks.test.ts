@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Store } from '../../../src/index.js'
 import { DirectorySink, type DirectorySinkOptions, escapedSegments } from '@backpack/transfer'
-import { runExport } from '../../../src/transfer/export/run-export.js'
+import { runExport } from '../../../src/transfer/store-source.js'
 import { openStore } from '../../helpers/open-store.js'
 import { foldingDisk } from './folding-disk.js'
 

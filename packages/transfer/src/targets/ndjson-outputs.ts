@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import fs from 'node:fs/promises'
 import type { Writable } from 'node:stream'
-import type { NdjsonOutput } from './ndjson-sink.js'
+import type { NdjsonOutput } from './ndjson-target.js'
 
 const readBytes = 64 * 1024
 const lineStart = '{"name":"'

@@ -1,6 +1,6 @@
 // Passes every blob of a store to a sink, in the order of the volumes.
-import type { BlobInfo } from '../../engine/blob/blob-info.js'
-import type { Store } from '../../store.js'
+import type { BlobInfo } from '../engine/blob/blob-info.js'
+import type { Store } from '../store.js'
 import type { ExportOutcome, ExportSink } from '@backpack/transfer'
 
 export interface ExportSummary {

@@ -2,8 +2,8 @@
 // parsed, and its data is read from its offset in the file when it is needed.
 import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
-import { StoreError } from '../../errors.js'
-import { encodeNewName } from '../../engine/volume/blob-name.js'
+import { StoreError } from '../../../store/src/errors.js'
+import { encodeNewName } from '../../../store/src/engine/volume/blob-name.js'
 import {
   factsSchema,
   type ImportFinding,

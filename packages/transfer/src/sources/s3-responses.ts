@@ -1,6 +1,6 @@
 // Reads the two documents that a service sends to an import or export: a page of ListObjectsV2, and an error. Pure.
 import { TransferError } from '@backpack/transfer'
-import { childrenOf, parseXml, textOf, type XmlElement } from '../../api/s3/xml.js'
+import { childrenOf, parseXml, textOf, type XmlElement } from '../../../coordinator/src/api/s3/wire/read-xml.js'
 import { checksumIn, md5In } from './response-facts.js'
 import type { ListedFacts } from './listed-source.js'
 

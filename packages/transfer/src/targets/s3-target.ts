@@ -9,8 +9,8 @@ import {
   TransferError,
 } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
-import { readFrom } from './listed-source.js'
-import { checksumHeader, type S3Photos } from './s3-photos.js'
+import { readFrom } from '../sources/listed-source.js'
+import { checksumHeader, type S3Photos } from '../sources/s3-photos.js'
 
 const putBytesMax = 5 * 1024 ** 3
 /** The next photo would be refused, too. */
