@@ -1,5 +1,5 @@
 export { metadataArguments, metadataOf } from './cli/metadata-arguments.js'
-export { metadataOptions } from './cli/metadata-options.js'
+export { metadataOptions } from './cli/import-options.js'
 export {
   adviceForTwoFolders,
   findSource,
@@ -9,10 +9,10 @@ export {
   refuseStore,
 } from './cli/import-advice.js'
 export { importWithReport, type ReportStyle } from './cli/copy-with-report.js'
-export { nameEncodingArgument } from './cli/name-encoding-argument.js'
-export { isInside, realPathOf } from './cli/path-inside.js'
+export { nameEncodingArgument } from './cli/metadata-arguments.js'
+export { isInside, realPathOf } from './cli/import-advice.js'
 export { treeOptions } from './cli/import-options.js'
-export { requestWithRetries, errorBodyBytesMax } from './client/request-with-retries.js'
+export { requestWithRetries, errorBodyBytesMax } from './client/daemon.js'
 export {
   type BlobAddress,
   blobAddress,
@@ -30,7 +30,7 @@ export {
   type PhotoMetadata,
 } from './photo-metadata.js'
 export { readSteadyFile } from './sources/read-steady-file.js'
-export { errorResponseCode, errorResponseText } from './client/error-response-text.js'
+export { errorResponseCode, errorResponseText } from './transfer-error.js'
 export { DirectorySink, type DirectorySinkOptions } from './targets/directory-target.js'
 export { ExportList, type ListOptions, listPath } from './export-format/export-list.js'
 export { escapedSegments } from './export-format/export-path.js'
@@ -38,7 +38,7 @@ export type { ExportOutcome, ExportSink } from './targets/export-sink.js'
 export { LineIndex } from './export-format/line-index.js'
 export { listLine } from './export-format/listed-photo.js'
 export { listName, ownFolder } from './export-format/own-folder.js'
-export { factsOf, factsSchema, type ReadFacts } from './export-format/photo-facts.js'
+export { factsOf, factsSchema, type ReadFacts } from './export-format/listed-photo.js'
 export type { TargetFiles } from './export-format/target-disk.js'
 export { DirectorySource } from './sources/directory-source.js'
 export { connectionErrors, HttpTarget, isUselessTarget, statusError } from './targets/http-target.js'
@@ -59,6 +59,6 @@ export {
   type TargetPut,
 } from './targets/target.js'
 export { importConcurrency, type ImportResult, type ImportSummary, runImport } from './copy.js'
-export { showBytes } from './sources/show-bytes.js'
-export type { PhotoEntry, PhotoInfo } from './photo-info.js'
+export { showBytes } from './sources/name-encoding.js'
+export type { PhotoEntry, PhotoInfo } from './photo-metadata.js'
 export { hasCode, TransferError } from './transfer-error.js'

@@ -1,12 +1,5 @@
 // The metadata of a photo that is sent, besides its content type: its headers and its expiry.
-import {
-  type BlobHeaders,
-  metadataHeader,
-  expireAfterHeader,
-  expiresAtHeader,
-  headersToStore,
-} from '@backpack/protocol'
-import type { PhotoInfo } from './photo-info.js'
+import { type BlobHeaders, metadataHeader, expireAfterHeader, expiresAtHeader, headersToStore } from '@backpack/protocol'
 
 /** `afterMs` counts from the moment at which the store accepts the photo. */
 export type PhotoEnd = { readonly atMs: number } | { readonly afterMs: number }
@@ -56,4 +49,25 @@ export const droppedText =
 
 function wholeSeconds(ms: number): number {
   return Math.ceil(ms / 1000)
+}
+
+// A photo as a store or a bucket returns it.
+
+export interface PhotoInfo {
+  readonly name: string
+  readonly sizeBytes: number
+  readonly contentType: string | undefined
+  readonly version: bigint
+  /** CRC-32 of the data. */
+  readonly checksum: number
+  readonly modifiedAtMs: number
+  readonly headers?: BlobHeaders | undefined
+  readonly expiresAtMs?: number | undefined
+}
+
+export interface PhotoEntry {
+  readonly info: PhotoInfo
+  /** Undefined: read it with open(). */
+  readonly data: Buffer | undefined
+  open(): AsyncIterable<Buffer>
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { DiskThrottle } from '../src/sources/disk-throttle.js'
+import { DiskThrottle } from '../src/sources/read-steady-file.js'
 
 test('most calls are synchronous while the disk is fast, and few while it is slow', () => {
   let nowMs = 0

@@ -1,8 +1,9 @@
 // Reads the options --header and --expire-after.
 import { durationArgument } from '@backpack/command-line'
 import { type BlobHeaders, endSecondsMax, headersToStore, messageOf } from '@backpack/protocol'
-import * as z from 'zod'
 import type { PhotoMetadata } from '../photo-metadata.js'
+import { nameDecoder } from '../sources/name-encoding.js'
+import * as z from 'zod'
 
 const headerPattern = /^([^\s:]+):\s*(\S.*)$/s
 
@@ -52,3 +53,10 @@ export function metadataOf({
 }): PhotoMetadata {
   return { headers, end: afterMs === undefined ? undefined : { afterMs } }
 }
+
+export const nameEncodingArgument = z.string().transform((label, context) => {
+  const decode = nameDecoder(label)
+  if (decode !== undefined) return decode
+  context.addIssue({ code: 'custom', message: 'must be an encoding from before UTF-8, such as latin1' })
+  return z.NEVER
+})

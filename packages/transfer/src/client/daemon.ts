@@ -1,23 +1,8 @@
 // A daemon that a command sends blobs to or gets them from: a store or a coordinator, at a URL.
-import {
-  type BatchRecord,
-  codeOf,
-  formatVersion,
-  type ReceivedRecord,
-  type Secret,
-  versionOfTime,
-} from '@backpack/protocol'
-import {
-  requestBatched,
-  identifyStore,
-  type NodeResponse,
-  readText,
-  SentBody,
-  type StoreNode,
-  type StoreRequest,
-  StoreRequests,
-} from '@backpack/store-client'
+import { type BatchRecord, codeOf, formatVersion, type ReceivedRecord, type Secret, versionOfTime, retryAfterMs } from '@backpack/protocol'
+import { requestBatched, identifyStore, type NodeResponse, readText, SentBody, type StoreNode, type StoreRequest, StoreRequests } from '@backpack/store-client'
 import { Readable } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
 
 const identityBytesMax = 4096
 const statsBytesMax = 1024 * 1024
@@ -162,4 +147,34 @@ export function systemErrorOf(error: unknown): unknown {
 
 function streamOf(body: Readable | AsyncIterable<Buffer> | Buffer): Readable {
   return body instanceof Readable ? body : Readable.from(body, { objectMode: false })
+}
+
+// Retries a request a few times while the server is busy or if a connection breaks.
+
+const attemptsMax = 5
+const retryAfterMsMax = 5_000
+export const errorBodyBytesMax = 64 * 1024
+/** The server may close a connection just when it is reused. These are the errors for that. */
+const brokenConnection = new Set(['ECONNRESET', 'EPIPE'])
+
+/** Returns the last response, or throws the system error. */
+export async function requestWithRetries(
+  daemon: Daemon,
+  request: DaemonRequest,
+  busyStatuses: readonly number[] = [503],
+): Promise<NodeResponse> {
+  for (let attempt = 1; ; attempt++) {
+    const last = attempt === attemptsMax || request.signal?.aborted === true
+    let waitMs = 0
+    try {
+      const response = await daemon.ask(request)
+      if (!busyStatuses.includes(response.status) || last) return response
+      waitMs = Math.min(retryAfterMs(response.headers) ?? 1_000, retryAfterMsMax)
+      await readText(response.body, errorBodyBytesMax)
+    } catch (thrown) {
+      const error = systemErrorOf(thrown)
+      if (last || !brokenConnection.has((error as NodeJS.ErrnoException).code ?? '')) throw error
+    }
+    await delay(waitMs, undefined, { signal: request.signal })
+  }
 }

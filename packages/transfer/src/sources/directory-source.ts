@@ -1,17 +1,16 @@
 // Finds the files of a directory tree. For the operating system, paths are bytes. So they stay bytes here until they become names.
 import { isUtf8 } from 'node:buffer'
 import { constants, lstatSync, type Stats, statSync } from 'node:fs'
-import fs from 'node:fs/promises'
 import { checksumOfBytes, guessContentType } from '@backpack/protocol'
-import { readSteadyFile } from './read-steady-file.js'
-import { DiskThrottle } from './disk-throttle.js'
+import { readSteadyFile, DiskThrottle } from './read-steady-file.js'
 import { ExportList, listPath } from '../export-format/export-list.js'
-import type { ListedPhoto } from '../export-format/listed-photo.js'
+import type { ListedPhoto, ReadFacts } from '../export-format/listed-photo.js'
 import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
-import { metadataNow, isPathBelow } from './exported-file.js'
 import type { ImportFinding, ImportItem, ImportSource } from './source.js'
-import { decodePath, type NameDecoder, suggestEncodings } from './name-encoding.js'
-import { showBytes } from './show-bytes.js'
+import { decodePath, type NameDecoder, suggestEncodings, showBytes } from './name-encoding.js'
+import { basename, dirname, join } from 'node:path'
+import { exportPathOf } from '../export-format/export-path.js'
+import fs from 'node:fs/promises'
 
 /** A file may have been replaced by a link since it was found. */
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
@@ -187,4 +186,45 @@ async function* walk(
 
 function identityOf({ dev, ino }: Stats): string {
   return `${dev}:${ino}`
+}
+
+// Decides which metadata in the list of an export still applies to a file. People copy and edit the files of an export before they
+// import them.
+
+/** File systems store file times with a granularity of up to two seconds. */
+const timeStepMs = 2_000
+
+interface FileNow {
+  readonly sizeBytes: number
+  readonly modifiedAtMs: number
+  /** Reads the whole file. */
+  checksum(): Promise<number>
+}
+
+type FileMetadata = Pick<ImportItem, 'contentType' | 'headers' | 'expiresAtMs' | 'note'>
+
+/**
+ * An edited file is still the same photo, so all its metadata applies, except that it is unknown whether its bytes are still encoded.
+ */
+async function metadataNow(facts: ReadFacts, file: FileNow): Promise<FileMetadata> {
+  const { contentType, headers = {}, expiresAtMs } = facts
+  const { 'content-encoding': encoding, ...others } = headers
+  if (encoding === undefined || (await isUnchanged(facts, file))) return { contentType, headers, expiresAtMs }
+  const note = `it was changed since the export, and is stored without its Content-Encoding: ${encoding}`
+  return { contentType, headers: others, expiresAtMs, note }
+}
+
+async function isUnchanged(facts: ReadFacts, file: FileNow): Promise<boolean> {
+  if (file.sizeBytes !== facts.sizeBytes) return false
+  if (Math.abs(file.modifiedAtMs - facts.modifiedAtMs) <= timeStepMs) return true
+  return (await file.checksum()) === facts.checksum
+}
+
+/** Whether the tree also has a file whose path is exactly this name. */
+async function isPathBelow(root: string, name: string): Promise<boolean> {
+  if (exportPathOf(name).segments === undefined) return false
+  const path = join(root, name)
+  const stats = await fs.lstat(path).catch(() => undefined)
+  // Some file systems also find a file whose name differs in case or Unicode form.
+  return stats?.isFile() === true && (await fs.readdir(dirname(path))).includes(basename(path))
 }

@@ -1,15 +1,9 @@
 // A source that lists its photos and returns them one by one: a bucket, a store, a service that speaks S3.
-import {
-  type ImportFinding,
-  type ImportItem,
-  type ImportRefusal,
-  type ImportSource,
-  smallBytesMax,
-  TransferError,
-} from '@backpack/transfer'
+import { type ImportFinding, type ImportItem, type ImportRefusal, type ImportSource, smallBytesMax, TransferError } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
 import type { Readable } from 'node:stream'
-import { crc32 } from '@backpack/protocol'
+import { crc32, parseEtag, parseHttpDate } from '@backpack/protocol'
+import type { NodeResponse } from '@backpack/store-client'
 
 /** How many objects are downloaded to learn whether ETags are MD5s, and how many of them must differ to conclude that they are not. */
 const etagSample = { listedMax: 1_000, objectsMax: 8, mismatchesMin: 3 }
@@ -251,4 +245,29 @@ async function* checked(
   }
   if (md5 !== undefined) await checkMd5?.(md5.digest('hex'))
   if (last !== undefined) yield last
+}
+
+// Reads a photo's properties from response headers, as far as stores and S3 report them in the same way.
+
+export function factsOfResponse(name: string, { headers }: NodeResponse): WholeFacts {
+  const etag = headers['etag']?.toString()
+  return {
+    name,
+    etag,
+    sizeBytes: Number(headers['content-length']),
+    checksum: checksumIn(etag),
+    contentType: headers['content-type']?.toString(),
+    modifiedAtMs: parseHttpDate(String(headers['last-modified'])),
+  }
+}
+
+/** Undefined if the ETag is not from Backpack. */
+export function checksumIn(etag: string | undefined): number | undefined {
+  const tag = parseEtag(etag)
+  return tag && Number.parseInt(tag.checksum, 16)
+}
+
+/** Undefined unless the ETag has the form of an MD5. Those of Backpack and of multipart uploads have a hyphen. */
+export function md5In(etag: string | undefined): string | undefined {
+  return /^(?:W\/)?"?([0-9a-f]{32})"?$/i.exec(etag ?? '')?.[1]?.toLowerCase()
 }

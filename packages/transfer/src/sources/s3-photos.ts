@@ -1,11 +1,10 @@
 // A bucket of a service that speaks S3. Requests name the bucket in their path, and are signed with SigV4.
 import { isStoredHeader, type Secret } from '@backpack/protocol'
 import { type NodeResponse, readText } from '@backpack/store-client'
-import { requestWithRetries, Daemon, type DaemonRequest, errorBodyBytesMax } from '@backpack/transfer'
+import { requestWithRetries, Daemon, type DaemonRequest, errorBodyBytesMax, TransferError } from '@backpack/transfer'
+import { factsOfResponse, md5In, type FoundPhoto, type ListedFacts, type PhotoService, type WholeFacts, checksumIn } from './listed-source.js'
+import { childrenOf, parseXml, textOf, type XmlElement } from '../../../coordinator/src/api/s3/wire/read-xml.js'
 import aws4 from 'aws4'
-import { factsOfResponse, md5In } from './response-facts.js'
-import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
-import { readS3Page, s3Error, type S3Page } from './s3-responses.js'
 
 const pageBytesMax = 16 * 1024 * 1024
 const busyStatuses = [429, 500, 502, 503, 504]
@@ -159,4 +158,59 @@ function encode(text: string): string {
     /[!'()*]/g,
     (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
   )
+}
+
+// Reads the two documents that a service sends to an import or export: a page of ListObjectsV2, and an error. Pure.
+
+interface S3Page {
+  readonly objects: readonly ListedFacts[]
+  /** The token for the next page. */
+  readonly next: string | undefined
+}
+
+/** Throws READ_FAILED for anything but a whole page, because what is missing in it would be left out silently. */
+async function readS3Page(text: string): Promise<S3Page> {
+  const xml = await parseXml(Buffer.from(text), 'ListBucketResult').catch(() => undefined)
+  if (xml === undefined) throw noListing()
+  const isEncoded = textOf(xml, 'EncodingType') === 'url'
+  const objects = childrenOf(xml, 'Contents').map((entry): ListedFacts => {
+    const key = required(entry, 'Key')
+    const etag = textOf(entry, 'ETag')?.replace(/^[^"]+$/, '"$&"')
+    return {
+      name: isEncoded ? decodeURIComponent(key.replaceAll('+', ' ')) : key,
+      sizeBytes: Number(required(entry, 'Size')),
+      // Many services report whole seconds. So it may have been written until the end of this one.
+      modifiedAtMs: endOf(Date.parse(required(entry, 'LastModified'))),
+      etag,
+      checksum: checksumIn(etag),
+      md5: md5In(etag),
+    }
+  })
+  return {
+    objects,
+    next: textOf(xml, 'IsTruncated') === 'true' ? required(xml, 'NextContinuationToken') : undefined,
+  }
+}
+
+async function s3Error(status: number, text: string): Promise<TransferError> {
+  const xml = await parseXml(Buffer.from(text), 'Error').catch(() => undefined)
+  const code = status === 412 ? 'PRECONDITION_FAILED' : ((xml && textOf(xml, 'Code')) ?? 'REQUEST_REFUSED')
+  return new TransferError(
+    code,
+    `${(xml && textOf(xml, 'Message')) ?? 'The S3 service refuses'} [HTTP ${status}]`,
+  )
+}
+
+function endOf(ms: number): number {
+  return ms % 1000 === 0 ? ms + 999 : ms
+}
+
+function required(xml: XmlElement, element: string): string {
+  const text = textOf(xml, element)
+  if (text === undefined) throw noListing()
+  return text
+}
+
+function noListing(): TransferError {
+  return new TransferError('READ_FAILED', 'The answer of the endpoint is not a listing of S3 (ListObjectsV2)')
 }

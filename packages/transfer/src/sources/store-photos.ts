@@ -2,17 +2,9 @@
 import { CliError } from '@backpack/command-line'
 import { pathOfName } from '@backpack/protocol'
 import { metadataOfResponse, readText } from '@backpack/store-client'
-import {
-  requestWithRetries,
-  Daemon,
-  type DaemonOptions,
-  errorBodyBytesMax,
-  type ImportRefusal,
-  statusError,
-} from '@backpack/transfer'
+import { requestWithRetries, Daemon, type DaemonOptions, errorBodyBytesMax, type ImportRefusal, statusError } from '@backpack/transfer'
+import { factsOfResponse, type FoundPhoto, type ListedFacts, type PhotoService, type WholeFacts } from './listed-source.js'
 import * as z from 'zod'
-import { factsOfResponse } from './response-facts.js'
-import type { FoundPhoto, ListedFacts, PhotoService, WholeFacts } from './listed-source.js'
 
 const pageNames = 1_000
 const pageBytesMax = 16 * 1024 * 1024

@@ -4,16 +4,15 @@ import { checksumOfFile, formatChecksum } from '@backpack/protocol'
 import { makeDirectory } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import type { BigIntStats } from 'node:fs'
-import fs from 'node:fs/promises'
 import { join } from 'node:path'
-import type { PhotoEntry, PhotoInfo } from '../photo-info.js'
+import type { PhotoEntry, PhotoInfo } from '../photo-metadata.js'
 import { escapedSegments, exportPathOf } from '../export-format/export-path.js'
 import { ExportList } from '../export-format/export-list.js'
 import type { ExportOutcome, ExportSink } from './export-sink.js'
 import { listLine, needsLine } from '../export-format/listed-photo.js'
 import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
-import { decideAbout, mayBeForeign, type ReplaceRule } from './present-file.js'
 import { TargetDisk, type TargetFiles } from '../export-format/target-disk.js'
+import fs from 'node:fs/promises'
 
 const tempFileMsMax = 86_400_000
 const foldersKnownMax = 100_000
@@ -238,4 +237,45 @@ async function removeOldTempFiles(folder: string, files: TargetFiles): Promise<v
     const changedAtMs = (await files.lstat(path).catch(() => undefined))?.ctimeMs ?? Date.now()
     if (Date.now() - changedAtMs > tempFileMsMax) await files.rm(path, { force: true })
   }
+}
+
+// Decides what to do with a file that is already at the path of a blob.
+
+/** `older`: replace only what an earlier export may have written. `keep`: replace nothing. `all`: replace everything. */
+type ReplaceRule = 'older' | 'keep' | 'all'
+
+type Decision = 'replace' | 'replace other' | 'same' | 'leave' | 'keep both'
+
+/** File systems store file times with a granularity of up to two seconds. */
+const timeStepMs = 2_000
+const nsPerMs = 1_000_000n
+/** Node sets times through a floating-point number. */
+const roundingNs = 2_000n
+
+/** 'same': the file has the blob's bytes. 'replace other': it may have other ones, which the user should know. */
+async function decideAbout(
+  path: string,
+  { stats, info, rule }: { stats: BigIntStats; info: PhotoInfo; rule: ReplaceRule },
+): Promise<Decision> {
+  if (rule === 'all' || !stats.isFile()) return 'replace'
+  const aheadMs = Number(stats.mtimeNs / nsPerMs) - info.modifiedAtMs
+  const sameSize = Number(stats.size) === info.sizeBytes
+  if (rule === 'older' && aheadMs <= timeStepMs && isWholeMs(stats.mtimeNs)) {
+    return sameSize && aheadMs >= -timeStepMs ? 'replace' : 'replace other'
+  }
+  if (sameSize && Number.parseInt(await checksumOfFile(path), 16) === info.checksum) return 'same'
+  return rule === 'keep' ? 'leave' : 'keep both'
+}
+
+/**
+ * An export gives its files the time of the blob, in whole milliseconds. A file that a program has just written has a finer timestamp.
+ */
+function isWholeMs(timeNs: bigint): boolean {
+  const restNs = timeNs % nsPerMs
+  return restNs <= roundingNs || restNs >= nsPerMs - roundingNs
+}
+
+/** Cameras and archives give files a time in whole seconds. But so do some file systems, to the files of an export. */
+function mayBeForeign({ mtimeNs }: BigIntStats): boolean {
+  return mtimeNs % (1_000n * nsPerMs) === 0n
 }

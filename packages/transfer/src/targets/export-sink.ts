@@ -1,4 +1,4 @@
-import type { PhotoEntry } from '../photo-info.js'
+import type { PhotoEntry } from '../photo-metadata.js'
 
 /**
  * 'escaped': the blob is not under its own name. 'replaced': there was an older file with other contents. 'left': the file that was

@@ -1,5 +1,8 @@
 // Exports blobs as lines of JSON, the data in Base64. Large blobs are written in chunks.
+import fs from 'node:fs/promises'
 import { type ExportSink, factsOf, type PhotoEntry } from '@backpack/transfer'
+import { once } from 'node:events'
+import type { Writable } from 'node:stream'
 
 export interface NdjsonOutput {
   /** Resolves when more may be written. */
@@ -47,5 +50,94 @@ export class NdjsonSink implements ExportSink {
 
   close(): Promise<void> {
     return this.#output.close()
+  }
+}
+
+// The outputs to which lines of JSON are written: a file, or a stream such as standard output.
+
+const readBytes = 64 * 1024
+const lineStart = '{"name":"'
+
+export class FileOutput implements NdjsonOutput {
+  readonly #file: fs.FileHandle
+  #sizeBytes: number
+  #linesBytes: number
+
+  private constructor(file: fs.FileHandle, sizeBytes: number) {
+    this.#file = file
+    this.#sizeBytes = sizeBytes
+    this.#linesBytes = sizeBytes
+  }
+
+  /** Makes a new file, or appends to one if `continued` is set. Throws the system's EEXIST if a new file already exists. */
+  static async open(path: string, { continued }: { continued: boolean }): Promise<FileOutput> {
+    const file = await fs.open(path, continued ? 'a' : 'ax')
+    const stats = await file.stat()
+    const linesBytes = stats.isFile() ? await endOfLines(path, stats.size) : stats.size
+    if (linesBytes < stats.size) await file.truncate(linesBytes)
+    return new FileOutput(file, linesBytes)
+  }
+
+  async write(text: string): Promise<void> {
+    const bytes = Buffer.from(text)
+    this.#sizeBytes += bytes.length
+    await this.#file.writeFile(bytes)
+  }
+
+  endLine(): void {
+    this.#linesBytes = this.#sizeBytes
+  }
+
+  async close(): Promise<void> {
+    try {
+      if (this.#sizeBytes > this.#linesBytes) await this.#file.truncate(this.#linesBytes)
+    } finally {
+      await this.#file.close()
+    }
+  }
+}
+
+/**
+ * Returns the offset of a line that a killed export left unfinished, or else the file size. An import could read nothing after such a
+ * line.
+ */
+async function endOfLines(path: string, sizeBytes: number): Promise<number> {
+  if (sizeBytes === 0) return 0
+  const file = await fs.open(path)
+  try {
+    let atBytes = sizeBytes
+    for (let newline = -1; newline === -1 && atBytes > 0; ) {
+      const lengthBytes = Math.min(readBytes, atBytes)
+      atBytes -= lengthBytes
+      const { buffer } = await file.read(Buffer.alloc(lengthBytes), 0, lengthBytes, atBytes)
+      newline = buffer.lastIndexOf('\n')
+      atBytes += newline + 1
+    }
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(lineStart.length), { position: atBytes })
+    // Somebody may have named a file that is not from an export.
+    return lineStart.startsWith(buffer.toString('latin1', 0, bytesRead)) ? atBytes : sizeBytes
+  } finally {
+    await file.close()
+  }
+}
+
+export class StreamOutput implements NdjsonOutput {
+  readonly #stream: Writable
+  readonly #signal: AbortSignal
+
+  /** The signal ends the wait for a reader that is gone. */
+  constructor(stream: Writable, signal: AbortSignal) {
+    this.#stream = stream
+    this.#signal = signal
+  }
+
+  async write(text: string): Promise<void> {
+    if (!this.#stream.write(text)) await once(this.#stream, 'drain', { signal: this.#signal })
+  }
+
+  endLine(): void {}
+
+  close(): Promise<void> {
+    return Promise.resolve()
   }
 }

@@ -1,6 +1,5 @@
 // The interface to the target of an import: a data directory, a daemon over HTTP, a bucket.
-import type { PhotoInfo } from '../photo-info.js'
-import type { PhotoMetadata } from '../photo-metadata.js'
+import type { PhotoInfo, PhotoMetadata } from '../photo-metadata.js'
 import type { ImportItem } from '../sources/source.js'
 
 export interface StoredBlob {

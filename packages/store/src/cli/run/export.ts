@@ -1,24 +1,12 @@
-import {
-  CliError,
-  countOf,
-  exitCodes,
-  formatBytes,
-  parseArguments,
-  pathArgument,
-  printNote,
-  Progress,
-  reportError,
-  usageError,
-} from '@backpack/command-line'
+import { CliError, countOf, exitCodes, formatBytes, parseArguments, pathArgument, printNote, Progress, reportError, usageError } from '@backpack/command-line'
 import { realpath } from 'node:fs/promises'
-import * as z from 'zod'
 import { DirectorySink, type ExportSink, isInside, listName, ownFolder } from '@backpack/transfer'
-import { FileOutput, StreamOutput } from '../../../../transfer/src/targets/ndjson-outputs.js'
-import { NdjsonSink } from '../../../../transfer/src/targets/ndjson-target.js'
+import { FileOutput, StreamOutput, NdjsonSink } from '../../../../transfer/src/targets/ndjson-target.js'
 import { type ExportSummary, runExport } from '../../transfer/store-source.js'
 import type { BlobInfo } from '../../engine/blob/blob-info.js'
 import type { Store } from '../../store.js'
 import { openReadOnly } from '../open-store.js'
+import * as z from 'zod'
 
 const standardOutput = '-'
 

@@ -3,8 +3,7 @@ import { StoreError } from '../../errors.js'
 import { encodeNewName } from '../../engine/volume/blob-name.js'
 import { guessContentType } from '@backpack/protocol'
 import { type ImportFinding, type ImportRefusal, showBytes } from '@backpack/transfer'
-import type { DataFiles2013 } from './data-files.js'
-import { decodeRawName, formatLocation, type Location2013 } from './names-2013.js'
+import { type DataFiles2013, decodeRawName, formatLocation, type Location2013 } from './data-files.js'
 
 export interface Blob2013 {
   /** The raw request target after its slash. */

@@ -2,10 +2,9 @@
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
 import fs from 'node:fs/promises'
 import { type ImportFinding, type ImportSource, showBytes } from '@backpack/transfer'
-import type { DataFiles2013 } from './data-files.js'
+import { type DataFiles2013, decodeRawName } from './data-files.js'
 import { type Blob2013, findingOf, refuse2013, refuseCollision } from './finding-2013.js'
 import { type MetaLogContents, parseMetaLog } from './meta-log.js'
-import { decodeRawName } from './names-2013.js'
 
 /** A Map can hold 2^24 keys. */
 const namesPerMap = 2 ** 23

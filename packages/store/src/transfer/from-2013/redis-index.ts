@@ -4,7 +4,7 @@ import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/syste
 import { Redis } from 'ioredis'
 import { StoreError } from '../../errors.js'
 import type { Blob2013 } from './finding-2013.js'
-import { type Location2013, parseLocation } from './names-2013.js'
+import { type Location2013, parseLocation } from './data-files.js'
 
 const commandTimeoutMs = 10_000
 const connectTimeoutMs = 5_000

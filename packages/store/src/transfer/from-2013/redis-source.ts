@@ -1,8 +1,7 @@
 // Imports the blobs to which the Redis of a 2013 store points. Its clients could read exactly these.
 import { type ImportFinding, type ImportSource, showBytes } from '@backpack/transfer'
-import type { DataFiles2013 } from './data-files.js'
+import { type DataFiles2013, decodeRawName, isLater } from './data-files.js'
 import { type Blob2013, findingOf, originOf, refuse2013, refuseCollision } from './finding-2013.js'
-import { decodeRawName, isLater } from './names-2013.js'
 import type { RedisIndex2013 } from './redis-index.js'
 
 export class RedisSource2013 implements ImportSource {
