@@ -1,24 +1,24 @@
-// Imports one blob. If it is already stored, it is left alone. If it is small, it is read only once.
+// Copies one blob. If it is already stored, it is left alone. If it is small, it is read only once.
 import { createHash } from 'node:crypto'
-import { hasCode, TransferError } from './transfer-error.js'
 import { crc32, versionOfTime } from '@backpack/protocol'
 import { lacksMetadata, type PhotoMetadata } from './photo-metadata.js'
-import { type ImportItem, smallBytesMax } from './sources/source.js'
-import { goneMeanwhile, type ImportedBlob, type ImportTarget, type TargetBlob } from './targets/target.js'
+import { smallBytesMax, type SourceItem } from './sources/source.js'
+import { type BlobTarget, type CopiedBlob, deletedMeanwhile, type TargetBlob } from './targets/target.js'
+import { hasCode, TransferError } from './transfer-error.js'
 
 /** These types carry no information about a photo, so the target's type may be more accurate. */
 const vagueType = /^[^/]*$|\/(?:\*|octet-stream|x-www-form-urlencoded)/i
 
-export interface ImportBlobOptions {
-  readonly target: ImportTarget
+interface CopyBlobOptions {
+  readonly target: BlobTarget
   readonly keep: boolean
   /** Metadata for every blob. It takes precedence over that of the source. */
-  readonly details: PhotoMetadata
+  readonly overrides: PhotoMetadata
   readonly signal: AbortSignal
 }
 
 /** Throws the errors of source and target. Throws LENGTH_MISMATCH if the source does not have the length that it announced. */
-export async function importBlob(found: ImportItem, options: ImportBlobOptions): Promise<ImportedBlob> {
+export async function copyBlob(found: SourceItem, options: CopyBlobOptions): Promise<CopiedBlob> {
   const { target, keep, signal } = options
   target.checkName?.(found.name)
   const present = await target.head(found.name)
@@ -29,7 +29,7 @@ export async function importBlob(found: ImportItem, options: ImportBlobOptions):
     if (keep && sizeBytes !== found.sizeBytes) return { outcome: 'kept', checksum: undefined, shardId }
   }
   const item = await found.load(signal)
-  if (item === undefined) return goneMeanwhile
+  if (item === undefined) return deletedMeanwhile
   return {
     ...(await storeBlob(item, present, { ...options, isFromService: true })),
     sizeBytes: item.sizeBytes,
@@ -38,12 +38,12 @@ export async function importBlob(found: ImportItem, options: ImportBlobOptions):
 
 /** Saves the download when a run is repeated. A blob that was written again since may have other headers. */
 async function isAsListed(
-  item: ImportItem,
+  item: SourceItem,
   present: TargetBlob,
-  { target, details, signal }: ImportBlobOptions,
+  { target, overrides, signal }: CopyBlobOptions,
 ): Promise<boolean> {
   const isLater = (present.modifiedAtMs ?? 0) >= (item.modifiedAtMs ?? Infinity)
-  if (!isLater || present.sizeBytes !== item.sizeBytes || lacksMetadata(present, details)) return false
+  if (!isLater || present.sizeBytes !== item.sizeBytes || lacksMetadata(present, overrides)) return false
   if (item.md5 === undefined) return item.checksum === present.checksum
   const md5 = createHash('md5')
   for await (const bytes of target.read(item.name)) {
@@ -54,19 +54,20 @@ async function isAsListed(
 }
 
 async function storeBlob(
-  item: ImportItem,
+  item: SourceItem,
   present: TargetBlob | undefined,
-  { target, keep, details, signal, isFromService = false }: ImportBlobOptions & { isFromService?: boolean },
-): Promise<ImportedBlob> {
+  { target, keep, overrides, signal, isFromService = false }: CopyBlobOptions & { isFromService?: boolean },
+): Promise<CopiedBlob> {
   const small = item.sizeBytes <= smallBytesMax ? await readWhole(item) : undefined
   const shardId = present?.shardId
-  let metadata = { contentType: item.contentType, ...metadataOf(item, details) }
+  let metadata = { contentType: item.contentType, ...metadataOf(item, overrides) }
   if (present?.sizeBytes === item.sizeBytes) {
     const checksum =
       small === undefined ? (item.checksum ?? (await checksumOf(item.open(), signal))) : crc32(small)
     if (checksum === present.checksum) {
       // A store or bucket would have reported an expiry and a type. A plain file cannot.
-      const isExpiryRemoved = isFromService && metadata.end === undefined && present.expiresAtMs !== undefined
+      const isExpiryRemoved =
+        isFromService && metadata.expiry === undefined && present.expiresAtMs !== undefined
       const isRetyped =
         isFromService &&
         !vagueType.test(metadata.contentType ?? '') &&
@@ -111,30 +112,30 @@ async function storeBlob(
   }
 }
 
-type TypedMetadata = PhotoMetadata & Pick<ImportItem, 'contentType'>
+type TypedMetadata = PhotoMetadata & Pick<SourceItem, 'contentType'>
 
 function metadataOf(
-  { headers, expiresAtMs }: Pick<ImportItem, 'headers' | 'expiresAtMs'>,
+  { headers, expiresAtMs }: Pick<SourceItem, 'headers' | 'expiresAtMs'>,
   given: PhotoMetadata,
 ): PhotoMetadata {
   const expiry = expiresAtMs === undefined ? undefined : { atMs: expiresAtMs }
-  return { headers: { ...headers, ...given.headers }, end: given.end ?? expiry }
+  return { headers: { ...headers, ...given.headers }, expiry: given.expiry ?? expiry }
 }
 
 /** The same photo is stored again to add metadata. Its existing metadata is retained, and its expiry is not extended. */
 function mergeMetadata(present: TargetBlob, metadata: TypedMetadata): TypedMetadata {
-  const { headers, end } = metadataOf(present, metadata)
-  const wouldExtendExpiry = present.expiresAtMs !== undefined && end !== undefined && 'afterMs' in end
+  const { headers, expiry } = metadataOf(present, metadata)
+  const wouldExtendExpiry = present.expiresAtMs !== undefined && expiry !== undefined && 'afterMs' in expiry
   return {
     contentType: metadata.contentType ?? present.contentType,
     headers,
-    end: wouldExtendExpiry ? { atMs: present.expiresAtMs } : end,
+    expiry: wouldExtendExpiry ? { atMs: present.expiresAtMs } : expiry,
   }
 }
 
 /** The time of a blob is in its version. If the name was deleted after that time, the blob gets a new version. */
 async function putWithItsTime<T>(
-  { modifiedAtMs }: ImportItem,
+  { modifiedAtMs }: SourceItem,
   put: (version: bigint | undefined) => Promise<T>,
 ): Promise<T> {
   const known = modifiedAtMs !== undefined && modifiedAtMs > 0 && modifiedAtMs < Date.now()
@@ -147,13 +148,13 @@ async function putWithItsTime<T>(
   }
 }
 
-/** Returns the CRC-32 if the blob under the item's name has exactly its bytes, and otherwise undefined. Both are read again. */
+/** Returns the CRC-32 if the stored bytes are exactly those of the item, which is read again, and otherwise undefined. */
 export async function verifyBlob(
-  item: ImportItem,
-  target: Pick<ImportTarget, 'read'>,
+  item: SourceItem,
+  storedBytes: AsyncIterable<Buffer>,
 ): Promise<number | undefined> {
   let checksum = 0
-  const stored = target.read(item.name)[Symbol.asyncIterator]()
+  const stored = storedBytes[Symbol.asyncIterator]()
   let rest: Buffer = Buffer.alloc(0)
   try {
     for await (let wanted of item.open()) {
@@ -176,7 +177,7 @@ export async function verifyBlob(
   }
 }
 
-async function readWhole(item: ImportItem): Promise<Buffer> {
+async function readWhole(item: SourceItem): Promise<Buffer> {
   const chunks: Buffer[] = []
   let sizeBytes = 0
   for await (const chunk of item.open()) {

@@ -1,13 +1,17 @@
-// Imports everything that a source finds, several blobs at a time, and counts the results.
+// Copies everything that a source finds to a target, several blobs at a time, and counts the results. Every import, export and upload
+// runs through this.
+import assert from 'node:assert/strict'
 import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
+import { copyBlob, verifyBlob } from './copy-blob.js'
 import { noMetadata, type PhotoMetadata } from './photo-metadata.js'
-import { connectionErrors, isUselessTarget } from './targets/http-target.js'
-import { importBlob, verifyBlob } from './copy-blob.js'
-import type { ImportItem, ImportRefusal, ImportSource } from './sources/source.js'
-import type { ImportTarget, ItemTarget } from './targets/target.js'
+import type { Source, SourceItem, SourceRefusal } from './sources/source.js'
+import type { BlobTarget, CopiedBlob, ItemTarget } from './targets/target.js'
+import { connectionErrors, isUselessTarget } from './transfer-error.js'
 
-export const importConcurrency = 16
+export const copyConcurrency = 16
+/** The limit on the total size of small blobs. Larger ones do not count, because there are few of them. */
+const smallInFlightBytesMax = 8 * 1024 * 1024
 
 /** After one of these errors, and after a CliError, the next blob would fail too. */
 const fatalCodes = new Set([
@@ -24,24 +28,23 @@ const fatalCodes = new Set([
   'EROFS',
 ])
 
-export const importOutcomes = ['imported', 'present', 'kept', 'skipped', 'failed'] as const
-export type ImportOutcome = (typeof importOutcomes)[number]
+export type CopyOutcome = CopiedBlob['outcome']
 
-export interface ImportResult {
+export interface CopyResult {
   readonly origin: string
   /** Undefined if the source refused the file. */
   readonly name: string | undefined
   readonly sizeBytes: number | undefined
   readonly checksum: number | undefined
   readonly shardId?: string | undefined
-  readonly outcome: ImportOutcome
+  readonly outcome: CopyOutcome
   readonly reason: string | undefined
-  /** See ImportItem. */
+  /** See SourceItem. */
   readonly isUnverified?: boolean
 }
 
-export interface ImportSummary {
-  readonly counts: Readonly<Record<ImportOutcome, number>>
+export interface CopySummary {
+  readonly counts: Readonly<Record<CopyOutcome, number>>
   readonly importedBytes: number
   /** Blobs that were read back and are equal to their source; undefined if nothing was read back. */
   readonly verified: number | undefined
@@ -50,90 +53,99 @@ export interface ImportSummary {
   readonly interrupted: boolean
 }
 
-export interface ImportOptions {
-  readonly source: ImportSource
-  readonly target: ImportTarget | ItemTarget
-  /** How many blobs of any size may be in flight. */
+export interface CopyOptions {
+  /** How many blobs of any size may be in flight. With 1, and a target without batches, they are copied in the order of the source. */
   readonly parallel?: number
+  /** Any error ends the copy, even one that concerns only a single blob. */
+  readonly failFast?: boolean
   /** Keeps a blob that already has the name, whatever it contains. */
-  readonly keep: boolean
+  readonly keep?: boolean
   /** Metadata for every blob. It takes precedence over that of the source. */
-  readonly details?: PhotoMetadata
-  /** After the import, reads every blob back and compares it with its source. */
-  readonly verify: boolean
+  readonly overrides?: PhotoMetadata
+  /** After the copy, reads every blob back and compares it with its source. The target must have read(). */
+  readonly verify?: boolean
   readonly signal: AbortSignal
-  readonly onResult: (result: ImportResult) => void
-  /** Called once for each blob that is done. `by` is its bytes or 1, depending on the unit of the source. */
-  readonly onProgress: (by: number) => void
+  readonly onResult: (result: CopyResult) => void
+  /** Called once for each blob that is done, with its weight. */
+  readonly onProgress?: (by: number) => void
   /** Called before blobs are read back. */
-  readonly onVerify: () => void
+  readonly onVerify?: () => void
   /** Called for each blob that was read back and is equal to its source. */
-  readonly onVerified?: (result: ImportResult) => void
+  readonly onVerified?: (result: CopyResult) => void
 }
 
+type Findings<Item extends SourceItem> = Pick<Source<Item>, 'unit' | 'findings'>
+
 /**
- * Returns a summary, even if the signal was aborted. Blobs that were in flight are then abandoned, and a later run can continue.
- * Rejects with an error of the target if no further blob could be stored after it.
+ * Returns a summary, even if the signal was aborted. Blobs that were in flight may then be abandoned, and a later run can continue.
+ * Rejects with an error of the source, or with one of the target if no further blob could be stored after it. Closes neither.
  */
-export async function runImport(options: ImportOptions): Promise<ImportSummary> {
+export async function copy<Item extends SourceItem>(
+  source: Findings<Item>,
+  target: BlobTarget | ItemTarget<Item>,
+  options: CopyOptions,
+): Promise<CopySummary> {
+  const { keep = false, overrides = noMetadata, failFast = false } = options
   const counts = { imported: 0, present: 0, kept: 0, skipped: 0, failed: 0 }
   let importedBytes = 0
   const failed = new Set<string>()
-  const note = (result: ImportResult) => {
+  const record = (result: CopyResult) => {
     counts[result.outcome]++
     if (result.outcome === 'imported') importedBytes += result.sizeBytes ?? 0
     options.onResult(result)
   }
-  await forEachItem(options, {
-    smallAtOnceMax: () => options.target.smallAtOnceMax ?? 0,
-    refused: (refusal) => note({ ...refusal, name: undefined, sizeBytes: undefined, checksum: undefined }),
+  await forEachItem(source, options, {
+    smallInFlightMax: () => target.smallInFlightMax ?? 0,
+    refused: (refusal) => record({ ...refusal, name: undefined, sizeBytes: undefined, checksum: undefined }),
     async item(item, signal) {
       const { origin, name, sizeBytes } = item
       if (hasExpired(item, options)) {
         const reason = `it ended at ${new Date(item.expiresAtMs ?? 0).toISOString()}`
-        note({ origin, name, sizeBytes, checksum: undefined, outcome: 'skipped', reason })
+        record({ origin, name, sizeBytes, checksum: undefined, outcome: 'skipped', reason })
         return
       }
       try {
-        const { target, keep, details = noMetadata } = options
-        const imported = await ('take' in target
+        const copied = await ('take' in target
           ? target.take(item, signal)
-          : importBlob(item, { target, keep, details, signal }))
+          : copyBlob(item, { target, keep, overrides, signal }))
         const unverified = item.isUnverified?.() === true && { isUnverified: true }
-        note({ origin, name, sizeBytes, ...imported, ...unverified, reason: imported.reason })
+        record({ origin, name, sizeBytes, ...copied, ...unverified, reason: copied.reason })
       } catch (error) {
         if (signal.aborted) return
-        if (isFatal(error)) throw error
+        if (failFast || isFatal(error)) throw error
         const reason = (error as Error).message
         failed.add(origin)
-        note({ origin, name, sizeBytes, checksum: undefined, outcome: 'failed', reason })
+        record({ origin, name, sizeBytes, checksum: undefined, outcome: 'failed', reason })
       }
     },
   })
   const verification =
-    options.verify && !options.signal.aborted
-      ? await verify(options, failed)
+    options.verify === true && !options.signal.aborted
+      ? await verify(source, target, { ...options, failed })
       : { verified: undefined, mismatched: 0 }
   return { counts, importedBytes, ...verification, interrupted: options.signal.aborted }
 }
 
-/** Leaves out what could not be imported, which was reported already. */
+/** Leaves out what has failed, which was reported already. */
 async function verify(
-  options: ImportOptions,
-  failed: ReadonlySet<string>,
+  source: Findings<SourceItem>,
+  target: Pick<ItemTarget, 'read'>,
+  options: CopyOptions & { failed: ReadonlySet<string> },
 ): Promise<{ verified: number; mismatched: number }> {
+  const read = target.read?.bind(target)
+  assert(read !== undefined, 'This target cannot be read back')
   let verified = 0
   let mismatched = 0
-  options.onVerify()
-  await forEachItem(options, {
-    smallAtOnceMax: () => 0,
+  options.onVerify?.()
+  await forEachItem(source, options, {
+    smallInFlightMax: () => 0,
     refused() {},
     async item(item, signal) {
-      if (failed.has(item.origin) || hasExpired(item, options)) return
+      if (options.failed.has(item.origin) || hasExpired(item, options)) return
       const { origin, name, sizeBytes } = item
       let reason = 'read back, it differs from its source'
       try {
-        const checksum = await verifyBlob(item, options.target)
+        const checksum = await verifyBlob(item, read(name))
         if (checksum !== undefined) {
           verified++
           options.onVerified?.({ origin, name, sizeBytes, checksum, outcome: 'present', reason: undefined })
@@ -152,24 +164,25 @@ async function verify(
 }
 
 /** Calls `visit` for every finding, for several items at a time. The first error ends everything. */
-async function forEachItem(
-  { source, signal, onProgress, parallel = importConcurrency }: ImportOptions,
+async function forEachItem<Item extends SourceItem>(
+  source: Findings<Item>,
+  { signal, onProgress, parallel = copyConcurrency }: CopyOptions,
   visit: {
-    /** See ImportTarget. */
-    smallAtOnceMax: () => number
-    refused: (refusal: ImportRefusal) => void
-    item: (item: ImportItem, signal: AbortSignal) => Promise<void>
+    /** See BlobTarget. */
+    smallInFlightMax: () => number
+    refused: (refusal: SourceRefusal) => void
+    item: (item: Item, signal: AbortSignal) => Promise<void>
   },
 ): Promise<void> {
   const failure = new AbortController()
   const stop = AbortSignal.any([signal, failure.signal])
   // Every request in flight listens to it.
   setMaxListeners(0, stop)
-  const inFlight = new InFlight(parallel, visit.smallAtOnceMax)
-  const work = async (item: ImportItem) => {
+  const inFlight = new InFlight(parallel, visit.smallInFlightMax)
+  const work = async (item: Item) => {
     try {
       await visit.item(item, stop)
-      onProgress(source.unit === 'bytes' ? item.sizeBytes : 1)
+      onProgress?.(item.weight ?? (source.unit === 'bytes' ? item.sizeBytes : 1))
     } catch (error) {
       failure.abort(error)
     }
@@ -179,7 +192,7 @@ async function forEachItem(
       if (stop.aborted) break
       if (finding.kind === 'refusal') {
         visit.refused(finding)
-        if (source.unit === 'blobs') onProgress(1)
+        if (source.unit === 'blobs') onProgress?.(1)
         continue
       }
       await inFlight.roomFor(finding.sizeBytes)
@@ -194,8 +207,8 @@ async function forEachItem(
 }
 
 /** Whether the expiry that the source gives has passed. */
-function hasExpired({ expiresAtMs }: ImportItem, { details }: ImportOptions): boolean {
-  return expiresAtMs !== undefined && details?.end === undefined && expiresAtMs <= Date.now()
+function hasExpired({ expiresAtMs }: SourceItem, { overrides }: CopyOptions): boolean {
+  return expiresAtMs !== undefined && overrides?.expiry === undefined && expiresAtMs <= Date.now()
 }
 
 function isFatal(error: unknown): boolean {
@@ -205,11 +218,7 @@ function isFatal(error: unknown): boolean {
   )
 }
 
-// Limits how many blobs are in flight at once, and how much memory they need together.
-
-/** The limit on the total size of small blobs. Larger ones do not count, because there are few of them. */
-const smallBytesMax = 8 * 1024 * 1024
-
+/** Limits how many blobs are in flight at once, and how much memory they need together. */
 class InFlight {
   readonly #inFlightMax: number
   readonly #smallInFlightMax: () => number
@@ -217,10 +226,10 @@ class InFlight {
   #bytes = 0
   #onEnded: () => void = () => undefined
 
-  /** `atOnceMax` blobs of any size may be in flight, and `smallAtOnceMax` as long as their total size is small. */
-  constructor(atOnceMax: number, smallAtOnceMax: () => number) {
-    this.#inFlightMax = atOnceMax
-    this.#smallInFlightMax = smallAtOnceMax
+  /** `inFlightMax` blobs of any size may be in flight, and `smallInFlightMax` as long as their total size is small. */
+  constructor(inFlightMax: number, smallInFlightMax: () => number) {
+    this.#inFlightMax = inFlightMax
+    this.#smallInFlightMax = smallInFlightMax
   }
 
   /** Resolves when a blob of this size may begin. */
@@ -231,7 +240,7 @@ class InFlight {
   #hasRoom(sizeBytes: number): boolean {
     const { size } = this.#all
     if (size < this.#inFlightMax) return true
-    return this.#bytes + sizeBytes <= smallBytesMax && size < this.#smallInFlightMax()
+    return this.#bytes + sizeBytes <= smallInFlightBytesMax && size < this.#smallInFlightMax()
   }
 
   /** `work` must not reject. */

@@ -1,18 +1,16 @@
-export { metadataArguments, metadataOf } from './cli/metadata-arguments.js'
-export { metadataOptions } from './cli/import-options.js'
+export { copyWithReport, type ReportStyle } from './cli/copy-with-report.js'
 export {
   adviceForTwoFolders,
   findSource,
+  isInside,
   isStore,
   notAFolder,
   notePrefix,
+  realPathOf,
   refuseStore,
 } from './cli/import-advice.js'
-export { importWithReport, type ReportStyle } from './cli/copy-with-report.js'
-export { nameEncodingArgument } from './cli/metadata-arguments.js'
-export { isInside, realPathOf } from './cli/import-advice.js'
-export { treeOptions } from './cli/import-options.js'
-export { requestWithRetries, errorBodyBytesMax } from './client/daemon.js'
+export { metadataOptions, treeOptions } from './cli/import-options.js'
+export { metadataArguments, metadataOf, nameEncodingArgument } from './cli/metadata-arguments.js'
 export {
   type BlobAddress,
   blobAddress,
@@ -21,44 +19,55 @@ export {
   readAddress,
   showAddress,
 } from './client/blob-address.js'
-export { Daemon, type DaemonOptions, type DaemonRequest, systemErrorOf } from './client/daemon.js'
-export {
-  droppedText,
-  hasDropped,
-  headersOf,
-  noMetadata,
-  type PhotoMetadata,
-} from './photo-metadata.js'
-export { readSteadyFile } from './sources/read-steady-file.js'
-export { errorResponseCode, errorResponseText } from './transfer-error.js'
-export { DirectorySink, type DirectorySinkOptions } from './targets/directory-target.js'
+export { Daemon, errorBodyBytesMax, systemErrorOf } from './client/daemon.js'
+export { copy, copyConcurrency, type CopyResult, type CopySummary } from './copy.js'
 export { ExportList, type ListOptions, listPath } from './export-format/export-list.js'
 export { escapedSegments } from './export-format/export-path.js'
-export type { ExportOutcome, ExportSink } from './targets/export-sink.js'
 export { LineIndex } from './export-format/line-index.js'
 export { listLine } from './export-format/listed-photo.js'
 export { listName, ownFolder } from './export-format/own-folder.js'
-export { factsOf, factsSchema, type ReadFacts } from './export-format/listed-photo.js'
 export type { TargetFiles } from './export-format/target-disk.js'
+export {
+  droppedText,
+  expiresAtMsOf,
+  hasDropped,
+  headersOf,
+  noMetadata,
+  type PhotoInfo,
+  type PhotoMetadata,
+} from './photo-metadata.js'
 export { DirectorySource } from './sources/directory-source.js'
-export { connectionErrors, HttpTarget, isUselessTarget, statusError } from './targets/http-target.js'
 export {
-  type ImportFinding,
-  type ImportItem,
-  type ImportRefusal,
-  type ImportSource,
-  smallBytesMax,
-} from './sources/source.js'
-export {
-  goneMeanwhile,
-  type ImportedBlob,
-  type ImportTarget,
-  type ItemTarget,
-  type StoredBlob,
-  type TargetBlob,
-  type TargetPut,
-} from './targets/target.js'
-export { importConcurrency, type ImportResult, type ImportSummary, runImport } from './copy.js'
+  type FoundPhoto,
+  ListedSource,
+  type ListingEntry,
+  type PhotoProperties,
+  type PhotoService,
+  readFrom,
+} from './sources/listed-source.js'
 export { showBytes } from './sources/name-encoding.js'
-export type { PhotoEntry, PhotoInfo } from './photo-metadata.js'
-export { hasCode, TransferError } from './transfer-error.js'
+export { NdjsonSource } from './sources/ndjson-source.js'
+export { readSteadyFile } from './sources/read-steady-file.js'
+export { type S3Address, S3Photos } from './sources/s3-photos.js'
+export type { Finding, Source, SourceItem, SourceRefusal } from './sources/source.js'
+export { StorePhotos } from './sources/store-photos.js'
+export { DirectoryTarget, type DirectoryTargetOptions } from './targets/directory-target.js'
+export { HttpTarget } from './targets/http-target.js'
+export { FileOutput, NdjsonTarget, StreamOutput } from './targets/ndjson-target.js'
+export { S3Target } from './targets/s3-target.js'
+export type {
+  BlobTarget,
+  CopiedBlob,
+  ItemTarget,
+  StoredBlob,
+  TargetBlob,
+  TargetPut,
+} from './targets/target.js'
+export {
+  connectionErrors,
+  errorResponseCode,
+  errorResponseText,
+  hasCode,
+  isUselessTarget,
+  TransferError,
+} from './transfer-error.js'

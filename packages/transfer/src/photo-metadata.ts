@@ -1,58 +1,13 @@
-// The metadata of a photo that is sent, besides its content type: its headers and its expiry.
-import { type BlobHeaders, metadataHeader, expireAfterHeader, expiresAtHeader, headersToStore } from '@backpack/protocol'
+// What is known of a photo besides its bytes, and how its headers and its expiry are sent.
+import {
+  type BlobHeaders,
+  metadataHeader,
+  expireAfterHeader,
+  expiresAtHeader,
+  headersToStore,
+} from '@backpack/protocol'
 
-/** `afterMs` counts from the moment at which the store accepts the photo. */
-export type PhotoEnd = { readonly atMs: number } | { readonly afterMs: number }
-
-export interface PhotoMetadata {
-  readonly headers: BlobHeaders
-  readonly end: PhotoEnd | undefined
-}
-
-export const noMetadata: PhotoMetadata = { headers: {}, end: undefined }
-
-/** Whether a stored photo lacks any of this metadata. Additional metadata is ignored. Throws HEADERS_INVALID. */
-export function lacksMetadata(
-  { headers: present = {}, expiresAtMs }: Pick<PhotoInfo, 'headers' | 'expiresAtMs'>,
-  { headers, end }: PhotoMetadata,
-): boolean {
-  const lacksHeader = Object.entries(headersToStore(headers) ?? {}).some(
-    ([name, value]) => present[name] !== value,
-  )
-  if (lacksHeader || end === undefined) return lacksHeader
-  // `afterMs` would give another time in every run of the same command.
-  return 'afterMs' in end ? expiresAtMs === undefined : expiresAtMs !== wholeSeconds(end.atMs) * 1000
-}
-
-/** The headers of a PUT that carry the metadata. */
-export function headersOf({ headers, end }: PhotoMetadata): Readonly<Record<string, string>> {
-  if (end === undefined) return headers
-  return 'afterMs' in end
-    ? { ...headers, [expireAfterHeader]: `${wholeSeconds(end.afterMs)}s` }
-    : { ...headers, [expiresAtHeader]: new Date(wholeSeconds(end.atMs) * 1000).toUTCString() }
-}
-
-type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
-
-/** Whether the response to a PUT is from a store of an earlier release, which silently drops headers and expiry. */
-export function hasDropped({ headers, end }: PhotoMetadata, responseHeaders: ResponseHeaders): boolean {
-  const hasMetadata = end !== undefined || headersToStore(headers) !== undefined
-  return (
-    hasMetadata &&
-    responseHeaders[metadataHeader.toLowerCase()] === undefined &&
-    responseHeaders['x-backpack-shard'] === undefined
-  )
-}
-
-export const droppedText =
-  'This store is of an earlier release. It has stored the photo without its headers and its end: upgrade it, and send the photo again'
-
-function wholeSeconds(ms: number): number {
-  return Math.ceil(ms / 1000)
-}
-
-// A photo as a store or a bucket returns it.
-
+/** A photo as a store or a bucket returns it. */
 export interface PhotoInfo {
   readonly name: string
   readonly sizeBytes: number
@@ -65,9 +20,57 @@ export interface PhotoInfo {
   readonly expiresAtMs?: number | undefined
 }
 
-export interface PhotoEntry {
-  readonly info: PhotoInfo
-  /** Undefined: read it with open(). */
-  readonly data: Buffer | undefined
-  open(): AsyncIterable<Buffer>
+/** `afterMs` counts from the moment at which the store accepts the photo. */
+type PhotoExpiry = { readonly atMs: number } | { readonly afterMs: number }
+
+export interface PhotoMetadata {
+  readonly headers: BlobHeaders
+  readonly expiry: PhotoExpiry | undefined
+}
+
+export const noMetadata: PhotoMetadata = { headers: {}, expiry: undefined }
+
+/** Whether a stored photo lacks any of this metadata. Additional metadata is ignored. Throws HEADERS_INVALID. */
+export function lacksMetadata(
+  { headers: present = {}, expiresAtMs }: Pick<PhotoInfo, 'headers' | 'expiresAtMs'>,
+  { headers, expiry }: PhotoMetadata,
+): boolean {
+  const lacksHeader = Object.entries(headersToStore(headers) ?? {}).some(
+    ([name, value]) => present[name] !== value,
+  )
+  if (lacksHeader || expiry === undefined) return lacksHeader
+  // `afterMs` would give another time in every run of the same command.
+  return 'afterMs' in expiry ? expiresAtMs === undefined : expiresAtMs !== wholeSeconds(expiry.atMs) * 1000
+}
+
+/** For a target that takes the expiry as a time. */
+export function expiresAtMsOf({ expiry }: PhotoMetadata): number | undefined {
+  return expiry === undefined || 'atMs' in expiry ? expiry?.atMs : Date.now() + expiry.afterMs
+}
+
+/** The headers of a PUT that carry the metadata. */
+export function headersOf({ headers, expiry }: PhotoMetadata): Readonly<Record<string, string>> {
+  if (expiry === undefined) return headers
+  return 'afterMs' in expiry
+    ? { ...headers, [expireAfterHeader]: `${wholeSeconds(expiry.afterMs)}s` }
+    : { ...headers, [expiresAtHeader]: new Date(wholeSeconds(expiry.atMs) * 1000).toUTCString() }
+}
+
+type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
+
+/** Whether the response to a PUT is from a store of an earlier release, which silently drops headers and expiry. */
+export function hasDropped({ headers, expiry }: PhotoMetadata, responseHeaders: ResponseHeaders): boolean {
+  const hasMetadata = expiry !== undefined || headersToStore(headers) !== undefined
+  return (
+    hasMetadata &&
+    responseHeaders[metadataHeader.toLowerCase()] === undefined &&
+    responseHeaders['x-backpack-shard'] === undefined
+  )
+}
+
+export const droppedText =
+  'This store is of an earlier release. It has stored the photo without its headers and its end: upgrade it, and send the photo again'
+
+function wholeSeconds(ms: number): number {
+  return Math.ceil(ms / 1000)
 }

@@ -1,3 +1,19 @@
+// The errors of sources and targets, and how the error response of a daemon becomes one.
+
+const excerptLengthMax = 200
+
+/** System errors that mean that the daemon is unreachable. */
+export const connectionErrors: ReadonlySet<string> = new Set([
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'EPIPE',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'ETIMEDOUT',
+])
+
 /** The code is one of docs/errors.md, or the one with which a source or a target has rejected a request. */
 export class TransferError extends Error {
   override readonly name = 'TransferError'
@@ -16,10 +32,6 @@ export function hasCode(error: unknown, code: string): error is Error {
   return error instanceof Error && 'code' in error && error.code === code
 }
 
-// Describes the error response of a daemon in one human-readable line.
-
-const excerptLengthMax = 200
-
 /**
  * Returns the daemon's error, code and status. If something else responded, such as a proxy, it returns the beginning of the response.
  */
@@ -32,6 +44,24 @@ export function errorResponseText(status: number, body: string): string {
 export function errorResponseCode(body: string): string | undefined {
   const { code } = parse(body)
   return typeof code === 'string' ? code : undefined
+}
+
+/** Returns the daemon's own error if its response has a code, otherwise WRITE_FAILED. */
+export function statusError(status: number, body: string): TransferError {
+  const code = errorResponseCode(body)
+  const text = errorResponseText(status, body)
+  if (code === 'ADDRESS_INVALID')
+    return uselessTarget(`This is a coordinator, and an import needs a store. ${text}`)
+  return new TransferError(code ?? 'WRITE_FAILED', text, { status })
+}
+
+/** No other blob can be imported into this target either. */
+export function uselessTarget(message: string): TransferError {
+  return new TransferError('WRITE_FAILED', message, { useless: true })
+}
+
+export function isUselessTarget(error: unknown): error is TransferError {
+  return error instanceof TransferError && error.details['useless'] === true
 }
 
 function errorIn(body: string): string | undefined {

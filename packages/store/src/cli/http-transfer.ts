@@ -6,18 +6,17 @@ import { pipeline as pipe, type Readable, Transform, type Writable } from 'node:
 import { pipeline } from 'node:stream/promises'
 import {
   type BlobAddress,
-  type Daemon,
+  Daemon,
   droppedText,
+  errorBodyBytesMax,
+  errorResponseText,
   hasDropped,
   headersOf,
   noMetadata,
   type PhotoMetadata,
-  errorResponseText,
   showAddress,
   systemErrorOf,
 } from '@backpack/transfer'
-
-const errorBytesMax = 64 * 1024
 
 const unreachable: Record<string, string> = {
   ECONNREFUSED: 'nothing listens there',
@@ -41,7 +40,7 @@ export interface Transfer {
 export interface PutTransfer extends Transfer {
   readonly sizeBytes: number
   readonly contentType: string | undefined
-  readonly details?: PhotoMetadata
+  readonly metadata?: PhotoMetadata
   /** CRC-32 of the body as eight hex digits. It is needed for signing. */
   readonly checksum: string | undefined
 }
@@ -60,7 +59,7 @@ export interface Answer {
  */
 export async function putBlob(
   open: () => Readable,
-  { daemon, address, signal, onBytes, sizeBytes, contentType, details = noMetadata, checksum }: PutTransfer,
+  { daemon, address, signal, onBytes, sizeBytes, contentType, metadata = noMetadata, checksum }: PutTransfer,
 ): Promise<Answer> {
   let sum = new Checksum(onBytes)
   const openCounted = () => {
@@ -71,7 +70,7 @@ export async function putBlob(
   const pending = daemon.ask({
     method: 'PUT',
     target: address.target,
-    headers: { ...headersOf(details), ...(contentType !== undefined && { 'Content-Type': contentType }) },
+    headers: { ...headersOf(metadata), ...(contentType !== undefined && { 'Content-Type': contentType }) },
     body: { sizeBytes, open: openCounted },
     checksum,
     signal,
@@ -80,11 +79,11 @@ export async function putBlob(
     throw explainConnection(error, address)
   })
   const result = responseOf(response)
-  const text = await readText(response.body, errorBytesMax)
+  const text = await readText(response.body, errorBodyBytesMax)
   const { status } = result
   if (status !== 200 && status !== 201 && status !== 204) throw responseError(status, text)
   checkSum(result, sum.value)
-  if (hasDropped(details, response.headers)) throw new CliError(droppedText)
+  if (hasDropped(metadata, response.headers)) throw new CliError(droppedText)
   return result
 }
 
@@ -101,7 +100,7 @@ export async function getBlob(
   const result = responseOf(response)
   const { status } = result
   if (status !== 200 && status !== 206)
-    throw responseError(status, await readText(response.body, errorBytesMax))
+    throw responseError(status, await readText(response.body, errorBodyBytesMax))
   let sink: Writable
   try {
     sink = makeSink(result)

@@ -7,18 +7,16 @@ import { basename, join } from 'node:path'
 import { Readable, Transform } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { guessContentType } from '@backpack/protocol'
-import { readSteadyFile } from '@backpack/transfer'
+import { readSteadyFile, type SourceItem } from '@backpack/transfer'
 import { blobBytesMax } from '../engine/volume/needle-format.js'
 
 const standardInput = '-'
 
-export interface Upload {
-  /** The path as the user gave it. */
-  readonly path: string
+/** Its origin is the path as the user gave it. */
+export interface Upload extends SourceItem {
   readonly readFrom: string
-  readonly name: string
-  readonly sizeBytes: number
-  readonly contentType: string | undefined
+  /** Fails with LENGTH_MISMATCH if the file is no longer as it was found. */
+  open(): Readable
 }
 
 /** Throws CliError if a file cannot be uploaded. release() removes the temporary copy of standard input. */
@@ -56,11 +54,6 @@ export async function findUploads(
   }
 }
 
-/** Fails with LENGTH_MISMATCH if the file is no longer as it was found. */
-export function readUpload({ readFrom, sizeBytes }: Upload): Readable {
-  return Readable.from(readSteadyFile(readFrom, { sizeBytes }), { objectMode: false })
-}
-
 async function inspectFile(
   path: string,
   { readFrom, name, allowEmpty }: { readFrom: string; name: string | undefined; allowEmpty: boolean },
@@ -73,7 +66,9 @@ async function inspectFile(
   if (stats.size === 0 && !allowEmpty) return `${path}: is empty; \`backpack upload --allow-empty\` stores it`
   if (stats.size > blobBytesMax) return `${path}: is larger than 1 GB, the most that a blob may have`
   const contentType = path === standardInput ? undefined : guessContentType(path)
-  return { path, readFrom, name: name ?? basename(path), sizeBytes: stats.size, contentType }
+  const sizeBytes = stats.size
+  const open = () => Readable.from(readSteadyFile(readFrom, { sizeBytes }), { objectMode: false })
+  return { kind: 'item', origin: path, readFrom, name: name ?? basename(path), sizeBytes, contentType, open }
 }
 
 /** Node shows each byte of an argument that is not UTF-8 as a replacement character. */
@@ -84,7 +79,7 @@ function whyMissing(path: string): string {
 
 function sameNames(uploads: readonly Upload[]): string[] {
   const taken = new Map<string, string>()
-  return uploads.flatMap(({ path, name }) => {
+  return uploads.flatMap(({ origin: path, name }) => {
     const other = taken.get(name)
     taken.set(name, path)
     return other === undefined || other === path

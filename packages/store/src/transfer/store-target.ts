@@ -2,9 +2,15 @@
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { encodeNewName } from '../engine/volume/blob-name.js'
-import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from '@backpack/transfer'
+import {
+  type BlobTarget,
+  expiresAtMsOf,
+  type StoredBlob,
+  type TargetBlob,
+  type TargetPut,
+} from '@backpack/transfer'
 
-export class StoreTarget implements ImportTarget {
+export class StoreTarget implements BlobTarget {
   readonly #store: Store
 
   /** Takes ownership of the store: close() closes it. */
@@ -21,12 +27,12 @@ export class StoreTarget implements ImportTarget {
   }
 
   async put(put: TargetPut): Promise<StoredBlob> {
-    const { name, sizeBytes, contentType, headers, end, version, onlyNew, signal, open } = put
+    const { name, sizeBytes, contentType, headers, version, onlyNew, signal, open } = put
     const { checksum } = await this.#store.put(name, open(), {
       sizeBytes,
       contentType,
       headers,
-      expiresAtMs: end === undefined || 'atMs' in end ? end?.atMs : Date.now() + end.afterMs,
+      expiresAtMs: expiresAtMsOf(put),
       version,
       signal,
       ifNoneMatch: onlyNew ? '*' : undefined,

@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { DirectorySource, HttpTarget, type ImportFinding, type ImportSource } from '@backpack/transfer'
+import { DirectorySource, type Finding, HttpTarget, type Source } from '@backpack/transfer'
 import { StoreTarget } from '../../src/transfer/store-target.js'
 import { backpack } from '../cli/backpack.js'
 import { runDaemon } from '../helpers/daemon.js'
@@ -24,7 +24,7 @@ const changes = {
 }
 
 /** Changes each file after its first chunk was read. */
-class ChangedWhileRead extends DirectorySource implements ImportSource {
+class ChangedWhileRead extends DirectorySource implements Source {
   readonly #change: () => void
 
   constructor(root: string, change: () => void) {
@@ -32,7 +32,7 @@ class ChangedWhileRead extends DirectorySource implements ImportSource {
     this.#change = change
   }
 
-  override async *findings(): AsyncGenerator<ImportFinding, void, undefined> {
+  override async *findings(): AsyncGenerator<Finding, void, undefined> {
     for await (const finding of super.findings()) {
       if (finding.kind === 'refusal') throw new Error(finding.reason)
       const change = this.#change

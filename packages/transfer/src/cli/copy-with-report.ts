@@ -1,4 +1,4 @@
-// Runs an import for a user. It shows progress, failures and a summary, and can write a report with a line for each file.
+// Runs a copy for a user. It shows progress, failures and a summary, and can write a report with a line for each file.
 import {
   countOf,
   exitCodes,
@@ -13,14 +13,10 @@ import {
 } from '@backpack/command-line'
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
-import {
-  type ImportOutcome,
-  type ImportOptions,
-  type ImportResult,
-  type ImportSummary,
-  runImport,
-} from '../copy.js'
 import { formatChecksum } from '@backpack/protocol'
+import { copy, type CopyOptions, type CopyOutcome, type CopyResult, type CopySummary } from '../copy.js'
+import type { Source } from '../sources/source.js'
+import type { BlobTarget, ItemTarget } from '../targets/target.js'
 
 /** Only this many problems are shown one by one. --report writes all of them. */
 const problemsShownMax = 20
@@ -32,12 +28,12 @@ export interface ReportStyle {
   /** The option that names the file of the report. */
   readonly option: string
   /** Called for every result. Returns its line of the report. */
-  note(result: ImportResult): object
+  note(result: CopyResult): object
   /** Called for every blob that was read back and is equal to its source. */
-  noteVerified?(result: ImportResult): void
-  json(summary: ImportSummary): object
+  noteVerified?(result: CopyResult): void
+  json(summary: CopySummary): object
   /** Printed below the counts. */
-  lines(summary: ImportSummary): readonly string[]
+  lines(summary: CopySummary): readonly string[]
 }
 
 const storeStyle: ReportStyle = {
@@ -49,17 +45,20 @@ const storeStyle: ReportStyle = {
   lines: () => [],
 }
 
-export interface ReportOptions
-  extends Pick<ImportOptions, 'source' | 'target' | 'keep' | 'details' | 'verify' | 'parallel' | 'signal'> {
+interface ReportOptions extends Pick<CopyOptions, 'keep' | 'overrides' | 'verify' | 'parallel' | 'signal'> {
   readonly style?: ReportStyle
-  readonly report: string | undefined
+  readonly report?: string | undefined
   readonly json: boolean
   readonly quiet: boolean
 }
 
-/** Returns the exit code, or undefined if the import was interrupted. Throws the errors of runImport(). */
-export async function importWithReport(options: ReportOptions): Promise<number | undefined> {
-  const { source, json, quiet, signal, style = storeStyle } = options
+/** Returns the exit code, or undefined if the copy was interrupted. Throws the errors of copy(). */
+export async function copyWithReport(
+  source: Source,
+  target: BlobTarget | ItemTarget,
+  options: ReportOptions,
+): Promise<number | undefined> {
+  const { json, quiet, signal, style = storeStyle } = options
   const report = options.report === undefined ? undefined : await openReport(options.report)
   const problems = new ProblemList(!json, style.verb)
   const bars = new Bars(`${style.verb}ing`, {
@@ -71,7 +70,7 @@ export async function importWithReport(options: ReportOptions): Promise<number |
   const measuring = json || quiet ? undefined : source.measure(AbortSignal.any([signal, done.signal]))
   const measured = measuring?.then((total) => bars.setTotal(total)).catch(() => undefined)
   try {
-    const summary = await runImport({
+    const summary = await copy(source, target, {
       ...options,
       onResult(result) {
         const line = style.note(result)
@@ -116,7 +115,7 @@ async function closeReport(report: WriteStream | undefined): Promise<void> {
   await once(report, 'close')
 }
 
-function describe({ origin, name, sizeBytes, checksum, outcome, reason }: ImportResult) {
+function describe({ origin, name, sizeBytes, checksum, outcome, reason }: CopyResult) {
   return {
     name: name ?? null,
     origin,
@@ -170,7 +169,7 @@ class ProblemList {
     this.#shown = shown
   }
 
-  add({ origin, outcome, reason }: ImportResult): void {
+  add({ origin, outcome, reason }: CopyResult): void {
     if (reason === undefined || !this.#shown) return
     this.#count++
     const line = `${outcome.replace('import', this.#verb)}: ${showName(origin)}: ${showName(reason)}`
@@ -191,7 +190,7 @@ class ProblemList {
   }
 }
 
-const phrases: Record<ImportOutcome, string> = {
+const phrases: Record<CopyOutcome, string> = {
   imported: 'imported',
   present: 'there already',
   kept: 'kept as they were',
@@ -199,7 +198,7 @@ const phrases: Record<ImportOutcome, string> = {
   failed: 'failed',
 }
 
-function printSummary(summary: ImportSummary, style: ReportStyle): void {
+function printSummary(summary: CopySummary, style: ReportStyle): void {
   const { counts, importedBytes, verified, mismatched, interrupted } = summary
   const done = style.verb === 'import' ? 'Imported' : 'Exported'
   const { imported, ...others } = counts

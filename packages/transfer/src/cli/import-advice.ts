@@ -1,7 +1,6 @@
 // Refuses what cannot be imported, with the command that does what was probably meant.
 import { CliError, printNote } from '@backpack/command-line'
 import { basename, join, resolve, dirname, relative, sep } from 'node:path'
-import { realpath } from 'node:fs/promises'
 import fs from 'node:fs/promises'
 
 /** For a file that is not from an export. */
@@ -59,9 +58,7 @@ function shellWord(text: string): string {
   return /^[\w./:@%+,=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 }
 
-// Checks whether one path is inside another. Links are resolved.
-
-/** `path` need not exist yet. `folder` must be a real path. A folder counts as inside itself. */
+/** Links are resolved. `path` need not exist yet. `folder` must be a real path. A folder counts as inside itself. */
 export async function isInside(path: string, folder: string): Promise<boolean> {
   const below = relative(folder, await realPathOf(resolve(path)))
   return below === '' || (below !== '..' && !below.startsWith(`..${sep}`))
@@ -70,7 +67,7 @@ export async function isInside(path: string, folder: string): Promise<boolean> {
 /** If the path does not exist, this resolves the nearest folder above it that does. */
 export async function realPathOf(path: string): Promise<string> {
   try {
-    return await realpath(path)
+    return await fs.realpath(path)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path) throw error
     return join(await realPathOf(dirname(path)), basename(path))

@@ -1,3 +1,5 @@
+// The options that the commands share. They are apart from their schemas, so that the help loads nothing more.
+
 /** For commands that import a directory tree. */
 export const treeOptions = {
   prefix: { type: 'string', describe: 'Put this before every name, such as photos/' },

@@ -1,9 +1,9 @@
-// Reads the options --header and --expire-after.
+// Reads the options --header, --expire-after and --name-encoding.
 import { durationArgument } from '@backpack/command-line'
 import { type BlobHeaders, endSecondsMax, headersToStore, messageOf } from '@backpack/protocol'
+import * as z from 'zod'
 import type { PhotoMetadata } from '../photo-metadata.js'
 import { nameDecoder } from '../sources/name-encoding.js'
-import * as z from 'zod'
 
 const headerPattern = /^([^\s:]+):\s*(\S.*)$/s
 
@@ -51,7 +51,7 @@ export function metadataOf({
   header?: BlobHeaders | undefined
   expireAfter?: number | undefined
 }): PhotoMetadata {
-  return { headers, end: afterMs === undefined ? undefined : { afterMs } }
+  return { headers, expiry: afterMs === undefined ? undefined : { afterMs } }
 }
 
 export const nameEncodingArgument = z.string().transform((label, context) => {

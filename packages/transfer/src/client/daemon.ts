@@ -1,6 +1,23 @@
 // A daemon that a command sends blobs to or gets them from: a store or a coordinator, at a URL.
-import { type BatchRecord, codeOf, formatVersion, type ReceivedRecord, type Secret, versionOfTime, retryAfterMs } from '@backpack/protocol'
-import { requestBatched, identifyStore, type NodeResponse, readText, SentBody, type StoreNode, type StoreRequest, StoreRequests } from '@backpack/store-client'
+import {
+  type BatchRecord,
+  codeOf,
+  formatVersion,
+  type ReceivedRecord,
+  type Secret,
+  versionOfTime,
+  retryAfterMs,
+} from '@backpack/protocol'
+import {
+  requestBatched,
+  identifyStore,
+  type NodeResponse,
+  readText,
+  SentBody,
+  type StoreNode,
+  type StoreRequest,
+  StoreRequests,
+} from '@backpack/store-client'
 import { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 
@@ -9,6 +26,11 @@ const statsBytesMax = 1024 * 1024
 const connectMs = 10_000
 /** A transfer that makes no progress for this long is aborted. */
 const silenceMsMax = 60_000
+const attemptsMax = 5
+const retryAfterMsMax = 5_000
+export const errorBodyBytesMax = 64 * 1024
+/** The server may close a connection just when it is reused. These are the errors for that. */
+const brokenConnection = new Set(['ECONNRESET', 'EPIPE'])
 
 export interface DaemonOptions {
   readonly connectionsMax: number
@@ -24,7 +46,7 @@ export interface DaemonRequest extends Pick<StoreRequest, 'method' | 'checksum' 
   readonly body?: RequestBody
 }
 
-export interface RequestBody {
+interface RequestBody {
   readonly sizeBytes: number
   open(): Readable | AsyncIterable<Buffer> | Buffer
 }
@@ -57,7 +79,7 @@ export class Daemon implements AsyncDisposable {
     const sent = body === undefined ? {} : { body: new SentBody(() => streamOf(body.open()), body.sizeBytes) }
     // A signed upload states its version, so that a later replay cannot restore what has been replaced since. Also, a store accepts an
     // empty body only with a version. Without one, it is most likely a mistake of the sender.
-    const version = request.method === 'PUT' ? this.versionToSay(body?.sizeBytes) : undefined
+    const version = request.method === 'PUT' ? this.defaultVersion(body?.sizeBytes) : undefined
     const versioned =
       version === undefined ? sized : { 'X-Backpack-Version': formatVersion(version), ...sized }
     return this.#requests.ask(await this.#identified(), {
@@ -69,7 +91,7 @@ export class Daemon implements AsyncDisposable {
   }
 
   /** The version that an upload of this size is sent with if its sender gives none. */
-  versionToSay(sizeBytes: number | undefined): bigint | undefined {
+  defaultVersion(sizeBytes: number | undefined): bigint | undefined {
     if (this.#isForeign) return undefined
     return this.#secret !== undefined || sizeBytes === 0 ? versionOfTime(Date.now()) : undefined
   }
@@ -149,15 +171,7 @@ function streamOf(body: Readable | AsyncIterable<Buffer> | Buffer): Readable {
   return body instanceof Readable ? body : Readable.from(body, { objectMode: false })
 }
 
-// Retries a request a few times while the server is busy or if a connection breaks.
-
-const attemptsMax = 5
-const retryAfterMsMax = 5_000
-export const errorBodyBytesMax = 64 * 1024
-/** The server may close a connection just when it is reused. These are the errors for that. */
-const brokenConnection = new Set(['ECONNRESET', 'EPIPE'])
-
-/** Returns the last response, or throws the system error. */
+/** Retries a few times while the server is busy or if a connection breaks. Returns the last response, or throws the system error. */
 export async function requestWithRetries(
   daemon: Daemon,
   request: DaemonRequest,

@@ -7,7 +7,7 @@ const segmentBytesMax = 255
 /** Case-folding file systems silently drop these characters. */
 const droppedSuffix = /[. ]$/
 
-export type ExportPath =
+type ExportPath =
   | { readonly segments: readonly string[]; readonly problem: undefined }
   /** `problem` says why the name cannot be the path. */
   | { readonly segments: undefined; readonly problem: string }

@@ -1,20 +1,83 @@
-// A line of the list beside exported files. A photo has one if its file does not record everything: if its name is not the path, if its
+// A photo as a line of JSON. In the list beside exported files, a photo has a line if its name is not the path, if its
 // content type is not the one implied by its name, or if it has headers or an expiry. Pure.
 import * as z from 'zod'
-import type { PhotoInfo } from '../photo-metadata.js'
 import { guessContentType, formatChecksum, formatVersion } from '@backpack/protocol'
+import type { PhotoInfo } from '../photo-metadata.js'
 import { escapedSegments } from './export-path.js'
+
+/** File systems store file times with a granularity of up to two seconds. */
+export const timeStepMs = 2_000
+
+/** Everything that a store knows of a photo besides its data, as JSON. Both forms of an export use it. */
+interface PhotoJson {
+  readonly name: string
+  readonly sizeBytes: number
+  /** Null if the photo has none. */
+  readonly contentType: string | null
+  readonly version: string
+  /** CRC-32 of the data, eight hex digits. */
+  readonly checksum: string
+  readonly modifiedAt: string
+  /** By lower-case name. Each character of a value is one byte, as in HTTP. */
+  readonly headers?: Readonly<Record<string, string>>
+  readonly expiresAt?: string
+}
+
+export function photoJsonOf(info: PhotoInfo): PhotoJson {
+  const { name, sizeBytes, contentType, version, checksum, modifiedAtMs, headers, expiresAtMs } = info
+  return {
+    name,
+    sizeBytes,
+    contentType: contentType ?? null,
+    version: formatVersion(version),
+    checksum: formatChecksum(checksum),
+    modifiedAt: new Date(modifiedAtMs).toISOString(),
+    ...(headers !== undefined && { headers }),
+    ...(expiresAtMs !== undefined && { expiresAt: new Date(expiresAtMs).toISOString() }),
+  }
+}
+
+const timeSchema = z.string().transform((text) => Date.parse(text))
+
+/** Exports of earlier releases have no headers and no expiry. */
+export const photoJsonSchema = z
+  .object({
+    name: z.string(),
+    sizeBytes: z.int().min(0),
+    contentType: z.string().nullable(),
+    checksum: z.string().regex(/^[0-9a-f]{8}$/),
+    modifiedAt: timeSchema,
+    headers: z.record(z.string(), z.string()).optional(),
+    expiresAt: timeSchema.refine((ms) => !Number.isNaN(ms)).optional(),
+  })
+  .transform(
+    ({ name, sizeBytes, contentType, checksum, modifiedAt, headers, expiresAt }): ExportedInfo => ({
+      name,
+      sizeBytes,
+      contentType: contentType ?? undefined,
+      checksum: Number.parseInt(checksum, 16),
+      modifiedAtMs: modifiedAt,
+      headers,
+      expiresAtMs: expiresAt,
+    }),
+  )
+
+/** What an export records about a photo, in the store's representation. */
+export type ExportedInfo = Pick<
+  PhotoInfo,
+  'name' | 'sizeBytes' | 'contentType' | 'checksum' | 'modifiedAtMs' | 'headers' | 'expiresAtMs'
+>
 
 export interface ListedPhoto {
   readonly name: string
   /** Below the target, with slashes. */
   readonly path: string
   /** Undefined in the list of an earlier release, which has names only. */
-  readonly facts: ReadFacts | undefined
+  readonly info: ExportedInfo | undefined
 }
 
 /** Whether a photo has metadata that its file, under its own name, cannot hold. */
-export function needsLine({ name, contentType, headers, expiresAtMs }: ReadFacts): boolean {
+export function needsLine({ name, contentType, headers, expiresAtMs }: ExportedInfo): boolean {
   const hasExplicitType = contentType !== undefined && contentType !== guessContentType(name)
   return hasExplicitType || headers !== undefined || expiresAtMs !== undefined
 }
@@ -23,7 +86,7 @@ export function needsLine({ name, contentType, headers, expiresAtMs }: ReadFacts
 export function listLine(info: PhotoInfo, escaped?: string): string {
   const place =
     escaped === undefined ? undefined : { path: escapedSegments(info.name).join('/'), reason: escaped }
-  return JSON.stringify({ ...factsOf(info), ...place })
+  return JSON.stringify({ ...photoJsonOf(info), ...place })
 }
 
 /** Returns undefined for what no export has written. Anybody can write such a file, so only an export's own paths are accepted. */
@@ -32,9 +95,9 @@ export function parseListLine(line: string): ListedPhoto | undefined {
   const path = pathIn(value)
   if (path === undefined) return undefined
   const { name } = value as { name: string }
-  const facts = factsSchema.safeParse(value).data
-  if (path === name ? facts === undefined : path !== escapedSegments(name).join('/')) return undefined
-  return { name, path, facts }
+  const info = photoJsonSchema.safeParse(value).data
+  if (path === name ? info === undefined : path !== escapedSegments(name).join('/')) return undefined
+  return { name, path, info }
 }
 
 /** Returns the path in a line without further validation, because a list can have a hundred million of them. */
@@ -55,64 +118,3 @@ function parseJson(line: string): unknown {
     return undefined
   }
 }
-
-// Everything that a store knows of a photo besides its data, as JSON. Both forms of an export use it.
-
-export interface PhotoFacts {
-  readonly name: string
-  readonly sizeBytes: number
-  /** Null if the photo has none. */
-  readonly contentType: string | null
-  readonly version: string
-  /** CRC-32 of the data, eight hex digits. */
-  readonly checksum: string
-  readonly modifiedAt: string
-  /** By lower-case name. Each character of a value is one byte, as in HTTP. */
-  readonly headers?: Readonly<Record<string, string>>
-  readonly expiresAt?: string
-}
-
-export function factsOf(info: PhotoInfo): PhotoFacts {
-  const { name, sizeBytes, contentType, version, checksum, modifiedAtMs, headers, expiresAtMs } = info
-  return {
-    name,
-    sizeBytes,
-    contentType: contentType ?? null,
-    version: formatVersion(version),
-    checksum: formatChecksum(checksum),
-    modifiedAt: new Date(modifiedAtMs).toISOString(),
-    ...(headers !== undefined && { headers }),
-    ...(expiresAtMs !== undefined && { expiresAt: new Date(expiresAtMs).toISOString() }),
-  }
-}
-
-const timeSchema = z.string().transform((text) => Date.parse(text))
-
-/** Exports of earlier releases have no headers and no expiry. */
-export const factsSchema = z
-  .object({
-    name: z.string(),
-    sizeBytes: z.int().min(0),
-    contentType: z.string().nullable(),
-    checksum: z.string().regex(/^[0-9a-f]{8}$/),
-    modifiedAt: timeSchema,
-    headers: z.record(z.string(), z.string()).optional(),
-    expiresAt: timeSchema.refine((ms) => !Number.isNaN(ms)).optional(),
-  })
-  .transform(
-    ({ name, sizeBytes, contentType, checksum, modifiedAt, headers, expiresAt }): ReadFacts => ({
-      name,
-      sizeBytes,
-      contentType: contentType ?? undefined,
-      checksum: Number.parseInt(checksum, 16),
-      modifiedAtMs: modifiedAt,
-      headers,
-      expiresAtMs: expiresAt,
-    }),
-  )
-
-/** What an export records about a photo, in the store's representation. */
-export type ReadFacts = Pick<
-  PhotoInfo,
-  'name' | 'sizeBytes' | 'contentType' | 'checksum' | 'modifiedAtMs' | 'headers' | 'expiresAtMs'
->

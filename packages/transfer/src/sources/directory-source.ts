@@ -2,15 +2,15 @@
 import { isUtf8 } from 'node:buffer'
 import { constants, lstatSync, type Stats, statSync } from 'node:fs'
 import { checksumOfBytes, guessContentType } from '@backpack/protocol'
-import { readSteadyFile, DiskThrottle } from './read-steady-file.js'
-import { ExportList, listPath } from '../export-format/export-list.js'
-import type { ListedPhoto, ReadFacts } from '../export-format/listed-photo.js'
-import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
-import type { ImportFinding, ImportItem, ImportSource } from './source.js'
-import { decodePath, type NameDecoder, suggestEncodings, showBytes } from './name-encoding.js'
 import { basename, dirname, join } from 'node:path'
-import { exportPathOf } from '../export-format/export-path.js'
 import fs from 'node:fs/promises'
+import { ExportList, listPath } from '../export-format/export-list.js'
+import { exportPathOf } from '../export-format/export-path.js'
+import { type ExportedInfo, type ListedPhoto, timeStepMs } from '../export-format/listed-photo.js'
+import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
+import { decodePath, type NameDecoder, showBytes, suggestEncodings } from './name-encoding.js'
+import { DiskThrottle, readSteadyFile } from './read-steady-file.js'
+import type { Finding, Source, SourceItem } from './source.js'
 
 /** A file may have been replaced by a link since it was found. */
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
@@ -29,7 +29,14 @@ interface FoundFile {
 
 type Found = FoundFile & ({ readonly stats: Stats } | { readonly error: Error })
 
-export interface DirectorySourceOptions {
+interface FileNow {
+  readonly sizeBytes: number
+  readonly modifiedAtMs: number
+  /** Reads the whole file. */
+  checksum(): Promise<number>
+}
+
+interface DirectorySourceOptions {
   readonly prefix?: string | undefined
   /** Reads what links lead to, also outside of the root. */
   readonly followLinks?: boolean | undefined
@@ -37,7 +44,7 @@ export interface DirectorySourceOptions {
   readonly decodeName?: NameDecoder | undefined
 }
 
-export class DirectorySource implements ImportSource {
+export class DirectorySource implements Source {
   readonly unit = 'bytes'
   readonly #root: Buffer
   readonly #prefix: string
@@ -61,7 +68,7 @@ export class DirectorySource implements ImportSource {
     return bytes
   }
 
-  async *findings(): AsyncGenerator<ImportFinding, void, undefined> {
+  async *findings(): AsyncGenerator<Finding, void, undefined> {
     const root = this.#root.toString()
     const list = await ExportList.open(root)
     try {
@@ -84,9 +91,9 @@ export class DirectorySource implements ImportSource {
     return walk({ path: this.#root, relative: undefined }, { followLinks: this.#followLinks, above: [] })
   }
 
-  async #describe(found: Found, listed: ListedPhoto | undefined): Promise<ImportFinding> {
+  async #describe(found: Found, listed: ListedPhoto | undefined): Promise<Finding> {
     const origin = showBytes(found.relative)
-    const refuse = (outcome: 'skipped' | 'failed', reason: string): ImportFinding => {
+    const refuse = (outcome: 'skipped' | 'failed', reason: string): Finding => {
       return { kind: 'refusal', origin, outcome, reason }
     }
     if ('error' in found) return refuse('failed', found.error.message)
@@ -106,7 +113,7 @@ export class DirectorySource implements ImportSource {
     const modifiedAtMs = Math.round(stats.mtimeMs)
     const flags = this.#followLinks ? constants.O_RDONLY : readFlags
     const open = () => readSteadyFile(path, { sizeBytes, flags })
-    const item: ImportItem = {
+    const item: SourceItem = {
       kind: 'item',
       origin,
       name,
@@ -116,9 +123,9 @@ export class DirectorySource implements ImportSource {
       open,
     }
     try {
-      if (listed?.facts === undefined) return item
+      if (listed?.info === undefined) return item
       const checksum = async () => Number.parseInt(await checksumOfBytes(open()), 16)
-      const metadata = await metadataNow(listed.facts, { sizeBytes, modifiedAtMs, checksum })
+      const metadata = await metadataNow(listed.info, { sizeBytes, modifiedAtMs, checksum })
       return { ...item, ...metadata, contentType: metadata.contentType ?? item.contentType }
     } catch (error) {
       return refuse('failed', (error as Error).message)
@@ -188,36 +195,22 @@ function identityOf({ dev, ino }: Stats): string {
   return `${dev}:${ino}`
 }
 
-// Decides which metadata in the list of an export still applies to a file. People copy and edit the files of an export before they
-// import them.
-
-/** File systems store file times with a granularity of up to two seconds. */
-const timeStepMs = 2_000
-
-interface FileNow {
-  readonly sizeBytes: number
-  readonly modifiedAtMs: number
-  /** Reads the whole file. */
-  checksum(): Promise<number>
-}
-
-type FileMetadata = Pick<ImportItem, 'contentType' | 'headers' | 'expiresAtMs' | 'note'>
-
 /**
+ * Which metadata in the list of an export still applies to a file. People copy and edit such files before they import them.
  * An edited file is still the same photo, so all its metadata applies, except that it is unknown whether its bytes are still encoded.
  */
-async function metadataNow(facts: ReadFacts, file: FileNow): Promise<FileMetadata> {
-  const { contentType, headers = {}, expiresAtMs } = facts
+async function metadataNow(info: ExportedInfo, file: FileNow): Promise<Partial<SourceItem>> {
+  const { contentType, headers = {}, expiresAtMs } = info
   const { 'content-encoding': encoding, ...others } = headers
-  if (encoding === undefined || (await isUnchanged(facts, file))) return { contentType, headers, expiresAtMs }
+  if (encoding === undefined || (await isUnchanged(info, file))) return { contentType, headers, expiresAtMs }
   const note = `it was changed since the export, and is stored without its Content-Encoding: ${encoding}`
   return { contentType, headers: others, expiresAtMs, note }
 }
 
-async function isUnchanged(facts: ReadFacts, file: FileNow): Promise<boolean> {
-  if (file.sizeBytes !== facts.sizeBytes) return false
-  if (Math.abs(file.modifiedAtMs - facts.modifiedAtMs) <= timeStepMs) return true
-  return (await file.checksum()) === facts.checksum
+async function isUnchanged(info: ExportedInfo, file: FileNow): Promise<boolean> {
+  if (file.sizeBytes !== info.sizeBytes) return false
+  if (Math.abs(file.modifiedAtMs - info.modifiedAtMs) <= timeStepMs) return true
+  return (await file.checksum()) === info.checksum
 }
 
 /** Whether the tree also has a file whose path is exactly this name. */

@@ -1,36 +1,36 @@
 // A source that lists its photos and returns them one by one: a bucket, a store, a service that speaks S3.
-import { type ImportFinding, type ImportItem, type ImportRefusal, type ImportSource, smallBytesMax, TransferError } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { crc32, parseEtag, parseHttpDate } from '@backpack/protocol'
 import type { NodeResponse } from '@backpack/store-client'
+import { TransferError } from '../transfer-error.js'
+import { type Finding, smallBytesMax, type Source, type SourceItem, type SourceRefusal } from './source.js'
 
 /** How many objects are downloaded to learn whether ETags are MD5s, and how many of them must differ to conclude that they are not. */
 const etagSample = { listedMax: 1_000, objectsMax: 8, mismatchesMin: 3 }
 
-export interface ListedFacts
-  extends Pick<ImportItem, 'name' | 'sizeBytes' | 'modifiedAtMs' | 'checksum' | 'md5' | 'version'> {
+export interface ListingEntry
+  extends Pick<SourceItem, 'name' | 'sizeBytes' | 'modifiedAtMs' | 'checksum' | 'md5' | 'version'> {
   readonly etag: string | undefined
   /** The ETag is known not to be an MD5, whatever its form. */
   readonly hasOpaqueEtag?: boolean
 }
 
-export type WholeFacts = ListedFacts & Pick<ImportItem, 'contentType' | 'headers' | 'expiresAtMs'>
+export type PhotoProperties = ListingEntry & Pick<SourceItem, 'contentType' | 'headers' | 'expiresAtMs'>
 
 export interface FoundPhoto {
-  readonly facts: WholeFacts
+  readonly properties: PhotoProperties
   readonly body: Readable
 }
 
 export interface PhotoService {
-  list(prefix: string, signal: AbortSignal): AsyncIterable<ListedFacts | ImportRefusal>
-  /** Both return undefined if there is no such photo. */
-  head(name: string, signal?: AbortSignal): Promise<WholeFacts | undefined>
-  get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined>
+  list(prefix: string, signal: AbortSignal): AsyncIterable<ListingEntry | SourceRefusal>
+  /** Undefined if there is no such photo. With HEAD, the body is empty and need not be read. */
+  get(name: string, signal?: AbortSignal, method?: 'GET' | 'HEAD'): Promise<FoundPhoto | undefined>
   close(): Promise<void>
 }
 
-export interface ListedSourceOptions {
+interface ListedSourceOptions {
   /** Only the names that begin with this. */
   readonly prefix: string
   /** The name at the target. A photo for which it is empty is left out: it stands for the folder that is read. */
@@ -42,11 +42,11 @@ export interface ListedSourceOptions {
 
 /** One photo of the listing, and what its downloads have shown. */
 interface Download {
-  readonly listed: ListedFacts
+  readonly listed: ListingEntry
   isUnverified: boolean
 }
 
-export class ListedSource implements ImportSource {
+export class ListedSource implements Source {
   readonly unit = 'bytes'
   readonly #service: PhotoService
   readonly #options: ListedSourceOptions
@@ -67,7 +67,7 @@ export class ListedSource implements ImportSource {
     return bytes
   }
 
-  async *findings(): AsyncGenerator<ImportFinding, void, undefined> {
+  async *findings(): AsyncGenerator<Finding, void, undefined> {
     const { prefix, rename, signal } = this.#options
     try {
       for await (const listed of this.#service.list(prefix, signal)) {
@@ -92,15 +92,13 @@ export class ListedSource implements ImportSource {
   }
 
   /** A small photo costs one request. */
-  async #load(download: Download, signal: AbortSignal): Promise<ImportItem | undefined> {
+  async #load(download: Download, signal: AbortSignal): Promise<SourceItem | undefined> {
     const { name, sizeBytes } = download.listed
-    if (sizeBytes > smallBytesMax) {
-      const facts = await this.#service.head(name, signal)
-      return facts === undefined ? this.#requireGone(name, signal) : this.#itemOf(facts, download, signal)
-    }
-    const found = await this.#service.get(name, signal)
+    const isLarge = sizeBytes > smallBytesMax
+    const found = await this.#service.get(name, signal, isLarge ? 'HEAD' : 'GET')
     if (found === undefined) return this.#requireGone(name, signal)
-    const item = this.#itemOf(found.facts, download, signal)
+    const item = this.#itemOf(found.properties, download, signal)
+    if (isLarge) return item
     if (item.sizeBytes > smallBytesMax) {
       found.body.destroy()
       return item
@@ -126,24 +124,24 @@ export class ListedSource implements ImportSource {
     }
   }
 
-  #itemOf(facts: WholeFacts, download: Download, signal: AbortSignal): ImportItem {
-    const name = this.#options.rename(facts.name)
+  #itemOf(properties: PhotoProperties, download: Download, signal: AbortSignal): SourceItem {
+    const name = this.#options.rename(properties.name)
     return {
-      ...facts,
+      ...properties,
       kind: 'item',
-      origin: facts.name,
+      origin: properties.name,
       name,
-      open: () => this.#read(facts, download, signal),
+      open: () => this.#read(properties, download, signal),
     }
   }
 
   async *#read(
-    { name, etag }: ListedFacts,
+    { name, etag }: ListingEntry,
     download: Download,
     signal: AbortSignal,
   ): AsyncGenerator<Buffer, void, undefined> {
     const found = await this.#service.get(name, signal)
-    if (found === undefined || found.facts.etag !== etag) {
+    if (found === undefined || found.properties.etag !== etag) {
       found?.body.destroy()
       throw new TransferError(
         'READ_FAILED',
@@ -155,8 +153,8 @@ export class ListedSource implements ImportSource {
 
   /** Compares the MD5 if the source has no CRC-32. */
   #checked(found: FoundPhoto, download: Download, signal: AbortSignal): AsyncIterable<Buffer> {
-    if (found.facts.checksum !== undefined) return checked(found, signal)
-    const expected = expectedMd5(found.facts, download.listed)
+    if (found.properties.checksum !== undefined) return checked(found, signal)
+    const expected = expectedMd5(found.properties, download.listed)
     if (expected === undefined) {
       download.isUnverified = true
       return checked(found, signal)
@@ -175,7 +173,7 @@ export class ListedSource implements ImportSource {
   /** Whether the ETags of the service only look like MD5s. Damage hits single objects, but such ETags match for none. */
   async #sampleEtags(): Promise<boolean> {
     const { prefix, signal } = this.#options
-    const candidates: ListedFacts[] = []
+    const candidates: ListingEntry[] = []
     let count = 0
     for await (const listed of this.#service.list(prefix, signal)) {
       if ('name' in listed && listed.md5 !== undefined && listed.sizeBytes > 0) candidates.push(listed)
@@ -193,19 +191,19 @@ export class ListedSource implements ImportSource {
   }
 
   /** Undefined if the object is gone, or is not expected to match. */
-  async #matchesMd5(listed: ListedFacts): Promise<boolean | undefined> {
+  async #matchesMd5(listed: ListingEntry): Promise<boolean | undefined> {
     const { signal } = this.#options
     const found = await this.#service.get(listed.name, signal)
     if (found === undefined) return undefined
     const md5 = createHash('md5')
     for await (const chunk of checked(found, signal)) md5.update(chunk)
-    const expected = expectedMd5(found.facts, listed)
+    const expected = expectedMd5(found.properties, listed)
     return expected === undefined ? undefined : md5.digest('hex') === expected
   }
 }
 
 /** The response takes precedence, because the object may have been replaced since the listing. */
-function expectedMd5(response: ListedFacts, listed: ListedFacts): string | undefined {
+function expectedMd5(response: ListingEntry, listed: ListingEntry): string | undefined {
   if (response.hasOpaqueEtag === true) return undefined
   return response.etag === undefined ? listed.md5 : response.md5
 }
@@ -222,7 +220,7 @@ export async function* readFrom(
 
 /** Holds the last chunk back until all is known to be right, so that no target gets the whole of a damaged photo. */
 async function* checked(
-  { facts, body }: FoundPhoto,
+  { properties, body }: FoundPhoto,
   signal?: AbortSignal,
   checkMd5?: (hex: string) => Promise<void>,
 ): AsyncGenerator<Buffer, void, undefined> {
@@ -237,7 +235,7 @@ async function* checked(
     md5?.update(chunk)
     sizeBytes += chunk.length
   }
-  if (sizeBytes !== facts.sizeBytes || checksum !== (facts.checksum ?? checksum)) {
+  if (sizeBytes !== properties.sizeBytes || checksum !== (properties.checksum ?? checksum)) {
     throw new TransferError(
       'CHECKSUM_MISMATCH',
       'Its bytes do not have the size and checksum that were said of them',
@@ -247,9 +245,8 @@ async function* checked(
   if (last !== undefined) yield last
 }
 
-// Reads a photo's properties from response headers, as far as stores and S3 report them in the same way.
-
-export function factsOfResponse(name: string, { headers }: NodeResponse): WholeFacts {
+/** Reads a photo's properties from response headers, as far as stores and S3 report them in the same way. */
+export function propertiesOfResponse(name: string, { headers }: NodeResponse): PhotoProperties {
   const etag = headers['etag']?.toString()
   return {
     name,
@@ -265,9 +262,4 @@ export function factsOfResponse(name: string, { headers }: NodeResponse): WholeF
 export function checksumIn(etag: string | undefined): number | undefined {
   const tag = parseEtag(etag)
   return tag && Number.parseInt(tag.checksum, 16)
-}
-
-/** Undefined unless the ETag has the form of an MD5. Those of Backpack and of multipart uploads have a hyphen. */
-export function md5In(etag: string | undefined): string | undefined {
-  return /^(?:W\/)?"?([0-9a-f]{32})"?$/i.exec(etag ?? '')?.[1]?.toLowerCase()
 }

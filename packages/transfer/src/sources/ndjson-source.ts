@@ -2,50 +2,47 @@
 // parsed, and its data is read from its offset in the file when it is needed.
 import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
-import { StoreError } from '../../../store/src/errors.js'
-import { encodeNewName } from '../../../store/src/engine/volume/blob-name.js'
-import {
-  factsSchema,
-  type ImportFinding,
-  type ImportItem,
-  type ImportSource,
-  type ReadFacts,
-} from '@backpack/transfer'
+import { type ExportedInfo, photoJsonSchema } from '../export-format/listed-photo.js'
+import { TransferError } from '../transfer-error.js'
+import type { Finding, Source } from './source.js'
 
 /** No text in JSON can contain this, because its quotes would be escaped. */
 const dataStart = Buffer.from(',"dataBase64":"')
 const lineEnd = '"}\n'
 /** More than the longest name and all other fields need. */
-const factsBytesMax = 64 * 1024
+const infoBytesMax = 64 * 1024
 /** A multiple of four characters, which are three bytes of data. */
 const readBytes = 256 * 1024
 
 interface Line {
-  readonly facts: ReadFacts
+  readonly info: ExportedInfo
   readonly dataAtBytes: number
   readonly endAtBytes: number
 }
 
-export class NdjsonSource implements ImportSource {
+interface NdjsonSourceOptions {
+  readonly prefix?: string | undefined
+  /** Throws for a name that cannot be stored. */
+  readonly checkName: (name: string) => void
+}
+
+export class NdjsonSource implements Source {
   readonly unit = 'bytes'
   readonly #file: fs.FileHandle
   readonly #sizeBytes: number
-  readonly #prefix: string
+  readonly #options: NdjsonSourceOptions
 
-  private constructor(file: fs.FileHandle, sizeBytes: number, prefix: string) {
+  private constructor(file: fs.FileHandle, sizeBytes: number, options: NdjsonSourceOptions) {
     this.#file = file
     this.#sizeBytes = sizeBytes
-    this.#prefix = prefix
+    this.#options = options
   }
 
   /** Returns undefined if the file is not from an export. */
-  static async open(
-    path: string,
-    { prefix = '' }: { prefix?: string | undefined },
-  ): Promise<NdjsonSource | undefined> {
+  static async open(path: string, options: NdjsonSourceOptions): Promise<NdjsonSource | undefined> {
     const file = await fs.open(path)
     const { size } = await file.stat()
-    const source = new NdjsonSource(file, size, prefix)
+    const source = new NdjsonSource(file, size, options)
     if ((await source.#lineAt(0)) !== undefined) return source
     await file.close()
     return undefined
@@ -55,7 +52,7 @@ export class NdjsonSource implements ImportSource {
     return Promise.resolve(Math.floor((this.#sizeBytes * 3) / 4))
   }
 
-  async *findings(): AsyncGenerator<ImportFinding, void, undefined> {
+  async *findings(): AsyncGenerator<Finding, void, undefined> {
     let atBytes = 0
     for (let number = 1; atBytes < this.#sizeBytes; number++) {
       const origin = `line ${number}`
@@ -74,41 +71,39 @@ export class NdjsonSource implements ImportSource {
     return this.#file.close()
   }
 
-  #describe(line: Line, origin: string): ImportFinding {
-    const name = this.#prefix + line.facts.name
+  #describe(line: Line, origin: string): Finding {
+    const name = (this.#options.prefix ?? '') + line.info.name
     try {
-      encodeNewName(name)
+      this.#options.checkName(name)
     } catch (error) {
-      if (!(error instanceof StoreError)) throw error
-      return { kind: 'refusal', origin, outcome: 'failed', reason: error.message }
+      return { kind: 'refusal', origin, outcome: 'failed', reason: (error as Error).message }
     }
-    const open: ImportItem['open'] = () => this.#read(line)
-    return { kind: 'item', origin, ...line.facts, name, open }
+    return { kind: 'item', origin, ...line.info, name, open: () => this.#read(line) }
   }
 
   async #lineAt(atBytes: number): Promise<Line | undefined> {
-    const start = await this.#bytesAt(atBytes, factsBytesMax)
-    const factsBytes = start.indexOf(dataStart)
-    if (factsBytes === -1) return undefined
-    const facts = factsOf(`${start.toString('utf8', 0, factsBytes)}}`)
-    if (facts === undefined) return undefined
-    const dataAtBytes = atBytes + factsBytes + dataStart.length
-    const dataEndBytes = dataAtBytes + Math.ceil(facts.sizeBytes / 3) * 4
+    const start = await this.#bytesAt(atBytes, infoBytesMax)
+    const infoBytes = start.indexOf(dataStart)
+    if (infoBytes === -1) return undefined
+    const info = parseInfo(`${start.toString('utf8', 0, infoBytes)}}`)
+    if (info === undefined) return undefined
+    const dataAtBytes = atBytes + infoBytes + dataStart.length
+    const dataEndBytes = dataAtBytes + Math.ceil(info.sizeBytes / 3) * 4
     const end = await this.#bytesAt(dataEndBytes, lineEnd.length)
     if (end.toString('latin1') !== lineEnd) return undefined
-    return { facts, dataAtBytes, endAtBytes: dataEndBytes + lineEnd.length }
+    return { info, dataAtBytes, endAtBytes: dataEndBytes + lineEnd.length }
   }
 
   /** Throws CHECKSUM_MISMATCH if the data is not what was exported. */
-  async *#read({ facts, dataAtBytes, endAtBytes }: Line): AsyncGenerator<Buffer, void, undefined> {
+  async *#read({ info, dataAtBytes, endAtBytes }: Line): AsyncGenerator<Buffer, void, undefined> {
     const dataEndBytes = endAtBytes - lineEnd.length
     let checksum = 0
     for (let atBytes = dataAtBytes; atBytes < dataEndBytes; atBytes += readBytes) {
       const text = await this.#bytesAt(atBytes, Math.min(readBytes, dataEndBytes - atBytes))
       const data = Buffer.from(text.toString('latin1'), 'base64')
       checksum = crc32(data, checksum)
-      if (atBytes + readBytes >= dataEndBytes && checksum !== facts.checksum) {
-        throw new StoreError('CHECKSUM_MISMATCH', 'The data in the file is not what was exported')
+      if (atBytes + readBytes >= dataEndBytes && checksum !== info.checksum) {
+        throw new TransferError('CHECKSUM_MISMATCH', 'The data in the file is not what was exported')
       }
       yield data
     }
@@ -127,9 +122,9 @@ export class NdjsonSource implements ImportSource {
   }
 }
 
-function factsOf(json: string): ReadFacts | undefined {
+function parseInfo(json: string): ExportedInfo | undefined {
   try {
-    return factsSchema.parse(JSON.parse(json))
+    return photoJsonSchema.parse(JSON.parse(json))
   } catch {
     return undefined
   }

@@ -1,10 +1,18 @@
 // A bucket of a service that speaks S3. Requests name the bucket in their path, and are signed with SigV4.
 import { isStoredHeader, type Secret } from '@backpack/protocol'
 import { type NodeResponse, readText } from '@backpack/store-client'
-import { requestWithRetries, Daemon, type DaemonRequest, errorBodyBytesMax, TransferError } from '@backpack/transfer'
-import { factsOfResponse, md5In, type FoundPhoto, type ListedFacts, type PhotoService, type WholeFacts, checksumIn } from './listed-source.js'
-import { childrenOf, parseXml, textOf, type XmlElement } from '../../../coordinator/src/api/s3/wire/read-xml.js'
+import { childrenOf, childText, parseXmlDocument, type XmlElement } from '@backpack/protocol'
 import aws4 from 'aws4'
+import { Daemon, type DaemonRequest, errorBodyBytesMax, requestWithRetries } from '../client/daemon.js'
+import { TransferError } from '../transfer-error.js'
+import {
+  checksumIn,
+  type FoundPhoto,
+  type ListingEntry,
+  type PhotoProperties,
+  type PhotoService,
+  propertiesOfResponse,
+} from './listed-source.js'
 
 const pageBytesMax = 16 * 1024 * 1024
 const busyStatuses = [429, 500, 502, 503, 504]
@@ -22,6 +30,12 @@ export interface S3Address {
     | undefined
 }
 
+interface S3Page {
+  readonly objects: readonly ListingEntry[]
+  /** The token for the next page. */
+  readonly next: string | undefined
+}
+
 export class S3Photos implements PhotoService {
   readonly #address: S3Address
   readonly #daemon: Daemon
@@ -31,7 +45,7 @@ export class S3Photos implements PhotoService {
     this.#daemon = new Daemon(address.endpoint, { connectionsMax, secret: undefined, isForeign: true })
   }
 
-  async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListedFacts, void, undefined> {
+  async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
     let token: string | undefined
     do {
       const page = await this.page(
@@ -52,40 +66,33 @@ export class S3Photos implements PhotoService {
     return readS3Page(text)
   }
 
-  async head(name: string, signal?: AbortSignal): Promise<WholeFacts | undefined> {
-    const found = await this.#request('HEAD', name, signal)
-    found?.body.resume()
-    return found?.facts
-  }
-
-  get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
-    return this.#request('GET', name, signal)
-  }
-
   /** Returns the checksums in the response. */
   async put(
     name: string,
     request: Omit<DaemonRequest, 'method' | 'target'>,
-  ): Promise<Pick<ListedFacts, 'checksum' | 'md5'>> {
+  ): Promise<Pick<ListingEntry, 'checksum' | 'md5'>> {
     const response = await this.#send({ ...request, method: 'PUT', target: pathOf(name) })
     const { status, body } = response
     const text = await readText(body, errorBodyBytesMax)
     if (status !== 200) throw await s3Error(status, text)
-    return factsOf(name, response)
+    return propertiesOf(name, response)
   }
 
   close(): Promise<void> {
     return this.#daemon.close()
   }
 
-  async #request(
-    method: 'GET' | 'HEAD',
+  async get(
     name: string,
-    signal: AbortSignal | undefined,
+    signal?: AbortSignal,
+    method: 'GET' | 'HEAD' = 'GET',
   ): Promise<FoundPhoto | undefined> {
     const headers = { 'x-amz-checksum-mode': 'ENABLED' }
     const response = await this.#send({ method, target: pathOf(name), headers, signal })
-    if (response.status === 200) return { facts: factsOf(name, response), body: response.body }
+    if (response.status === 200) {
+      if (method === 'HEAD') response.body.resume()
+      return { properties: propertiesOf(name, response), body: response.body }
+    }
     const text = await readText(response.body, errorBodyBytesMax)
     if (response.status === 404) return undefined
     throw await s3Error(response.status, text)
@@ -120,8 +127,8 @@ export class S3Photos implements PhotoService {
   }
 }
 
-function factsOf(name: string, response: NodeResponse): WholeFacts {
-  const facts = factsOfResponse(name, response)
+function propertiesOf(name: string, response: NodeResponse): PhotoProperties {
+  const properties = propertiesOfResponse(name, response)
   const stored = Object.entries(response.headers).filter(([header]) => isStoredHeader(header))
   const headers = Object.fromEntries(stored.map(([header, value]) => [header, String(value)]))
   // Some services store this encoding of the upload, although the bytes are no longer chunk-encoded.
@@ -130,14 +137,14 @@ function factsOf(name: string, response: NodeResponse): WholeFacts {
   // The checksum of a multipart upload has the number of parts as a suffix.
   const reported = /^[\w+/]{6}==$/.exec(String(response.headers[checksumHeader]))?.[0]
   const isWhole = reported !== undefined && response.headers['x-amz-checksum-type'] !== 'COMPOSITE'
-  const checksum = isWhole ? Buffer.from(reported, 'base64').readUInt32BE() : facts.checksum
+  const checksum = isWhole ? Buffer.from(reported, 'base64').readUInt32BE() : properties.checksum
   return {
-    ...facts,
+    ...properties,
     headers,
     checksum,
-    md5: md5In(facts.etag),
+    md5: md5In(properties.etag),
     hasOpaqueEtag: hasOpaqueEtag(response),
-    contentType: facts.contentType === noType ? undefined : facts.contentType,
+    contentType: properties.contentType === noType ? undefined : properties.contentType,
   }
 }
 
@@ -160,20 +167,11 @@ function encode(text: string): string {
   )
 }
 
-// Reads the two documents that a service sends to an import or export: a page of ListObjectsV2, and an error. Pure.
-
-interface S3Page {
-  readonly objects: readonly ListedFacts[]
-  /** The token for the next page. */
-  readonly next: string | undefined
-}
-
 /** Throws READ_FAILED for anything but a whole page, because what is missing in it would be left out silently. */
 async function readS3Page(text: string): Promise<S3Page> {
-  const xml = await parseXml(Buffer.from(text), 'ListBucketResult').catch(() => undefined)
-  if (xml === undefined) throw noListing()
+  const xml = await parseXmlDocument(Buffer.from(text), 'ListBucketResult', noListing)
   const isEncoded = textOf(xml, 'EncodingType') === 'url'
-  const objects = childrenOf(xml, 'Contents').map((entry): ListedFacts => {
+  const objects = childrenOf(xml, 'Contents').map((entry): ListingEntry => {
     const key = required(entry, 'Key')
     const etag = textOf(entry, 'ETag')?.replace(/^[^"]+$/, '"$&"')
     return {
@@ -193,7 +191,7 @@ async function readS3Page(text: string): Promise<S3Page> {
 }
 
 async function s3Error(status: number, text: string): Promise<TransferError> {
-  const xml = await parseXml(Buffer.from(text), 'Error').catch(() => undefined)
+  const xml = await parseXmlDocument(Buffer.from(text), 'Error', noListing).catch(() => undefined)
   const code = status === 412 ? 'PRECONDITION_FAILED' : ((xml && textOf(xml, 'Code')) ?? 'REQUEST_REFUSED')
   return new TransferError(
     code,
@@ -203,6 +201,15 @@ async function s3Error(status: number, text: string): Promise<TransferError> {
 
 function endOf(ms: number): number {
   return ms % 1000 === 0 ? ms + 999 : ms
+}
+
+function textOf(xml: XmlElement, element: string): string | undefined {
+  return childText(xml, element, noListing)
+}
+
+/** Undefined unless the ETag has the form of an MD5. Those of Backpack and of multipart uploads have a hyphen. */
+function md5In(etag: string | undefined): string | undefined {
+  return /^(?:W\/)?"?([0-9a-f]{32})"?$/i.exec(etag ?? '')?.[1]?.toLowerCase()
 }
 
 function required(xml: XmlElement, element: string): string {

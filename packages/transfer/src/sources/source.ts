@@ -1,10 +1,10 @@
-// The interface to the source of an import: a directory tree, the data directory of a 2013 store, a bucket.
+// The interface to the source of a copy: a directory tree, a file of an export, a store, a bucket.
 import type { BlobHeaders } from '@backpack/protocol'
 
 /** A blob up to this size is read once, into memory. */
 export const smallBytesMax = 1024 * 1024
 
-export interface ImportItem {
+export interface SourceItem {
   readonly kind: 'item'
   /** Where the blob comes from, as human-readable text. */
   readonly origin: string
@@ -23,15 +23,19 @@ export interface ImportItem {
   /** What is probably the MD5 of the bytes, in hex. */
   readonly md5?: string | undefined
   readonly version?: bigint | undefined
+  /** The bytes, if the source has them in memory already. */
+  readonly data?: Buffer | undefined
+  /** Its share of what the source measures. Default: its size or 1, depending on the unit. */
+  readonly weight?: number
   /** Whether the bytes were downloaded without a checksum of the source to compare them with. */
   isUnverified?(): boolean
   /** For an item from a listing, which has no type, headers or expiry: requests the complete item. Undefined if it is gone. */
-  load?(signal: AbortSignal): Promise<ImportItem | undefined>
+  load?(signal: AbortSignal): Promise<SourceItem | undefined>
   /** Yields all bytes in chunks. It may be called again. */
   open(): AsyncIterable<Buffer>
 }
 
-export interface ImportRefusal {
+export interface SourceRefusal {
   readonly kind: 'refusal'
   readonly origin: string
   /** 'skipped': a store cannot hold this, such as a link; 'failed': somebody should look at it. */
@@ -39,14 +43,14 @@ export interface ImportRefusal {
   readonly reason: string
 }
 
-export type ImportFinding = ImportItem | ImportRefusal
+export type Finding = SourceItem | SourceRefusal
 
-export interface ImportSource {
+export interface Source<Item extends SourceItem = SourceItem> {
   /** What measure() counts. */
   readonly unit: 'bytes' | 'blobs'
   /** Returns roughly how much there is, for an estimate. */
   measure(signal: AbortSignal): Promise<number>
   /** Yields everything there is. A blob may come twice. It may be called again. */
-  findings(): AsyncIterable<ImportFinding>
+  findings(): AsyncIterable<Item | SourceRefusal> | Iterable<Item>
   close(): Promise<void>
 }

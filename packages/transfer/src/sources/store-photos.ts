@@ -1,10 +1,17 @@
-// The photos of one running store, as the source of an import.
+// The photos of one running store, as the source of a copy.
 import { CliError } from '@backpack/command-line'
 import { pathOfName } from '@backpack/protocol'
 import { metadataOfResponse, readText } from '@backpack/store-client'
-import { requestWithRetries, Daemon, type DaemonOptions, errorBodyBytesMax, type ImportRefusal, statusError } from '@backpack/transfer'
-import { factsOfResponse, type FoundPhoto, type ListedFacts, type PhotoService, type WholeFacts } from './listed-source.js'
 import * as z from 'zod'
+import { Daemon, type DaemonOptions, errorBodyBytesMax, requestWithRetries } from '../client/daemon.js'
+import { statusError } from '../transfer-error.js'
+import {
+  type FoundPhoto,
+  type ListingEntry,
+  type PhotoService,
+  propertiesOfResponse,
+} from './listed-source.js'
+import type { SourceRefusal } from './source.js'
 
 const pageNames = 1_000
 const pageBytesMax = 16 * 1024 * 1024
@@ -32,9 +39,9 @@ export class StorePhotos implements PhotoService {
   async *list(
     prefix: string,
     signal: AbortSignal,
-  ): AsyncGenerator<ListedFacts | ImportRefusal, void, undefined> {
+  ): AsyncGenerator<ListingEntry | SourceRefusal, void, undefined> {
     for (let after: string | undefined = ''; after !== undefined; ) {
-      const page: ListedFacts[] = await this.#page({ prefix, after }, signal)
+      const page: ListingEntry[] = await this.#page({ prefix, after }, signal)
       const own = page.findIndex(({ name }) => name.startsWith(ownPrefix))
       if (own === -1) {
         yield* page
@@ -48,35 +55,27 @@ export class StorePhotos implements PhotoService {
     }
   }
 
-  async head(name: string, signal?: AbortSignal): Promise<WholeFacts | undefined> {
-    const found = await this.#request('HEAD', name, signal)
-    found?.body.resume()
-    return found?.facts
-  }
-
-  get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
-    return this.#request('GET', name, signal)
-  }
-
   close(): Promise<void> {
     return this.#daemon.close()
   }
 
-  async #request(
-    method: 'GET' | 'HEAD',
+  async get(
     name: string,
-    signal: AbortSignal | undefined,
+    signal?: AbortSignal,
+    method: 'GET' | 'HEAD' = 'GET',
   ): Promise<FoundPhoto | undefined> {
     const response = await requestWithRetries(this.#daemon, { method, target: pathOfName(name), signal })
     const { status, headers, body } = response
-    if (status === 200)
-      return { facts: { ...factsOfResponse(name, response), ...metadataOfResponse(headers) }, body }
+    if (status === 200) {
+      if (method === 'HEAD') body.resume()
+      return { properties: { ...propertiesOfResponse(name, response), ...metadataOfResponse(headers) }, body }
+    }
     const text = await readText(body, errorBodyBytesMax)
     if (status === 404 || status === 410) return undefined
     throw statusError(status, text)
   }
 
-  async #page(query: { prefix: string; after: string }, signal: AbortSignal): Promise<ListedFacts[]> {
+  async #page(query: { prefix: string; after: string }, signal: AbortSignal): Promise<ListingEntry[]> {
     const given = Object.entries(query).filter(([, value]) => value !== '')
     const target = `/-/names?${new URLSearchParams([...given, ['limit', String(pageNames)]])}`
     const { status, body } = await requestWithRetries(this.#daemon, { method: 'GET', target, signal })

@@ -3,19 +3,24 @@
 import { checksumOfFile, formatChecksum } from '@backpack/protocol'
 import { makeDirectory } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
-import type { BigIntStats } from 'node:fs'
+import { type BigIntStats, createReadStream } from 'node:fs'
 import { join } from 'node:path'
-import type { PhotoEntry, PhotoInfo } from '../photo-metadata.js'
+import fs from 'node:fs/promises'
+import { ExportList, listPath } from '../export-format/export-list.js'
 import { escapedSegments, exportPathOf } from '../export-format/export-path.js'
-import { ExportList } from '../export-format/export-list.js'
-import type { ExportOutcome, ExportSink } from './export-sink.js'
-import { listLine, needsLine } from '../export-format/listed-photo.js'
+import { listLine, needsLine, timeStepMs } from '../export-format/listed-photo.js'
 import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
 import { TargetDisk, type TargetFiles } from '../export-format/target-disk.js'
-import fs from 'node:fs/promises'
+import type { PhotoInfo } from '../photo-metadata.js'
+import type { SourceItem } from '../sources/source.js'
+import { TransferError } from '../transfer-error.js'
+import { type CopiedBlob, deletedMeanwhile, type ItemTarget } from './target.js'
 
 const tempFileMsMax = 86_400_000
 const foldersKnownMax = 100_000
+const nsPerMs = 1_000_000n
+/** Node sets times through a floating-point number. */
+const roundingNs = 2_000n
 /** With these errors a file system rejects a name, not the whole export. */
 const nameErrors = new Set(['EISDIR', 'ENAMETOOLONG', 'EINVAL', 'EILSEQ', 'ENOENT', 'ENOTSUP'])
 
@@ -26,20 +31,41 @@ const problems = {
   present: 'another file is there, which no export has written',
 } as const
 
-export interface DirectorySinkOptions {
-  readonly replace?: ReplaceRule
-  readonly files?: TargetFiles
+const reasons = {
+  written: undefined,
+  replaced: 'an older file was replaced',
+  escaped: `its name cannot be its path here; see ${listPath} in the target`,
 }
 
-interface SinkContext extends DirectorySinkOptions {
+/** `older`: replace only what an earlier may have written. `keep`: replace nothing. `all`: replace everything. */
+type ReplaceRule = 'older' | 'keep' | 'all'
+
+type Decision = 'replace' | 'replace other' | 'same' | 'leave' | 'keep both'
+
+/**
+ * 'escaped': the blob is not under its own name. 'replaced': there was an older file with other contents. 'left': the file that was
+ * there stays.
+ */
+type WriteOutcome = 'written' | 'escaped' | 'replaced' | 'left'
+
+export interface DirectoryTargetOptions {
+  readonly replace?: ReplaceRule
+  readonly files?: TargetFiles
+  readonly smallInFlightMax?: number
+}
+
+interface TargetContext extends DirectoryTargetOptions {
   readonly files: TargetFiles
   readonly disk: TargetDisk
   readonly list: ExportList
 }
 
-type Placed = { readonly outcome: ExportOutcome } | { readonly problem: string }
+type Placed = { readonly outcome: WriteOutcome } | { readonly problem: string }
 
-export class DirectorySink implements ExportSink {
+export class DirectoryTarget implements ItemTarget {
+  readonly smallInFlightMax: number
+  /** The blobs by outcome. `listed`: those with metadata that their files cannot hold. */
+  readonly counts = { written: 0, escaped: 0, replaced: 0, left: 0, listed: 0 }
   readonly #target: string
   readonly #runId = randomUUID()
   readonly #tempPath: string
@@ -50,12 +76,15 @@ export class DirectorySink implements ExportSink {
   readonly #folders = new Set<string>()
   /** It also has the photos of earlier exports to this target, because their files are still there. */
   readonly #list: ExportList
-  #listed = 0
   #tempFileCount = 0
   /** Several blobs may be written at once, but they get their paths one after the other. */
   #queue: Promise<unknown> = Promise.resolve()
 
-  private constructor(target: string, { replace = 'older', files, disk, list }: SinkContext) {
+  private constructor(
+    target: string,
+    { replace = 'older', smallInFlightMax = 0, files, disk, list }: TargetContext,
+  ) {
+    this.smallInFlightMax = smallInFlightMax
     this.#target = target
     this.#files = files
     this.#disk = disk
@@ -65,7 +94,7 @@ export class DirectorySink implements ExportSink {
   }
 
   /** Makes the target if it is missing. */
-  static async open(target: string, options: DirectorySinkOptions = {}): Promise<DirectorySink> {
+  static async open(target: string, options: DirectoryTargetOptions = {}): Promise<DirectoryTarget> {
     const { files = fs } = options
     await makeDirectory(target)
     const folder = join(target, ownFolder)
@@ -77,7 +106,7 @@ export class DirectorySink implements ExportSink {
     }
     await removeOldTempFiles(folder, files)
     const disk = await TargetDisk.open(folder, files)
-    return new DirectorySink(target, {
+    return new DirectoryTarget(target, {
       ...options,
       files,
       disk,
@@ -85,12 +114,35 @@ export class DirectorySink implements ExportSink {
     })
   }
 
-  get listed(): number {
-    return this.#listed
+  /** The blob is complete when this resolves. An item from a listing is not downloaded if an earlier export has written it. */
+  async take(found: SourceItem, signal: AbortSignal): Promise<CopiedBlob> {
+    const isListed = found.load !== undefined
+    if (isListed && (await this.#has(infoOf(found)))) return { outcome: 'present', checksum: found.checksum }
+    const item = isListed ? await found.load?.(signal) : found
+    if (item === undefined) return deletedMeanwhile
+    const info = infoOf(item)
+    const { checksum, sizeBytes } = info
+    const outcome = await this.#write(info)
+    this.counts[outcome]++
+    if (outcome !== 'left') return { outcome: 'imported', checksum, sizeBytes, reason: reasons[outcome] }
+    // Only the report of a bucket tells the two apart, which takes another read of the file.
+    const isSame =
+      isListed && (await checksumOfFile(await this.#pathOf(item.name))) === formatChecksum(checksum)
+    return { outcome: isSame ? 'present' : 'kept', checksum, sizeBytes }
+  }
+
+  async *read(name: string): AsyncIterable<Buffer> {
+    yield* createReadStream(await this.#pathOf(name)) as AsyncIterable<Buffer>
+  }
+
+  async #pathOf(name: string): Promise<string> {
+    const file = await this.#fileOf(name)
+    if (file === undefined) throw new TransferError('READ_FAILED', 'There is no file for it')
+    return file.path
   }
 
   /** The file to which an export has written the blob of this name, if one did. */
-  async fileOf(name: string): Promise<{ path: string; stats: BigIntStats } | undefined> {
+  async #fileOf(name: string): Promise<{ path: string; stats: BigIntStats } | undefined> {
     const own = exportPathOf(name, { folds: this.#disk.folds }).segments
     for (const segments of this.#list.empty ? [own] : [escapedSegments(name), own]) {
       if (segments === undefined) continue
@@ -102,18 +154,18 @@ export class DirectorySink implements ExportSink {
   }
 
   /** Whether an earlier export has written this very blob, with its line in the list. Reads the file. */
-  async has(blob: Pick<PhotoInfo, 'name' | 'sizeBytes' | 'checksum' | 'modifiedAtMs'>): Promise<boolean> {
-    const file = await this.fileOf(blob.name)
+  async #has(blob: PhotoInfo): Promise<boolean> {
+    const file = await this.#fileOf(blob.name)
     if (file === undefined || Number(file.stats.size) !== blob.sizeBytes) return false
     if (Math.round(Number(file.stats.mtimeNs) / 1e6) !== blob.modifiedAtMs) return false
     return (await checksumOfFile(file.path)) === formatChecksum(blob.checksum)
   }
 
-  async write(entry: PhotoEntry): Promise<ExportOutcome> {
+  async #write(photo: SourceItem & PhotoInfo): Promise<WriteOutcome> {
     const tempPath = `${this.#tempPath}-${this.#tempFileCount++}`
     try {
-      await this.#writeTempFile(tempPath, entry)
-      const settled = this.#queue.then(() => this.#settle(tempPath, entry.info))
+      await this.#writeTempFile(tempPath, photo)
+      const settled = this.#queue.then(() => this.#settle(tempPath, photo))
       this.#queue = settled.catch(() => undefined)
       return await settled
     } catch (error) {
@@ -122,7 +174,7 @@ export class DirectorySink implements ExportSink {
     }
   }
 
-  async #settle(tempPath: string, info: PhotoInfo): Promise<ExportOutcome> {
+  async #settle(tempPath: string, info: PhotoInfo): Promise<WriteOutcome> {
     const path = exportPathOf(info.name, { folds: this.#disk.folds })
     const placed = path.segments === undefined ? path : await this.#place(tempPath, path.segments, info)
     if ('outcome' in placed) return placed.outcome
@@ -141,12 +193,15 @@ export class DirectorySink implements ExportSink {
   }
 
   /** Writes the blob to a temporary file first, so that an interrupted export leaves no partial blob under its name. */
-  async #writeTempFile(tempPath: string, { info, data, open }: PhotoEntry): Promise<void> {
+  async #writeTempFile(
+    tempPath: string,
+    { modifiedAtMs, data, open }: SourceItem & PhotoInfo,
+  ): Promise<void> {
     const file = await this.#files.open(tempPath, 'wx')
     try {
       if (data !== undefined) await file.writeFile(data)
       else for await (const chunk of open()) await file.writeFile(chunk)
-      const modifiedAt = new Date(info.modifiedAtMs)
+      const modifiedAt = new Date(modifiedAtMs)
       await file.utimes(modifiedAt, modifiedAt)
     } finally {
       await file.close()
@@ -218,7 +273,7 @@ export class DirectorySink implements ExportSink {
   /** Lists what the file cannot hold. If the list has an earlier photo of this name, that entry is superseded. */
   async #recordInList(info: PhotoInfo): Promise<void> {
     const needed = needsLine(info)
-    if (needed) this.#listed++
+    if (needed) this.counts.listed++
     if (needed || (await this.#list.find(info.name)) !== undefined)
       await this.#list.add(info.name, listLine(info))
   }
@@ -239,20 +294,7 @@ async function removeOldTempFiles(folder: string, files: TargetFiles): Promise<v
   }
 }
 
-// Decides what to do with a file that is already at the path of a blob.
-
-/** `older`: replace only what an earlier export may have written. `keep`: replace nothing. `all`: replace everything. */
-type ReplaceRule = 'older' | 'keep' | 'all'
-
-type Decision = 'replace' | 'replace other' | 'same' | 'leave' | 'keep both'
-
-/** File systems store file times with a granularity of up to two seconds. */
-const timeStepMs = 2_000
-const nsPerMs = 1_000_000n
-/** Node sets times through a floating-point number. */
-const roundingNs = 2_000n
-
-/** 'same': the file has the blob's bytes. 'replace other': it may have other ones, which the user should know. */
+/** Decides about a file that is at the path of a blob. 'same': the file has the blob's bytes. 'replace other': it may have other ones, which the user should know. */
 async function decideAbout(
   path: string,
   { stats, info, rule }: { stats: BigIntStats; info: PhotoInfo; rule: ReplaceRule },
@@ -278,4 +320,14 @@ function isWholeMs(timeNs: bigint): boolean {
 /** Cameras and archives give files a time in whole seconds. But so do some file systems, to the files of an export. */
 function mayBeForeign({ mtimeNs }: BigIntStats): boolean {
   return mtimeNs % (1_000n * nsPerMs) === 0n
+}
+
+/** A bucket and a store provide all of these fields. */
+function infoOf({
+  version = 0n,
+  checksum = 0,
+  modifiedAtMs = 0,
+  ...item
+}: SourceItem): SourceItem & PhotoInfo {
+  return { ...item, version, checksum, modifiedAtMs }
 }

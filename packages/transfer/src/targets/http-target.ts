@@ -1,27 +1,48 @@
-// Imports into a running daemon.
-import { checkName, checksumOfBytes, formatVersion, parseEtag, type Secret, batchBlobBytesMax, batchHeadTarget, type BatchRecord, batchTarget, headersInLines, onlyNewStatus, pathOfName, type ReceivedRecord } from '@backpack/protocol'
-import { metadataOfResponse, type NodeResponse, readText, BatchSupport, BatchedRequests, recordOf, type StoreNode } from '@backpack/store-client'
-import { requestWithRetries, errorBodyBytesMax, Daemon, type DaemonRequest, systemErrorOf } from '../client/daemon.js'
-import { TransferError, errorResponseCode, errorResponseText } from '../transfer-error.js'
+// A running store as the target of a copy.
+import {
+  checkName,
+  checksumOfBytes,
+  formatVersion,
+  type Secret,
+  batchBlobBytesMax,
+  batchHeadTarget,
+  type BatchRecord,
+  batchTarget,
+  headersInLines,
+  onlyNewStatus,
+  pathOfName,
+  type ReceivedRecord,
+} from '@backpack/protocol'
+import {
+  metadataOfResponse,
+  type NodeResponse,
+  readText,
+  BatchSupport,
+  BatchedRequests,
+  recordOf,
+  type StoreNode,
+} from '@backpack/store-client'
 import { blobAddress } from '../client/blob-address.js'
+import {
+  Daemon,
+  type DaemonRequest,
+  errorBodyBytesMax,
+  requestWithRetries,
+  systemErrorOf,
+} from '../client/daemon.js'
 import { droppedText, hasDropped, headersOf } from '../photo-metadata.js'
-import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
+import { checksumIn } from '../sources/listed-source.js'
+import { statusError, TransferError, uselessTarget } from '../transfer-error.js'
+import type { BlobTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
 
 /** Large enough for the next batch to fill while one or two are in flight. */
-const smallAtOnceMax = 128
-/** System errors that mean that the daemon is unreachable. */
-export const connectionErrors: ReadonlySet<string> = new Set([
-  'ECONNREFUSED',
-  'ECONNRESET',
-  'EPIPE',
-  'EHOSTUNREACH',
-  'ENETUNREACH',
-  'ENOTFOUND',
-  'EAI_AGAIN',
-  'ETIMEDOUT',
-])
+const smallInFlightMax = 128
+const batching = { together: 32, waitMs: 20 }
 
-export interface HttpTargetOptions {
+type Found = TargetBlob | undefined
+type BatchedRequest<Result> = Parameters<BatchedRequests<Result>['ask']>[1]
+
+interface HttpTargetOptions {
   readonly connectionsMax: number
   /** The cluster secret. Every request is signed with it. */
   readonly secret?: Secret | undefined
@@ -29,12 +50,12 @@ export interface HttpTargetOptions {
   readonly checkName?: (name: string) => void
 }
 
-export class HttpTarget implements ImportTarget {
+export class HttpTarget implements BlobTarget {
   readonly checkName: (name: string) => void
   readonly #url: URL
   readonly #daemon: Daemon
   readonly #signs: boolean
-  readonly #batches: ImportBatches | undefined
+  readonly #batches: Batches | undefined
 
   /** If `url` has a path, it comes before every name. */
   constructor(url: URL, { connectionsMax, secret, checkName: check = checkName }: HttpTargetOptions) {
@@ -44,11 +65,11 @@ export class HttpTarget implements ImportTarget {
     this.#signs = secret !== undefined
     // Below a path there may be another store, behind a proxy.
     const hasPath = blobAddress(url, '').target !== '/'
-    if (!hasPath) this.#batches = new ImportBatches({ id: url.host, url: url.origin }, this.#daemon)
+    if (!hasPath) this.#batches = new Batches({ id: url.host, url: url.origin }, this.#daemon)
   }
 
-  get smallAtOnceMax(): number {
-    return this.#batches?.areTaken === true ? smallAtOnceMax : 0
+  get smallInFlightMax(): number {
+    return this.#batches?.areSupported === true ? smallInFlightMax : 0
   }
 
   head(name: string): Promise<TargetBlob | undefined> {
@@ -72,7 +93,7 @@ export class HttpTarget implements ImportTarget {
 
   async put(put: TargetPut): Promise<StoredBlob> {
     const unbatched = () => this.#putUnbatched(put)
-    const version = put.version ?? this.#daemon.versionToSay(put.sizeBytes)
+    const version = put.version ?? this.#daemon.defaultVersion(put.sizeBytes)
     return { checksum: await (this.#batches?.put(put, version, unbatched) ?? unbatched()) }
   }
 
@@ -122,42 +143,16 @@ export class HttpTarget implements ImportTarget {
 }
 
 function checksumOf({ headers }: NodeResponse): number {
-  const checksum = parseEtag(headers['etag'] as string | undefined)?.checksum
-  if (checksum === undefined)
-    throw new TransferError(
-      'READ_FAILED',
-      'The answer is not that of a Backpack store: it has no ETag of one',
-    )
-  return Number.parseInt(checksum, 16)
+  const checksum = checksumIn(headers['etag'] as string | undefined)
+  if (checksum !== undefined) return checksum
+  throw new TransferError('READ_FAILED', 'The answer is not that of a Backpack store: it has no ETag of one')
 }
 
-/** Returns the daemon's own error if its response has a code, otherwise WRITE_FAILED. */
-export function statusError(status: number, body: string): TransferError {
-  const code = errorResponseCode(body)
-  const text = errorResponseText(status, body)
-  if (code === 'ADDRESS_INVALID')
-    return uselessTarget(`This is a coordinator, and an import needs a store. ${text}`)
-  return new TransferError(code ?? 'WRITE_FAILED', text, { status })
-}
-
-/** No other blob can be imported into this target either. */
-function uselessTarget(message: string): TransferError {
-  return new TransferError('WRITE_FAILED', message, { useless: true })
-}
-
-export function isUselessTarget(error: unknown): error is TransferError {
-  return error instanceof TransferError && error.details['useless'] === true
-}
-
-// Sends the small photos of an import in batches, and looks up many names at once. Whatever fails in a batch is retried as an
-// individual request. That request decides what is reported, so the report is the same as for a store that does not support batches.
-
-const batching = { together: 32, waitMs: 20 }
-
-type Found = TargetBlob | undefined
-type BatchedRequest<Result> = Parameters<BatchedRequests<Result>['ask']>[1]
-
-class ImportBatches {
+/**
+ * Sends small photos in batches, and looks up many names at once. Whatever fails in a batch is retried as an individual request. That
+ * request decides what is reported, so the report is the same as for a store that does not support batches.
+ */
+class Batches {
   readonly #node: StoreNode
   readonly #batchSupport: BatchSupport
   readonly #heads: BatchedRequests<Found>
@@ -177,11 +172,11 @@ class ImportBatches {
       return new BatchedRequests<Result>(this.#batchSupport, send, batching)
     }
     this.#heads = batcherFor<Found>(batchHeadTarget, foundIn)
-    this.#puts = batcherFor(batchTarget, checksumIn)
+    this.#puts = batcherFor(batchTarget, storedChecksum)
   }
 
   /** Whether the store is known to support batches. */
-  get areTaken(): boolean {
+  get areSupported(): boolean {
     return this.#batchSupport.has(this.#node)
   }
 
@@ -212,13 +207,13 @@ class ImportBatches {
 
 /** Undefined if the photo must be sent unbatched. */
 function recordOfPut(put: TargetPut, version: bigint | undefined): BatchRecord | undefined {
-  const { name, sizeBytes, contentType, headers, end, onlyNew, open } = put
+  const { name, sizeBytes, contentType, headers, expiry, onlyNew, open } = put
   // Only the store knows when it accepts the photo, and how it responds to an expiry that has passed.
-  const isExpiryKnown = end === undefined || ('atMs' in end && end.atMs > Date.now())
+  const isExpiryKnown = expiry === undefined || ('atMs' in expiry && expiry.atMs > Date.now())
   if (sizeBytes > batchBlobBytesMax || !isExpiryKnown) return undefined
   const body = open()
   if (!Buffer.isBuffer(body)) return undefined
-  const expiresAtMs = end && Math.ceil(end.atMs / 1000) * 1000
+  const expiresAtMs = expiry && Math.ceil(expiry.atMs / 1000) * 1000
   const record = recordOf(pathOfName(name), body, {
     sizeBytes,
     contentType,
@@ -241,7 +236,7 @@ function foundIn({ status, contentType, details, endSeconds, data }: ReceivedRec
   }
 }
 
-function checksumIn({ status }: ReceivedRecord, sent?: BatchRecord): number | Error {
+function storedChecksum({ status }: ReceivedRecord, sent?: BatchRecord): number | Error {
   const isStored = status === 201 || status === 204
   return isStored && sent?.checksum !== undefined ? sent.checksum : new Error(`HTTP ${status}`)
 }

@@ -1,10 +1,13 @@
-// Exports blobs as lines of JSON, the data in Base64. Large blobs are written in chunks.
+// Exports blobs as lines of JSON, the data in Base64. They go to a file, or to a stream such as standard output.
 import fs from 'node:fs/promises'
-import { type ExportSink, factsOf, type PhotoEntry } from '@backpack/transfer'
 import { once } from 'node:events'
 import type { Writable } from 'node:stream'
+import { photoJsonOf } from '../export-format/listed-photo.js'
+import type { PhotoInfo } from '../photo-metadata.js'
+import type { SourceItem } from '../sources/source.js'
+import type { CopiedBlob, ItemTarget } from './target.js'
 
-export interface NdjsonOutput {
+interface NdjsonOutput {
   /** Resolves when more may be written. */
   write(text: string): Promise<void>
   /** Marks the end of a complete line. close() removes an incomplete line after it, if the output allows that. */
@@ -14,8 +17,10 @@ export interface NdjsonOutput {
 
 /** Base64 turns three bytes into four characters. Chunks of other lengths would need padding in the middle. */
 const base64Bytes = 3
+const readBytes = 64 * 1024
+const lineStart = '{"name":"'
 
-export class NdjsonSink implements ExportSink {
+export class NdjsonTarget implements ItemTarget<SourceItem & PhotoInfo> {
   readonly #output: NdjsonOutput
 
   /** Takes ownership of the output: close() closes it. */
@@ -23,8 +28,10 @@ export class NdjsonSink implements ExportSink {
     this.#output = output
   }
 
-  async write({ info, data, open }: PhotoEntry): Promise<'written'> {
-    const start = `${JSON.stringify(factsOf(info)).slice(0, -1)},"dataBase64":"`
+  /** Lines would mix if this were called for several blobs at a time. Large blobs are written in chunks. */
+  async take(photo: SourceItem & PhotoInfo): Promise<CopiedBlob> {
+    const { data, open, checksum } = photo
+    const start = `${JSON.stringify(photoJsonOf(photo)).slice(0, -1)},"dataBase64":"`
     const end = '"}\n'
     if (data === undefined) {
       await this.#output.write(start)
@@ -34,7 +41,7 @@ export class NdjsonSink implements ExportSink {
       await this.#output.write(start + data.toString('base64') + end)
     }
     this.#output.endLine()
-    return 'written'
+    return { outcome: 'imported', checksum }
   }
 
   async #writeBase64(source: AsyncIterable<Buffer>): Promise<void> {
@@ -52,11 +59,6 @@ export class NdjsonSink implements ExportSink {
     return this.#output.close()
   }
 }
-
-// The outputs to which lines of JSON are written: a file, or a stream such as standard output.
-
-const readBytes = 64 * 1024
-const lineStart = '{"name":"'
 
 export class FileOutput implements NdjsonOutput {
   readonly #file: fs.FileHandle

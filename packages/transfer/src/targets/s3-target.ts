@@ -1,49 +1,37 @@
 // Exports to a service that speaks S3, with one request for each photo.
 import { CliError } from '@backpack/command-line'
 import { checksumOfBytes, crc32, formatChecksum } from '@backpack/protocol'
-import {
-  type ImportTarget,
-  type StoredBlob,
-  type TargetBlob,
-  type TargetPut,
-  TransferError,
-} from '@backpack/transfer'
 import { createHash } from 'node:crypto'
 import { readFrom } from '../sources/listed-source.js'
-import { checksumHeader, type S3Photos } from '../sources/s3-photos.js'
+import { checksumHeader, S3Photos } from '../sources/s3-photos.js'
+import { TransferError } from '../transfer-error.js'
+import type { BlobTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
 
 const putBytesMax = 5 * 1024 ** 3
 /** The next photo would be refused, too. */
 const permanent = new Set(['AccessDenied', 'ExpiredToken', 'InvalidAccessKeyId', 'NoSuchBucket'])
 
-export class S3Target implements ImportTarget {
-  readonly smallAtOnceMax: number
+export class S3Target implements BlobTarget {
+  readonly smallInFlightMax: number
   readonly #photos: S3Photos
 
   /** Takes ownership of the photos: close() closes them. */
-  constructor(photos: S3Photos, smallAtOnceMax: number) {
+  constructor(photos: S3Photos, smallInFlightMax: number) {
     this.#photos = photos
-    this.smallAtOnceMax = smallAtOnceMax
+    this.smallInFlightMax = smallInFlightMax
   }
 
   /** Reads the object if the service stores no CRC-32 of it. */
   async head(name: string): Promise<TargetBlob | undefined> {
-    const facts = await this.#photos.head(name)
-    if (facts === undefined) return undefined
-    const checksum = facts.checksum ?? (await this.#readChecksum(name))
-    return { ...facts, checksum, modifiedAtMs: facts.modifiedAtMs ?? 0 }
+    const properties = (await this.#photos.get(name, undefined, 'HEAD'))?.properties
+    if (properties === undefined) return undefined
+    const checksum = properties.checksum ?? (await this.#readChecksum(name))
+    return { ...properties, checksum, modifiedAtMs: properties.modifiedAtMs ?? 0 }
   }
 
   /** The checksums come before the first byte, so a large photo is read twice. If the response confirms neither, it is read back. */
-  async put({
-    name,
-    sizeBytes,
-    contentType,
-    headers: storedHeaders,
-    onlyNew,
-    signal,
-    open,
-  }: TargetPut): Promise<StoredBlob> {
+  async put(put: TargetPut): Promise<StoredBlob> {
+    const { name, sizeBytes, contentType, onlyNew, signal, open } = put
     if (sizeBytes > putBytesMax) {
       throw new TransferError('BLOB_TOO_LARGE', 'S3 takes at most 5 GiB at once; copy this one with rclone')
     }
@@ -56,7 +44,7 @@ export class S3Target implements ImportTarget {
     }
     const digest = md5.digest()
     const headers = {
-      ...storedHeaders,
+      ...put.headers,
       ...(contentType !== undefined && { 'content-type': contentType }),
       ...(onlyNew && { 'if-none-match': '*' }),
       'content-md5': digest.toString('base64'),

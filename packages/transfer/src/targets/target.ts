@@ -1,6 +1,6 @@
-// The interface to the target of an import: a data directory, a daemon over HTTP, a bucket.
+// The interface to the target of a copy: a store, a bucket, a directory tree, a file.
 import type { PhotoInfo, PhotoMetadata } from '../photo-metadata.js'
-import type { ImportItem } from '../sources/source.js'
+import type { SourceItem } from '../sources/source.js'
 
 export interface StoredBlob {
   /** CRC-32 of the data, as the target has computed it. */
@@ -14,9 +14,9 @@ export interface TargetBlob
   readonly modifiedAtMs?: number
 }
 
-export interface ImportedBlob {
+export interface CopiedBlob {
   /** 'kept': another blob has this name, and `keep` was set. */
-  readonly outcome: 'imported' | 'present' | 'kept' | 'skipped'
+  readonly outcome: 'imported' | 'present' | 'kept' | 'skipped' | 'failed'
   /** CRC-32 of the bytes of the source; undefined if they were not read. */
   readonly checksum: number | undefined
   /** If it may have changed since it was found. */
@@ -26,7 +26,7 @@ export interface ImportedBlob {
   readonly reason?: string | undefined
 }
 
-export const goneMeanwhile: ImportedBlob = {
+export const deletedMeanwhile: CopiedBlob = {
   outcome: 'skipped',
   checksum: undefined,
   reason: 'it was deleted meanwhile',
@@ -45,9 +45,10 @@ export interface TargetPut extends PhotoMetadata {
   open(): AsyncIterable<Buffer> | Buffer
 }
 
-export interface ImportTarget {
+/** A target that stores blobs by name. copyBlob() decides what happens to those that exist. */
+export interface BlobTarget {
   /** This many small blobs may be in flight at once, because they are sent in batches. It may change. Default: 0. */
-  readonly smallAtOnceMax?: number
+  readonly smallInFlightMax?: number
   /** Throws if nothing can be stored under this name. */
   checkName?(name: string): void
   /** Returns what is stored under a name. Returns undefined if there is nothing or if it was deleted. */
@@ -59,6 +60,7 @@ export interface ImportTarget {
 }
 
 /** A target with its own rules for existing blobs. */
-export interface ItemTarget extends Pick<ImportTarget, 'smallAtOnceMax' | 'read' | 'close'> {
-  take(item: ImportItem, signal: AbortSignal): Promise<ImportedBlob>
+export interface ItemTarget<Item = SourceItem>
+  extends Partial<Pick<BlobTarget, 'smallInFlightMax' | 'read'>> {
+  take(item: Item, signal: AbortSignal): Promise<CopiedBlob>
 }

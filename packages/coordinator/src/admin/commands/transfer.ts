@@ -5,7 +5,7 @@ import {
   quietOption,
   redisAccessOptions,
 } from '@backpack/command-line'
-import { metadataOptions, listName, ownFolder, treeOptions } from '@backpack/transfer'
+import { listName, metadataOptions, ownFolder, treeOptions } from '@backpack/transfer'
 
 const otherSide = {
   type: 'string',

@@ -1,23 +1,21 @@
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import {
-  DirectorySink,
+  type BlobTarget,
+  copyWithReport,
+  DirectoryTarget,
   HttpTarget,
-  type ImportTarget,
-  importWithReport,
   isInside,
   isStore,
-  type ItemTarget,
+  ListedSource,
   realPathOf,
+  S3Photos,
+  S3Target,
 } from '@backpack/transfer'
 import { resolve } from 'node:path'
 import * as z from 'zod'
 import { clusterAddress } from '../cluster-options.js'
 import { BucketReport } from '../transfer/bucket-report.js'
-import { DirectoryTarget } from '../../../../transfer/src/targets/bucket-directory.js'
-import { ListedSource } from '../../../../transfer/src/sources/listed-source.js'
 import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
-import { S3Photos } from '../../../../transfer/src/sources/s3-photos.js'
-import { S3Target } from '../../../../transfer/src/targets/s3-target.js'
 import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
 
 const schema = z.object({ target: pathArgument, replace: z.boolean(), ...transferShape })
@@ -34,7 +32,7 @@ export async function runExport(given: unknown, signal: AbortSignal): Promise<nu
     const source = new ListedSource(photos, { prefix: args.prefix, rename, signal })
     const target = await openTarget(side, args, signal)
     try {
-      return await importWithReport({ ...args, source, target, style, report: args.map, signal })
+      return await copyWithReport(source, target, { ...args, style, report: args.map, signal })
     } finally {
       await target.close()
     }
@@ -47,13 +45,13 @@ async function openTarget(
   side: OtherSide,
   args: ExportArguments,
   signal: AbortSignal,
-): Promise<ImportTarget | ItemTarget> {
+): Promise<BlobTarget | DirectoryTarget> {
   const connectionsMax = connectionsFor(args)
   if (side.kind === 'store') return new HttpTarget(side.url, { connectionsMax, secret: side.secret })
   if (side.kind === 'directory') {
     await checkDirectory(side.path, args)
     const replace = args.keep ? 'keep' : args.replace ? 'all' : 'older'
-    return new DirectoryTarget(await DirectorySink.open(side.path, { replace }), connectionsMax)
+    return DirectoryTarget.open(side.path, { replace, smallInFlightMax: connectionsMax })
   }
   const photos = new S3Photos(side.address, { connectionsMax })
   try {

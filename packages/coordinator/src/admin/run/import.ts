@@ -1,24 +1,24 @@
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import {
-  metadataArguments,
-  metadataOf,
+  copyWithReport,
   DirectorySource,
   findSource,
-  type ImportSource,
-  importWithReport,
   isInside,
+  ListedSource,
+  metadataArguments,
+  metadataOf,
   nameEncodingArgument,
   notePrefix,
   refuseStore,
+  S3Photos,
+  type Source,
+  StorePhotos,
 } from '@backpack/transfer'
 import { stat } from 'node:fs/promises'
 import * as z from 'zod'
 import { clusterAddress } from '../cluster-options.js'
 import { BucketReport } from '../transfer/bucket-report.js'
-import { ListedSource } from '../../../../transfer/src/sources/listed-source.js'
 import { explainSide, type OtherSide, otherSideOf } from '../transfer/other-side.js'
-import { S3Photos } from '../../../../transfer/src/sources/s3-photos.js'
-import { StorePhotos } from '../../../../transfer/src/sources/store-photos.js'
 import { connectionsFor, transferShape, withBucket } from '../transfer/with-bucket.js'
 
 const schema = z.object({
@@ -36,11 +36,11 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
   const args = parseArguments(schema, given)
   const side = await otherSideOf(args.source, args)
   const source = await openSource(side, args, signal)
-  const options = { ...args, source, details: metadataOf(args), report: args.map, signal }
+  const options = { ...args, overrides: metadataOf(args), report: args.map, signal }
   const style = new BucketReport('import', args.bucket)
   notePrefix(args.prefix)
   try {
-    return await withBucket(args, signal, (target) => importWithReport({ ...options, target, style }))
+    return await withBucket(args, signal, (target) => copyWithReport(source, target, { ...options, style }))
   } catch (error) {
     throw explainSide(error, side)
   } finally {
@@ -48,11 +48,7 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
   }
 }
 
-async function openSource(
-  side: OtherSide,
-  args: ImportArguments,
-  signal: AbortSignal,
-): Promise<ImportSource> {
+async function openSource(side: OtherSide, args: ImportArguments, signal: AbortSignal): Promise<Source> {
   const { prefix, followLinks, ignoreEtags, nameEncoding: decodeName } = args
   if (ignoreEtags && side.kind !== 's3') throw usageError('ignore-etags: only with s3://')
   if (side.kind === 'directory') {

@@ -1,16 +1,21 @@
 // A bucket of the cluster, as the source of an export and as the target of an import.
 import { CliError } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
-import type { ImportTarget, StoredBlob, TargetBlob, TargetPut } from '@backpack/transfer'
-import { setTimeout as delay } from 'node:timers/promises'
-import type { Bucket, ListedPhoto } from '../../core/index.js'
 import {
+  type BlobTarget,
+  expiresAtMsOf,
   type FoundPhoto,
-  type ListedFacts,
+  type ListingEntry,
+  type PhotoProperties,
   type PhotoService,
   readFrom,
-  type WholeFacts,
-} from '../../../../transfer/src/sources/listed-source.js'
+  type StoredBlob,
+  type TargetBlob,
+  type TargetPut,
+} from '@backpack/transfer'
+import { Readable } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Bucket, ListedPhoto } from '../../core/index.js'
 
 type Codes = ReadonlySet<string | undefined>
 
@@ -34,56 +39,52 @@ const permanent: Codes = new Set([
 const pauseMsMin = 100
 const pauseMsMax = 2_000
 
-export interface BucketPhotosOptions {
-  readonly smallAtOnceMax: number
+interface BucketPhotosOptions {
+  readonly smallInFlightMax: number
   /** How long a call is retried. */
   readonly waitMs: number
   readonly signal: AbortSignal
 }
 
-export class BucketPhotos implements PhotoService, ImportTarget {
-  readonly smallAtOnceMax: number
+export class BucketPhotos implements PhotoService, BlobTarget {
+  readonly smallInFlightMax: number
   readonly #bucket: Bucket
   readonly #options: BucketPhotosOptions
 
   constructor(bucket: Bucket, options: BucketPhotosOptions) {
-    this.smallAtOnceMax = options.smallAtOnceMax
+    this.smallInFlightMax = options.smallInFlightMax
     this.#bucket = bucket
     this.#options = options
   }
 
-  async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListedFacts, void, undefined> {
+  async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
     let after: string | undefined
     do {
       const page = await this.#withRetries(() => this.#bucket.list({ prefix, after }), signal)
-      yield* page.photos.map(factsOf)
+      yield* page.photos.map(propertiesOf)
       after = page.next
     } while (after !== undefined)
   }
 
-  async head(name: string, signal?: AbortSignal): Promise<(WholeFacts & TargetBlob) | undefined> {
+  async head(name: string, signal?: AbortSignal): Promise<(PhotoProperties & TargetBlob) | undefined> {
     const photo = await this.#withRetries(() => this.#bucket.head(name), signal)
-    return photo && factsOf(photo)
+    return photo && propertiesOf(photo)
   }
 
-  async get(name: string, signal?: AbortSignal): Promise<FoundPhoto | undefined> {
+  async get(name: string, signal?: AbortSignal, method = 'GET'): Promise<FoundPhoto | undefined> {
+    if (method === 'HEAD') {
+      const properties = await this.head(name, signal)
+      return properties && { properties, body: Readable.from([]) }
+    }
     const found = await this.#withRetries(() => this.#bucket.get(name), signal)
-    return found && { facts: factsOf(found.photo), body: found.body }
+    return found && { properties: propertiesOf(found.photo), body: found.body }
   }
 
-  async put({
-    name,
-    sizeBytes,
-    contentType,
-    headers,
-    end,
-    onlyNew,
-    signal,
-    open,
-  }: TargetPut): Promise<StoredBlob> {
-    const expiresAtMs = end === undefined || 'atMs' in end ? end?.atMs : Date.now() + end.afterMs
+  async put(put: TargetPut): Promise<StoredBlob> {
+    const { name, sizeBytes, contentType, headers, onlyNew, signal, open } = put
+    const expiresAtMs = expiresAtMsOf(put)
     const options = { sizeBytes, contentType, headers, expiresAtMs, ifNoneMatch: onlyNew ? '*' : undefined }
-    return factsOf(await this.#withRetries(() => this.#bucket.put(name, open(), options), signal))
+    return propertiesOf(await this.#withRetries(() => this.#bucket.put(name, open(), options), signal))
   }
 
   read(name: string): AsyncIterable<Buffer> {
@@ -127,6 +128,6 @@ function isUnsigned(error: unknown): boolean {
   return error instanceof Error && (detailOf(error, 'status') === 403 || isUnsigned(error.cause))
 }
 
-function factsOf<Photo extends ListedPhoto>({ checksum, version, ...photo }: Photo) {
+function propertiesOf<Photo extends ListedPhoto>({ checksum, version, ...photo }: Photo) {
   return { ...photo, checksum: Number.parseInt(checksum, 16), version: BigInt(`0x${version}`) }
 }

@@ -1,7 +1,7 @@
 // What an import into a bucket and an export from it report: the lines of --map, and one checksum for all photos.
 import { countOf, formatBytes, formatCount } from '@backpack/command-line'
 import { formatChecksum } from '@backpack/protocol'
-import type { ImportResult, ImportSummary, ReportStyle } from '@backpack/transfer'
+import type { CopyResult, CopySummary, ReportStyle } from '@backpack/transfer'
 import { hash } from 'node:crypto'
 
 export class BucketReport implements ReportStyle {
@@ -17,7 +17,7 @@ export class BucketReport implements ReportStyle {
     this.#bucket = bucket
   }
 
-  note(result: ImportResult): object {
+  note(result: CopyResult): object {
     const { shardId, sizeBytes, checksum, outcome, reason } = result
     const [file = null, name = null] = this.#namesOf(result)
     const crc32 = checksum === undefined ? null : formatChecksum(checksum)
@@ -34,11 +34,11 @@ export class BucketReport implements ReportStyle {
     }
   }
 
-  noteVerified(result: ImportResult): void {
+  noteVerified(result: CopyResult): void {
     this.#readBack.add(this.#namesOf(result)[1] ?? null, result)
   }
 
-  json(summary: ImportSummary): object {
+  json(summary: CopySummary): object {
     const {
       counts: { imported, ...others },
       importedBytes,
@@ -55,7 +55,7 @@ export class BucketReport implements ReportStyle {
     }
   }
 
-  lines(summary: ImportSummary): readonly string[] {
+  lines(summary: CopySummary): readonly string[] {
     const { photos, bytes, checksum, unverified } = this.#equalIn(summary)
     const equal = `Equal on both sides: ${countOf(photos, this.noun)} (${formatBytes(bytes)}), checksum ${checksum}`
     if (unverified === 0) return [equal]
@@ -66,12 +66,12 @@ export class BucketReport implements ReportStyle {
   }
 
   /** After --verify, only what has passed it counts. */
-  #equalIn({ verified }: ImportSummary): EqualPhotos {
+  #equalIn({ verified }: CopySummary): EqualPhotos {
     return verified === undefined ? this.#transferred : this.#readBack
   }
 
   /** The name on the other side, and the name in the bucket. */
-  #namesOf({ origin, name }: ImportResult) {
+  #namesOf({ origin, name }: CopyResult) {
     return this.verb === 'import' ? [origin, name] : [name, origin]
   }
 }
@@ -83,7 +83,7 @@ class EqualPhotos {
   /** It is a sum, because the photos finish in any order. */
   #sum = 0n
 
-  add(name: string | null, { checksum = 0, sizeBytes = 0, isUnverified }: ImportResult): void {
+  add(name: string | null, { checksum = 0, sizeBytes = 0, isUnverified }: CopyResult): void {
     this.#sum += hash(
       'sha256',
       `${formatChecksum(checksum)} ${sizeBytes} ${name}`,

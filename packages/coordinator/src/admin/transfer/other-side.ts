@@ -1,9 +1,8 @@
 // Reads where an import comes from and where an export goes: a directory, s3://bucket/folder, or the address of a store.
 import { CliError, pathArgument, readSecretFile, urlArgument, usageError } from '@backpack/command-line'
 import { nameOfPath, Secret } from '@backpack/protocol'
-import { connectionErrors, TransferError } from '@backpack/transfer'
+import { connectionErrors, type S3Address, TransferError } from '@backpack/transfer'
 import * as z from 'zod'
-import type { S3Address } from '../../../../transfer/src/sources/s3-photos.js'
 
 /** `folder` is empty, or ends with a slash. */
 export type OtherSide =

@@ -19,7 +19,7 @@ import { otherSideShape } from './other-side.js'
 
 /** Small photos go to the stores in batches, so more of them must be in flight. */
 const smallFactor = 16
-const smallAtOnceMax = 256
+const smallInFlightMax = 256
 /** Nobody waits for a single photo, and the command itself keeps the stores busy. A slow store times out later than in a daemon. */
 const limits = {
   connectMs: 10_000,
@@ -35,7 +35,7 @@ export const transferShape = {
   keep: z.boolean(),
   verify: z.boolean(),
   map: pathArgument.optional(),
-  parallel: wholeNumberArgument({ min: 1, max: smallAtOnceMax }),
+  parallel: wholeNumberArgument({ min: 1, max: smallInFlightMax }),
   wait: durationArgument,
   spool: pathArgument.optional(),
   clusterSecretFile: pathArgument.optional(),
@@ -46,7 +46,7 @@ export const transferShape = {
   ...clusterShape,
 }
 
-export type TransferArguments = z.output<z.ZodObject<typeof transferShape>>
+type TransferArguments = z.output<z.ZodObject<typeof transferShape>>
 
 /** The number of connections to a store or a service on the other side. */
 export function connectionsFor({ parallel }: TransferArguments): number {
@@ -76,7 +76,7 @@ export async function withBucket<Result>(
       limits,
     })
     const options = {
-      smallAtOnceMax: Math.min(smallFactor * args.parallel, smallAtOnceMax),
+      smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,
       signal,
     }

@@ -9,7 +9,7 @@ import {
 import { checksumOfFile, urlOf } from '@backpack/protocol'
 import { Daemon, rawAddress, showAddress } from '@backpack/transfer'
 import { putBlob } from '../http-transfer.js'
-import { findUploads, readUpload } from '../upload-sources.js'
+import { findUploads } from '../upload-sources.js'
 
 export async function upload(
   [host = '', port = '', path = '', uploadPath = '']: readonly string[],
@@ -30,7 +30,7 @@ export async function upload(
       const onBytes = (bytes: number) => progress.advance(bytes)
       const checksum = secret && (await checksumOfFile(readFrom))
       const transfer = { daemon, address, signal, onBytes, sizeBytes, contentType, checksum }
-      await putBlob(() => readUpload(found), transfer).finally(() => progress.stop())
+      await putBlob(found.open, transfer).finally(() => progress.stop())
       printLine(`File successfully uploaded: ${showAddress(address)}`)
     }
   } finally {

@@ -1,9 +1,26 @@
-import { CliError, countOf, exitCodes, formatBytes, parseArguments, pathArgument, printNote, Progress, reportError, usageError } from '@backpack/command-line'
+import {
+  CliError,
+  countOf,
+  exitCodes,
+  formatBytes,
+  parseArguments,
+  pathArgument,
+  printNote,
+  Progress,
+  reportError,
+  usageError,
+} from '@backpack/command-line'
 import { realpath } from 'node:fs/promises'
-import { DirectorySink, type ExportSink, isInside, listName, ownFolder } from '@backpack/transfer'
-import { FileOutput, StreamOutput, NdjsonSink } from '../../../../transfer/src/targets/ndjson-target.js'
-import { type ExportSummary, runExport } from '../../transfer/store-source.js'
-import type { BlobInfo } from '../../engine/blob/blob-info.js'
+import {
+  DirectoryTarget,
+  FileOutput,
+  isInside,
+  listName,
+  NdjsonTarget,
+  ownFolder,
+  StreamOutput,
+} from '@backpack/transfer'
+import { type ExportSummary, exportStore } from '../../transfer/export-store.js'
 import type { Store } from '../../store.js'
 import { openReadOnly } from '../open-store.js'
 import * as z from 'zod'
@@ -41,40 +58,38 @@ async function exportAll(
   args: ExportArguments,
   signal: AbortSignal,
 ): Promise<number | undefined> {
-  const sink = await openSink(args, signal)
+  const target = await openTarget(args, signal)
   const progress = new Progress({ label: 'exporting', unit: 'bytes', enabled: !args.quiet })
   try {
-    const onBlob = await followVolumes(store, progress)
-    const { summary, failure } = await runExport({ store, sink, after: args.after, signal, onBlob })
+    const { summary, failure } = await exportStore(store, target, { after: args.after, signal, progress })
     progress.stop()
-    printSummary(summary, {
-      listed: sink.listed ?? 0,
-      complete: failure === undefined && !summary.interrupted,
-    })
+    printSummary(summary, 'counts' in target ? target.counts : {})
+    if ((failure !== undefined || summary.interrupted) && summary.cursor !== undefined)
+      printNote(`To go on from here, add: --after ${summary.cursor}`)
     if (signal.aborted) return undefined
     if (failure !== undefined) return reportError(failure)
     return summary.damagedRegions === 0 ? exitCodes.done : exitCodes.failed
   } finally {
     progress.stop()
-    await sink.close()
+    await target.close()
   }
 }
 
-async function openSink(
+async function openTarget(
   { directory, target, format, after, keep, replace }: ExportArguments,
   signal: AbortSignal,
-): Promise<ExportSink> {
+): Promise<DirectoryTarget | NdjsonTarget> {
   const continued = after !== undefined
   if (format === 'directory') {
     if (await isInside(target, await realpath(directory))) {
       throw new CliError(`${target} lies inside the store; nothing but the store may write there.`)
     }
     const rule = keep ? 'keep' : replace ? 'all' : 'older'
-    return DirectorySink.open(target, { replace: rule })
+    return DirectoryTarget.open(target, { replace: rule })
   }
-  if (target === standardOutput) return new NdjsonSink(new StreamOutput(process.stdout, signal))
+  if (target === standardOutput) return new NdjsonTarget(new StreamOutput(process.stdout, signal))
   try {
-    return new NdjsonSink(await FileOutput.open(target, { continued }))
+    return new NdjsonTarget(await FileOutput.open(target, { continued }))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
     throw new CliError(`${target} is there already.`, {
@@ -84,28 +99,10 @@ async function openSink(
   }
 }
 
-/** Measures the progress by the position in the volumes, so that the blobs need not be counted first. */
-async function followVolumes(store: Store, progress: Progress): Promise<(info: BlobInfo) => void> {
-  const startsBytes = new Map<number, number>()
-  let totalBytes = 0
-  for (const { id, sizeBytes } of (await store.stats()).volumes) {
-    startsBytes.set(id, totalBytes)
-    totalBytes += sizeBytes
-  }
-  progress.setTotal(totalBytes)
-  let shownBytes = 0
-  return ({ location }) => {
-    const startBytes = startsBytes.get(location.volumeId) ?? 0
-    const placeBytes = startBytes + location.offsetBytes + location.lengthBytes
-    progress.advance(placeBytes - shownBytes)
-    shownBytes = placeBytes
-  }
-}
-
 /** Prints on standard error, because the blobs themselves may go to standard output. */
 function printSummary(
-  { blobs, bytes, escaped, replaced, left, damagedRegions, cursor }: ExportSummary,
-  { listed, complete }: { listed: number; complete: boolean },
+  { blobs, bytes, damagedRegions }: ExportSummary,
+  { escaped = 0, listed = 0, replaced = 0, left = 0 }: Partial<DirectoryTarget['counts']>,
 ): void {
   printNote(`Exported ${countOf(blobs, 'blob')} (${formatBytes(bytes)}).`)
   if (escaped > 0) {
@@ -124,5 +121,4 @@ function printSummary(
       `${countOf(damagedRegions, 'damaged region')} left out; \`backpack check\` says what was in them.`,
     )
   }
-  if (!complete && cursor !== undefined) printNote(`To go on from here, add: --after ${cursor}`)
 }

@@ -14,26 +14,26 @@ import { StoreError } from '../../errors.js'
 import { encodeNewName } from '../../engine/volume/blob-name.js'
 import {
   adviceForTwoFolders,
-  metadataArguments,
-  metadataOf,
+  type BlobTarget,
+  copyConcurrency,
+  copyWithReport,
   DirectorySource,
   findSource,
   HttpTarget,
-  importConcurrency,
-  type ImportSource,
-  type ImportTarget,
-  importWithReport,
   isInside,
   isUselessTarget,
+  metadataArguments,
+  metadataOf,
   nameEncodingArgument,
+  NdjsonSource,
   notAFolder,
   notePrefix,
   refuseStore,
+  type Source,
 } from '@backpack/transfer'
 import { DataFiles2013 } from '../../transfer/from-2013/data-files.js'
 import { LogSource2013 } from '../../transfer/from-2013/log-source.js'
 import { RedisSource2013 } from '../../transfer/from-2013/redis-source.js'
-import { NdjsonSource } from '../../../../transfer/src/sources/ndjson-source.js'
 import { StoreTarget } from '../../transfer/store-target.js'
 import { explainUrl, lockedBy } from '../explain-url.js'
 import { redisAddressArgument, refuseAccessAlone } from '../key-map-arguments.js'
@@ -69,14 +69,7 @@ export async function runImportCommand(given: unknown, signal: AbortSignal): Pro
   try {
     const target = await openTarget(places, args)
     try {
-      return await importWithReport({
-        ...args,
-        report: args.report,
-        details: metadataOf(args),
-        source,
-        target,
-        signal,
-      })
+      return await copyWithReport(source, target, { ...args, overrides: metadataOf(args), signal })
     } catch (error) {
       if (places.url === undefined) throw error
       throw isUselessTarget(error)
@@ -142,11 +135,11 @@ async function refuseNesting({ from, directory }: Places, report: string | undef
 async function openSource(
   { from, is2013 }: Places,
   { prefix, followLinks, nameEncoding: decodeName, redis, ...access }: ImportArguments,
-): Promise<ImportSource> {
+): Promise<Source> {
   if (!is2013) {
     if ((await stat(from)).isDirectory())
       return new DirectorySource(from, { prefix, followLinks, decodeName })
-    const exported = await NdjsonSource.open(from, { prefix })
+    const exported = await NdjsonSource.open(from, { prefix, checkName: encodeNewName })
     if (exported === undefined) throw notAFolder(from)
     return exported
   }
@@ -165,10 +158,10 @@ async function openSource(
 async function openTarget(
   { from, is2013, directory = '', url }: Places,
   { quiet, json, clusterSecretFile }: ImportArguments,
-): Promise<ImportTarget> {
+): Promise<BlobTarget> {
   if (url !== undefined) {
     const secret = await readClusterSecret(clusterSecretFile)
-    return new HttpTarget(url, { connectionsMax: importConcurrency, secret, checkName: encodeNewName })
+    return new HttpTarget(url, { connectionsMax: copyConcurrency, secret, checkName: encodeNewName })
   }
   try {
     return new StoreTarget(await openWritable(directory, { quiet: quiet || json }))

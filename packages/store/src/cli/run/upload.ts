@@ -17,15 +17,17 @@ import { checksumOfFile, type Secret } from '@backpack/protocol'
 import * as z from 'zod'
 import {
   blobAddress,
+  type CopiedBlob,
+  copy,
   Daemon,
+  hasCode,
   metadataArguments,
   metadataOf,
-  hasCode,
   readAddress,
   showAddress,
 } from '@backpack/transfer'
 import { putBlob } from '../http-transfer.js'
-import { findUploads, readUpload, type Upload } from '../upload-sources.js'
+import { findUploads, type Upload } from '../upload-sources.js'
 
 const concurrentUploads = 4
 
@@ -72,48 +74,46 @@ async function uploadAll(
     total,
     enabled: !args.json && !args.quiet,
   })
-  const waiting = [...uploads]
-  let failed = 0
-  const work = async () => {
-    for (let upload = waiting.shift(); upload !== undefined; upload = waiting.shift()) {
-      signal.throwIfAborted()
-      const problem = await uploadOne(upload, args, { signal, progress })
-      if (problem === undefined) continue
-      failed++
-      printNote(`${upload.path}: ${problem}`)
-    }
-  }
-  try {
-    await Promise.all(Array.from({ length: concurrentUploads }, work))
-  } finally {
-    waiting.length = 0
-    progress.stop()
-  }
+  const take = (upload: Upload, stop: AbortSignal) => uploadOne(upload, args, { signal: stop, progress })
+  const { counts } = await copy(
+    { unit: 'bytes', findings: () => uploads },
+    { take },
+    {
+      parallel: concurrentUploads,
+      failFast: true,
+      signal,
+      onResult({ origin, reason }) {
+        if (reason !== undefined) printNote(`${origin}: ${reason}`)
+      },
+    },
+  ).finally(() => progress.stop())
+  signal.throwIfAborted()
+  const { failed } = counts
   if (failed > 0) printNote(`${countOf(failed, 'file')} of ${uploads.length} not uploaded.`)
   return failed === 0 ? exitCodes.done : exitCodes.failed
 }
 
-/** Returns undefined if the file was stored, otherwise the reason why it was rejected. Throws if the store is unreachable. */
+/** A file that is rejected has the outcome 'failed'. Throws if the store is unreachable. */
 async function uploadOne(
   upload: Upload,
   { url, contentType, json, secret, daemon, ...args }: UploadArguments,
   { signal, progress }: { signal: AbortSignal; progress: Progress },
-): Promise<string | undefined> {
-  const { path, name, sizeBytes } = upload
+): Promise<CopiedBlob> {
+  const { origin, name, sizeBytes } = upload
   const address = blobAddress(url, name)
   try {
-    const response = await putBlob(() => readUpload(upload), {
+    const response = await putBlob(upload.open, {
       daemon,
       address,
       signal,
       sizeBytes,
       contentType: contentType ?? upload.contentType,
-      details: metadataOf(args),
+      metadata: metadataOf(args),
       checksum: secret && (await checksumOfFile(upload.readFrom)),
       onBytes: (bytes) => progress.advance(bytes),
     })
     const stored = {
-      file: path,
+      file: origin,
       name,
       url: showAddress(readAddress(url, name, response.header('x-backpack-shard'))),
       sizeBytes,
@@ -121,10 +121,10 @@ async function uploadOne(
     }
     if (json) printJson({ ...stored, etag: response.header('etag') ?? null })
     else printLine(`Stored ${stored.url} (${formatBytes(sizeBytes)})`)
-    return undefined
+    return { outcome: 'imported', checksum: undefined }
   } catch (error) {
-    if (hasCode(error, 'LENGTH_MISMATCH')) return error.message
-    if (!(error instanceof CliError) || error.advice !== undefined || signal.aborted) throw error
-    return error.message
+    const isRejected = error instanceof CliError && error.advice === undefined && !signal.aborted
+    if (!isRejected && !hasCode(error, 'LENGTH_MISMATCH')) throw error
+    return { outcome: 'failed', checksum: undefined, reason: error.message }
   }
 }

@@ -1,4 +1,4 @@
-// The data files of a 2013 store, opened only for reading.
+// The data files of a 2013 store, opened only for reading, and the names and locations of its blobs.
 import type { FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
 import { StoreError } from '../../errors.js'
@@ -7,6 +7,14 @@ import fs from 'node:fs/promises'
 
 const dataFile = /^data_(\d{1,9})$/
 const readBytes = 256 * 1024
+const locationPattern = /^(\d{1,9}):(\d{1,10}):(\d{1,10})$/
+
+/** Where a blob is in the data files. */
+export interface Location2013 {
+  readonly fileId: number
+  readonly offsetBytes: number
+  readonly lengthBytes: number
+}
 
 export class DataFiles2013 {
   readonly directory: string
@@ -79,17 +87,6 @@ export class DataFiles2013 {
   async close(): Promise<void> {
     for (const { handle } of this.#files.values()) await handle.close()
   }
-}
-
-// Names and locations as the 2013 store wrote them. Pure.
-
-const locationPattern = /^(\d{1,9}):(\d{1,10}):(\d{1,10})$/
-
-/** Where a blob is in the data files. */
-export interface Location2013 {
-  readonly fileId: number
-  readonly offsetBytes: number
-  readonly lengthBytes: number
 }
 
 /**

@@ -2,7 +2,7 @@
 import { StoreError } from '../../errors.js'
 import { encodeNewName } from '../../engine/volume/blob-name.js'
 import { guessContentType } from '@backpack/protocol'
-import { type ImportFinding, type ImportRefusal, showBytes } from '@backpack/transfer'
+import { type Finding, showBytes, type SourceRefusal } from '@backpack/transfer'
 import { type DataFiles2013, decodeRawName, formatLocation, type Location2013 } from './data-files.js'
 
 export interface Blob2013 {
@@ -15,12 +15,12 @@ export function originOf({ raw, location }: Blob2013): string {
   return `${showBytes(raw)} (${formatLocation(location)})`
 }
 
-export function refuse2013(origin: string, reason: string): ImportRefusal {
+export function refuse2013(origin: string, reason: string): SourceRefusal {
   return { kind: 'refusal', origin, outcome: 'failed', reason }
 }
 
 /** The content type is a guess from the name, because the 2013 store did not keep content types. */
-export function findingOf(blob: Blob2013, files: DataFiles2013): ImportFinding {
+export function findingOf(blob: Blob2013, files: DataFiles2013): Finding {
   const origin = originOf(blob)
   const name = decodeRawName(blob.raw)
   if (name === undefined) return refuse2013(origin, 'its name does not decode to UTF-8')
@@ -43,7 +43,7 @@ export function findingOf(blob: Blob2013, files: DataFiles2013): ImportFinding {
 }
 
 /** If the names of two blobs decode to the same name, only the later blob can be kept. `laterOrigin` says which one that is. */
-export function refuseCollision(earlier: Blob2013, laterOrigin: string): ImportRefusal {
+export function refuseCollision(earlier: Blob2013, laterOrigin: string): SourceRefusal {
   const reason = `its name decodes to the same as that of ${laterOrigin}, which is later and is imported instead`
   return refuse2013(originOf(earlier), reason)
 }

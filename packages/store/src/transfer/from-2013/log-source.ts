@@ -1,7 +1,7 @@
 // Imports a 2013 store from its index logs alone, for a store whose Redis is lost. The newest record of each name wins. Every
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
 import fs from 'node:fs/promises'
-import { type ImportFinding, type ImportSource, showBytes } from '@backpack/transfer'
+import { type Finding, showBytes, type Source } from '@backpack/transfer'
 import { type DataFiles2013, decodeRawName } from './data-files.js'
 import { type Blob2013, findingOf, refuse2013, refuseCollision } from './finding-2013.js'
 import { type MetaLogContents, parseMetaLog } from './meta-log.js'
@@ -9,7 +9,7 @@ import { type MetaLogContents, parseMetaLog } from './meta-log.js'
 /** A Map can hold 2^24 keys. */
 const namesPerMap = 2 ** 23
 
-export class LogSource2013 implements ImportSource {
+export class LogSource2013 implements Source {
   readonly unit = 'blobs'
   readonly #files: DataFiles2013
 
@@ -27,7 +27,7 @@ export class LogSource2013 implements ImportSource {
     return records
   }
 
-  async *findings(): AsyncGenerator<ImportFinding, void, undefined> {
+  async *findings(): AsyncGenerator<Finding, void, undefined> {
     const seen = new SeenNames()
     for (const fileId of this.#files.ids()) {
       const contents = await this.#readLog(fileId)
@@ -55,7 +55,7 @@ export class LogSource2013 implements ImportSource {
   }
 
   /** Returns undefined if the same name was stored again later. */
-  #describe(blob: Blob2013, seen: SeenNames): ImportFinding | undefined {
+  #describe(blob: Blob2013, seen: SeenNames): Finding | undefined {
     const name = decodeRawName(blob.raw)
     if (name === undefined) return findingOf(blob, this.#files)
     const raw = blob.raw.toString('utf8')

@@ -22,7 +22,7 @@ export interface MetaRecord {
 }
 
 /** Bytes of the log that no record could be made of. */
-export interface MetaGap {
+interface MetaGap {
   readonly fromByte: number
   readonly toByte: number
 }

@@ -13,7 +13,7 @@ const filesKey = 'files'
 /** Keys of the 2013 store that are not names. */
 const ownKeys = new Set([filesKey, 'files_counter'])
 
-export interface IndexEntry2013 {
+interface IndexEntry2013 {
   /** The raw name, which is also the key. */
   readonly raw: Buffer
   /** Undefined if the value is not a location. The key may belong to another program, or the store used its own serialisers. */

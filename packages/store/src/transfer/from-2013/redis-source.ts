@@ -1,10 +1,10 @@
 // Imports the blobs to which the Redis of a 2013 store points. Its clients could read exactly these.
-import { type ImportFinding, type ImportSource, showBytes } from '@backpack/transfer'
+import { type Finding, showBytes, type Source } from '@backpack/transfer'
 import { type DataFiles2013, decodeRawName, isLater } from './data-files.js'
 import { type Blob2013, findingOf, originOf, refuse2013, refuseCollision } from './finding-2013.js'
 import type { RedisIndex2013 } from './redis-index.js'
 
-export class RedisSource2013 implements ImportSource {
+export class RedisSource2013 implements Source {
   readonly unit = 'blobs'
   readonly #files: DataFiles2013
   readonly #index: RedisIndex2013
@@ -19,7 +19,7 @@ export class RedisSource2013 implements ImportSource {
     return this.#index.size()
   }
 
-  async *findings(): AsyncGenerator<ImportFinding, void, undefined> {
+  async *findings(): AsyncGenerator<Finding, void, undefined> {
     const winners = await this.#findWinners()
     for await (const { raw, location } of this.#index.entries()) {
       if (location === undefined) {

@@ -3,8 +3,8 @@ import fs from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { DirectorySink, ownFolder } from '@backpack/transfer'
-import { type ExportSummary, runExport } from '../../../src/transfer/store-source.js'
+import { DirectoryTarget, ownFolder } from '@backpack/transfer'
+import { type ExportSummary, exportStore } from '../../../src/transfer/export-store.js'
 import type { Store } from '../../../src/index.js'
 import { openStore } from '../../helpers/open-store.js'
 
@@ -20,12 +20,16 @@ async function exportTo(
     signal?: AbortSignal
     onBlob?: () => void
   } = {},
-): Promise<ExportSummary> {
-  const sink = await DirectorySink.open(target)
+): Promise<ExportSummary & DirectoryTarget['counts']> {
+  const sink = await DirectoryTarget.open(target)
   try {
-    const { summary, failure } = await runExport({ store, sink, after, signal, onBlob })
+    const { summary, failure } = await exportStore(store, sink, {
+      after,
+      signal,
+      progress: { setTotal() {}, advance: onBlob },
+    })
     expect(failure).toBeUndefined()
-    return summary
+    return { ...summary, ...sink.counts }
   } finally {
     await sink.close()
   }
@@ -125,7 +129,7 @@ test('symlinks in the target are not followed', async () => {
 
   const trap = temporaryDirectory()
   symlinkSync(outside, join(trap, ownFolder))
-  await expect(DirectorySink.open(trap)).rejects.toMatchObject({ code: 'ENOTDIR' })
+  await expect(DirectoryTarget.open(trap)).rejects.toMatchObject({ code: 'ENOTDIR' })
 })
 
 test('an interrupted export stops after a whole blob, and its cursor resumes exactly there', async () => {
@@ -179,7 +183,7 @@ test('the partial file of a killed export is removed a day later, when nobody ca
     const stats = await fs.lstat(path, options)
     return path.endsWith('part-new') ? stats : Object.assign(stats, { ctimeMs: Date.now() - 90_000_000 })
   }
-  const sink = await DirectorySink.open(target, { files: { ...fs, lstat: lstat as typeof fs.lstat } })
+  const sink = await DirectoryTarget.open(target, { files: { ...fs, lstat: lstat as typeof fs.lstat } })
   await sink.close()
   expect(readdirSync(folder).sort()).toEqual(['other', 'part-new'])
 })

@@ -42,7 +42,7 @@ test('the last line for a path wins, also if all paths have the same slot in the
   await again.add('deep/c', await lineOf(store, 'deep/c', 'second'))
   for (const list of [again, await openList(target)]) {
     const notes = await Promise.all(
-      names.map(async (name) => (await list.find(name))?.facts?.headers?.['x-amz-meta-note']),
+      names.map(async (name) => (await list.find(name))?.info?.headers?.['x-amz-meta-note']),
     )
     expect(notes).toEqual(['first', 'second', 'second', 'first', 'first'])
     expect(await list.find('other')).toBeUndefined()

@@ -5,16 +5,16 @@ import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { crc32 } from 'node:zlib'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { FileOutput, StreamOutput, NdjsonSink } from '../../../../transfer/src/targets/ndjson-target.js'
-import { runExport } from '../../../src/transfer/store-source.js'
+import { FileOutput, NdjsonTarget, StreamOutput } from '@backpack/transfer'
+import { exportStore } from '../../../src/transfer/export-store.js'
 import type { Store } from '../../../src/index.js'
 import { openStore } from '../../helpers/open-store.js'
 
 const signal = new AbortController().signal
 
-async function exportInto(sink: NdjsonSink, store: Store, after?: string) {
+async function exportInto(sink: NdjsonTarget, store: Store, after?: string) {
   try {
-    const { summary, failure } = await runExport({ store, sink, after, signal, onBlob() {} })
+    const { summary, failure } = await exportStore(store, sink, { after, signal })
     expect(failure).toBeUndefined()
     return summary
   } finally {
@@ -43,7 +43,7 @@ test('a line holds the name, all attributes and the data', async () => {
   })
   await store.put('plain', Buffer.from('plain'))
   const path = join(temporaryDirectory(), 'all.ndjson')
-  await exportInto(new NdjsonSink(await FileOutput.open(path, { continued: false })), store)
+  await exportInto(new NdjsonTarget(await FileOutput.open(path, { continued: false })), store)
   const [quoted, plain] = linesOf(readFileSync(path, 'utf8'))
   expect(quoted).toEqual({
     name: '"quoted"\u2028 name',
@@ -67,7 +67,7 @@ test('large blobs are written in chunks that form one Base64 text, through a slo
   await store.put('small', large.subarray(0, 100_001))
   const stream = new PassThrough({ highWaterMark: 1000 })
   const read = text(stream)
-  await exportInto(new NdjsonSink(new StreamOutput(stream, signal)), store)
+  await exportInto(new NdjsonTarget(new StreamOutput(stream, signal)), store)
   stream.end()
   const lines = linesOf(await read)
   const data = new Map(lines.map(({ name, dataBase64 }) => [name, Buffer.from(dataBase64, 'base64')]))
@@ -82,10 +82,10 @@ test('a file is never overwritten, but resumed from a cursor', async () => {
   const cursors: string[] = []
   for await (const { cursor } of store.scan()) cursors.push(cursor)
   const first = await FileOutput.open(path, { continued: false })
-  await exportInto(new NdjsonSink(first), store, cursors[4])
+  await exportInto(new NdjsonTarget(first), store, cursors[4])
   await expect(FileOutput.open(path, { continued: false })).rejects.toMatchObject({ code: 'EEXIST' })
   const second = await FileOutput.open(path, { continued: true })
-  await exportInto(new NdjsonSink(second), store, cursors[6])
+  await exportInto(new NdjsonTarget(second), store, cursors[6])
   expect(linesOf(readFileSync(path, 'utf8')).map(({ name }) => name)).toEqual([
     ...['b5', 'b6', 'b7', 'b8', 'b9'],
     ...['b7', 'b8', 'b9'],

@@ -4,18 +4,18 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Store } from '../../../src/index.js'
-import { DirectorySink, type DirectorySinkOptions, escapedSegments } from '@backpack/transfer'
-import { runExport } from '../../../src/transfer/store-source.js'
+import { DirectoryTarget, type DirectoryTargetOptions, escapedSegments } from '@backpack/transfer'
+import { exportStore } from '../../../src/transfer/export-store.js'
 import { openStore } from '../../helpers/open-store.js'
 import { foldingDisk } from './folding-disk.js'
 
-async function exportTo(target: string, store: Store, options: DirectorySinkOptions = {}) {
-  const sink = await DirectorySink.open(target, options)
+async function exportTo(target: string, store: Store, options: DirectoryTargetOptions = {}) {
+  const sink = await DirectoryTarget.open(target, options)
   const signal = new AbortController().signal
   try {
-    const { summary, failure } = await runExport({ store, sink, after: undefined, signal, onBlob() {} })
+    const { summary, failure } = await exportStore(store, sink, { signal })
     expect(failure).toBeUndefined()
-    return summary
+    return { ...summary, ...sink.counts }
   } finally {
     await sink.close()
   }

@@ -8,12 +8,12 @@ import { utimesSync, writeFileSync } from 'node:fs'
 import { createServer, request, type ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { DirectorySource, HttpTarget, importConcurrency } from '@backpack/transfer'
+import { copyConcurrency, DirectorySource, HttpTarget } from '@backpack/transfer'
 import { runDaemon, type RunningDaemon } from '../../helpers/daemon.js'
 import { runToEnd } from './run.js'
 
 /** More than are sent individually at the same time. */
-const few = 2 * importConcurrency
+const few = 2 * copyConcurrency
 const taken = new Date('2019-05-04T03:02:01Z')
 /** More than fit in one batch. */
 const count = 150
@@ -30,9 +30,9 @@ function makePhotos(photos = count): string {
 
 /** Resolves when the target knows that the store accepts batches. */
 async function openTarget(url: string, secret?: Secret): Promise<HttpTarget> {
-  const target = new HttpTarget(new URL(url), { connectionsMax: importConcurrency, secret })
+  const target = new HttpTarget(new URL(url), { connectionsMax: copyConcurrency, secret })
   onTestFinished(() => target.close())
-  await until(() => target.smallAtOnceMax > 0, 'the store says that it takes batches')
+  await until(() => target.smallInFlightMax > 0, 'the store says that it takes batches')
   return target
 }
 
@@ -54,8 +54,8 @@ describe.each([undefined, 'the secret of this cluster'])('with the cluster secre
     const root = makePhotos()
     const source = new DirectorySource(root)
     const expiresAtMs = 4_000_000_000_000
-    const details = { headers: { 'Cache-Control': 'max-age=5' }, end: { atMs: expiresAtMs } }
-    const first = await runToEnd(source, target, { verify: true, details })
+    const overrides = { headers: { 'Cache-Control': 'max-age=5' }, expiry: { atMs: expiresAtMs } }
+    const first = await runToEnd(source, target, { verify: true, overrides })
     expect(first.summary).toMatchObject({ counts: { imported: count, failed: 0 }, verified: count })
     expect(await daemon.store.head('ü 7.png')).toMatchObject({
       contentType: 'image/png',
@@ -94,7 +94,7 @@ test('each refused photo reports a reason, and the others are stored', async () 
 
 test('a store of an earlier release gets every photo individually', async () => {
   const earlier = await EarlierStore.start()
-  const target = new HttpTarget(new URL(earlier.url), { connectionsMax: importConcurrency })
+  const target = new HttpTarget(new URL(earlier.url), { connectionsMax: copyConcurrency })
   onTestFinished(() => target.close())
   const { summary } = await runToEnd(new DirectorySource(makePhotos(few)), target)
   expect(summary.counts).toMatchObject({ imported: few, failed: 0 })

@@ -5,13 +5,13 @@ import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../../src/index.js'
 import {
+  type BlobTarget,
+  copyConcurrency,
+  copy,
   DirectorySource,
+  type Finding,
   HttpTarget,
-  importConcurrency,
-  type ImportFinding,
-  type ImportSource,
-  type ImportTarget,
-  runImport,
+  type Source,
 } from '@backpack/transfer'
 import { StoreTarget } from '../../../src/transfer/store-target.js'
 import { runDaemon } from '../../helpers/daemon.js'
@@ -37,7 +37,7 @@ function makeTree(): string {
 
 interface TargetCase {
   readonly title: string
-  open(): Promise<{ store: Store; target: ImportTarget }>
+  open(): Promise<{ store: Store; target: BlobTarget }>
 }
 
 /** Both targets must behave the same. */
@@ -53,7 +53,7 @@ const targets: TargetCase[] = [
     title: 'a daemon',
     async open() {
       const { store, url } = await runDaemon()
-      return { store, target: new HttpTarget(new URL(url), { connectionsMax: importConcurrency }) }
+      return { store, target: new HttpTarget(new URL(url), { connectionsMax: copyConcurrency }) }
     },
   },
 ]
@@ -154,9 +154,7 @@ test('an interrupted import stores whole blobs only, and the next one resumes', 
   const target = new StoreTarget(store)
   const abort = new AbortController()
   const results: string[] = []
-  const summary = await runImport({
-    source: new DirectorySource(root),
-    target,
+  const summary = await copy(new DirectorySource(root), target, {
     keep: false,
     verify: true,
     signal: abort.signal,
@@ -171,7 +169,7 @@ test('an interrupted import stores whole blobs only, and the next one resumes', 
   expect(summary.interrupted).toBe(true)
   expect(summary.verified).toBeUndefined()
   expect(summary.counts.imported).toBeGreaterThanOrEqual(50)
-  expect(summary.counts.imported).toBeLessThan(50 + importConcurrency)
+  expect(summary.counts.imported).toBeLessThan(50 + copyConcurrency)
   for await (const { info } of store.scan()) {
     expect(info.sizeBytes).toBe(info.name === 'a-large' ? 8_000_000 : 5_000)
   }
@@ -186,7 +184,7 @@ test('verification finds a blob that differs from its source, and one that is go
   const store = await openStore()
   const root = makeTree()
   const target = new StoreTarget(store)
-  const meddling: ImportTarget = {
+  const meddling: BlobTarget = {
     head: (name) => target.head(name),
     put: (put) => target.put(put),
     read: (name) => (name === 'a.jpg' ? oneByteOff(target.read(name)) : target.read(name)),
@@ -195,7 +193,7 @@ test('verification finds a blob that differs from its source, and one that is go
   const { summary, results } = await runToEnd(new DirectorySource(root), meddling, { verify: true })
   expect(summary).toMatchObject({ verified: 4, mismatched: 1 })
   expect(results.filter(({ outcome }) => outcome === 'failed')).toMatchObject([{ name: 'a.jpg' }])
-  const gone: ImportTarget = { ...meddling, head: (n) => target.head(n), read: () => target.read('nothing') }
+  const gone: BlobTarget = { ...meddling, head: (n) => target.head(n), read: () => target.read('nothing') }
   expect((await runToEnd(new DirectorySource(root), gone, { verify: true })).summary.mismatched).toBe(5)
 })
 
@@ -213,7 +211,7 @@ test('an error after which nothing could be stored ends the import at once', asy
   })
   const daemon = await runDaemon()
   await daemon.drain()
-  const target = new HttpTarget(new URL(daemon.url), { connectionsMax: importConcurrency })
+  const target = new HttpTarget(new URL(daemon.url), { connectionsMax: copyConcurrency })
   await expect(runToEnd(new DirectorySource(root), target)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
 })
 
@@ -223,10 +221,10 @@ test('a file that is truncated while it is read fails individually', async () =>
   writeFileSync(join(root, 'shrinks'), Buffer.alloc(2_000_000))
   writeFileSync(join(root, 'stays'), 'stays')
   const source = new DirectorySource(root)
-  const found: ImportFinding[] = []
+  const found: Finding[] = []
   for await (const finding of source.findings()) found.push(finding)
   writeFileSync(join(root, 'shrinks'), readFileSync(join(root, 'shrinks')).subarray(0, 1_999_999))
-  const frozen: ImportSource = {
+  const frozen: Source = {
     unit: source.unit,
     measure: (signal: AbortSignal) => source.measure(signal),
     async *findings() {

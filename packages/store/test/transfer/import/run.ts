@@ -1,36 +1,29 @@
 import {
-  type ImportResult,
-  type ImportSource,
-  type ImportSummary,
-  type ImportTarget,
-  noMetadata,
+  type BlobTarget,
+  copy,
+  type CopyResult,
+  type CopySummary,
   type PhotoMetadata,
-  runImport,
+  type Source,
 } from '@backpack/transfer'
 
 export interface ImportRun {
-  readonly summary: ImportSummary
+  readonly summary: CopySummary
   /** In order of origin. */
-  readonly results: readonly ImportResult[]
+  readonly results: readonly CopyResult[]
 }
 
 /** Runs an import to completion. */
 export async function runToEnd(
-  source: ImportSource,
-  target: ImportTarget,
-  options: { keep?: boolean; verify?: boolean; signal?: AbortSignal; details?: PhotoMetadata } = {},
+  source: Source,
+  target: BlobTarget,
+  options: { keep?: boolean; verify?: boolean; signal?: AbortSignal; overrides?: PhotoMetadata } = {},
 ): Promise<ImportRun> {
-  const results: ImportResult[] = []
-  const summary = await runImport({
-    source,
-    target,
-    keep: options.keep ?? false,
-    verify: options.verify ?? false,
-    details: options.details ?? noMetadata,
+  const results: CopyResult[] = []
+  const summary = await copy(source, target, {
+    ...options,
     signal: options.signal ?? new AbortController().signal,
     onResult: (result) => results.push(result),
-    onProgress() {},
-    onVerify() {},
   })
   return { summary, results: results.sort((a, b) => (a.origin < b.origin ? -1 : 1)) }
 }
