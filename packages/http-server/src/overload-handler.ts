@@ -4,7 +4,7 @@ import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { endConnection } from './end-unread.js'
 import { makeServer } from './make-server.js'
-import { errorResponseHeaders } from './error-response-headers.js'
+import { errorResponseHeaders } from './request-fault.js'
 import type { ServerLimits } from './server-limits.js'
 
 const connectionsMax = 64

@@ -1,5 +1,5 @@
 // Validates a request before it is routed. A fault is a code and a human-readable message.
-import type { IncomingMessage } from 'node:http'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 
 export const faultStatuses = {
   BAD_REQUEST: 400,
@@ -28,6 +28,19 @@ const tooLarge: Fault = {
 
 /** The same pattern as in node:http. */
 const continuePattern = /(?:^|\W)100-continue(?:$|\W)/i
+
+/** An error response must not be stored by an intermediate cache, which would serve it to other clients. */
+export const uncached = 'no-store'
+
+/** A larger body has content. */
+export const placeholderBytesMax = 16
+const placeholders: ReadonlySet<string> = new Set(['', '{}', 'null'])
+
+/** Checks the body of a request whose route does not read one. A 2xx response would tell the client that its content was used. */
+export const unexpectedBody: Fault = {
+  code: 'BODY_UNEXPECTED',
+  error: 'This operation does not accept a request body. Check the method and the path, or remove the body',
+}
 
 /** Whether the client waits for 100 Continue. Versions before 1.1 do not support Expect (RFC 9110, 10.1.1). */
 export function expectsContinue({ headers, httpVersion }: IncomingMessage): boolean {
@@ -63,4 +76,54 @@ export function faultOfError({ code = '' }: NodeJS.ErrnoException): Fault | unde
   if (!code.startsWith('HPE_')) return undefined
   const error = 'This is no HTTP request; in a target, anything but ASCII must be percent-encoded'
   return { code: 'BAD_REQUEST', error }
+}
+
+/** The headers common to all responses, adapted for an error response. */
+export function errorResponseHeaders(
+  everywhere: readonly (readonly [string, string])[],
+): readonly (readonly [string, string])[] {
+  const others = everywhere.filter(([name]) => name.toLowerCase() !== 'cache-control')
+  return [...others, ['Cache-Control', uncached]]
+}
+
+/** Whether a body has no content. HTTP libraries send such bodies with requests that have no data. */
+export function isPlaceholderBody(body: Buffer): boolean {
+  return placeholders.has(body.toString('latin1').trim())
+}
+
+export function announcesBody({ headers }: IncomingMessage): boolean {
+  return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
+}
+
+/** Calls `done` once, without a fault if the body is a placeholder. Does not call it if the client disconnects. */
+export function checkUnexpectedBody(
+  response: ServerResponse,
+  timeoutMs: number,
+  done: (fault: Fault | undefined) => void,
+): void {
+  const request = response.req
+  if (Number(request.headers['content-length'] ?? 0) > placeholderBytesMax) {
+    done(unexpectedBody)
+    return
+  }
+  let body = Buffer.alloc(0)
+  const stop = () => {
+    clearTimeout(timer)
+    request.off('data', onData).off('end', onEnd).off('close', stop)
+  }
+  const finish = (fault: Fault | undefined) => {
+    stop()
+    done(fault)
+  }
+  const onData = (chunk: Buffer) => {
+    if (body.length + chunk.length > placeholderBytesMax) finish(unexpectedBody)
+    else body = Buffer.concat([body, chunk])
+  }
+  const onEnd = () => finish(isPlaceholderBody(body) ? undefined : unexpectedBody)
+  const timer = setTimeout(finish, timeoutMs, {
+    code: 'REQUEST_TOO_SLOW',
+    error: 'The announced request body did not arrive in time',
+  } as const).unref()
+  request.on('data', onData).on('end', onEnd).on('close', stop)
+  if (expectsContinue(request)) response.writeContinue()
 }

@@ -5,12 +5,20 @@ import type { Socket } from 'node:net'
 import { ClientScheduler } from './client-scheduler.js'
 import { endUnread } from './end-unread.js'
 import { isForeignWrite } from './foreign-write.js'
-import { errorResponseHeaders, uncached } from './error-response-headers.js'
-import { type Fault, type FaultCode, faultOfError, faultOfRequest, faultStatuses } from './request-fault.js'
+import {
+  errorResponseHeaders,
+  uncached,
+  type Fault,
+  type FaultCode,
+  faultOfError,
+  faultOfRequest,
+  faultStatuses,
+  announcesBody,
+  checkUnexpectedBody,
+} from './request-fault.js'
 import { isS3Request, notS3Endpoint, s3ErrorDocument } from './s3-request.js'
 import type { ServerLimits } from './server-limits.js'
 import { RequestSequencer } from './request-sequencer.js'
-import { announcesBody, checkUnexpectedBody } from './unexpected-body.js'
 import { faultOfWrite } from './write-headers.js'
 import { SlowConnections } from './slow-connections.js'
 

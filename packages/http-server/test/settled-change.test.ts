@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { SettledChange } from '../src/tls/settled-change.js'
+import { SettledChange } from '../src/tls/file-watch.js'
 
 let settled = 0
 let change: SettledChange

@@ -4,8 +4,8 @@ import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { ServerLimits } from '../server-limits.js'
 import { shareTick } from '@backpack/system'
-import { isOverdue, type FastPathConnection } from './fast-path-connection.js'
-import { readShared } from './shared-read.js'
+import { readShared, type SharedRead } from './shared-read.js'
+import type { FastPathBody } from './fast-path-body.js'
 
 export interface FastPathConnectionsContext {
   /** Receives the connections that send an unusual request. */
@@ -15,6 +15,19 @@ export interface FastPathConnectionsContext {
   readonly onBytes: (connection: FastPathConnection, bytes: Buffer) => void
   /** The error for a body that no longer arrives here: its client disconnected, or it was handed over to node:http. */
   readonly errorOf: (why: 'gone' | 'moved') => Error
+}
+
+export interface FastPathConnection {
+  readonly socket: Socket
+  readonly reading: SharedRead
+  readonly onEnd: () => void
+  /** Since when the connection has been waiting for a request, or for its client to read a response. */
+  sinceMs: number
+  requests: number
+  /** A request is in flight. Nothing is read meanwhile, except its body. */
+  busy: boolean
+  /** Receives all incoming bytes. */
+  body: FastPathBody | undefined
 }
 
 export class FastPathConnections {
@@ -156,4 +169,18 @@ export class FastPathConnections {
 
 function destroyQuietly(this: Socket): void {
   this.destroy()
+}
+
+/** Call this often. Returns true if the client has not sent a request in time, or reads its response too slowly. */
+export function isOverdue(connection: FastPathConnection, nowMs: number, limits: ServerLimits): boolean {
+  const { socket, requests, busy } = connection
+  const waitingBytes = socket.writableLength
+  if (waitingBytes > 0) {
+    // How much the kernel has accepted is unknown until it has accepted everything.
+    const slowestMs = (waitingBytes / limits.answerBytesPerSecondMin) * 1000
+    return nowMs - connection.sinceMs > limits.answerWindowMs + slowestMs
+  }
+  if (busy || socket.timeout) connection.sinceMs = nowMs
+  if (!busy && socket.timeout) socket.setTimeout(0)
+  return nowMs - connection.sinceMs > (requests === 0 ? limits.headersMs : limits.keepAliveMs)
 }

@@ -3,12 +3,18 @@
 import { type FSWatcher, watch } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import type { DaemonLog } from '@backpack/system'
-import { SettledChange } from './settled-change.js'
 
 /** Writing a file takes several steps, and a copy over a network may pause between two of them. */
 const settleTimes = { quietMs: 500, mostMs: 5_000 }
 /** Kubernetes replaces the link `..data` when it brings new files. */
 const linkPrefix = '..'
+
+export interface SettleTimes {
+  /** How long to wait after the last step. */
+  readonly quietMs: number
+  /** How long to wait after the first step at most, in case the steps never end. */
+  readonly mostMs: number
+}
 
 export class FileWatch {
   readonly #change: SettledChange
@@ -59,5 +65,35 @@ export class FileWatch {
   #note(name: string | null): void {
     if (name !== null && !this.#names.has(name) && !name.startsWith(linkPrefix)) return
     this.#change.note()
+  }
+}
+
+/** Reports several steps as one change, once no more of them come, so that a half-written file is not read. */
+export class SettledChange {
+  readonly #onSettled: () => void
+  readonly #times: SettleTimes
+  #firstAtMs: number | undefined
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(onSettled: () => void, times: SettleTimes) {
+    this.#onSettled = onSettled
+    this.#times = times
+  }
+
+  note(): void {
+    const { quietMs, mostMs } = this.#times
+    const nowMs = performance.now()
+    this.#firstAtMs ??= nowMs
+    const waitMs = Math.max(0, Math.min(quietMs, this.#firstAtMs + mostMs - nowMs))
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => {
+      this.#firstAtMs = undefined
+      this.#onSettled()
+    }, waitMs).unref()
+  }
+
+  /** Changes that are not reported yet are forgotten. */
+  close(): void {
+    clearTimeout(this.#timer)
   }
 }

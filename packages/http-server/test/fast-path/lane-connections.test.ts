@@ -5,8 +5,7 @@ import { until } from '@backpack/test-cluster/until'
 import { createServer } from 'node:http'
 import { createServer as createPlainServer, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { FastPathConnection } from '../../src/fast-path/fast-path-connection.js'
-import { FastPathConnections } from '../../src/fast-path/fast-path-connections.js'
+import { type FastPathConnection, FastPathConnections } from '../../src/fast-path/fast-path-connections.js'
 import { serverLimits } from '../server-limits.js'
 
 interface Begun {

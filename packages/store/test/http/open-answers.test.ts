@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
-import { OpenResponses } from '../../src/http/routes/open-responses.js'
+import { OpenResponses } from '../../src/http/routes/digest-routes.js'
 import { get } from './corpus-request.js'
 
 const more = Buffer.alloc(1_000_000)

@@ -14,7 +14,6 @@ import type { Store } from '../../store.js'
 import { decodeDetails, encodeMetadata } from '../../engine/volume/blob-metadata.js'
 import { errorResponseOf } from '../response-codes.js'
 import { contentTypeFor } from '../guess-content-type.js'
-import { BatchWork } from './batch-work.js'
 
 /**
  * How long the batch waits for a photo that is delayed by a concurrent write to its name. Then its client is told to retry, which is
@@ -28,6 +27,8 @@ export interface StoredBatch {
   /** Never rejects. Until then the store needs the data. */
   readonly settled: Promise<unknown>
 }
+
+const stragglerError = new StoreError('STORE_BUSY', 'Somebody else is writing under this name')
 
 /** With `isSigned`, every photo must have a version. Throws the errors of a store that takes no writes. */
 export async function storeBatch(
@@ -58,8 +59,6 @@ export async function storeBatch(
   for (let place = 0; place < records.length; place++) responses[place] ??= errorRecord(stragglerError, place)
   return { answer: encodeBatch(responses).bytes, settled: work.all }
 }
-
-const stragglerError = new StoreError('STORE_BUSY', 'Somebody else is writing under this name')
 
 /** Applies what node:http and the route of a PUT check, and throws the same errors. */
 function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
@@ -93,4 +92,37 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
 function errorRecord(thrown: Error, place: number): BatchRecord {
   const { status, error, code, version = 0n } = errorResponseOf(thrown)
   return { status, place, version, data: Buffer.from(JSON.stringify({ error, code })) }
+}
+
+/** Counts tasks that usually finish together, so that callers need not wait long for a straggler. */
+class BatchWork {
+  /** Resolves when all have ended. */
+  readonly all: Promise<void>
+  /** Resolves when all have ended, or `graceMs` after the first one that did. */
+  readonly most: Promise<void>
+  readonly #graceMs: number
+  #left: number
+  #timer: NodeJS.Timeout | undefined
+  #resolveAll: () => void = () => undefined
+  #resolveMost: () => void = () => undefined
+
+  constructor(count: number, graceMs: number) {
+    this.#left = count
+    this.#graceMs = graceMs
+    this.all = new Promise((resolve) => (this.#resolveAll = resolve))
+    this.most = new Promise((resolve) => (this.#resolveMost = resolve))
+    if (count === 0) this.#end()
+  }
+
+  /** Call it once for each task. */
+  done(): void {
+    if (--this.#left === 0) this.#end()
+    else this.#timer ??= setTimeout(this.#resolveMost, this.#graceMs)
+  }
+
+  #end(): void {
+    clearTimeout(this.#timer)
+    this.#resolveMost()
+    this.#resolveAll()
+  }
 }

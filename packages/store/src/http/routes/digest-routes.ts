@@ -2,13 +2,13 @@
 // that has compared them all reports here which tombstones may be dropped.
 import { endUnread } from '@backpack/http-server'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import * as z from 'zod'
 import type { DigestOptions } from '../../replication/digest/store-digests.js'
 import type { Store } from '../../store.js'
-import { OpenResponses } from './open-responses.js'
-import { parsedQuery } from './parsed-query.js'
-import { sendLines } from './send-lines.js'
-import { withHeartbeat } from './with-heartbeat.js'
+import { parsedQuery } from './read-options.js'
+import { sendLines, withHeartbeat } from './send-lines.js'
+import type { ServerResponse } from 'node:http'
+import { StoreError } from '../../errors.js'
+import * as z from 'zod'
 
 const linesBytes = 16 * 1024
 /** Each of them may hold some megabytes. */
@@ -98,5 +98,34 @@ async function* linesOfPages(
 ): AsyncGenerator<Buffer, void, undefined> {
   for await (const page of pages) {
     yield Buffer.from(page.map((entry) => `${JSON.stringify(entry)}\n`).join(''))
+  }
+}
+
+/**
+ * Limits the responses that hold memory until they are read. A slow reader cannot block others: it is evicted to make room for
+ * them.
+ */
+export class OpenResponses {
+  readonly #responsesMax: number
+  /** In the order in which they began. */
+  readonly #open = new Set<ServerResponse>()
+
+  constructor(responsesMax: number) {
+    this.#responsesMax = responsesMax
+  }
+
+  /**
+   * Counts a response until it is closed. Beyond the maximum, the oldest that waits for its client is aborted. Throws STORE_BUSY if
+   * none does.
+   */
+  add(response: ServerResponse): void {
+    if (this.#open.size >= this.#responsesMax) {
+      const slow = [...this.#open].find(({ writableLength }) => writableLength > 0)
+      if (slow === undefined) throw new StoreError('STORE_BUSY', 'Too many digests are being read')
+      this.#open.delete(slow)
+      slow.destroy()
+    }
+    this.#open.add(response)
+    response.once('close', () => this.#open.delete(response))
   }
 }

@@ -6,7 +6,7 @@ import type { FastifyInstance } from 'fastify'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import type { Store } from '../../store.js'
-import { parsedQuery } from './parsed-query.js'
+import { parsedQuery } from './read-options.js'
 
 /** Shorter than a client's response timeout. */
 const waitMsMax = 4_000

@@ -21,7 +21,7 @@ import { writeError } from '../../engine/disk/disk-errors.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { sendCode } from '../response-codes.js'
-import { parsedQuery } from './parsed-query.js'
+import { parsedQuery } from './read-options.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { requireMac } from '../auth/body-mac.js'
 

@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import { listShape, pageLimit } from '../../names/list-options.js'
 import type { Store } from '../../store.js'
-import { parsedQuery } from './parsed-query.js'
+import { parsedQuery } from './read-options.js'
 
 const namesQuery = z.strictObject({
   ...listShape,

@@ -3,10 +3,10 @@ import { type BodyReader, expectsContinue } from '@backpack/http-server'
 import { problemsOf } from '@backpack/system'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { crc32 } from 'node:zlib'
-import type * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import type { Permit } from '../auth/request-access.js'
 import { requireMac } from '../auth/body-mac.js'
+import type * as z from 'zod'
 
 const optionsBytesMax = 4096
 
@@ -55,4 +55,15 @@ async function bodyOf({ request, reply, bodies }: OptionsSource): Promise<Buffer
 
 function invalid(problems: readonly string[]): StoreError {
   return new StoreError('INVALID_OPTIONS', `Nothing is done: ${problems.join('; ')}`, { problems })
+}
+
+/** Throws INVALID_OPTIONS with every problem. */
+export function parsedQuery<Schema extends z.ZodType>(
+  schema: Schema,
+  { query }: FastifyRequest,
+): z.output<Schema> {
+  const result = schema.safeParse(query)
+  if (result.success) return result.data
+  const problems = problemsOf(result.error, 'query')
+  throw new StoreError('INVALID_OPTIONS', `This is not answered: ${problems.join('; ')}`)
 }
