@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { BodyReader } from '../src/body-reader.js'
+import { BodyReader } from '../src/bodies/body-reader.js'
 import { serverLimits } from './server-limits.js'
 
 const windowMs = 100_000

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { clientOfAddress } from '../src/client-of-address.js'
+import { clientOfAddress } from '../src/fairness/client-of-address.js'
 
 test.each([
   [undefined, ''],

@@ -2,8 +2,8 @@ import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { endUnread } from '../src/end-unread.js'
-import { makeServer } from '../src/make-server.js'
+import { endUnread } from '../src/bodies/end-unread.js'
+import { makeServer } from '../src/connections/make-server.js'
 import { serverLimits } from './server-limits.js'
 
 const mebibyte = 1024 * 1024

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { FairShares } from '../src/fair-shares.js'
+import { FairShares } from '../src/fairness/fair-shares.js'
 
 /** How many times a client acquires a share before it is rejected. */
 function takeAll(shares: FairShares, client: string): number {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MetricsRegistry } from '../src/metrics-registry.js'
+import { MetricsRegistry } from '../src/metrics/metrics-registry.js'
 
 test('daemons of one process share the collectors of the process, and keep their own metrics apart', async () => {
   const [first, second] = [new MetricsRegistry('first_'), new MetricsRegistry('second_')]

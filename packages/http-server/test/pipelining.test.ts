@@ -5,8 +5,8 @@ import { until } from '@backpack/test-cluster/until'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { expect, test } from 'vitest'
-import { makeServer } from '../src/make-server.js'
-import { RequestRules } from '../src/request-rules.js'
+import { makeServer } from '../src/connections/make-server.js'
+import { RequestRules } from '../src/requests/request-rules.js'
 import { serverLimits } from './server-limits.js'
 
 const pipelinedMax = 4

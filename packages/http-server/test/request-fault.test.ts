@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { IncomingMessage } from 'node:http'
 import { connect, Socket } from 'node:net'
 import { expect, test } from 'vitest'
-import { makeServer } from '../src/make-server.js'
+import { makeServer } from '../src/connections/make-server.js'
 import { serverLimits } from './server-limits.js'
-import { expectsContinue, type Fault, faultOfError, faultOfRequest } from '../src/request-fault.js'
+import { expectsContinue, type Fault, faultOfError, faultOfRequest } from '../src/requests/request-fault.js'
 
 const headersCountMax = 10
 const limits = {

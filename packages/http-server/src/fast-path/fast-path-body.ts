@@ -1,6 +1,6 @@
 // The body of a PUT that arrives in several chunks on a fast path connection. The chunks are read directly into position after the
 // request head, so they need not be concatenated.
-import type { BodyReader, BodyWatch } from '../body-reader.js'
+import type { BodyReader, BodyWatch } from '../bodies/body-reader.js'
 
 export interface FastPathBodyContext {
   readonly readInto: (place: Buffer | undefined) => void

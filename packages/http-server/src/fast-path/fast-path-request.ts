@@ -1,7 +1,7 @@
 // Decides whether the bytes from a socket are a GET, HEAD or PUT of a blob that a fast path may serve. Its headers must not change
 // the response.
 import { isUtf8 } from 'node:buffer'
-import { isPresignedTarget } from '../s3-request.js'
+import { isPresignedTarget } from '../requests/s3-request.js'
 import { FastPathHead, type HeaderLine, readHeaderLines } from './fast-path-head.js'
 
 const space = 0x20

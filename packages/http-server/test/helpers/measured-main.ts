@@ -1,6 +1,6 @@
 // A process with the metrics of a daemon, idle or busy. It prints how often it was woken, or its metrics.
 import { setTimeout as delay } from 'node:timers/promises'
-import { MetricsRegistry } from '../../src/metrics-registry.js'
+import { MetricsRegistry } from '../../src/metrics/metrics-registry.js'
 
 const metrics = new MetricsRegistry('test_')
 

@@ -1,6 +1,6 @@
 // Makes a node:http server with limits. It leaves every response to its handler, and never listens.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { ServerLimits } from './server-limits.js'
+import type { ServerLimits } from '../server-limits.js'
 
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void
 

@@ -2,10 +2,10 @@
 // it is busy. All other requests are rejected.
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { endConnection } from './end-unread.js'
+import { endConnection } from '../bodies/end-unread.js'
 import { makeServer } from './make-server.js'
-import { errorResponseHeaders } from './request-fault.js'
-import type { ServerLimits } from './server-limits.js'
+import { errorResponseHeaders } from '../requests/request-fault.js'
+import type { ServerLimits } from '../server-limits.js'
 
 const connectionsMax = 64
 /** From the accept to the end of its response. */

@@ -2,7 +2,7 @@
 // slot forever.
 import type { IncomingMessage } from 'node:http'
 import { DigestCheck } from './body-digests.js'
-import type { ServerLimits } from './server-limits.js'
+import type { ServerLimits } from '../server-limits.js'
 import { shareTick } from '@backpack/system'
 
 const digestMismatch = 'The body does not fit the digest in its headers: send it again'

@@ -2,9 +2,9 @@
 // slots. node:http does the rest. A layer such as TLS may sit between the two.
 import type { Server as HttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
-import { noteAccepted } from './accepted-first.js'
+import { noteAccepted } from '../fairness/accepted-first.js'
 import { OpenConnections } from './open-connections.js'
-import type { ServerLog } from './server-limits.js'
+import type { ServerLog } from '../server-limits.js'
 import { alignTick, shareTick } from '@backpack/system'
 import { OverloadHandler, type OverloadContext, type OverloadRules } from './overload-handler.js'
 

@@ -1,7 +1,7 @@
 // The open connections of a listener, by client. When all slots are taken, it chooses an idle connection to evict.
 import type { Socket } from 'node:net'
-import { clientOfAddress } from './client-of-address.js'
-import { FairShares, type ShareLimits } from './fair-shares.js'
+import { clientOfAddress } from '../fairness/client-of-address.js'
+import { FairShares, type ShareLimits } from '../fairness/fair-shares.js'
 
 /** A connection is evicted only after it was silent for this many sweeps. Others may be about to send their next request. */
 const silentSweepsMin = 2

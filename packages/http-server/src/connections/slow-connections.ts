@@ -2,7 +2,7 @@
 // so one byte a minute would hold a slot forever. One timer checks all connections, so there is no cost per request.
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import type { ServerLimits } from './server-limits.js'
+import type { ServerLimits } from '../server-limits.js'
 import { shareTick } from '@backpack/system'
 
 /** What a connection waits for from its client. */

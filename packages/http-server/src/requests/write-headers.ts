@@ -1,7 +1,7 @@
 // Finds write headers that request unsupported behaviour. Ignoring them would report success and store something other than the client
 // meant. Each daemon decides for itself which conditions, such as If-Match, it can check.
 import type { IncomingHttpHeaders } from 'node:http'
-import { digestHeaders, digestsIn } from './body-digests.js'
+import { digestHeaders, digestsIn } from '../bodies/body-digests.js'
 import type { Fault } from './request-fault.js'
 
 /** Gets the value without surrounding spaces. */

@@ -2,8 +2,8 @@
 // So it is fed one request at a time, and none while enough of them are waiting.
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { clientOfAddress } from './client-of-address.js'
-import type { ClientScheduler } from './client-scheduler.js'
+import { clientOfAddress } from '../fairness/client-of-address.js'
+import type { ClientScheduler } from '../fairness/client-scheduler.js'
 
 const headEnd = Buffer.from('\r\n\r\n')
 const lengthPattern = /\r\ncontent-length:[ \t]*(\d{1,15})[ \t]*\r\n/i

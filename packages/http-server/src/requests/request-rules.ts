@@ -2,8 +2,8 @@
 // connection, no cross-site writes, no ignored bodies, and a response to input that is not a request at all.
 import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
-import { ClientScheduler } from './client-scheduler.js'
-import { endUnread } from './end-unread.js'
+import { ClientScheduler } from '../fairness/client-scheduler.js'
+import { endUnread } from '../bodies/end-unread.js'
 import { isForeignWrite } from './foreign-write.js'
 import {
   errorResponseHeaders,
@@ -17,10 +17,10 @@ import {
   checkUnexpectedBody,
 } from './request-fault.js'
 import { isS3Request, notS3Endpoint, s3ErrorDocument } from './s3-request.js'
-import type { ServerLimits } from './server-limits.js'
+import type { ServerLimits } from '../server-limits.js'
 import { RequestSequencer } from './request-sequencer.js'
 import { faultOfWrite } from './write-headers.js'
-import { SlowConnections } from './slow-connections.js'
+import { SlowConnections } from '../connections/slow-connections.js'
 
 const errorStatuses = { ...faultStatuses, METHOD_NOT_ALLOWED: 405 } as const
 
