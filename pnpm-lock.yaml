@@ -290,6 +290,9 @@ importers:
       hot-shots:
         specifier: ^17.1.0
         version: 17.1.1
+      lru-cache:
+        specifier: ^11.5.3
+        version: 11.5.3
       unpic:
         specifier: ^4.2.2
         version: 4.2.2

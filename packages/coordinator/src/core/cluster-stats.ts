@@ -26,7 +26,10 @@ export function sizesOf({ shards }: ClusterSnapshot): ClusterSizes {
 }
 
 /** The response to `GET /stats`, with the names and units of 2013. */
-export async function statsOf2013({ watch, uploads, queue }: CoreContext, startedAtMs: number) {
+export async function statsOf2013(
+  { watch, uploads, queue }: Pick<CoreContext, 'watch' | 'uploads' | 'queue'>,
+  startedAtMs: number,
+) {
   const { totalBytes, usedBytes, availableBytes, shards, writableShards } = sizesOf(watch.snapshot)
   const figures = (await queue.figures()) ?? queue.lastFigures
   return {

@@ -1,4 +1,4 @@
-// The dependencies that a coordinator's operations use. make-context.ts assembles them.
+// The components of the core. open-core.ts creates them, and each module picks those that it uses, as in ReadContext.
 import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'

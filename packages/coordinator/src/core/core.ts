@@ -1,24 +1,55 @@
-// The interface of the core: all that an adapter or the library class can do with a cluster. open-core.ts implements it.
-// Nothing here checks who may do it.
+// The interface of the core: all that an adapter or the library class can do with a cluster. Nothing here checks who may do it.
+// Below the types, each member leads to the code that does the work.
 import type { ClusterSnapshot, ClusterTree, NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import type { NodeBlob, ReadEnd, StoredVariant } from '@backpack/store-client'
 import type { DaemonLog } from '@backpack/system'
-import type { Bucket, PhotoOptions, UploadAddress } from './bucket/bucket.js'
-import type { BucketRemoval } from './bucket/remove-bucket.js'
+import type {
+  Bucket,
+  PhotoOptions,
+  UploadAddress,
+  BodyOptions,
+  PageOptions,
+  PartUploads,
+  PhotoRange,
+  WriteConditions,
+} from './bucket/bucket.js'
+import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
 import type { BucketBody } from './bucket/write-needle.js'
-import type { UploadWatcher } from './core-context.js'
-import type { DeleteReceipt } from './delete/handle-delete.js'
+import type { UploadWatcher, CoreContext } from './core-context.js'
+import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
 import type { CoordinatorLimits } from './limits.js'
-import type { OpenBlob } from './read/handle-read.js'
-import type { Holder, ReplicaState } from './read/locate-blob.js'
-import type { ForwardAttempt, ShardBlob } from './read/read-from-nodes.js'
-import type { Original, OriginalAddress } from './variants.js'
+import {
+  handleGet,
+  handleHead,
+  readReplicas,
+  type OpenBlob,
+  type ForwardAttempt,
+  type ShardBlob,
+} from './read/read-from-nodes.js'
+import { inspectReplicas, locateBlob, type Holder, type ReplicaState } from './read/locate-blob.js'
+import { findOriginal, readVariant, storeVariant, type Original, type OriginalAddress } from './variants.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
 import type { ServedCounts } from './served-counts.js'
-import type { ClusterStatus } from './status/cluster-status.js'
-import type { UndeleteReceipt } from './undelete/handle-undelete.js'
+import { queryNode } from './nodes/query-node.js'
+import { shardToRead } from './read/shard-to-read.js'
+import { ClusterStatus } from './status/cluster-status.js'
+import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './undelete/handle-undelete.js'
 import type { ShardLook } from './undelete/look-at-nodes.js'
-import type { PutReceipt, PutRequest } from './upload/handle-put.js'
+import { handlePut, type PutReceipt, type PutRequest } from './upload/handle-put.js'
+import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket/bucket-scope.js'
+import { listPhotos } from './bucket/list-names.js'
+import { putInParts } from './bucket/put-in-parts.js'
+import { getPhoto, headPhoto } from './bucket/read-photo.js'
+import { deletedVersionsOf, undeletePhoto } from './bucket/undelete-photo.js'
+import { completeUpload, listParts, putPart } from './bucket/upload-parts.js'
+import {
+  beginUpload,
+  closeUpload,
+  listUploads,
+  readUploadOptions,
+  uploadUnknown,
+} from './bucket/upload-records.js'
+import { deletePhoto, metadataOfPhoto, putPhoto } from './bucket/write-photo.js'
 
 export interface Core {
   /** Stores a blob outside of buckets, in the requested shard or in one that the core chooses. See handlePut(). */
@@ -105,3 +136,143 @@ export type BodyReceiver = Pick<
   UploadReceiver,
   'bodies' | 'checkSize' | 'receiveFrom' | 'receiveParts' | 'receiveRequest' | 'tryHold'
 >
+
+export function coreOf(context: CoreContext): Core {
+  const { tree, watch, nodes, health, receiver, served, limits, log } = context
+  return {
+    put: (request) => handlePut(context, request),
+    shard: (id) => new ShardBlobs(context, id),
+    bucket: (name) => new BucketPhotos(context, name),
+    replicas: {
+      forward: (blob, attempt) => readReplicas(context, blob, attempt),
+      locate: (blob) => locateBlob(context, blob),
+      inspect: (blob) => inspectReplicas(context, blob),
+      stats: (node) =>
+        queryNode(health, node, () =>
+          nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs)),
+        ),
+    },
+    variants: {
+      findOriginal: (address) => findOriginal(context, address),
+      read: (original, key, accept) => readVariant(context, { original, key }, accept),
+      store: (original, key, variant) => storeVariant(context, { original, key }, variant),
+      watchUploads: (watcher) => {
+        context.images.watcher = watcher
+      },
+    },
+    receiver,
+    status: new ClusterStatus(context),
+    served,
+    snapshot: () => watch.snapshot,
+    tree,
+    limits,
+    log,
+  }
+}
+
+/** This and BucketPhotos are classes because most requests create one. */
+class ShardBlobs implements CoreShard {
+  readonly #context: CoreContext
+  readonly #id: string
+
+  constructor(context: CoreContext, id: string) {
+    this.#context = context
+    this.#id = id
+  }
+
+  model() {
+    return shardToRead(this.#context, this.#id)
+  }
+
+  open(name: string) {
+    return handleGet(this.#context, { shardId: this.#id, name })
+  }
+
+  head(name: string) {
+    return handleHead(this.#context, { shardId: this.#id, name })
+  }
+
+  delete(name: string) {
+    return handleDelete(this.#context, { shardId: this.#id, name })
+  }
+
+  undelete(name: string, options?: { readonly version?: string | undefined }) {
+    return handleUndelete(this.#context, { shardId: this.#id, name, version: options?.version })
+  }
+
+  deletedVersions(name: string) {
+    return handleDeletedVersions(this.#context, { shardId: this.#id, name })
+  }
+}
+
+class BucketPhotos implements CoreBucket {
+  readonly name: string
+  readonly #scope: BucketWriteScope
+
+  constructor(context: CoreContext, name: string) {
+    this.name = name
+    this.#scope = { context, bucketName: name }
+  }
+
+  get uploads(): PartUploads<BucketBody> {
+    const scope = this.#scope
+    return {
+      begin: (name, options = {}) => beginUpload(scope, name, options),
+      putPart: (part, body, options) => putPart(scope, part, { ...options, body }),
+      parts: (upload, options) => listParts(scope, upload, options),
+      complete: (upload, wanted, options) => completeUpload(scope, upload, { ...options, wanted }),
+      abort: (upload) => closeUpload(scope, upload),
+      list: (options = {}) => listUploads(scope, options),
+    }
+  }
+
+  model() {
+    return bucketOf(this.#scope)
+  }
+
+  storedName(name: string) {
+    return storedNameOf(this.#scope, name)
+  }
+
+  async put(name: string, body: BucketBody, options: PhotoOptions & BodyOptions & WriteConditions = {}) {
+    const { contentType, sizeBytes, client } = options
+    if (typeof body !== 'function' && (sizeBytes ?? 0) > this.#scope.context.limits.blobBytesMax)
+      return putInParts(this.#scope, { name, body }, options)
+    const details = metadataOfPhoto(options)
+    return putPhoto(this.#scope, { name, body, contentType, details, sizeBytes, client }, options)
+  }
+
+  open(name: string, options?: { readonly range?: PhotoRange | undefined }) {
+    return getPhoto(this.#scope, name, options?.range)
+  }
+
+  head(name: string) {
+    return headPhoto(this.#scope, name)
+  }
+
+  delete(name: string, options: WriteConditions = {}) {
+    return deletePhoto(this.#scope, name, options)
+  }
+
+  undelete(name: string, options?: { readonly version?: string | undefined }) {
+    return undeletePhoto(this.#scope, name, options?.version)
+  }
+
+  deletedVersions(name: string) {
+    return deletedVersionsOf(this.#scope, name)
+  }
+
+  list(options: PageOptions = {}) {
+    return listPhotos(this.#scope, options)
+  }
+
+  async uploadOptions(upload: UploadAddress) {
+    const options = await readUploadOptions(this.#scope, upload)
+    if (options === undefined) throw uploadUnknown()
+    return options
+  }
+
+  remove() {
+    return removeIfEmpty(this.#scope)
+  }
+}

@@ -1,17 +1,18 @@
-// Finds the original of an image variant, and reads and stores its variants on the nodes of its shard.
+// Finds the original of an image variant, and reads and stores its variants on the nodes of its shard. A variant can be
+// regenerated, so no node is required to have it or to store it.
 import type { Shard } from '@backpack/cluster-model'
-import { bucketOfName, ClusterError, codeOf } from '@backpack/protocol'
+import { bucketOfName, ClusterError } from '@backpack/protocol'
 import { type StoredVariant, StoredVariants } from '@backpack/store-client'
 import { orderNodes } from './nodes/node-order.js'
-import { queryNode } from './nodes/query-node.js'
+import { tryNode } from './nodes/query-node.js'
 import type { Readable } from 'node:stream'
 import type { OpenPhoto, Photo } from './bucket/bucket.js'
 import { findIn, liveIn } from './bucket/find-name.js'
 import { readParts } from './bucket/part-list.js'
 import { photoOf, pointerIn } from './bucket/photo-of.js'
-import { readNeedle } from './bucket/read-needle.js'
+import { type ReadContext, readNeedle } from './read/read-from-nodes.js'
 import { findLive } from './bucket/read-photo.js'
-import type { CoreContext } from './core-context.js'
+import type { BucketReadContext } from './bucket/bucket-scope.js'
 
 export interface OriginalAddress {
   /** The name used on the stores. */
@@ -35,7 +36,7 @@ interface VariantAddress {
 
 /** Queries all nodes of the shard, so that one that missed a delete cannot make the photo reappear. See Variants.findOriginal(). */
 export async function findOriginal(
-  context: CoreContext,
+  context: BucketReadContext,
   { name, shardId = '' }: OriginalAddress,
 ): Promise<Original> {
   const bucketName = bucketOfName(name)
@@ -64,14 +65,15 @@ export async function findOriginal(
 
 /** See Variants.read(). */
 export async function readVariant<Accepted>(
-  { reads, health, isUp }: CoreContext,
+  context: ReadContext,
   { original: { shard, photo }, key }: VariantAddress,
   accept: (stored: StoredVariant) => Accepted | undefined,
 ): Promise<Accepted | undefined> {
+  const { reads, isUp } = context
   const variants = new StoredVariants(reads)
   const address = { name: photo.name, version: photo.version, key }
   for (const node of orderNodes(shard.nodes, photo.name, isUp).filter(isUp)) {
-    const stored = await queryNode(health, node, () => variants.get(node, address)).catch(ignoreNodeError)
+    const stored = await tryNode(context, node, () => variants.get(node, address))
     const accepted = stored && accept(stored)
     if (accepted !== undefined) return accepted
   }
@@ -80,20 +82,15 @@ export async function readVariant<Accepted>(
 
 /** See Variants.store(). */
 export async function storeVariant(
-  { reads, health, isUp }: CoreContext,
+  context: ReadContext,
   { original: { shard, photo }, key }: VariantAddress,
   variant: StoredVariant,
 ): Promise<boolean> {
+  const { reads, isUp } = context
   const variants = new StoredVariants(reads)
   const address = { name: photo.name, version: photo.version, key }
   const writes = shard.nodes
     .filter(isUp)
-    .map((node) => queryNode(health, node, () => variants.put(node, address, variant)).catch(ignoreNodeError))
+    .map((node) => tryNode(context, node, () => variants.put(node, address, variant)))
   return (await Promise.all(writes)).includes(true)
-}
-
-/** A variant can be regenerated, so no node is required to have it or to store it. */
-function ignoreNodeError(error: unknown): undefined {
-  if (codeOf(error) === undefined) throw error
-  return undefined
 }

@@ -1,7 +1,7 @@
 import { HttpNodeClient } from '@backpack/store-client'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { PartListCache } from '../../src/core/nodes/bucket-caches.js'
+import { makePartListCache } from '../../src/core/nodes/bucket-caches.js'
 import { textOf, uploadOf } from '../bucket/bucket-cluster.js'
 import { crc32Of } from './signing.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
@@ -112,7 +112,7 @@ test('the list of parts is read for the first range only', async () => {
 })
 
 test('the cache of part lists drops the least recently used', () => {
-  const cache = new PartListCache()
+  const cache = makePartListCache()
   const list = Array.from({ length: 10_000 }, (_, offset) => ({ id: '', shardId: '1', offset, sizeBytes: 1 }))
   const names = [...'abcdefghijk']
   for (const name of names) {

@@ -1,3 +1,5 @@
+// What can be wrong with a cluster, how bad it is, and what to do about it. The codes are API: they are in JSON and in metrics.
+
 /** One thing that is wrong with the cluster. */
 export interface Alarm {
   readonly code: AlarmCode
@@ -32,8 +34,6 @@ export function sortAlarms(alarms: readonly Alarm[]): Alarm[] {
     (one, other) => severities.indexOf(one.severity) - severities.indexOf(other.severity),
   )
 }
-
-// What can be wrong with a cluster, how bad it is, and what to do about it. The codes are API: they are in JSON and in metrics.
 
 /**
  * 'critical': photos cannot be read, uploaded or copied, or soon will not be. 'warning': something must be fixed, and the cluster

@@ -49,8 +49,7 @@ export function countByTarget(parked: readonly ParkedTask[]): ReadonlyMap<string
   return counts
 }
 
-// What replicators write to the tree about nodes and repairs.
-
+/** What replicators write to the tree about nodes and repairs. */
 export class ReplicatorNotes {
   readonly #epochRecords: WatchedFolder<EpochRecord>
   readonly #repairs: WatchedFolder<RepairState>

@@ -68,11 +68,10 @@ function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): Alarm[] {
   })
 }
 
-// What is wrong with the queue of missing copies. Pure.
-
 /** Replicators need seconds. After a queue server is lost, its tasks are due after one more minute. */
 const lateMs = 120_000
 
+/** What is wrong with the queue of missing copies. */
 function alarmsOfQueue(facts: ClusterFacts): Alarm[] {
   const { queue } = facts
   if (queue === undefined || queue.serversUp === 0)
@@ -112,12 +111,11 @@ function alarmsOfTasks(queue: QueueFigures, { atMs, node }: ClusterFacts): Alarm
   return alarms
 }
 
-// What is wrong with the model, and with the daemons that it names. Pure.
-
 /** With less than this fraction of their capacity, the shards are nearly full. */
 const freeRatioMin = 0.05
 const kinds = ['store', 'replicator', 'coordinator'] as const
 
+/** What is wrong with the model, and with the daemons that it names. */
 function alarmsOfModel(facts: ClusterFacts): Alarm[] {
   const { isTreeAway, model } = facts
   return [
@@ -183,11 +181,10 @@ function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): 
     : [raise('VERSIONS_MIXED', `Daemons of several versions are running (${mixed.join('; ')})`)]
 }
 
-// The remedies for a one-process server, which has neither Redis nor ZooKeeper, and no daemons to start one by one. Pure.
-
 const start = 'Run `backpack start` with the data directory.'
 const replace = 'run `backpack-cluster server replace <id> <empty directory>`'
 
+/** The remedies for a one-process server, which has neither Redis nor ZooKeeper, and no daemons to start one by one. */
 const remedies: Partial<Record<AlarmCode, string>> = {
   SHARD_AWAY: `${start} If it is running, check that its disks are mounted and its replicas are reachable.`,
   NODE_DOWN: `${start} If it is running, check that the disk is mounted: its log has the cause. If the disk is lost, ${replace}.`,

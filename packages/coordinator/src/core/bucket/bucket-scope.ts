@@ -2,10 +2,25 @@
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
 import type { CoreContext } from '../core-context.js'
+import type { ReadContext } from '../read/read-from-nodes.js'
+import type { UploadContext } from '../upload/handle-put.js'
+
+export type BucketReadContext = ReadContext & Pick<CoreContext, 'alarms' | 'places' | 'partLists' | 'limits'>
+
+export type BucketWriteContext = BucketReadContext &
+  UploadContext &
+  Pick<CoreContext, 'tree' | 'releaseParts'>
+
+export type LookupContext = Pick<CoreContext, 'alarms' | 'health' | 'isUp' | 'limits'>
 
 export interface BucketScope {
-  readonly context: CoreContext
+  readonly context: BucketReadContext
   readonly bucketName: string
+}
+
+/** For calls that change the bucket. */
+export interface BucketWriteScope extends BucketScope {
+  readonly context: BucketWriteContext
 }
 
 /** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
@@ -44,7 +59,7 @@ export interface ShardResponses<Result> {
 
 /** Queries the nodes of these shards concurrently. Those that are down would delay every request, so they are left out. */
 export async function queryShards<Result>(
-  context: CoreContext,
+  context: LookupContext,
   shards: readonly Shard[],
   request: (node: ServerNode) => Promise<Result>,
 ): Promise<ShardResponses<Result>> {
@@ -72,7 +87,7 @@ export async function queryShards<Result>(
 }
 
 async function findUnreachable(
-  { alarms, health, limits }: CoreContext,
+  { alarms, health, limits }: LookupContext,
   shards: readonly Shard[],
   answers: readonly NodeSaid<unknown>[],
 ): Promise<Shard[]> {

@@ -2,10 +2,10 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import { queryNode } from '../nodes/query-node.js'
-import type { CoreContext } from '../core-context.js'
 import {
   queryShards,
   bucketOf,
+  type BucketReadContext,
   type BucketScope,
   requireEveryShard,
   type ShardResponses,
@@ -32,13 +32,17 @@ type Purpose = 'read' | 'write'
 
 const roundsMax = 4
 
-export function lookUp({ health, nodes }: CoreContext, node: ServerNode, name: string): Promise<HeadResult> {
+export function lookUp(
+  { health, nodes }: BucketReadContext,
+  node: ServerNode,
+  name: string,
+): Promise<HeadResult> {
   return queryNode(health, node, () => nodes.lookUp(node, name))
 }
 
 /** Queries these shards once. */
 export async function findIn(
-  context: CoreContext,
+  context: BucketReadContext,
   shards: readonly Shard[],
   name: string,
   purpose: Purpose = 'read',
@@ -57,7 +61,7 @@ export async function findIn(
 }
 
 function queueReadRepair(
-  { readRepair }: CoreContext,
+  { readRepair }: BucketReadContext,
   { name, newest, answers }: { name: string; newest: LiveNeedle; answers: Finding['answers'] },
 ): void {
   const own = answers.filter(({ shard }) => shard === newest.shard)

@@ -3,9 +3,11 @@
 import type { PeriodicJob } from '@backpack/system'
 import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
 import type { CoreContext, PartsOwner } from '../core-context.js'
-import type { BucketScope } from './bucket-scope.js'
+import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
 import { walkNames } from './list-names.js'
 import { removeUnusedParts } from './remove-parts.js'
+
+type MaintenanceContext = BucketWriteContext & Pick<CoreContext, 'jobs'>
 
 const waitingMax = 100_000
 const triesMax = 12
@@ -26,7 +28,7 @@ interface Cursors {
 }
 
 export class PartsMaintenance {
-  readonly #context: CoreContext
+  readonly #context: MaintenanceContext
   readonly #leads: () => boolean
   readonly #waiting: Waiting[] = []
   /** By bucket. */
@@ -34,7 +36,7 @@ export class PartsMaintenance {
   readonly #job: PeriodicJob
   #sweptAtMs = performance.now()
 
-  constructor(context: CoreContext, leads: () => boolean) {
+  constructor(context: MaintenanceContext, leads: () => boolean) {
     this.#context = context
     this.#leads = leads
     this.#job = context.jobs.start({
@@ -73,7 +75,7 @@ export class PartsMaintenance {
       if (!this.#job.signal.aborted) await this.#sweep({ context, bucketName }).catch(this.#onFailure)
   }
 
-  async #sweep(scope: BucketScope): Promise<void> {
+  async #sweep(scope: BucketWriteScope): Promise<void> {
     const { partUploadMs, partsGraceMs } = this.#context.limits
     const prefix = namespaceOf(scope.bucketName, 'part')
     const endedBeforeMs = Date.now() - partUploadMs - partsGraceMs

@@ -1,6 +1,6 @@
 // Stores a body that is too large for one needle as a multipart upload.
 import { ClusterError } from '@backpack/protocol'
-import type { BucketScope } from './bucket-scope.js'
+import type { BucketWriteScope } from './bucket-scope.js'
 import type {
   BodyOptions,
   ListedPhoto,
@@ -13,7 +13,7 @@ import { completeUpload, partsMax, putPart } from './upload-parts.js'
 import { beginUpload, closeUpload } from './upload-records.js'
 
 export async function putInParts(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   { name, body }: { readonly name: string; readonly body: PhotoBody },
   { sizeBytes = 0, client, ifMatch, ifNoneMatch, ...options }: PhotoOptions & BodyOptions & WriteConditions,
 ): Promise<ListedPhoto> {

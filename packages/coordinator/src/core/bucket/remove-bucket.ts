@@ -1,7 +1,7 @@
 // Removes an empty bucket, so that the next owner of its name gets nothing of it.
 import { removeBucket } from '@backpack/cluster-model'
 import { codeOf, namespaceOf } from '@backpack/protocol'
-import type { BucketScope } from './bucket-scope.js'
+import type { BucketWriteScope } from './bucket-scope.js'
 import { listNames } from './list-names.js'
 import { closeUpload, listUploads } from './upload-records.js'
 import { deleteNeedle } from './write-needle.js'
@@ -14,7 +14,7 @@ const leftPartsMax = 10_000
 const deletesAtOnce = 32
 
 /** Throws NODES_AWAY unless all nodes of the bucket respond, and the errors of removeBucket(). */
-export async function removeIfEmpty(scope: BucketScope): Promise<BucketRemoval> {
+export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemoval> {
   const { context, bucketName } = scope
   // Photos that exist only on an unreachable node would pass to the next owner of the name.
   const list = (kind: 'photo' | 'part', count: number) =>

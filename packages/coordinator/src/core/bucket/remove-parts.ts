@@ -1,7 +1,7 @@
 // Removes the parts of an upload that no photo uses. A mistake would lose a photo, so none go while a node is unreachable or incomplete.
 import type { TreeLock } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
-import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
+import { bucketOf, type BucketWriteScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
 import { lockName } from './write-photo.js'
 import { type Finding, findName, isLive } from './find-name.js'
 import { listNames, walkNames } from './list-names.js'
@@ -20,7 +20,7 @@ interface Upload {
 }
 
 /** Returns false if it is too early. Throws NODES_AWAY and what locks, listings and deletes throw. */
-export async function removeUnusedParts(scope: BucketScope, upload: Upload): Promise<boolean> {
+export async function removeUnusedParts(scope: BucketWriteScope, upload: Upload): Promise<boolean> {
   const prefix = folderOfUpload(scope.bucketName, upload.uploadId)
   let used = await surelyUsedIds(scope, upload)
   if (used === undefined) return false
@@ -47,13 +47,13 @@ export async function removeUnusedParts(scope: BucketScope, upload: Upload): Pro
 }
 
 /** Serializes the removal of parts with the undelete of their photo. Throws like lockName(). */
-export function lockParts(scope: BucketScope, uploadId: string): Promise<TreeLock> {
+export function lockParts(scope: BucketWriteScope, uploadId: string): Promise<TreeLock> {
   return lockName(scope, folderOfUpload(scope.bucketName, uploadId))
 }
 
 /** Undefined if it is too early to tell. */
 async function surelyUsedIds(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   { uploadId, name: given }: Upload,
 ): Promise<Set<string> | undefined> {
   const name = given ?? (await nameInList(scope, uploadId))
@@ -70,12 +70,12 @@ async function surelyUsedIds(
  * For parts of whose photo there is no trace. If they are old, earlier sweeps must have found one: it may be in a shard that is being
  * restored from a backup.
  */
-function noneIfYoung({ context: { limits } }: BucketScope, uploadId: string): Set<string> | undefined {
+function noneIfYoung({ context: { limits } }: BucketWriteScope, uploadId: string): Set<string> | undefined {
   return Date.now() - msOfVersion(uploadId) < youngAge * limits.partUploadMs ? new Set() : undefined
 }
 
 /** Undefined if the upload was never completed. */
-async function nameInList(scope: BucketScope, uploadId: string): Promise<string | undefined> {
+async function nameInList(scope: BucketWriteScope, uploadId: string): Promise<string | undefined> {
   const prefix = folderOfUpload(scope.bucketName, uploadId) + listPrefix
   const [list] = await listNames(scope, { prefix, needs: 'every node' }, 1)
   return list && (await readPartList(scope, { uploadId, listId: list.name.slice(prefix.length) })).name
@@ -83,7 +83,7 @@ async function nameInList(scope: BucketScope, uploadId: string): Promise<string 
 
 /** Undefined as long as somebody may still complete the upload, or read the photo. */
 async function usedIds(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   upload: { readonly uploadId: string; readonly name: string },
   { isSweep }: { readonly isSweep: boolean },
 ): Promise<Set<string> | undefined> {
@@ -100,7 +100,7 @@ async function usedIds(
   return new Set([listPrefix + pointer.listId, ...parts.map(({ id }) => id)])
 }
 
-async function findSurely(scope: BucketScope, name: string): Promise<Finding> {
+async function findSurely(scope: BucketWriteScope, name: string): Promise<Finding> {
   const finding = await findName(scope, name)
   requireEveryNode(finding)
   return finding

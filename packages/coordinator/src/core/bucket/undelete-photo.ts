@@ -2,11 +2,10 @@
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
 import { restoreVersion, type UndeleteReceipt, versionsAt } from '../undelete/handle-undelete.js'
-import { gone, type PhotoPlace, type ShardLook } from '../undelete/look-at-nodes.js'
-import type { ShardVersion } from '../undelete/merge-versions.js'
+import { gone, type PhotoPlace, type ShardLook, type ShardVersion } from '../undelete/look-at-nodes.js'
 import {
   bucketOf,
-  type BucketScope,
+  type BucketWriteScope,
   requireEveryNode,
   requireEveryShard,
   storedNameOf,
@@ -22,7 +21,7 @@ const partsAtOnce = 16
 
 /** See Bucket.undelete(). */
 export async function undeletePhoto(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   photoName: string,
   version: string | undefined,
 ): Promise<UndeleteReceipt> {
@@ -59,7 +58,7 @@ export async function undeletePhoto(
 }
 
 /** See Bucket.deletedVersions(). */
-export async function deletedVersionsOf(scope: BucketScope, photoName: string): Promise<ShardLook> {
+export async function deletedVersionsOf(scope: BucketWriteScope, photoName: string): Promise<ShardLook> {
   const look = await versionsAt(
     scope.context,
     placeOf(scope, storedNameOf(scope, photoName), bucketOf(scope).shards),
@@ -76,12 +75,12 @@ export async function deletedVersionsOf(scope: BucketScope, photoName: string): 
 }
 
 /** A bucket of the same name that was removed may have been somebody else's. */
-function isOwn(scope: BucketScope, { modifiedAtMs }: ShardVersion): boolean {
+function isOwn(scope: BucketWriteScope, { modifiedAtMs }: ShardVersion): boolean {
   return modifiedAtMs >= bucketOf(scope).createdAtMs
 }
 
 /** The list comes first, so after a kill it tells the sweep whose parts these are. */
-async function undeleteParts(scope: BucketScope, pointer: PartsPointer): Promise<void> {
+async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Promise<void> {
   const { shards } = bucketOf(scope)
   const undelete = async (id: string, among: readonly Shard[]) => {
     const name = folderOfUpload(scope.bucketName, pointer.uploadId) + id
@@ -105,6 +104,6 @@ async function undeleteParts(scope: BucketScope, pointer: PartsPointer): Promise
   }
 }
 
-function placeOf({ bucketName }: BucketScope, name: string, shards: readonly Shard[]): PhotoPlace {
+function placeOf({ bucketName }: BucketWriteScope, name: string, shards: readonly Shard[]): PhotoPlace {
   return { shards, path: pathOfName(name), where: `bucket ${bucketName}` }
 }

@@ -2,7 +2,7 @@
 import { ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
 import { formatChecksum } from '../receive/receive-upload.js'
-import { type BucketScope, storedNameOf } from './bucket-scope.js'
+import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type {
   CompleteOptions,
   ListedPhoto,
@@ -31,7 +31,7 @@ type PartQuery = Pick<NameQuery, 'needs'> &
 
 /** See PartUploads.putPart(). Each one gets a name of its own, so that a late one cannot change a photo. */
 export async function putPart(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   { number, ...upload }: UploadAddress & { readonly number: number },
   { body, sizeBytes, client }: Pick<NeedleToWrite, 'body' | 'sizeBytes' | 'client'>,
 ): Promise<UploadedPart> {
@@ -46,7 +46,7 @@ export async function putPart(
 
 /** See PartUploads.parts(). */
 export async function listParts(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   upload: UploadAddress,
   { after = 0, limit = partsMax }: PartPageOptions = {},
 ): Promise<UploadedPart[]> {
@@ -65,7 +65,7 @@ export async function listParts(
 
 /** See PartUploads.complete(). It writes the list, then the photo, and then closes the upload. After a kill it can be repeated. */
 export async function completeUpload(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   upload: UploadAddress,
   { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto> {
@@ -132,7 +132,7 @@ function expiryOf(begun: PhotoOptions, { expiresAtMs }: CompleteOptions): number
 
 /** For a client that has missed the first response. Undefined unless the photo is made of just these parts. */
 async function completedBefore(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   upload: UploadAddress,
   { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto | undefined> {
@@ -147,7 +147,7 @@ async function completedBefore(
   return listedPhotoOf(upload.name, live.shard.id, live.blob)
 }
 
-async function closeIfOpen(scope: BucketScope, upload: UploadAddress): Promise<void> {
+async function closeIfOpen(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {
   await closeUpload(scope, upload).catch((error: unknown) => {
     if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
   })
@@ -155,7 +155,7 @@ async function closeIfOpen(scope: BucketScope, upload: UploadAddress): Promise<v
 
 /** An unreachable shard matters only if a part is not found without it. */
 async function findParts(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   upload: UploadAddress,
   wanted: readonly WantedPart[],
 ): Promise<StoredPart[]> {
@@ -193,7 +193,7 @@ async function sumUp(
 }
 
 async function* storedParts(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   { uploadId }: UploadAddress,
   { needs, after = 0, firstCount }: PartQuery,
 ): AsyncGenerator<StoredPart, void, undefined> {

@@ -2,7 +2,7 @@
 import { checkNameInBucket, ClusterError, headersToStore, msOfVersion, namespaceOf } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { mintVersion } from '../mint-version.js'
-import type { BucketScope } from './bucket-scope.js'
+import type { BucketWriteScope } from './bucket-scope.js'
 import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from './bucket.js'
 import { findName, liveIn, type LiveNeedle } from './find-name.js'
 import { parsePageOptions, walkNames } from './list-names.js'
@@ -18,7 +18,7 @@ const idLength = 32
 const pointerLengthMax = 100
 
 /** Throws NAME_INVALID, NAME_TOO_LONG and UPLOAD_UNKNOWN. */
-export function recordNameOf({ bucketName }: BucketScope, { name, uploadId }: UploadAddress): string {
+export function recordNameOf({ bucketName }: BucketWriteScope, { name, uploadId }: UploadAddress): string {
   checkNameInBucket(name)
   if (!idPattern.test(uploadId)) throw uploadUnknown()
   return namespaceOf(bucketName, 'upload') + name + separator + uploadId
@@ -33,7 +33,7 @@ export function uploadUnknown(): ClusterError {
 
 /** See PartUploads.begin(). */
 export async function beginUpload(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   name: string,
   options: PhotoOptions,
 ): Promise<UploadAddress> {
@@ -54,28 +54,28 @@ export async function beginUpload(
 
 /** The options of begin(). Undefined if the upload is not open. */
 export async function readUploadOptions(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   upload: UploadAddress,
 ): Promise<PhotoOptions | undefined> {
   return (await readJson(scope, recordNameOf(scope, upload))) as PhotoOptions | undefined
 }
 
 /** Throws UPLOAD_UNKNOWN. */
-export async function requireOpen(scope: BucketScope, upload: UploadAddress): Promise<LiveNeedle> {
+export async function requireOpen(scope: BucketWriteScope, upload: UploadAddress): Promise<LiveNeedle> {
   const record = liveIn(await findName(scope, recordNameOf(scope, upload)))
   if (record === undefined) throw uploadUnknown()
   return record
 }
 
 /** Parts that no photo uses are removed some time later. Throws UPLOAD_UNKNOWN. */
-export async function closeUpload(scope: BucketScope, upload: UploadAddress): Promise<void> {
+export async function closeUpload(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {
   await deleteNeedle(scope, recordNameOf(scope, upload), await requireOpen(scope, upload))
   scope.context.releaseParts({ bucket: scope.bucketName, name: upload.name, uploadId: upload.uploadId })
 }
 
 /** See PartUploads.list(). The folders are made here, because the stores would look for the delimiter in the ids, too. */
 export async function listUploads(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   { afterUploadId = '', ...options }: NonNullable<Parameters<PartUploads['list']>[0]>,
 ): Promise<UploadPage> {
   const { prefix, delimiter, after, limit } = parsePageOptions(options)

@@ -4,7 +4,7 @@ import { type BlobMetadata, pathOfName, versionBefore } from '@backpack/protocol
 import { deleteAt, queueDeletes, writeTombstones } from '../delete/handle-delete.js'
 import type { Predecessor } from '../placement/choose-shard.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../upload/handle-put.js'
-import { bucketOf, type BucketScope } from './bucket-scope.js'
+import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
 import type { BodyOptions, PhotoBody } from './bucket.js'
 import { findIn, type Needle } from './find-name.js'
 
@@ -20,14 +20,14 @@ export interface NeedleToWrite extends BodyOptions {
 }
 
 export function receiverOf(
-  { context }: BucketScope,
+  { context }: BucketWriteScope,
   { body, sizeBytes }: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
 ): PutRequest['receive'] {
   return typeof body === 'function' ? body : () => context.receiver.receiveFrom(body, sizeBytes)
 }
 
 /** Like handlePut(). */
-export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<PutReceipt> {
+export function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Promise<PutReceipt> {
   const { writableAtMs } = bucketOf(scope)
   return handlePut(scope.context, {
     name: needle.name,
@@ -45,7 +45,7 @@ export function writeNeedle(scope: BucketScope, needle: NeedleToWrite): Promise<
 
 /** Returns the version of the tombstone. Throws like handleDelete(). */
 export function deleteNeedle(
-  { context }: BucketScope,
+  { context }: BucketWriteScope,
   name: string,
   { shard, version }: Pick<Needle, 'shard' | 'version'>,
 ): Promise<string> {
@@ -57,7 +57,7 @@ export function deleteNeedle(
  * a tombstone, or a task for one. Throws QUEUE_AWAY.
  */
 export async function dropOlder(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   name: string,
   written: { readonly shardId: string; readonly version: string },
 ): Promise<void> {
@@ -81,7 +81,13 @@ export async function dropOlder(
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
     const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)
     if (left.length > 0)
-      await queueDeletes(context, { shardId: shard.id, path, version, from: winner.shard.nodes, away: left })
+      await queueDeletes(context, {
+        shardId: shard.id,
+        path,
+        version,
+        from: winner.shard.nodes,
+        unreachable: left,
+      })
   }
   await Promise.all([...losers].map(drop))
 }

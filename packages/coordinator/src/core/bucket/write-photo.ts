@@ -2,7 +2,7 @@
 import { type TreeLock, takeLock, treePaths } from '@backpack/cluster-model'
 import { type BlobMetadata, ClusterError, metadataOfOptions, formatVersion } from '@backpack/protocol'
 import type { Predecessor } from '../placement/choose-shard.js'
-import { bucketOf, type BucketScope, storedNameOf, requireEveryShard } from './bucket-scope.js'
+import { bucketOf, type BucketWriteScope, storedNameOf, requireEveryShard } from './bucket-scope.js'
 import type { ListedPhoto, PhotoOptions, WriteConditions } from './bucket.js'
 import { type Finding, findName, liveIn, type Needle } from './find-name.js'
 import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
@@ -18,7 +18,7 @@ export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined
 
 /** See Bucket.put(). */
 export async function putPhoto(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   photo: Omit<NeedleToWrite, 'predecessor'>,
   conditions: WriteConditions,
 ): Promise<ListedPhoto> {
@@ -70,7 +70,7 @@ export async function putPhoto(
 
 /** See Bucket.delete(). */
 export async function deletePhoto(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   photoName: string,
   conditions: WriteConditions,
 ): Promise<boolean> {
@@ -95,7 +95,7 @@ export async function deletePhoto(
 
 /** A node that has not responded may have the only copy. A tombstone in its shard outranks that. */
 function unreachablePlace(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   { answers }: Finding,
 ): Pick<Needle, 'shard' | 'version'> | undefined {
   const responded = new Set(answers.map(({ node }) => node.id))
@@ -103,19 +103,20 @@ function unreachablePlace(
   return shard && { shard, version: formatVersion(0n) }
 }
 
-function releaseParts({ context, bucketName }: BucketScope, name: string, { newest }: Finding): void {
+function releaseParts({ context, bucketName }: BucketWriteScope, name: string, { newest }: Finding): void {
   const pointer = newest?.blob && pointerIn(newest.blob)
   if (pointer !== undefined) context.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId })
 }
-
-// Conditional writes. No single store can evaluate their conditions, so a lock in the tree serializes them.
 
 export function hasConditions({ ifMatch, ifNoneMatch }: WriteConditions): boolean {
   return ifMatch !== undefined || ifNoneMatch !== undefined
 }
 
-/** Throws COORDINATOR_BUSY and TREE_AWAY. */
-export async function lockName({ context: { tree, limits } }: BucketScope, name: string): Promise<TreeLock> {
+/** No single store can evaluate the conditions of a write, so a lock in the tree serializes them. Throws COORDINATOR_BUSY and TREE_AWAY. */
+export async function lockName(
+  { context: { tree, limits } }: BucketWriteScope,
+  name: string,
+): Promise<TreeLock> {
   const path = `${treePaths.nameLocks}/${hash('sha256', name)}`
   const lock = await takeLock(tree, { path, data: Buffer.from(randomUUID()), waitMs: limits.nameLockMs })
   if (lock !== undefined) return lock

@@ -1,12 +1,14 @@
 // Sends a delete to all nodes of the shard at once. Unreachable nodes get it from the queue.
 import { type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
-import type { DeleteNodeResult, HeadResult } from '@backpack/store-client'
-import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
-import { queryNode } from '../nodes/query-node.js'
+import type { DeleteNodeResult } from '@backpack/store-client'
+import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
+import { tryNode } from '../nodes/query-node.js'
 import { nodesToQuery } from '../nodes/node-health.js'
 import { mintVersion } from '../mint-version.js'
 import type { CoreContext } from '../core-context.js'
 import { shardToRead } from '../read/shard-to-read.js'
+
+export type DeleteContext = Pick<CoreContext, 'watch' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'>
 
 export type DeleteReceipt =
   | { readonly outcome: 'deleted' /** Sixteen hex digits, of the tombstone. */; readonly version: string }
@@ -21,7 +23,7 @@ const roundsMax = 3
  * nodes do not accept the delete, or if some do not respond and the others do not have the blob.
  */
 export async function handleDelete(
-  context: CoreContext,
+  context: DeleteContext,
   { shardId, name }: BlobAddress,
 ): Promise<DeleteReceipt> {
   checkName(name)
@@ -31,7 +33,7 @@ export async function handleDelete(
   const present = await findPresent(context, shard.nodes, path)
   if (present === undefined) return { outcome: 'missing' }
   // A node that did not respond may have a blob that is newer than the tombstone.
-  if (present.deleted && present.everybodyAnswered) return { outcome: 'deleted', version: present.version }
+  if (present.deleted && present.allResponded) return { outcome: 'deleted', version: present.version }
   return {
     outcome: 'deleted',
     version: await writeTombstones(context, shard, { path, newerThan: present.version }),
@@ -40,7 +42,7 @@ export async function handleDelete(
 
 /** The second half of handleDelete(), for callers that know that the shard has the blob. Returns the version of the tombstones. */
 export async function writeTombstones(
-  context: CoreContext,
+  context: DeleteContext,
   { id: shardId, nodes }: Shard,
   { path, newerThan }: { readonly path: string; readonly newerThan: string },
 ): Promise<string> {
@@ -51,7 +53,7 @@ export async function writeTombstones(
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
     const reached = queried.filter((_, at) => results[at] !== undefined)
     if (reached.length === 0) break
-    const away = nodes.filter((node) => !reached.includes(node))
+    const unreachable = nodes.filter((node) => !reached.includes(node))
     // A newer blob was uploaded meanwhile, or by a coordinator whose clock is ahead. The delete still came after it.
     const newer = results.flatMap((result) =>
       result?.outcome === 'older' ? [result.version ?? version] : [],
@@ -60,7 +62,8 @@ export async function writeTombstones(
       newest = newer.sort().at(-1) ?? newest
       continue
     }
-    if (away.length > 0) await queueDeletes(context, { shardId, path, version, from: nodes, away })
+    if (unreachable.length > 0)
+      await queueDeletes(context, { shardId, path, version, from: nodes, unreachable })
     return version
   }
   throw new ClusterError('NODES_AWAY', `The nodes of shard ${shardId} do not all take the delete: try again`)
@@ -69,7 +72,7 @@ export async function writeTombstones(
 interface Present {
   readonly version: string
   readonly deleted: boolean
-  readonly everybodyAnswered: boolean
+  readonly allResponded: boolean
 }
 
 /** Stands for the version of a tombstone if a node does not report it. Every real version is newer. */
@@ -80,72 +83,58 @@ const oldestVersion = '0'.repeat(16)
  * there never was one. Throws NODES_AWAY if no node that responds has anything, but some do not respond.
  */
 async function findPresent(
-  context: CoreContext,
+  context: DeleteContext,
   nodes: readonly ServerNode[],
   path: string,
 ): Promise<Present | undefined> {
   const queried = nodesToQuery(context, nodes)
-  const responses = (await Promise.all(queried.map((node) => headAt(context, node, path)))).filter(
-    (response) => response !== undefined,
-  )
+  const responses = (
+    await Promise.all(queried.map((node) => tryNode(context, node, () => context.nodes.head(node, path))))
+  ).filter((response) => response !== undefined)
   const live = responses.flatMap((response) => (response.outcome === 'found' ? [response.blob.version] : []))
   const dead = responses.flatMap((response) =>
     response.outcome === 'deleted' ? [response.version ?? oldestVersion] : [],
   )
   const [newestLive] = live.sort().slice(-1)
   const [newestDead] = dead.sort().slice(-1)
-  const away = nodes.length - responses.length
-  const everybodyAnswered = away === 0
-  if (newestLive !== undefined) return { version: newestLive, deleted: false, everybodyAnswered }
-  if (newestDead !== undefined) return { version: newestDead, deleted: true, everybodyAnswered }
-  if (!everybodyAnswered) throw nodesUnreachable(away, nodes.length)
+  const unreachable = nodes.length - responses.length
+  const allResponded = unreachable === 0
+  if (newestLive !== undefined) return { version: newestLive, deleted: false, allResponded }
+  if (newestDead !== undefined) return { version: newestDead, deleted: true, allResponded }
+  if (!allResponded)
+    throw new ClusterError('NODES_AWAY', `${unreachable} of ${nodes.length} nodes do not answer`)
   return undefined
 }
 
-function nodesUnreachable(away: number, all: number): ClusterError {
-  return new ClusterError('NODES_AWAY', `${away} of ${all} nodes do not answer`)
-}
-
 /** Undefined when the node is unreachable or fails. */
-async function headAt(context: CoreContext, node: ServerNode, path: string): Promise<HeadResult | undefined> {
-  try {
-    return await queryNode(context.health, node, () => context.nodes.head(node, path))
-  } catch (error) {
-    if (codeOf(error) === undefined) throw error
-    return undefined
-  }
-}
-
-/** Undefined when the node is unreachable or fails. */
-export async function deleteAt(
-  context: CoreContext,
+export function deleteAt(
+  context: DeleteContext,
   node: ServerNode,
   path: string,
   version: string,
 ): Promise<DeleteNodeResult | undefined> {
-  try {
-    return await queryNode(context.health, node, () => context.nodes.delete(node, path, version))
-  } catch (error) {
-    if (codeOf(error) === undefined) throw error
-    context.log.warn({ err: error, node: node.id }, 'a node did not take a delete')
-    return undefined
-  }
+  return tryNode(
+    context,
+    node,
+    () => context.nodes.delete(node, path, version),
+    'a node did not take a delete',
+  )
 }
 
 /** Throws QUEUE_AWAY. */
 export async function queueDeletes(
-  context: CoreContext,
+  context: DeleteContext,
   options: {
     readonly shardId: string
     readonly path: string
     readonly version: string
     readonly from: readonly ServerNode[]
-    readonly away: readonly ServerNode[]
+    readonly unreachable: readonly ServerNode[]
   },
 ): Promise<void> {
-  const { shardId, path, version, from, away } = options
-  const tasks = away.map(({ id }): Task => {
-    const others = from.filter((node) => !away.includes(node)).map((node) => node.id)
+  const { shardId, path, version, from, unreachable } = options
+  const tasks = unreachable.map(({ id }): Task => {
+    const others = from.filter((node) => !unreachable.includes(node)).map((node) => node.id)
     return { op: 'delete', shard: shardId, path, version, from: others, to: id }
   })
   if (await context.queue.push(tasks)) return

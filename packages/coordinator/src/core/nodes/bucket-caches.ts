@@ -1,4 +1,5 @@
-// Caches for some time which shard had a photo of a bucket, so that a read need not query all of them.
+// What reads of buckets cache: the shard of a photo, and the part list of a multipart photo.
+import { LRUCache } from 'lru-cache'
 import type { CoordinatorLimits } from '../limits.js'
 
 export interface KnownPlace {
@@ -8,39 +9,6 @@ export interface KnownPlace {
   readonly seenAtMs: number
 }
 
-type PlaceLimits = Pick<CoordinatorLimits, 'knownPlacesMax' | 'knownPlaceMs'>
-
-export class KnownPlaces {
-  readonly #limits: PlaceLimits
-  // The older half is dropped at once: repeatedly removing the first entry of a Map gets ever slower.
-  #newer = new Map<string, KnownPlace>()
-  #older = new Map<string, KnownPlace>()
-
-  constructor(limits: PlaceLimits) {
-    this.#limits = limits
-  }
-
-  get(name: string): KnownPlace | undefined {
-    const place = this.#newer.get(name) ?? this.#older.get(name)
-    return place && performance.now() - place.seenAtMs < this.#limits.knownPlaceMs ? place : undefined
-  }
-
-  /** Also for a tombstone: then no read accepts an older photo. */
-  note(name: string, shardId: string, version: string): void {
-    if ((this.get(name)?.version ?? '') > version) return
-    if (this.#newer.size >= this.#limits.knownPlacesMax / 2)
-      [this.#older, this.#newer] = [this.#newer, new Map<string, KnownPlace>()]
-    this.#newer.set(name, { shardId, version, seenAtMs: performance.now() })
-  }
-}
-
-// Caches the part lists of recently read photos, because clients download a large photo in many ranges. A list never changes.
-
-/** About 20 MB, and ten photos with the most parts. */
-const weightMax = 101_000
-/** What a list costs in memory besides its parts, counted in parts. */
-const listWeight = 4
-
 export interface PlacedPart {
   readonly id: string
   readonly shardId: string
@@ -49,28 +17,38 @@ export interface PlacedPart {
   readonly sizeBytes: number
 }
 
-export class PartListCache {
-  /** The least recently used comes first. */
-  readonly #lists = new Map<string, readonly PlacedPart[]>()
-  #weight = 0
+/** By the name that the list has in the stores. */
+export type PartListCache = LRUCache<string, readonly PlacedPart[]>
 
-  /** By the name that the list has in the stores. */
-  get(name: string): readonly PlacedPart[] | undefined {
-    const list = this.#lists.get(name)
-    if (list === undefined) return undefined
-    this.#lists.delete(name)
-    this.#lists.set(name, list)
-    return list
+/** About 20 MB, and ten photos with the most parts. */
+const weightMax = 101_000
+/** What a list costs in memory besides its parts, counted in parts. */
+const listWeight = 4
+
+/** Clients download a large photo in many ranges. A list never changes. */
+export function makePartListCache(): PartListCache {
+  return new LRUCache({ maxSize: weightMax, sizeCalculation: ({ length }) => length + listWeight })
+}
+
+/** Caches for some time which shard had a photo of a bucket, so that a read need not query all of them. */
+export class KnownPlaces {
+  readonly #places: LRUCache<string, KnownPlace>
+  readonly #ageMsMax: number
+
+  constructor({ knownPlacesMax, knownPlaceMs }: Pick<CoordinatorLimits, 'knownPlacesMax' | 'knownPlaceMs'>) {
+    // With `max` all slots would be allocated at the start, and a `ttl` of 0 would mean forever.
+    this.#places = new LRUCache({ maxSize: Math.max(1, knownPlacesMax), sizeCalculation: () => 1 })
+    this.#ageMsMax = knownPlaceMs
   }
 
-  set(name: string, list: readonly PlacedPart[]): void {
-    if (this.#lists.has(name)) return
-    this.#lists.set(name, list)
-    this.#weight += list.length + listWeight
-    for (const [oldest, { length }] of this.#lists) {
-      if (this.#weight <= weightMax) return
-      this.#lists.delete(oldest)
-      this.#weight -= length + listWeight
-    }
+  get(name: string): KnownPlace | undefined {
+    const place = this.#places.get(name)
+    return place && performance.now() - place.seenAtMs < this.#ageMsMax ? place : undefined
+  }
+
+  /** Also for a tombstone: then no read accepts an older photo. */
+  note(name: string, shardId: string, version: string): void {
+    if ((this.get(name)?.version ?? '') > version) return
+    this.#places.set(name, { shardId, version, seenAtMs: performance.now() })
   }
 }

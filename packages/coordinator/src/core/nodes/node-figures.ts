@@ -46,9 +46,6 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
   }
 }
 
-// Compares the clock of this coordinator with those of the stores. It determines the versions of uploads. While it is ahead, a photo
-// that another coordinator stores later gets an older version, and both need a second try to overwrite what it wrote.
-
 /**
  * How far our clock is ahead of another one that was read at `clockMs`, some time between `fromMs` and `toMs` of ours. Below 0 if
  * it is behind. A slow response never looks like a difference. Pure.
@@ -57,6 +54,10 @@ export function aheadOf(clockMs: number, { fromMs, toMs }: { fromMs: number; toM
   return Math.max(0, fromMs - clockMs) + Math.min(0, toMs - clockMs)
 }
 
+/**
+ * Compares the clock of this coordinator with those of the stores. It determines the versions of uploads. While it is ahead, a photo
+ * that another coordinator stores later gets an older version, and both need a second try to overwrite what it wrote.
+ */
 export class ClockCheck {
   readonly #log: DaemonLog
   readonly #differenceMsMax: number

@@ -1,6 +1,7 @@
 // What this process knows about the nodes that it talks to. Other modules use it: nodes that are down are read from last
 // and get no first copies, and `node-probe.ts` probes them until they respond.
 import type { ServerNode } from '@backpack/cluster-model'
+import { codeOf } from '@backpack/protocol'
 
 export class NodeHealth {
   /** By node id, in ms since 1970. */
@@ -46,6 +47,13 @@ export class NodeHealth {
     if (!this.#downSinceMs.has(nodeId)) this.#downSinceMs.set(nodeId, Date.now())
   }
 
+  /** For an error of a request to the node. Only NODE_AWAY and NODE_REFUSED say something about it. */
+  noteError(nodeId: string, error: unknown): void {
+    const code = codeOf(error)
+    if (code === 'NODE_AWAY') this.noteFailure(nodeId)
+    else if (code === 'NODE_REFUSED') this.noteSuccess(nodeId)
+  }
+
   /** When the node began to fail, in ms since 1970. Undefined if it responded to the last request, or nothing is known. */
   downSinceMs(nodeId: string): number | undefined {
     return this.#downSinceMs.get(nodeId)
@@ -64,8 +72,7 @@ export function nodesToQuery(
   return up.length > 0 ? up : nodes
 }
 
-// Nodes that respond, but were too slow to store a copy. If every upload tried them, every upload would be slow.
-
+/** Nodes that respond, but were too slow to store a copy. If every upload tried them, every upload would be slow. */
 export class Stragglers {
   readonly #triedEveryMs: number
   /** When the next upload may try the node, by its id. */

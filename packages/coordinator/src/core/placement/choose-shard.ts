@@ -4,9 +4,12 @@ import { ClusterError } from '@backpack/protocol'
 import type { CoreContext } from '../core-context.js'
 import { type Exclusion, exclusionOf } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
-import { measurementsOf } from './measurements-of.js'
+import { measurementsOf, type MeasuringContext } from './measurements-of.js'
 import { accessDenied, placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
+
+export type PlacementContext = MeasuringContext &
+  Pick<CoreContext, 'watch' | 'queue' | 'isUp' | 'sharedDraw' | 'limits'>
 
 /** What the shards of a bucket already store under a name. */
 export interface Predecessor {
@@ -36,7 +39,7 @@ export interface PlacementRequest {
  * COPIES_MISSING if no shard has as many nodes as copies are wanted; QUEUE_AWAY if there is no queue and no shard with all its
  * nodes up; and NOTHING_FITS, OUT_OF_SPACE or ACCESS_DENIED if nothing fits (details.reasons has a sentence per shard).
  */
-export function chooseShard(context: CoreContext, request: PlacementRequest): Shard | undefined {
+export function chooseShard(context: PlacementContext, request: PlacementRequest): Shard | undefined {
   const { shardId, tried, sizeBytes, onChoice } = request
   if (shardId !== undefined && tried.size > 0) return undefined
   const former = shardId === undefined ? formerShard(context, request) : undefined
@@ -62,7 +65,7 @@ export function chooseShard(context: CoreContext, request: PlacementRequest): Sh
 }
 
 /** The shard that has the name. Undefined if there is none, or if it is full or unreachable. */
-function formerShard(context: CoreContext, request: PlacementRequest): Shard | undefined {
+function formerShard(context: PlacementContext, request: PlacementRequest): Shard | undefined {
   const shard = context.watch.snapshot.shards.get(request.predecessor?.shardId ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false || !shard.nodes.some(context.isUp))
     return undefined
@@ -70,7 +73,7 @@ function formerShard(context: CoreContext, request: PlacementRequest): Shard | u
 }
 
 /** The shard that the current batch of uploads goes to. Undefined if there is none, or if it is less suitable for this upload. */
-function sharedShard(context: CoreContext, request: PlacementRequest): Shard | undefined {
+function sharedShard(context: PlacementContext, request: PlacementRequest): Shard | undefined {
   const shard = context.watch.snapshot.shards.get(context.sharedDraw.take() ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false) return undefined
   const [rated] = weighShards(context, { ...request, shardId: shard.id }).candidates
@@ -78,7 +81,7 @@ function sharedShard(context: CoreContext, request: PlacementRequest): Shard | u
 }
 
 /** Measures, excludes and scores the shards, and decides which of them to draw from. */
-export function weighShards(context: CoreContext, request: PlacementRequest): Choice {
+export function weighShards(context: PlacementContext, request: PlacementRequest): Choice {
   const measurements = measurementsOf(context)
   const scores = shardsInQuestion(context, request).map((shard): ShardScore => {
     const excluded =
@@ -92,7 +95,7 @@ export function weighShards(context: CoreContext, request: PlacementRequest): Ch
 
 /** Called before a body is received. Throws ACCESS_DENIED if there are candidate shards, but the user may write to none. */
 export function checkMayWrite(
-  { watch }: CoreContext,
+  { watch }: PlacementContext,
   { shardId, mayUse }: Pick<PlacementRequest, 'shardId' | 'mayUse'>,
 ): void {
   if (mayUse === undefined) return
@@ -102,7 +105,10 @@ export function checkMayWrite(
 }
 
 /** All shards, or the requested one. */
-function shardsInQuestion({ watch }: CoreContext, { shardId, mayUse }: PlacementRequest): readonly Shard[] {
+function shardsInQuestion(
+  { watch }: PlacementContext,
+  { shardId, mayUse }: PlacementRequest,
+): readonly Shard[] {
   const { shards } = watch.snapshot
   if (shardId === undefined) return [...shards.values()]
   const shard = shards.get(shardId)
@@ -131,7 +137,7 @@ function exclusionByCopies({ nodes }: Shard, { copies = 1 }: PlacementRequest): 
  * process may have stale information about the nodes.
  */
 function candidatesOf(
-  { queue, isUp }: CoreContext,
+  { queue, isUp }: PlacementContext,
   rated: readonly RatedShard[],
   { shardId, copies = 1 }: PlacementRequest,
 ): Pick<Choice, 'among' | 'candidates'> {

@@ -80,14 +80,13 @@ export class QueueLink {
   }
 }
 
-// Pushes the tasks of several uploads to the queue in batches. While one push is in flight, the next tasks are collected.
-
 interface Waiting {
   readonly tasks: readonly Task[]
   resolve(): void
   reject(error: unknown): void
 }
 
+/** Pushes the tasks of several uploads to the queue in batches. While one push is in flight, the next tasks are collected. */
 class TaskBatches {
   readonly #queue: ReplicationQueue
   readonly #pushesPerBatchMax: number

@@ -4,7 +4,9 @@ import { ClusterError, codeOf, pathOfName } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/query-node.js'
-import type { ShardBlob } from './read-from-nodes.js'
+import { type ReadContext, readReplicas, type ShardBlob } from './read-from-nodes.js'
+
+type LocateContext = ReadContext & Pick<CoreContext, 'random'>
 
 export interface Holder {
   /** With the store's UUID, even if the model does not have it yet. */
@@ -23,31 +25,26 @@ export type ReplicaState = { readonly node: ServerNode } & (
  * A random node that has the blob; nodes that are up are queried first. If a node knows that the blob was deleted, older
  * copies on other nodes do not count, but newer uploads do. Throws BLOB_MISSING or NODES_AWAY.
  */
-export async function locateBlob(context: CoreContext, { shard, name }: ShardBlob): Promise<Holder> {
+export async function locateBlob(context: LocateContext, { shard, name }: ShardBlob): Promise<Holder> {
   const path = pathOfName(name)
-  const lacking: ServerNode[] = []
-  let cause: unknown
   /** The newest deleted version that a node reports. Every version is above ''. */
   let deletedVersion: string | undefined
-  for (const node of shuffled(shard.nodes, context)) {
-    try {
-      const result = await queryNode(context.health, node, () => context.nodes.head(node, path))
-      if (result.outcome === 'found' && result.blob.version > (deletedVersion ?? '')) {
-        context.readRepair.note({ shardId: shard.id, name, lacking, from: node })
-        const { storeUuid } = await context.reads.identityOf(node)
-        return { node: { ...node, storeUuid }, blob: result.blob }
-      }
-      if (result.outcome === 'missing') lacking.push(node)
-      if (result.outcome === 'deleted') deletedVersion = newerOf(deletedVersion, result.version)
-    } catch (error) {
-      const code = codeOf(error)
-      if (code !== 'NODE_AWAY' && code !== 'NODE_REFUSED') throw error
-      cause = error
-    }
+  const attempt = async (node: ServerNode) => {
+    const result = await context.nodes.head(node, path)
+    if (result.outcome === 'deleted') deletedVersion = newerOf(deletedVersion, result.version)
+    if (result.outcome !== 'found' || result.blob.version <= (deletedVersion ?? ''))
+      return { outcome: 'missing' as const }
+    const { storeUuid } = await context.reads.identityOf(node)
+    return { outcome: result.outcome, node: { ...node, storeUuid }, blob: result.blob }
   }
-  if (deletedVersion !== undefined) throw new ClusterError('BLOB_MISSING', 'The blob of this key was deleted')
-  if (cause === undefined) throw blobMissing()
-  throw new ClusterError('NODES_AWAY', `Not all nodes of shard ${shard.id} could be asked`, { cause })
+  try {
+    const result = await readReplicas(context, { shard, name }, attempt, shuffled(shard.nodes, context))
+    if (result.outcome === 'found') return result
+  } catch (error) {
+    if (deletedVersion === undefined || codeOf(error) !== 'NODES_AWAY') throw error
+  }
+  if (deletedVersion === undefined) throw blobMissing()
+  throw new ClusterError('BLOB_MISSING', 'The blob of this key was deleted')
 }
 
 /**
@@ -55,7 +52,7 @@ export async function locateBlob(context: CoreContext, { shard, name }: ShardBlo
  * NODES_AWAY if no node that responds knows the blob, but some are unreachable.
  */
 export async function inspectReplicas(
-  context: CoreContext,
+  context: LocateContext,
   { shard, name }: ShardBlob,
 ): Promise<ReplicaState[]> {
   const path = pathOfName(name)
@@ -93,7 +90,7 @@ function newerOf(one = '', other = ''): string {
   return one > other ? one : other
 }
 
-function shuffled(nodes: readonly ServerNode[], { random, isUp }: CoreContext): ServerNode[] {
+function shuffled(nodes: readonly ServerNode[], { random, isUp }: LocateContext): ServerNode[] {
   return nodes
     .map((node) => ({ node, up: isUp(node), rank: random() }))
     .sort((one, other) => Number(other.up) - Number(one.up) || one.rank - other.rank)

@@ -1,64 +1,177 @@
-// Reads a blob from the nodes of its shard, in order, and records from each attempt whether the node is up.
-import { type ServerNode, type Shard } from '@backpack/cluster-model'
-import { ClusterError } from '@backpack/protocol'
+// The loop that reads from the replicas of a shard, and the reads that use it. An attempt only sends the request and classifies the
+// response: the rules for order, node health, tombstones, read repair and errors are in readReplicas().
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
+import {
+  blobOf,
+  drain,
+  errorResponseOf,
+  type NodeBlob,
+  type ReadEnd,
+  type StoreRequests,
+} from '@backpack/store-client'
+import type { Readable } from 'node:stream'
+import type { CoreContext } from '../core-context.js'
 import type { NodeHealth } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
-import type { CoreContext } from '../core-context.js'
-import type { ReadEnd, StoreRequests } from '@backpack/store-client'
+import { shardToRead } from './shard-to-read.js'
+
+export type ReadContext = Pick<
+  CoreContext,
+  'watch' | 'nodes' | 'reads' | 'health' | 'isUp' | 'readRepair' | 'log'
+>
 
 export interface ShardBlob {
   readonly shard: Shard
   readonly name: string
 }
 
-/** Reads from one node. `stores` sends the request. */
+export interface WantedNeedle extends ShardBlob {
+  /** A node that has an older version is skipped. */
+  readonly versionMin?: string | undefined
+  readonly range?: { readonly start: number; readonly end: number } | undefined
+  /** A node that has another ETag is skipped. */
+  readonly etag?: string | undefined
+}
+
+export interface OpenBlob {
+  readonly blob: NodeBlob
+  /** Ends with an error if the node fails in the middle. Read it to its end, or destroy it. */
+  readonly body: Readable
+}
+
+/** Forwards the response of one node to a client. `stores` sends the request. */
 export type ForwardAttempt = (node: ServerNode, stores: StoreRequests) => Promise<ReadEnd>
 
+/** 'found' and 'deleted' are for attempts that return the blob instead of forwarding it. */
+type AttemptResult = ReadEnd | { readonly outcome: 'found' | 'deleted' }
+type Failure = Extract<ReadEnd, { outcome: 'failed' }>
+
+const missing = { outcome: 'missing' } as const
+
 /**
- * Tries one node after the other until one can serve the read. Throws NODES_AWAY if some failed and the others do not have the
- * blob. `details.damaged` is true if all that failed have a damaged copy.
+ * Tries one node after the other, and returns the first result that is neither 'missing' nor a failure. So a tombstone is final: a
+ * node that still has the blob missed the delete. Nodes that lacked the blob or had a damaged copy get a read repair.
+ * Throws NODES_AWAY if some failed and the others do not have the blob; `details.damaged` is true if all that failed have a damaged
+ * copy. An error of `attempt` counts as a failure of the node if it has a code, and is thrown otherwise.
  */
-export async function readFromNodes(
-  context: CoreContext,
+export async function readReplicas<Result extends AttemptResult>(
+  context: ReadContext,
   { shard, name }: ShardBlob,
-  attempt: ForwardAttempt,
-): Promise<Exclude<ReadEnd, { outcome: 'failed' }>> {
-  let failed = 0
-  let damaged = 0
-  let cause: unknown
+  attempt: (node: ServerNode, stores: StoreRequests) => Promise<Result>,
+  order: readonly ServerNode[] = orderNodes(shard.nodes, name, context.isUp),
+): Promise<Exclude<Result, Failure> | typeof missing> {
   const lacking: ServerNode[] = []
-  for (const node of orderNodes(shard.nodes, name, context.isUp)) {
-    const result = await attempt(node, context.reads)
-    noteHealth(context.health, node, result)
-    if (result.outcome === 'missing' || (result.outcome === 'failed' && result.damaged === true))
-      lacking.push(node)
-    if (result.outcome === 'missing') continue
-    if (result.outcome !== 'failed') {
-      if (result.outcome === 'sent' && lacking.length > 0)
-        context.readRepair.note({ shardId: shard.id, name, lacking, from: node })
-      return result
+  let failures: Failure[] | undefined
+  for (const node of order) {
+    let result: AttemptResult
+    try {
+      result = await attempt(node, context.reads)
+      noteHealth(context.health, node, result)
+    } catch (error) {
+      context.health.noteError(node.id, error)
+      result = failureOf(error)
     }
-    failed++
-    if (result.damaged === true) damaged++
-    cause = result.cause
-    context.log.warn(
-      { err: result.cause, status: result.status, node: node.id, shard: shard.id },
-      'a node did not serve a read',
-    )
+    if (result.outcome === 'missing') {
+      lacking.push(node)
+    } else if (result.outcome === 'failed') {
+      if (result.damaged === true) lacking.push(node)
+      failures = [...(failures ?? []), result]
+      const fields = { err: result.cause, status: result.status, node: node.id, shard: shard.id }
+      context.log.warn(fields, 'a node did not serve a read')
+    } else {
+      if (lacking.length > 0 && (result.outcome === 'found' || result.outcome === 'sent'))
+        context.readRepair.note({ shardId: shard.id, name, lacking, from: node })
+      return result as Exclude<Result, Failure>
+    }
   }
-  if (failed === 0) return { outcome: 'missing' }
-  const isDamaged = damaged === failed
-  const where = `${failed} of ${shard.nodes.length} nodes of shard ${shard.id}`
-  const reason = isDamaged
-    ? `The photo is damaged on ${where}, and no other node has it`
-    : `${where} do not answer`
-  throw new ClusterError('NODES_AWAY', reason, { cause, damaged: isDamaged })
+  if (failures === undefined) return missing
+  throw unavailable(shard, failures)
 }
 
 /** A 500 concerns only one blob, so the node still counts as up. */
-function noteHealth(health: NodeHealth, node: ServerNode, result: ReadEnd): void {
+function noteHealth(health: NodeHealth, node: ServerNode, result: AttemptResult): void {
   if (result.outcome === 'gone') return
   const silent = result.outcome === 'failed' && (result.status === undefined || result.status === 503)
   if (silent || (result.outcome === 'sent' && !result.whole)) health.noteFailure(node.id)
   else health.noteSuccess(node.id)
 }
+
+function failureOf(cause: unknown): Failure {
+  if (codeOf(cause) === undefined) throw cause
+  const status = detailOf(cause, 'status') as number | undefined
+  return { outcome: 'failed', status, cause, damaged: detailOf(cause, 'code') === 'BLOB_DAMAGED' }
+}
+
+function unavailable({ id, nodes }: Shard, failures: readonly Failure[]): ClusterError {
+  const damaged = failures.every((failure) => failure.damaged === true)
+  const where = `${failures.length} of ${nodes.length} nodes of shard ${id}`
+  const reason = damaged
+    ? `The photo is damaged on ${where}, and no other node has it`
+    : `${where} do not answer`
+  return new ClusterError('NODES_AWAY', reason, { cause: failures.at(-1)?.cause, damaged })
+}
+
+/** See CoreShard.open(). */
+export async function handleGet(context: ReadContext, address: BlobAddress): Promise<OpenBlob | undefined> {
+  const blob = resolveAddress(context, address)
+  const result =
+    blob && (await readReplicas(context, blob, (node) => context.nodes.get(node, pathOfName(blob.name))))
+  return result?.outcome === 'found' ? result : undefined
+}
+
+/** See CoreShard.head(). */
+export async function handleHead(context: ReadContext, address: BlobAddress): Promise<NodeBlob | undefined> {
+  const blob = resolveAddress(context, address)
+  const result =
+    blob && (await readReplicas(context, blob, (node) => context.nodes.head(node, pathOfName(blob.name))))
+  return result?.outcome === 'found' ? result.blob : undefined
+}
+
+function resolveAddress(context: ReadContext, { shardId, name }: BlobAddress): ShardBlob | undefined {
+  checkName(name)
+  const shard = shardToRead(context, shardId)
+  return shard && { shard, name }
+}
+
+/**
+ * Reads by the stored name. The size of the blob is that of the body. Undefined if the shard does not have it, or not any more.
+ * Throws like readReplicas().
+ */
+export async function readNeedle(context: ReadContext, wanted: WantedNeedle): Promise<OpenBlob | undefined> {
+  const result = await readReplicas(context, wanted, (node, stores) => readNeedleAt(stores, node, wanted))
+  return result.outcome === 'found' ? result : undefined
+}
+
+async function readNeedleAt(
+  stores: StoreRequests,
+  node: ServerNode,
+  { name, versionMin = '', range, etag }: WantedNeedle,
+): Promise<(OpenBlob & { readonly outcome: 'found' }) | { readonly outcome: 'deleted' } | typeof missing> {
+  const headers: Record<string, string> = {}
+  if (range !== undefined) headers['Range'] = `bytes=${range.start}-${range.end}`
+  if (etag !== undefined) headers['If-Match'] = etag
+  const path = pathOfName(name)
+  const isPlain = range === undefined && etag === undefined
+  const response = await (isPlain
+    ? stores.get(node, path)
+    : stores.ask(node, { method: 'GET', path, headers }))
+  const { status, body } = response
+  if (status === 404 || status === 410 || status === 412) {
+    await drain(response)
+    return status === 410 && String(response.headers['x-backpack-version']) >= versionMin
+      ? { outcome: 'deleted' }
+      : missing
+  }
+  if (status !== (range === undefined ? 200 : 206)) throw await errorResponseOf(node, response)
+  let isWanted = false
+  try {
+    const blob = blobOf(node, response)
+    isWanted = blob.version >= versionMin
+    return isWanted ? { outcome: 'found', blob, body } : missing
+  } finally {
+    if (!isWanted) body.destroy()
+  }
+}
+
+export { readReplicas as readFromNodes }

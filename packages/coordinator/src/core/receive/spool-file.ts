@@ -183,12 +183,13 @@ async function openNameless(directory: string): Promise<FileHandle> {
   return file
 }
 
-// The reserve of the spool's disk. Uploads that fit one by one may not fit together, and other programs use the disk too.
-
 const reserveRatio = 0.02
 const reserveBytesMax = 2 ** 30
 
-/** Without `reserveBytes`, 2 % of the disk stay free, at most 1 GiB. The guard throws SPOOL_FAILED when the reserve is reached. */
+/**
+ * Keeps a reserve on the spool's disk: uploads that fit one by one may not fit together, and other programs use the disk too.
+ * Without `reserveBytes`, 2 % of the disk stay free, at most 1 GiB. The guard throws SPOOL_FAILED when the reserve is reached.
+ */
 export function guardSpool(directory: string, reserveBytes: number | undefined): SpaceGuard {
   return new SpaceGuard({
     look: () =>

@@ -49,8 +49,7 @@ export class UploadCounters {
   }
 }
 
-// Counts what this coordinator is sending to each shard, because the model does not include it yet.
-
+/** Counts what this coordinator is sending to each shard, because the model does not include it yet. */
 export class InFlight {
   readonly #bytes = new Map<string, number>()
   readonly #uploads = new Map<string, number>()

@@ -3,11 +3,15 @@ import type { QueueFigures, ReplicationQueue } from '@backpack/cluster-model'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
 import { sizesOf, statsOf2013 } from '../cluster-stats.js'
 import type { CoreContext } from '../core-context.js'
-import { weighShards } from '../placement/choose-shard.js'
+import { type PlacementContext, weighShards } from '../placement/choose-shard.js'
 import { type ChoiceExplanation, explainChoice } from '../placement/explain-choice.js'
 import { measurementsOf } from '../placement/measurements-of.js'
 import { isRated, scoreShards } from '../placement/score-shards.js'
-import { Readiness } from './readiness.js'
+import { Readiness, type ReadinessContext } from './readiness.js'
+
+type StatusContext = ReadinessContext &
+  PlacementContext &
+  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'copies'>
 
 /** The weights of the shards are reported for an upload of this size. */
 const photoBytes = 64 * 1024
@@ -18,9 +22,9 @@ export class ClusterStatus {
   readonly alarms: Pick<AlarmWatch, 'codes' | 'look' | 'onNews'>
   /** For its parked tasks. */
   readonly queue: ReplicationQueue
-  readonly #context: CoreContext
+  readonly #context: StatusContext
 
-  constructor(context: CoreContext) {
+  constructor(context: StatusContext) {
     this.readiness = new Readiness(context)
     this.alarms = context.alarms
     this.queue = context.queue.queue
@@ -93,7 +97,7 @@ export async function describeCluster({
   alarms,
   uploads,
   served,
-}: CoreContext) {
+}: StatusContext) {
   const { snapshot } = watch
   const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
   return {

@@ -4,9 +4,11 @@ import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
-import { queryShards } from '../bucket/bucket-scope.js'
+import { type LookupContext, queryShards } from '../bucket/bucket-scope.js'
 import { queryNode } from '../nodes/query-node.js'
 import type { CoreContext } from '../core-context.js'
+
+export type ReadinessContext = LookupContext & Pick<CoreContext, 'watch' | 'nodes' | 'nodeStats' | 'log'>
 
 /** How long a result is reused. Anybody can request one, so this bounds the load on the stores. */
 const reuseMs = { ready: 1_000, notReady: 100 }
@@ -15,13 +17,13 @@ const retryMs = { first: 10, max: 250 }
 const namesTarget = '/-/names?prefix=-%2Fready&limit=1'
 
 export class Readiness {
-  readonly #context: CoreContext
+  readonly #context: ReadinessContext
   #last:
     | { readonly problem: string | undefined; readonly untilMs: number; readonly snapshot: ClusterSnapshot }
     | undefined
   #checking: Promise<boolean> | undefined
 
-  constructor(context: CoreContext) {
+  constructor(context: ReadinessContext) {
     this.#context = context
   }
 

@@ -5,6 +5,8 @@ import { hostname } from 'node:os'
 import { sizesOf } from '../cluster-stats.js'
 import type { CoreContext } from '../core-context.js'
 
+type StatsdContext = Pick<CoreContext, 'watch' | 'uploads' | 'queue' | 'jobs' | 'limits' | 'log'>
+
 /** Metrics are collected into datagrams of this size, which every network delivers in one piece. */
 const datagramBytesMax = 1_400
 const flushEveryMs = 1_000
@@ -15,13 +17,13 @@ export interface StatsdAddress {
 }
 
 export class StatsdReporter {
-  readonly #context: CoreContext
+  readonly #context: StatsdContext
   readonly #client: StatsD
   readonly #job: PeriodicJob
   /** Only the first failure is a warning. */
   #isMissed = false
 
-  constructor(context: CoreContext, { host, port }: StatsdAddress) {
+  constructor(context: StatsdContext, { host, port }: StatsdAddress) {
     this.#context = context
     // Without `cacheDns`: that takes an IPv6 address for a name that has both, and its socket can send only to IPv4.
     this.#client = new StatsD({

@@ -1,14 +1,19 @@
 // Restores a deleted or overwritten photo on all nodes of its shard. Each node that still has it copies it by itself, all with the same
 // new version. The others get it through the queue, like the copies of an upload.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
-import { type BlobAddress, checkName, ClusterError, codeOf, pathOfName } from '@backpack/protocol'
-import type { UndeleteNodeResult } from '@backpack/store-client'
+import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { mintVersion } from '../mint-version.js'
-import { queryNode } from '../nodes/query-node.js'
-import type { CoreContext } from '../core-context.js'
+import { tryNode } from '../nodes/query-node.js'
+import type { DeleteContext } from '../delete/handle-delete.js'
 import { shardToRead } from '../read/shard-to-read.js'
-import { gone, lookAtNodes, nothingThere, type PhotoPlace, type ShardLook } from './look-at-nodes.js'
-import type { ShardVersion } from './merge-versions.js'
+import {
+  gone,
+  lookAtNodes,
+  nothingThere,
+  type PhotoPlace,
+  type ShardLook,
+  type ShardVersion,
+} from './look-at-nodes.js'
 
 export interface UndeleteRequest extends BlobAddress {
   /** The photo to restore, as handleDeletedVersions() lists them. Default: the newest that is older than the current one. */
@@ -34,7 +39,7 @@ const roundsMax = 3
  * details.code VERSION_GONE if there is nothing to restore.
  */
 export async function handleUndelete(
-  context: CoreContext,
+  context: DeleteContext,
   { shardId, name, version }: UndeleteRequest,
 ): Promise<UndeleteReceipt> {
   return restoreVersion(context, placeOf(context, { shardId, name }), { version })
@@ -48,7 +53,7 @@ interface RestoreOptions {
 
 /** Like handleUndelete(). The photo is restored in the shard that has its bytes. */
 export async function restoreVersion(
-  context: CoreContext,
+  context: DeleteContext,
   place: PhotoPlace,
   { version, prepare }: RestoreOptions = {},
 ): Promise<UndeleteReceipt> {
@@ -66,9 +71,15 @@ export async function restoreVersion(
     if (holders.length < shard.nodes.length) await requireQueue(context)
     await prepare?.(chosen, look)
     const newVersion = mintVersion(present)
-    const results = await Promise.all(
-      holders.map((node) => undeleteAt(context, node, path, { version: chosen.version, newVersion })),
-    )
+    const options = { version: chosen.version, newVersion }
+    const undeleteAt = (node: ServerNode) =>
+      tryNode(
+        context,
+        node,
+        () => context.nodes.undelete(node, path, options),
+        'a node did not bring a photo back',
+      )
+    const results = await Promise.all(holders.map(undeleteAt))
     // The photo was written since. This undelete still came after that.
     if (results.some((result) => result?.outcome === 'older')) continue
     const nodes = holders.filter((_, at) => results[at]?.outcome === 'stored')
@@ -82,50 +93,37 @@ export async function restoreVersion(
 }
 
 /** Lists what could be restored. Throws like handleUndelete(). */
-export async function handleDeletedVersions(context: CoreContext, address: BlobAddress): Promise<ShardLook> {
+export async function handleDeletedVersions(
+  context: DeleteContext,
+  address: BlobAddress,
+): Promise<ShardLook> {
   return versionsAt(context, placeOf(context, address))
 }
 
 /** Like handleDeletedVersions(). */
-export async function versionsAt(context: CoreContext, place: PhotoPlace): Promise<ShardLook> {
+export async function versionsAt(context: DeleteContext, place: PhotoPlace): Promise<ShardLook> {
   const look = await lookAtNodes(context, place)
   if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
     throw nothingThere(place, look)
   return look
 }
 
-function placeOf(context: CoreContext, { shardId, name }: BlobAddress): PhotoPlace {
+function placeOf(context: DeleteContext, { shardId, name }: BlobAddress): PhotoPlace {
   checkName(name)
   const shard = shardToRead(context, shardId)
   if (shard === undefined) throw gone(`There is no shard ${JSON.stringify(shardId)}`)
   return { shards: [shard], path: pathOfName(name), where: `shard ${shardId}` }
 }
 
-/** Undefined when the node is unreachable or fails. */
-async function undeleteAt(
-  context: CoreContext,
-  node: ServerNode,
-  path: string,
-  options: { readonly version: string; readonly newVersion: string },
-): Promise<UndeleteNodeResult | undefined> {
-  try {
-    return await queryNode(context.health, node, () => context.nodes.undelete(node, path, options))
-  } catch (error) {
-    if (codeOf(error) === undefined) throw error
-    context.log.warn({ err: error, node: node.id }, 'a node did not bring a photo back')
-    return undefined
-  }
-}
-
 /** Throws QUEUE_AWAY before anything is changed: a second undelete could restore something else. */
-async function requireQueue({ queue }: CoreContext): Promise<void> {
+async function requireQueue({ queue }: DeleteContext): Promise<void> {
   const figures = await queue.figures()
   if (figures !== undefined && (figures.serversTaking ?? figures.serversUp) > 0) return
   throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks, and some nodes need a copy')
 }
 
 async function queueCopies(
-  context: CoreContext,
+  context: DeleteContext,
   {
     shard,
     path,

@@ -14,6 +14,7 @@ import {
   chooseShard,
   type Predecessor,
   type PlacementRequest,
+  type PlacementContext,
 } from '../placement/choose-shard.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { ImageFacts } from '../image-options.js'
@@ -27,7 +28,12 @@ import {
   type StoredBlob,
   type Arrival,
   type UploadedBlob,
+  type WriteContext,
 } from './write-replicas.js'
+
+export type UploadContext = PlacementContext &
+  WriteContext &
+  Pick<CoreContext, 'receiver' | 'images' | 'orphans' | 'copies'>
 
 export interface PutRequest {
   readonly name: string
@@ -75,7 +81,7 @@ export interface PutReceipt {
  * SHARD_READ_ONLY, SHARD_FULL, NOTHING_FITS, OUT_OF_SPACE, ACCESS_DENIED, NO_NODE_TOOK_IT, COPIES_MISSING (details.copies),
  * QUEUE_AWAY (details.copies), and NODE_REFUSED if a store blames the request (details.status, details.code).
  */
-export async function handlePut(context: CoreContext, request: PutRequest): Promise<PutReceipt> {
+export async function handlePut(context: UploadContext, request: PutRequest): Promise<PutReceipt> {
   const startedAtMs = performance.now()
   const { uploads } = context
   const { client = '' } = request
@@ -126,7 +132,7 @@ function outcomeOf(error: unknown): UploadEnd {
  * storeSomewhere().
  */
 async function checkRoom(
-  context: CoreContext,
+  context: UploadContext,
   { announcedBytes = 0, ...request }: PutRequest,
 ): Promise<void> {
   if (announcedBytes <= context.limits.memoryBodyBytesMax) return
@@ -141,7 +147,7 @@ async function checkRoom(
 }
 
 /** Undefined: all nodes that are up. */
-function copiesOf({ copies }: CoreContext, request: PutRequest): number | undefined {
+function copiesOf({ copies }: UploadContext, request: PutRequest): number | undefined {
   // Readers of a bucket rely on every node that is up, so no copy is left to the queue on purpose.
   if (request.predecessor !== undefined && copies === 1) return undefined
   return request.copies ?? copies
@@ -153,7 +159,7 @@ function blobOf({ name, contentType, details }: PutRequest) {
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
 async function storeSomewhere(
-  context: CoreContext,
+  context: UploadContext,
   request: PutRequest,
   { received, early }: { received: ReceivedBody; early: EarlyUpload | undefined },
 ): Promise<PutReceipt> {
@@ -214,24 +220,25 @@ function isFailureOfShard(error: unknown): boolean {
   return code === 'NO_NODE_TOOK_IT' || code === 'QUEUE_AWAY'
 }
 
-// Sends a large blob to the nodes of a shard while it arrives. If that fails, or the shard may not be used any more at the end, the
-// blob is sent again from its spool file.
-
 interface EarlyOptions {
   readonly arriving: ArrivingBody
   readonly blob: Omit<UploadedBlob, 'body' | 'sizeBytes' | 'checksum' | 'arrival'>
   readonly placement: Omit<PlacementRequest, 'sizeBytes' | 'tried'>
 }
 
+/**
+ * Sends a large blob to the nodes of a shard while it arrives. If that fails, or the shard may not be used any more at the end, the
+ * blob is sent again from its spool file.
+ */
 class EarlyUpload {
-  readonly #context: CoreContext
+  readonly #context: UploadContext
   readonly #options: EarlyOptions
   readonly #shard: Shard
   readonly #arrival: Arrival = { wholeAtMs: undefined }
   readonly #stored: Promise<StoredBlob>
   #isInFlight = true
 
-  private constructor(context: CoreContext, shard: Shard, options: EarlyOptions) {
+  private constructor(context: UploadContext, shard: Shard, options: EarlyOptions) {
     const { arriving, blob, placement } = options
     const { sizeBytes, body } = arriving
     this.#context = context
@@ -251,7 +258,7 @@ class EarlyUpload {
   }
 
   /** Undefined if no shard fits now. One can still be chosen once the whole body has arrived. */
-  static begin(context: CoreContext, options: EarlyOptions): EarlyUpload | undefined {
+  static begin(context: UploadContext, options: EarlyOptions): EarlyUpload | undefined {
     const { arriving, placement } = options
     try {
       const shard = chooseShard(context, { ...placement, sizeBytes: arriving.sizeBytes, tried: new Set() })

@@ -1,21 +1,19 @@
-// Stores a blob on the nodes of a shard, with the same version on all of them.
+// Writes a blob to the replicas of a shard, with the same version on all of them. uploadBlob() picks the version and the nodes,
+// sendToNodes() sends it concurrently, and secureCopies() queues the copies that are still missing.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
-import {
-  needsUpgrade,
-  type ResendableBody,
-  type NodeClient,
-  type PutNodeOptions,
-  type PutNodeResult,
-} from '@backpack/store-client'
+import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { blamesRequest, ClusterError, type BlobMetadata, codeOf, detailOf } from '@backpack/protocol'
 import { mintVersion } from '../mint-version.js'
 import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/query-node.js'
-import type { NodeHealth } from '../nodes/node-health.js'
-import type { WriteMeasurements } from '../nodes/write-measurements.js'
 
-export interface UploadOptions {
+export type WriteContext = Pick<
+  CoreContext,
+  'nodes' | 'health' | 'isUp' | 'stragglers' | 'writes' | 'nodeStats' | 'queue' | 'uploads' | 'limits' | 'log'
+>
+
+interface UploadOptions {
   readonly shard: Shard
   readonly blob: UploadedBlob
   /** How many nodes get it at once. Undefined: all that are up. */
@@ -33,16 +31,66 @@ export interface StoredBlob {
   readonly versions: readonly string[]
 }
 
+/** Filled in when the whole blob has arrived. Until then no node can have all of it. */
+export interface Arrival {
+  checksum?: string
+  /** On the clock of performance.now(). */
+  wholeAtMs: number | undefined
+  /** Whether a node has failed before that. */
+  wasInterrupted?: boolean
+}
+
+export interface UploadedBlob {
+  readonly name: string
+  /** The blob's target on its nodes. */
+  readonly path: string
+  readonly sizeBytes: number
+  readonly body: ResendableBody
+  readonly contentType: string | undefined
+  readonly details: BlobMetadata | undefined
+  /** CRC-32 of the body, eight hex digits. */
+  readonly checksum: string
+  /** For a blob that is sent while it arrives. */
+  readonly arrival?: Arrival | undefined
+}
+
+type NodeOutcome = { readonly node: ServerNode } & (
+  | { readonly outcome: 'stored'; readonly created: boolean }
+  /** The node has something newer: `version`, if it reports which. */
+  | { readonly outcome: 'older'; readonly version: string | undefined }
+  /** `mayHaveIt`: the node may have the blob nevertheless, or get it later. */
+  | { readonly outcome: 'failed'; readonly error: unknown; readonly mayHaveIt: boolean }
+)
+
+interface SendOptions {
+  readonly blob: UploadedBlob
+  readonly version: string
+  /** Once the first node has the blob, the others time out at twice its time plus this. Default: only when they stop responding. */
+  readonly furtherMs?: number | undefined
+}
+
+interface SecureOptions {
+  readonly shard: Shard
+  readonly blob: UploadedBlob
+  readonly stored: StoredBlob
+  /** Those of its nodes that are still in the shard. */
+  readonly made: readonly ServerNode[]
+  /** How many copies were requested, including the first. */
+  readonly copies: number | undefined
+}
+
 /** An upper estimate of what a needle and its index record take, besides the blob and the name in each. */
 const needleBytesMax = 256
 /** How often an upload is sent. If a node has something newer, the next try has a version above that. */
 const triesMax = 4
+/** The body came too slowly: the client is to blame. */
+const tooSlowStatus = 408
 
 /**
  * Resolves when one node has the blob, and the others have it too, or have failed, or are late. Throws NO_NODE_TOOK_IT
  * (details.versions: what a node that did not respond may still take), or NODE_REFUSED if a node blames the request.
  */
-export async function uploadBlob(context: CoreContext, options: UploadOptions): Promise<StoredBlob> {
+export async function uploadBlob(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
   let version = mintVersion(options.newerThan)
   for (let tries = 1; ; tries++) {
@@ -65,13 +113,13 @@ export async function uploadBlob(context: CoreContext, options: UploadOptions): 
 
 /** Ends when a node has something newer, because then all nodes get another version, or when the request is to blame. */
 async function sendVersion(
-  context: CoreContext,
+  context: WriteContext,
   { shard, blob, copies }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
-  const { isUp, stragglers: lateNodes, limits } = context
+  const { isUp, stragglers, limits } = context
   const ordered = orderNodes(shard.nodes, blob.name, isUp)
-  const ready = ordered.filter((node) => isUp(node) && lateNodes.mayTry(node.id))
+  const ready = ordered.filter((node) => isUp(node) && stragglers.mayTry(node.id))
   const waiting = [...ready, ...ordered.filter((node) => !ready.includes(node))]
   const furtherMs = copies === undefined ? limits.furtherCopiesMs : undefined
   const outcomes: NodeOutcome[] = []
@@ -119,112 +167,19 @@ function failureOf(
 }
 
 /** All nodes get it. If the others looked emptier until then, uploads could exceed a limit. */
-function noteStored({ nodeStats }: CoreContext, { shard, blob }: UploadOptions): void {
+function noteStored({ nodeStats }: WriteContext, { shard, blob }: UploadOptions): void {
   const { sizeBytes, path } = blob
   for (const { id } of shard.nodes) nodeStats.noteStored(id, sizeBytes + needleBytesMax + 2 * path.length)
 }
 
-// Queues a task for each node that lacks the blob. Without a queue it makes these copies itself, because otherwise nobody would
-// know that they are missing.
-
-export interface SecureOptions {
-  readonly shard: Shard
-  readonly blob: UploadedBlob
-  readonly stored: StoredBlob
-  /** Those of its nodes that are still in the shard. */
-  readonly made: readonly ServerNode[]
-  /** How many copies were requested, including the first. */
-  readonly copies: number | undefined
-}
-
-/**
- * Returns the nodes that have a copy now. Throws COPIES_MISSING if these are fewer than were requested; the rest is still
- * queued. Throws QUEUE_AWAY if no queue server took the tasks and a node could not be reached. details.copies says how many
- * copies there are, and details.versions which ones.
- */
-export async function secureCopies(
-  context: CoreContext,
-  { shard, blob, stored, made, copies }: SecureOptions,
-): Promise<readonly ServerNode[]> {
-  const { version, versions } = stored
-  const from = made.map(({ id }) => id)
-  const lacking = shard.nodes.filter(({ id }) => !from.includes(id))
-  if (lacking.length > 0) {
-    const tasks = lacking.map(({ id }): Task => {
-      return { op: 'copy', shard: shard.id, path: blob.path, version, from, to: id }
-    })
-    if (await context.queue.push(tasks)) {
-      context.uploads.queuedCopies += tasks.length
-    } else {
-      const outcomes = await sendToNodes(context, lacking, { blob, version })
-      made = [...made, ...outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))]
-      if (made.length < shard.nodes.length) {
-        const message = `No queue server takes tasks and not every node can be reached: ${made.length} copies were made`
-        throw new ClusterError('QUEUE_AWAY', message, { copies: made.length, versions })
-      }
-    }
-  }
-  context.uploads.directCopies += made.length - 1
-  if (copies !== undefined && made.length < copies) {
-    const message = `${copies} copies were asked for, ${made.length} could be made`
-    throw new ClusterError('COPIES_MISSING', message, { copies: made.length, shard: shard.id, version })
-  }
-  return made
-}
-
-/** A server that was replaced has left its id to another machine. */
-export function isInShard(shard: Shard | undefined, { id, url }: ServerNode): boolean {
-  return shard?.nodes.some((node) => node.id === id && node.url === url) === true
-}
-
-// Sends one version of a blob to several nodes concurrently, and reports the outcome for each.
-
-/** Filled in when the whole blob has arrived. Until then no node can have all of it. */
-export interface Arrival {
-  checksum?: string
-  /** On the clock of performance.now(). */
-  wholeAtMs: number | undefined
-  /** Whether a node has failed before that. */
-  wasInterrupted?: boolean
-}
-
-export interface UploadedBlob {
-  readonly name: string
-  /** The blob's target on its nodes. */
-  readonly path: string
-  readonly sizeBytes: number
-  readonly body: ResendableBody
-  readonly contentType: string | undefined
-  readonly details: BlobMetadata | undefined
-  /** CRC-32 of the body, eight hex digits. */
-  readonly checksum: string
-  /** For a blob that is sent while it arrives. */
-  readonly arrival?: Arrival | undefined
-}
-
 /** It is the same on every node. */
-export function etagOf({ checksum, arrival }: UploadedBlob, version: string): string {
+function etagOf({ checksum, arrival }: UploadedBlob, version: string): string {
   return `"${version}-${arrival?.checksum ?? checksum}"`
 }
 
-export type NodeOutcome = { readonly node: ServerNode } & (
-  | { readonly outcome: 'stored'; readonly created: boolean }
-  /** The node has something newer: `version`, if it reports which. */
-  | { readonly outcome: 'older'; readonly version: string | undefined }
-  /** `mayHaveIt`: the node may have the blob nevertheless, or get it later. */
-  | { readonly outcome: 'failed'; readonly error: unknown; readonly mayHaveIt: boolean }
-)
-
-export interface SendOptions {
-  readonly blob: UploadedBlob
-  readonly version: string
-  /** Once the first node has the blob, the others time out at twice its time plus this. Default: only when they stop responding. */
-  readonly furtherMs?: number | undefined
-}
-
 /** Resolves when all nodes have responded, failed or timed out. Throws only errors without a code. */
-export async function sendToNodes(
-  context: CoreContext,
+async function sendToNodes(
+  context: WriteContext,
   nodes: readonly ServerNode[],
   { blob, version, furtherMs }: SendOptions,
 ): Promise<NodeOutcome[]> {
@@ -259,80 +214,94 @@ function tooLate(): ClusterError {
   return new ClusterError('NODE_AWAY', 'The node took much longer than another one')
 }
 
+/** Also records how fast and reliable the node is, for the choice of a shard. */
 async function sendTo(
-  context: CoreContext,
+  { nodes, health, writes, log }: WriteContext,
   node: ServerNode,
   { blob, version, signal }: Pick<SendOptions, 'blob' | 'version'> & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {
   const { path, body, sizeBytes, contentType, checksum, details, arrival } = blob
-  try {
-    const result = await putMeasured(context, node, {
-      path,
-      body,
-      sizeBytes,
-      contentType,
-      checksum,
-      details,
-      version,
-      signal,
-      arrival,
-      isArriving: arrival !== undefined,
-    })
-    if (result.outcome === 'older') return { node, outcome: 'older', version: result.version }
-    if (result.etag === etagOf(blob, version)) return { node, outcome: 'stored', created: result.created }
-    throw new ClusterError('NODE_REFUSED', `The copy has the ETag ${result.etag}`, { nodeId: node.id })
-  } catch (error) {
-    if (arrival !== undefined && arrival.wholeAtMs === undefined) arrival.wasInterrupted = true
-    // A client disconnect says nothing about the node.
-    if (codeOf(error) !== 'LENGTH_MISMATCH')
-      context.log.warn({ err: error, node: node.id }, 'a node did not take an upload')
-    const mayHaveIt = !needsUpgrade(error) || detailOf(error, 'stored') === true
-    return { node, outcome: 'failed', error, mayHaveIt }
+  const options = {
+    sizeBytes,
+    contentType,
+    checksum,
+    details,
+    version,
+    signal,
+    isArriving: arrival !== undefined,
   }
-}
-
-// Uploads to one node, and records how fast and reliable it is for the choice of a shard.
-
-/** The body came too slowly: the client is to blame. */
-const tooSlowStatus = 408
-
-interface MeasuredNodes {
-  readonly nodes: NodeClient
-  readonly health: NodeHealth
-  readonly writes: WriteMeasurements
-}
-
-interface MeasuredPut extends PutNodeOptions {
-  /** The blob's target on the node. */
-  readonly path: string
-  readonly body: ResendableBody
-  /** For a body that is still arriving: only the time after its end counts as the node's. */
-  readonly arrival?: { readonly wholeAtMs: number | undefined } | undefined
-}
-
-/** Like NodeClient.put(), with the same errors. */
-async function putMeasured(
-  { nodes, health, writes }: MeasuredNodes,
-  node: ServerNode,
-  { path, body, arrival, ...options }: MeasuredPut,
-): Promise<PutNodeResult> {
-  const { sizeBytes } = options
   const startedAtMs = performance.now()
+  let error: unknown
   try {
     const result = await queryNode(health, node, () => nodes.put(node, path, body, options))
-    if (result.outcome === 'stored' && result.created) {
+    if (result.outcome === 'older') return { node, outcome: 'older', version: result.version }
+    if (result.created) {
       const nowMs = performance.now()
+      // Of a body that was still arriving, only the time after its end counts as the node's.
       const fromMs = Math.max(startedAtMs, arrival?.wholeAtMs ?? 0)
       writes.noteStored(node.id, { sizeBytes, tookMs: nowMs - fromMs, nowMs })
     }
-    return result
-  } catch (error) {
-    const code = codeOf(error)
-    // A request that no node would take, or a body that cannot be read, says nothing about this node. A node of an earlier release
-    // takes other blobs.
-    const excused = blamesRequest(error) || needsUpgrade(error) || detailOf(error, 'status') === tooSlowStatus
-    const failed = code === 'NODE_AWAY' || (code === 'NODE_REFUSED' && !excused)
-    if (failed) writes.noteFailed(node.id, performance.now())
-    throw error
+    if (result.etag === etagOf(blob, version)) return { node, outcome: 'stored', created: result.created }
+    error = new ClusterError('NODE_REFUSED', `The copy has the ETag ${result.etag}`, { nodeId: node.id })
+  } catch (thrown) {
+    error = thrown
+    if (isFaultOfNode(error)) writes.noteFailed(node.id, performance.now())
   }
+  if (arrival !== undefined && arrival.wholeAtMs === undefined) arrival.wasInterrupted = true
+  // A client disconnect says nothing about the node.
+  if (codeOf(error) !== 'LENGTH_MISMATCH')
+    log.warn({ err: error, node: node.id }, 'a node did not take an upload')
+  const mayHaveIt = !needsUpgrade(error) || detailOf(error, 'stored') === true
+  return { node, outcome: 'failed', error, mayHaveIt }
+}
+
+/**
+ * A request that no node would take, or a body that cannot be read, says nothing about the node. A node of an earlier release takes
+ * other blobs.
+ */
+function isFaultOfNode(error: unknown): boolean {
+  if (codeOf(error) !== 'NODE_REFUSED') return codeOf(error) === 'NODE_AWAY'
+  return !blamesRequest(error) && !needsUpgrade(error) && detailOf(error, 'status') !== tooSlowStatus
+}
+
+/**
+ * Queues a task for each node that lacks the blob. Without a queue it makes these copies itself, because otherwise nobody would
+ * know that they are missing. Returns the nodes that have a copy now.
+ * Throws COPIES_MISSING if these are fewer than were requested; the rest is still
+ * queued. Throws QUEUE_AWAY if no queue server took the tasks and a node could not be reached. details.copies says how many
+ * copies there are, and details.versions which ones.
+ */
+export async function secureCopies(
+  context: WriteContext,
+  { shard, blob, stored, made, copies }: SecureOptions,
+): Promise<readonly ServerNode[]> {
+  const { version, versions } = stored
+  const from = made.map(({ id }) => id)
+  const lacking = shard.nodes.filter(({ id }) => !from.includes(id))
+  if (lacking.length > 0) {
+    const tasks = lacking.map(({ id }): Task => {
+      return { op: 'copy', shard: shard.id, path: blob.path, version, from, to: id }
+    })
+    if (await context.queue.push(tasks)) {
+      context.uploads.queuedCopies += tasks.length
+    } else {
+      const outcomes = await sendToNodes(context, lacking, { blob, version })
+      made = [...made, ...outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))]
+      if (made.length < shard.nodes.length) {
+        const message = `No queue server takes tasks and not every node can be reached: ${made.length} copies were made`
+        throw new ClusterError('QUEUE_AWAY', message, { copies: made.length, versions })
+      }
+    }
+  }
+  context.uploads.directCopies += made.length - 1
+  if (copies !== undefined && made.length < copies) {
+    const message = `${copies} copies were asked for, ${made.length} could be made`
+    throw new ClusterError('COPIES_MISSING', message, { copies: made.length, shard: shard.id, version })
+  }
+  return made
+}
+
+/** A server that was replaced has left its id to another machine. */
+export function isInShard(shard: Shard | undefined, { id, url }: ServerNode): boolean {
+  return shard?.nodes.some((node) => node.id === id && node.url === url) === true
 }
