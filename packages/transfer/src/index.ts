@@ -12,8 +12,8 @@ export {
 export { metadataOptions, treeOptions } from './cli/import-options.js'
 export { metadataArguments, metadataOf, nameEncodingArgument } from './cli/metadata-arguments.js'
 export {
-  type BlobAddress,
   blobAddress,
+  type BlobAddress,
   defaultUrl,
   rawAddress,
   readAddress,
@@ -49,7 +49,13 @@ export { showBytes } from './sources/name-encoding.js'
 export { NdjsonSource } from './sources/ndjson-source.js'
 export { readSteadyFile } from './sources/read-steady-file.js'
 export { type S3Address, S3Photos } from './sources/s3-photos.js'
-export type { Finding, Source, SourceItem, SourceRefusal } from './sources/source.js'
+export {
+  type Finding,
+  refusalOf,
+  type Source,
+  type SourceItem,
+  type SourceRefusal,
+} from './sources/source.js'
 export { StorePhotos } from './sources/store-photos.js'
 export { DirectoryTarget, type DirectoryTargetOptions } from './targets/directory-target.js'
 export { HttpTarget } from './targets/http-target.js'

@@ -61,14 +61,13 @@ export async function copyWithReport(
   const { json, quiet, signal, style = storeStyle } = options
   const report = options.report === undefined ? undefined : await openReport(options.report)
   const problems = new ProblemList(!json, style.verb)
-  const bars = new Bars(`${style.verb}ing`, {
-    unit: source.unit === 'bytes' ? 'bytes' : undefined,
-    enabled: !json && !quiet,
-  })
+  const barOptions = { unit: source.unit === 'bytes' ? source.unit : undefined, enabled: !json && !quiet }
+  let bar = new Progress({ label: `${style.verb}ing`, ...barOptions })
+  let total: number | undefined
   const done = new AbortController()
   // Only the estimate needs this second walk through the source.
   const measuring = json || quiet ? undefined : source.measure(AbortSignal.any([signal, done.signal]))
-  const measured = measuring?.then((total) => bars.setTotal(total)).catch(() => undefined)
+  const measured = measuring?.then((measure) => bar.setTotal((total = measure))).catch(() => undefined)
   try {
     const summary = await copy(source, target, {
       ...options,
@@ -77,22 +76,26 @@ export async function copyWithReport(
         report?.write(`${toJson(line)}\n`)
         problems.add(result)
       },
-      onProgress: (by) => bars.advance(by),
-      onVerify: () => bars.next('comparing'),
+      onProgress: (by) => bar.advance(by),
+      onVerify() {
+        bar.stop()
+        // The second pass has as much to do as the first.
+        bar = new Progress({ label: 'comparing', ...barOptions, total })
+      },
       onVerified: (result) => style.noteVerified?.(result),
     })
-    bars.stop()
+    bar.stop()
     problems.end(style.option)
     if (json) printJson(style.json(summary))
     else printSummary(summary, style)
     if (summary.interrupted) return undefined
     return summary.counts.failed + summary.mismatched === 0 ? exitCodes.done : exitCodes.failed
   } catch (error) {
-    bars.stop()
+    bar.stop()
     if (!signal.aborted) printNote('Stopped. Once this is mended, run the same command again to go on:')
     throw error
   } finally {
-    bars.stop()
+    bar.stop()
     done.abort()
     await measured
     await closeReport(report)
@@ -123,36 +126,6 @@ function describe({ origin, name, sizeBytes, checksum, outcome, reason }: CopyRe
     crc32: checksum === undefined ? null : formatChecksum(checksum),
     outcome,
     reason: reason ?? null,
-  }
-}
-
-/** Shows the progress of the current pass. The second pass has as much to do as the first. */
-class Bars {
-  readonly #options: { unit: 'bytes' | undefined; enabled: boolean }
-  #bar: Progress
-  #total: number | undefined
-
-  constructor(label: string, options: { unit: 'bytes' | undefined; enabled: boolean }) {
-    this.#options = options
-    this.#bar = new Progress({ label, ...options })
-  }
-
-  advance(by: number): void {
-    this.#bar.advance(by)
-  }
-
-  setTotal(total: number): void {
-    this.#total = total
-    this.#bar.setTotal(total)
-  }
-
-  next(label: string): void {
-    this.#bar.stop()
-    this.#bar = new Progress({ label, ...this.#options, total: this.#total })
-  }
-
-  stop(): void {
-    this.#bar.stop()
   }
 }
 

@@ -43,12 +43,7 @@ export interface DaemonOptions {
 export interface DaemonRequest extends Pick<StoreRequest, 'method' | 'checksum' | 'signal'> {
   readonly target: string
   readonly headers?: Readonly<Record<string, string>>
-  readonly body?: RequestBody
-}
-
-interface RequestBody {
-  readonly sizeBytes: number
-  open(): Readable | AsyncIterable<Buffer> | Buffer
+  readonly body?: { readonly sizeBytes: number; open(): Readable | AsyncIterable<Buffer> | Buffer }
 }
 
 export class Daemon implements AsyncDisposable {
@@ -88,6 +83,27 @@ export class Daemon implements AsyncDisposable {
       headers: versioned,
       ...sent,
     })
+  }
+
+  /** Retries a few times while the server is busy or if a connection breaks. Returns the last response, or throws the system error. */
+  async requestWithRetries(
+    request: DaemonRequest,
+    busyStatuses: readonly number[] = [503],
+  ): Promise<NodeResponse> {
+    for (let attempt = 1; ; attempt++) {
+      const last = attempt === attemptsMax || request.signal?.aborted === true
+      let waitMs = 0
+      try {
+        const response = await this.ask(request)
+        if (!busyStatuses.includes(response.status) || last) return response
+        waitMs = Math.min(retryAfterMs(response.headers) ?? 1_000, retryAfterMsMax)
+        await readText(response.body, errorBodyBytesMax)
+      } catch (thrown) {
+        const error = systemErrorOf(thrown)
+        if (last || !brokenConnection.has((error as NodeJS.ErrnoException).code ?? '')) throw error
+      }
+      await delay(waitMs, undefined, { signal: request.signal })
+    }
   }
 
   /** The version that an upload of this size is sent with if its sender gives none. */
@@ -169,26 +185,4 @@ export function systemErrorOf(error: unknown): unknown {
 
 function streamOf(body: Readable | AsyncIterable<Buffer> | Buffer): Readable {
   return body instanceof Readable ? body : Readable.from(body, { objectMode: false })
-}
-
-/** Retries a few times while the server is busy or if a connection breaks. Returns the last response, or throws the system error. */
-export async function requestWithRetries(
-  daemon: Daemon,
-  request: DaemonRequest,
-  busyStatuses: readonly number[] = [503],
-): Promise<NodeResponse> {
-  for (let attempt = 1; ; attempt++) {
-    const last = attempt === attemptsMax || request.signal?.aborted === true
-    let waitMs = 0
-    try {
-      const response = await daemon.ask(request)
-      if (!busyStatuses.includes(response.status) || last) return response
-      waitMs = Math.min(retryAfterMs(response.headers) ?? 1_000, retryAfterMsMax)
-      await readText(response.body, errorBodyBytesMax)
-    } catch (thrown) {
-      const error = systemErrorOf(thrown)
-      if (last || !brokenConnection.has((error as NodeJS.ErrnoException).code ?? '')) throw error
-    }
-    await delay(waitMs, undefined, { signal: request.signal })
-  }
 }

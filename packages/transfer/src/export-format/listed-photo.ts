@@ -111,7 +111,7 @@ function pathIn(value: unknown): string | undefined {
 }
 
 /** An interrupted export may leave half a line. */
-function parseJson(line: string): unknown {
+export function parseJson(line: string): unknown {
   try {
     return JSON.parse(line) as unknown
   } catch {

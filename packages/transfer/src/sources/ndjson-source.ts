@@ -2,9 +2,9 @@
 // parsed, and its data is read from its offset in the file when it is needed.
 import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
-import { type ExportedInfo, photoJsonSchema } from '../export-format/listed-photo.js'
+import { type ExportedInfo, parseJson, photoJsonSchema } from '../export-format/listed-photo.js'
 import { TransferError } from '../transfer-error.js'
-import type { Finding, Source } from './source.js'
+import { type Finding, refusalOf, type Source } from './source.js'
 
 /** No text in JSON can contain this, because its quotes would be escaped. */
 const dataStart = Buffer.from(',"dataBase64":"')
@@ -58,8 +58,7 @@ export class NdjsonSource implements Source {
       const origin = `line ${number}`
       const line = await this.#lineAt(atBytes)
       if (line === undefined) {
-        const reason = 'it is not a complete line of an export; it and what follows is not imported'
-        yield { kind: 'refusal', origin, outcome: 'failed', reason }
+        yield refusalOf(origin, 'it is not a complete line of an export; it and what follows is not imported')
         return
       }
       yield this.#describe(line, origin)
@@ -76,7 +75,7 @@ export class NdjsonSource implements Source {
     try {
       this.#options.checkName(name)
     } catch (error) {
-      return { kind: 'refusal', origin, outcome: 'failed', reason: (error as Error).message }
+      return refusalOf(origin, (error as Error).message)
     }
     return { kind: 'item', origin, ...line.info, name, open: () => this.#read(line) }
   }
@@ -85,7 +84,7 @@ export class NdjsonSource implements Source {
     const start = await this.#bytesAt(atBytes, infoBytesMax)
     const infoBytes = start.indexOf(dataStart)
     if (infoBytes === -1) return undefined
-    const info = parseInfo(`${start.toString('utf8', 0, infoBytes)}}`)
+    const info = photoJsonSchema.safeParse(parseJson(`${start.toString('utf8', 0, infoBytes)}}`)).data
     if (info === undefined) return undefined
     const dataAtBytes = atBytes + infoBytes + dataStart.length
     const dataEndBytes = dataAtBytes + Math.ceil(info.sizeBytes / 3) * 4
@@ -119,13 +118,5 @@ export class NdjsonSource implements Source {
       filledBytes += bytesRead
     }
     return buffer.subarray(0, filledBytes)
-  }
-}
-
-function parseInfo(json: string): ExportedInfo | undefined {
-  try {
-    return photoJsonSchema.parse(JSON.parse(json))
-  } catch {
-    return undefined
   }
 }

@@ -3,7 +3,7 @@ import { isStoredHeader, type Secret } from '@backpack/protocol'
 import { type NodeResponse, readText } from '@backpack/store-client'
 import { childrenOf, childText, parseXmlDocument, type XmlElement } from '@backpack/protocol'
 import aws4 from 'aws4'
-import { Daemon, type DaemonRequest, errorBodyBytesMax, requestWithRetries } from '../client/daemon.js'
+import { Daemon, type DaemonRequest, errorBodyBytesMax } from '../client/daemon.js'
 import { TransferError } from '../transfer-error.js'
 import {
   checksumIn,
@@ -103,7 +103,7 @@ export class S3Photos implements PhotoService {
     const { endpoint, bucket } = this.#address
     const target = `${endpoint.pathname.replace(/\/$/, '')}/${bucket}${request.target}`
     const headers = { ...request.headers, ...this.#signature({ ...request, target }) }
-    return requestWithRetries(this.#daemon, { ...request, target, headers }, busyStatuses)
+    return this.#daemon.requestWithRetries({ ...request, target, headers }, busyStatuses)
   }
 
   #signature({ method, target, headers = {} }: DaemonRequest): Record<string, string> {

@@ -54,3 +54,11 @@ export interface Source<Item extends SourceItem = SourceItem> {
   findings(): AsyncIterable<Item | SourceRefusal> | Iterable<Item>
   close(): Promise<void>
 }
+
+export function refusalOf(
+  origin: string,
+  reason: string,
+  outcome: SourceRefusal['outcome'] = 'failed',
+): SourceRefusal {
+  return { kind: 'refusal', origin, outcome, reason }
+}

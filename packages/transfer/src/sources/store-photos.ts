@@ -3,7 +3,7 @@ import { CliError } from '@backpack/command-line'
 import { pathOfName } from '@backpack/protocol'
 import { metadataOfResponse, readText } from '@backpack/store-client'
 import * as z from 'zod'
-import { Daemon, type DaemonOptions, errorBodyBytesMax, requestWithRetries } from '../client/daemon.js'
+import { Daemon, type DaemonOptions, errorBodyBytesMax } from '../client/daemon.js'
 import { statusError } from '../transfer-error.js'
 import {
   type FoundPhoto,
@@ -11,7 +11,7 @@ import {
   type PhotoService,
   propertiesOfResponse,
 } from './listed-source.js'
-import type { SourceRefusal } from './source.js'
+import { refusalOf, type SourceRefusal } from './source.js'
 
 const pageNames = 1_000
 const pageBytesMax = 16 * 1024 * 1024
@@ -49,7 +49,7 @@ export class StorePhotos implements PhotoService {
       } else {
         yield* page.slice(0, own)
         const reason = 'what this store has of buckets; read a bucket through s3://'
-        yield { kind: 'refusal', origin: `${ownPrefix}…`, outcome: 'skipped', reason }
+        yield refusalOf(`${ownPrefix}…`, reason, 'skipped')
         after = behindOwn
       }
     }
@@ -64,7 +64,7 @@ export class StorePhotos implements PhotoService {
     signal?: AbortSignal,
     method: 'GET' | 'HEAD' = 'GET',
   ): Promise<FoundPhoto | undefined> {
-    const response = await requestWithRetries(this.#daemon, { method, target: pathOfName(name), signal })
+    const response = await this.#daemon.requestWithRetries({ method, target: pathOfName(name), signal })
     const { status, headers, body } = response
     if (status === 200) {
       if (method === 'HEAD') body.resume()
@@ -78,7 +78,7 @@ export class StorePhotos implements PhotoService {
   async #page(query: { prefix: string; after: string }, signal: AbortSignal): Promise<ListingEntry[]> {
     const given = Object.entries(query).filter(([, value]) => value !== '')
     const target = `/-/names?${new URLSearchParams([...given, ['limit', String(pageNames)]])}`
-    const { status, body } = await requestWithRetries(this.#daemon, { method: 'GET', target, signal })
+    const { status, body } = await this.#daemon.requestWithRetries({ method: 'GET', target, signal })
     const text = await readText(body, pageBytesMax)
     if (status === 403 || status === 503) throw statusError(status, text)
     try {

@@ -23,13 +23,7 @@ import {
   type StoreNode,
 } from '@backpack/store-client'
 import { blobAddress } from '../client/blob-address.js'
-import {
-  Daemon,
-  type DaemonRequest,
-  errorBodyBytesMax,
-  requestWithRetries,
-  systemErrorOf,
-} from '../client/daemon.js'
+import { Daemon, type DaemonRequest, errorBodyBytesMax, systemErrorOf } from '../client/daemon.js'
 import { droppedText, hasDropped, headersOf } from '../photo-metadata.js'
 import { checksumIn } from '../sources/listed-source.js'
 import { statusError, TransferError, uselessTarget } from '../transfer-error.js'
@@ -73,8 +67,7 @@ export class HttpTarget implements BlobTarget {
   }
 
   head(name: string): Promise<TargetBlob | undefined> {
-    const unbatched = () => this.#headUnbatched(name)
-    return this.#batches === undefined ? unbatched() : this.#batches.head(name, unbatched)
+    return this.#batches?.head(name, () => this.#headUnbatched(name)) ?? this.#headUnbatched(name)
   }
 
   async #headUnbatched(name: string): Promise<TargetBlob | undefined> {
@@ -138,7 +131,7 @@ export class HttpTarget implements BlobTarget {
   }
 
   #send(name: string, request: Omit<DaemonRequest, 'target'>): Promise<NodeResponse> {
-    return requestWithRetries(this.#daemon, { ...request, target: blobAddress(this.#url, name).target })
+    return this.#daemon.requestWithRetries({ ...request, target: blobAddress(this.#url, name).target })
   }
 }
 

@@ -33,7 +33,6 @@ import {
 } from '@backpack/transfer'
 import { DataFiles2013 } from '../../transfer/from-2013/data-files.js'
 import { LogSource2013 } from '../../transfer/from-2013/log-source.js'
-import { RedisSource2013 } from '../../transfer/from-2013/redis-source.js'
 import { StoreTarget } from '../../transfer/store-target.js'
 import { explainUrl, lockedBy } from '../explain-url.js'
 import { redisAddressArgument, refuseAccessAlone } from '../key-map-arguments.js'
@@ -147,7 +146,7 @@ async function openSource(
   if (redis === undefined) return new LogSource2013(files)
   try {
     // This is loaded only here, because loading the Redis client takes a tenth of a second.
-    const { RedisIndex2013 } = await import('../../transfer/from-2013/redis-index.js')
+    const { RedisIndex2013, RedisSource2013 } = await import('../../transfer/from-2013/redis-source.js')
     return new RedisSource2013(files, await RedisIndex2013.open(redis, await readRedisAccess(access)))
   } catch (error) {
     await files.close()

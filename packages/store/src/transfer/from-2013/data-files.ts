@@ -3,6 +3,9 @@ import type { FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
 import { StoreError } from '../../errors.js'
 import { isUtf8 } from 'node:buffer'
+import { encodeNewName } from '../../engine/volume/blob-name.js'
+import { guessContentType } from '@backpack/protocol'
+import { type Finding, refusalOf, showBytes, type SourceRefusal } from '@backpack/transfer'
 import fs from 'node:fs/promises'
 
 const dataFile = /^data_(\d{1,9})$/
@@ -14,6 +17,12 @@ export interface Location2013 {
   readonly fileId: number
   readonly offsetBytes: number
   readonly lengthBytes: number
+}
+
+export interface Blob2013 {
+  /** The raw request target after its slash. */
+  readonly raw: Buffer
+  readonly location: Location2013
 }
 
 export class DataFiles2013 {
@@ -116,6 +125,39 @@ export function isLater(a: Location2013, b: Location2013): boolean {
   return a.fileId === b.fileId ? a.offsetBytes > b.offsetBytes : a.fileId > b.fileId
 }
 
-export function formatLocation({ fileId, offsetBytes, lengthBytes }: Location2013): string {
+function formatLocation({ fileId, offsetBytes, lengthBytes }: Location2013): string {
   return `data_${fileId}, ${lengthBytes} bytes at ${offsetBytes}`
+}
+
+export function originOf({ raw, location }: Blob2013): string {
+  return `${showBytes(raw)} (${formatLocation(location)})`
+}
+
+/** An item to import, or why the blob cannot be imported. The content type is a guess from the name: the 2013 store kept none. */
+export function findingOf(blob: Blob2013, files: DataFiles2013): Finding {
+  const origin = originOf(blob)
+  const name = decodeRawName(blob.raw)
+  if (name === undefined) return refusalOf(origin, 'its name does not decode to UTF-8')
+  try {
+    encodeNewName(name)
+  } catch (error) {
+    if (error instanceof StoreError) return refusalOf(origin, error.message)
+    throw error
+  }
+  const problem = files.problemOf(blob.location)
+  if (problem !== undefined) return refusalOf(origin, problem)
+  return {
+    kind: 'item',
+    origin,
+    name,
+    sizeBytes: blob.location.lengthBytes,
+    contentType: guessContentType(name),
+    open: () => files.read(blob.location),
+  }
+}
+
+/** If the names of two blobs decode to the same name, only the later blob can be kept. `laterOrigin` says which one that is. */
+export function refuseCollision(earlier: Blob2013, laterOrigin: string): SourceRefusal {
+  const reason = `its name decodes to the same as that of ${laterOrigin}, which is later and is imported instead`
+  return refusalOf(originOf(earlier), reason)
 }

@@ -1,9 +1,8 @@
 // Imports a 2013 store from its index logs alone, for a store whose Redis is lost. The newest record of each name wins. Every
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
 import fs from 'node:fs/promises'
-import { type Finding, showBytes, type Source } from '@backpack/transfer'
-import { type DataFiles2013, decodeRawName } from './data-files.js'
-import { type Blob2013, findingOf, refuse2013, refuseCollision } from './finding-2013.js'
+import { type Finding, refusalOf, showBytes, type Source } from '@backpack/transfer'
+import { type DataFiles2013, decodeRawName, type Blob2013, findingOf, refuseCollision } from './data-files.js'
 import { type MetaLogContents, parseMetaLog } from './meta-log.js'
 
 /** A Map can hold 2^24 keys. */
@@ -32,11 +31,11 @@ export class LogSource2013 implements Source {
     for (const fileId of this.#files.ids()) {
       const contents = await this.#readLog(fileId)
       if (contents === undefined) {
-        yield refuse2013(`data_${fileId}`, `data_${fileId}.meta is missing, so that its blobs have no names`)
+        yield refusalOf(`data_${fileId}`, `data_${fileId}.meta is missing, so that its blobs have no names`)
         continue
       }
       for (const { fromByte, toByte } of contents.gaps) {
-        yield refuse2013(
+        yield refusalOf(
           `data_${fileId}.meta, bytes ${fromByte} to ${toByte - 1}`,
           'no record can be made of them',
         )
@@ -45,7 +44,7 @@ export class LogSource2013 implements Source {
         const blob = { raw: name, location: { fileId, offsetBytes, lengthBytes } }
         if (nameCut) {
           const origin = `${showBytes(name)} (data_${fileId}, ${lengthBytes} bytes at ${offsetBytes})`
-          yield refuse2013(origin, 'the end of its name is lost: it has characters beyond ASCII')
+          yield refusalOf(origin, 'the end of its name is lost: it has characters beyond ASCII')
           continue
         }
         const finding = this.#describe(blob, seen)

@@ -1,8 +1,34 @@
 // Imports the blobs to which the Redis of a 2013 store points. Its clients could read exactly these.
-import { type Finding, showBytes, type Source } from '@backpack/transfer'
-import { type DataFiles2013, decodeRawName, isLater } from './data-files.js'
-import { type Blob2013, findingOf, originOf, refuse2013, refuseCollision } from './finding-2013.js'
-import type { RedisIndex2013 } from './redis-index.js'
+import { type Finding, refusalOf, showBytes, type Source } from '@backpack/transfer'
+import {
+  type DataFiles2013,
+  decodeRawName,
+  isLater,
+  type Blob2013,
+  findingOf,
+  originOf,
+  refuseCollision,
+  type Location2013,
+  parseLocation,
+} from './data-files.js'
+import { showAddress } from '@backpack/protocol'
+import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
+import { Redis } from 'ioredis'
+import { StoreError } from '../../errors.js'
+
+const commandTimeoutMs = 10_000
+const connectTimeoutMs = 5_000
+const keysPerScan = 1_000
+const filesKey = 'files'
+/** Keys of the 2013 store that are not names. */
+const ownKeys = new Set([filesKey, 'files_counter'])
+
+interface IndexEntry2013 {
+  /** The raw name, which is also the key. */
+  readonly raw: Buffer
+  /** Undefined if the value is not a location. The key may belong to another program, or the store used its own serialisers. */
+  readonly location: Location2013 | undefined
+}
 
 export class RedisSource2013 implements Source {
   readonly unit = 'blobs'
@@ -23,7 +49,7 @@ export class RedisSource2013 implements Source {
     const winners = await this.#findWinners()
     for await (const { raw, location } of this.#index.entries()) {
       if (location === undefined) {
-        yield refuse2013(showBytes(raw), 'its value in Redis is no file:offset:length')
+        yield refusalOf(showBytes(raw), 'its value in Redis is no file:offset:length')
         continue
       }
       const blob = { raw, location }
@@ -58,5 +84,101 @@ export class RedisSource2013 implements Source {
   async close(): Promise<void> {
     this.#index.close()
     await this.#files.close()
+  }
+}
+
+/** Reads the index of a 2013 store from its Redis. It never writes there. */
+export class RedisIndex2013 {
+  readonly #redis: Redis
+  readonly #address: string
+  readonly #access: RedisAccess
+  /** Why there is no connection. The command that fails does not report it. */
+  #lastError: unknown
+
+  private constructor(redis: Redis, address: string, access: RedisAccess) {
+    this.#redis = redis
+    this.#address = address
+    this.#access = access
+    redis.on('error', (error: unknown) => {
+      this.#lastError = error
+    })
+  }
+
+  /** Throws KEY_MAP_AWAY. Throws IMPORT_INVALID if this Redis does not list any data files of a 2013 store. */
+  static async open(
+    { host, port }: { host: string; port: number },
+    access: RedisAccess = {},
+  ): Promise<RedisIndex2013> {
+    const address = showAddress({ host, port })
+    const redis = new Redis({
+      host,
+      port,
+      ...redisLogin(access),
+      lazyConnect: true,
+      connectTimeout: connectTimeoutMs,
+      commandTimeout: commandTimeoutMs,
+      maxRetriesPerRequest: 1,
+      retryStrategy: () => null,
+    })
+    const index = new RedisIndex2013(redis, address, access)
+    try {
+      const files = await index.#query(() => redis.hgetall(filesKey))
+      if (Object.keys(files).length > 0) return index
+    } catch (error) {
+      redis.disconnect()
+      throw error
+    }
+    redis.disconnect()
+    throw new StoreError(
+      'IMPORT_INVALID',
+      `Redis at ${address} has no hash "files": it is not that of a 2013 store`,
+    )
+  }
+
+  size(): Promise<number> {
+    return this.#query(() => this.#redis.dbsize())
+  }
+
+  /** Yields every name and the location of its blob. A name may come twice. `match` is a Redis pattern. */
+  async *entries(match = '*'): AsyncGenerator<IndexEntry2013, void, undefined> {
+    let cursor = '0'
+    do {
+      const [next, found] = await this.#query(() =>
+        this.#redis.scanBuffer(cursor, 'MATCH', match, 'COUNT', keysPerScan),
+      )
+      cursor = next.toString()
+      const keys = found.filter((key) => !ownKeys.has(key.toString('latin1')))
+      const values = await this.#values(keys)
+      for (const [index, raw] of keys.entries()) {
+        const value = values[index]
+        // The key was deleted meanwhile, or its value is not a string.
+        if (value === undefined || value === null) continue
+        yield { raw, location: parseLocation(value.toString('latin1')) }
+      }
+    } while (cursor !== '0')
+  }
+
+  async find(raw: Buffer): Promise<Blob2013 | undefined> {
+    const [value] = await this.#values([raw])
+    const location =
+      value === undefined || value === null ? undefined : parseLocation(value.toString('latin1'))
+    return location === undefined ? undefined : { raw, location }
+  }
+
+  async #values(keys: readonly Buffer[]): Promise<(Buffer | null)[]> {
+    return keys.length === 0 ? [] : this.#query(() => this.#redis.mgetBuffer([...keys]))
+  }
+
+  async #query<T>(command: () => Promise<T>): Promise<T> {
+    try {
+      return await command()
+    } catch (error) {
+      const { why, cause } = explainRedisError(this.#lastError ?? error, this.#access)
+      throw new StoreError('KEY_MAP_AWAY', `Redis at ${this.#address} ${why}`, { cause })
+    }
+  }
+
+  close(): void {
+    this.#redis.disconnect()
   }
 }

@@ -6,8 +6,8 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../../src/index.js'
 import {
   type BlobTarget,
-  copyConcurrency,
   copy,
+  copyConcurrency,
   DirectorySource,
   type Finding,
   HttpTarget,
