@@ -45,7 +45,7 @@ export type { PutReceipt, PutRequest } from './upload/handle-put.js'
 export { accessDenied, asIn2013 } from './placement/placement-errors.js'
 export { formatChecksum } from './receive/receive-upload.js'
 export { UploadMoved } from './receive/upload-counters.js'
-export { parseBucketAddress } from './undelete/bucket-address.js'
+export { parseBucketAddress } from './bucket/bucket.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
 export type { Alarm } from './alarms/alarm.js'

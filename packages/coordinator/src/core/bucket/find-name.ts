@@ -1,7 +1,7 @@
 // Finds a name in the shards of a bucket. Of all that they have, the highest version counts.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
-import { queryNode } from '../nodes/query-node.js'
+import { queryNode } from '../nodes/node-health.js'
 import {
   queryShards,
   bucketOf,

@@ -4,7 +4,7 @@ import { codeOf, namespaceOf } from '@backpack/protocol'
 import type { BucketWriteScope } from './bucket-scope.js'
 import { listNames } from './list-names.js'
 import { closeUpload, listUploads } from './upload-records.js'
-import { deleteNeedle } from './write-needle.js'
+import { deleteNeedle } from './write-photo.js'
 
 /** After 'uploads left' and 'parts left' a later call can succeed: there were too many for one call. */
 export type BucketRemoval = 'removed' | 'not empty' | 'uploads left' | 'parts left'

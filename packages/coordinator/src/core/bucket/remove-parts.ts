@@ -2,13 +2,12 @@
 import type { TreeLock } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
 import { bucketOf, type BucketWriteScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
-import { lockName } from './write-photo.js'
+import { lockName, deleteNeedle, dropOlder } from './write-photo.js'
 import { type Finding, findName, isLive } from './find-name.js'
 import { listNames, walkNames } from './list-names.js'
 import { listPrefix, readPartList } from './part-list.js'
 import { folderOfUpload, pointerIn } from './photo-of.js'
 import { recordNameOf } from './upload-records.js'
-import { deleteNeedle, dropOlder } from './write-needle.js'
 
 /** In lifetimes of an upload. */
 const youngAge = 7

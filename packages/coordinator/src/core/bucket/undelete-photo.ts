@@ -14,7 +14,7 @@ import { findIn, isLive } from './find-name.js'
 import { listPrefix, readPartList } from './part-list.js'
 import { folderOfUpload, listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './photo-of.js'
 import { lockParts } from './remove-parts.js'
-import { dropOlder } from './write-needle.js'
+import { dropOlder } from './write-photo.js'
 
 /** A store batches the searches for parts that are requested concurrently. */
 const partsAtOnce = 16

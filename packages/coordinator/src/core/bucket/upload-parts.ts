@@ -3,22 +3,14 @@ import { ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
 import { formatChecksum } from '../receive/receive-upload.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
-import type {
-  CompleteOptions,
-  ListedPhoto,
-  PartPageOptions,
-  PhotoOptions,
-  UploadAddress,
-  UploadedPart,
-} from './bucket.js'
-import { withQuotes, metadataOfPhoto, putPhoto } from './write-photo.js'
+import type { CompleteOptions, ListedPhoto, PartPageOptions, PhotoOptions, UploadAddress, UploadedPart } from './bucket.js'
+import { withQuotes, metadataOfPhoto, putPhoto, type NeedleToWrite, writeNeedle } from './write-photo.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
 import { listPrefix, type PartList, readPartList, readParts } from './part-list.js'
 import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
-import { type NeedleToWrite, writeNeedle } from './write-needle.js'
 
 export const partsMax = 10_000
 const nothing = Buffer.alloc(0)

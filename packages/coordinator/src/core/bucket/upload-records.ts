@@ -8,8 +8,7 @@ import { findName, liveIn, type LiveNeedle } from './find-name.js'
 import { parsePageOptions, walkNames } from './list-names.js'
 import { readJson } from './part-list.js'
 import { partsHeader } from './photo-of.js'
-import { deleteNeedle, writeNeedle } from './write-needle.js'
-import { metadataOfPhoto } from './write-photo.js'
+import { deleteNeedle, writeNeedle, metadataOfPhoto } from './write-photo.js'
 
 /** Between the name and the id. It sorts before all that names usually have. */
 const separator = '\u0001'

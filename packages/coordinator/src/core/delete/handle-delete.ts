@@ -1,12 +1,11 @@
 // Sends a delete to all nodes of the shard at once. Unreachable nodes get it from the queue.
-import { type ServerNode, type Shard, type Task } from '@backpack/cluster-model'
+import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { DeleteNodeResult } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
-import { tryNode } from '../nodes/query-node.js'
-import { nodesToQuery } from '../nodes/node-health.js'
+import { tryNode, nodesToQuery } from '../nodes/node-health.js'
 import { mintVersion } from '../mint-version.js'
 import type { CoreContext } from '../core-context.js'
-import { shardToRead } from '../read/shard-to-read.js'
+import { shardToRead } from '../read/read-from-nodes.js'
 
 export type DeleteContext = Pick<CoreContext, 'watch' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'>
 

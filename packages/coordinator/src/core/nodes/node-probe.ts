@@ -3,9 +3,8 @@
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
-import { queryNode } from './query-node.js'
+import { queryNode, type NodeHealth } from './node-health.js'
 import type { CoordinatorLimits } from '../limits.js'
-import type { NodeHealth } from './node-health.js'
 
 export interface ProbeContext {
   readonly watch: ClusterWatch

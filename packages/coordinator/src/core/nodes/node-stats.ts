@@ -3,9 +3,8 @@
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
-import { queryNode } from './query-node.js'
+import { queryNode, type NodeHealth } from './node-health.js'
 import type { CoordinatorLimits } from '../limits.js'
-import type { NodeHealth } from './node-health.js'
 import type { NodeFigures } from './measurements.js'
 import { figuresOf } from './node-figures.js'
 

@@ -4,9 +4,8 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
-import { queryNode } from './query-node.js'
+import { queryNode, type NodeHealth } from './node-health.js'
 import type { CoordinatorLimits } from '../limits.js'
-import type { NodeHealth } from './node-health.js'
 
 export interface OrphanContext {
   readonly nodes: Pick<NodeClient, 'head' | 'delete'>

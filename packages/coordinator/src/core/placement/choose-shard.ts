@@ -1,12 +1,12 @@
 // Chooses the shard for an upload in four steps: measure, exclude, score, draw.
-import { type Shard } from '@backpack/cluster-model'
+import type { Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import type { CoreContext } from '../core-context.js'
 import { type Exclusion, exclusionOf } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
-import { measurementsOf, type MeasuringContext } from './measurements-of.js'
 import { accessDenied, placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
+import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 
 export type PlacementContext = MeasuringContext &
   Pick<CoreContext, 'watch' | 'queue' | 'isUp' | 'sharedDraw' | 'limits'>
@@ -150,4 +150,37 @@ function candidatesOf(
   const enough = queue.away ? [] : withUp(() => copies)
   if (enough.length > 0) return { among: 'enough', candidates: enough }
   return { among: rated.length > 0 ? 'any' : 'none', candidates: rated }
+}
+
+// Collects the current measurements from the components that track them.
+
+export type MeasuringContext = Pick<
+  CoreContext,
+  'writes' | 'nodeStats' | 'health' | 'inFlight' | 'freeSpaceLimits' | 'random'
+>
+
+export function measurementsOf(context: MeasuringContext): Measurements {
+  const { writes, nodeStats, health, inFlight, freeSpaceLimits, random } = context
+  const nowMs = performance.now()
+  // One upload looks at a node several times, and must see the same values each time.
+  const seen = new Map<string, NodeMeasurement>()
+  const measure = (id: string): NodeMeasurement => ({
+    up: health.downSinceMs(id) === undefined,
+    figures: nodeStats.of(id),
+    write: writes.of(id, nowMs),
+  })
+  return {
+    freeSpaceLimits: freeSpaceLimits(),
+    inFlightBytes: inFlight.bytesByShard,
+    inFlightUploads: inFlight.uploadsByShard,
+    usualUsPerByte: writes.usualUsPerByte(nowMs),
+    node: (id) => {
+      const before = seen.get(id)
+      if (before !== undefined) return before
+      const now = measure(id)
+      seen.set(id, now)
+      return now
+    },
+    random,
+  }
 }

@@ -3,7 +3,7 @@ import type { ServerNode } from '@backpack/cluster-model'
 import { ClusterError, codeOf, pathOfName } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { CoreContext } from '../core-context.js'
-import { queryNode } from '../nodes/query-node.js'
+import { queryNode } from '../nodes/node-health.js'
 import { type ReadContext, readReplicas, type ShardBlob } from './read-from-nodes.js'
 
 type LocateContext = ReadContext & Pick<CoreContext, 'random'>

@@ -2,19 +2,11 @@
 // response: the rules for order, node health, tombstones, read repair and errors are in readReplicas().
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
-import {
-  blobOf,
-  drain,
-  errorResponseOf,
-  type NodeBlob,
-  type ReadEnd,
-  type StoreRequests,
-} from '@backpack/store-client'
+import { blobOf, drain, errorResponseOf, type NodeBlob, type ReadEnd, type StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { CoreContext } from '../core-context.js'
 import type { NodeHealth } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
-import { shardToRead } from './shard-to-read.js'
 
 export type ReadContext = Pick<
   CoreContext,
@@ -175,3 +167,11 @@ async function readNeedleAt(
 }
 
 export { readReplicas as readFromNodes }
+
+/** Undefined if there is no such shard. Throws MODEL_MISSING if there are no shards at all: perhaps they could not be read. */
+export function shardToRead({ watch }: Pick<CoreContext, 'watch'>, shardId: string): Shard | undefined {
+  const { shards } = watch.snapshot
+  if (shards.size === 0)
+    throw new ClusterError('MODEL_MISSING', 'The cluster has no shards, or they cannot be read')
+  return shards.get(shardId)
+}

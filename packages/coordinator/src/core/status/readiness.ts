@@ -5,7 +5,7 @@ import { detailOf, messageOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { type LookupContext, queryShards } from '../bucket/bucket-scope.js'
-import { queryNode } from '../nodes/query-node.js'
+import { queryNode } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 
 export type ReadinessContext = LookupContext & Pick<CoreContext, 'watch' | 'nodes' | 'nodeStats' | 'log'>

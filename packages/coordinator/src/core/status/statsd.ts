@@ -2,7 +2,7 @@
 import type { PeriodicJob } from '@backpack/system'
 import { StatsD } from 'hot-shots'
 import { hostname } from 'node:os'
-import { sizesOf } from '../cluster-stats.js'
+import { sizesOf } from './cluster-status.js'
 import type { CoreContext } from '../core-context.js'
 
 type StatsdContext = Pick<CoreContext, 'watch' | 'uploads' | 'queue' | 'jobs' | 'limits' | 'log'>

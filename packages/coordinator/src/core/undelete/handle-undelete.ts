@@ -3,9 +3,9 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { mintVersion } from '../mint-version.js'
-import { tryNode } from '../nodes/query-node.js'
+import { tryNode } from '../nodes/node-health.js'
 import type { DeleteContext } from '../delete/handle-delete.js'
-import { shardToRead } from '../read/shard-to-read.js'
+import { shardToRead } from '../read/read-from-nodes.js'
 import {
   gone,
   lookAtNodes,

@@ -2,8 +2,7 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
-import { queryNode } from '../nodes/query-node.js'
-import { nodesToQuery } from '../nodes/node-health.js'
+import { queryNode, nodesToQuery } from '../nodes/node-health.js'
 import type { DeleteContext } from '../delete/handle-delete.js'
 
 export interface ShardVersion extends NodeVersion {

@@ -6,7 +6,7 @@ import { blamesRequest, ClusterError, type BlobMetadata, codeOf, detailOf } from
 import { mintVersion } from '../mint-version.js'
 import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
-import { queryNode } from '../nodes/query-node.js'
+import { queryNode } from '../nodes/node-health.js'
 
 export type WriteContext = Pick<
   CoreContext,
