@@ -32,13 +32,13 @@ export type {
 export type { UploadedImage, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'
 export type { ChoiceExplanation } from './placement/explain-choice.js'
-export type { OpenBlob } from './read/read-from-nodes.js'
+export type { OpenBlob } from './read/read-replicas.js'
 export type { ReplicaState } from './read/locate-blob.js'
 export type { Original, OriginalAddress } from './variants.js'
 export type { ReceivedBody, UploadSender } from './receive/receive-upload.js'
-export type { UndeleteReceipt } from './undelete/handle-undelete.js'
-export type { ShardLook } from './undelete/look-at-nodes.js'
-export type { ShardVersion, ShardVersions } from './undelete/look-at-nodes.js'
+export type { UndeleteReceipt } from './delete/handle-undelete.js'
+export type { ShardLook } from './delete/deleted-versions.js'
+export type { ShardVersion, ShardVersions } from './delete/deleted-versions.js'
 export type { PutReceipt, PutRequest } from './upload/handle-put.js'
 
 // Pure functions and errors

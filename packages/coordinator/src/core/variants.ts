@@ -10,7 +10,7 @@ import type { OpenPhoto, Photo } from './bucket/bucket.js'
 import { findIn, liveIn } from './bucket/find-name.js'
 import { readParts } from './bucket/part-list.js'
 import { photoOf, pointerIn } from './bucket/photo-of.js'
-import { type ReadContext, readNeedle } from './read/read-from-nodes.js'
+import { type ReadContext, readNeedle } from './read/read-replicas.js'
 import { findLive } from './bucket/read-photo.js'
 import type { BucketReadContext } from './bucket/bucket-scope.js'
 

@@ -2,7 +2,7 @@
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
 import type { CoreContext } from '../core-context.js'
-import type { ReadContext } from '../read/read-from-nodes.js'
+import type { ReadContext } from '../read/read-replicas.js'
 import type { UploadContext } from '../upload/handle-put.js'
 
 export type BucketReadContext = ReadContext & Pick<CoreContext, 'alarms' | 'places' | 'partLists' | 'limits'>

@@ -2,8 +2,8 @@
 import type { BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from '../image-options.js'
-import type { UndeleteReceipt } from '../undelete/handle-undelete.js'
-import type { ShardVersions } from '../undelete/look-at-nodes.js'
+import type { UndeleteReceipt } from '../delete/handle-undelete.js'
+import type { ShardVersions } from '../delete/deleted-versions.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>

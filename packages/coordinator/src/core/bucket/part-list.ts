@@ -8,7 +8,7 @@ import type { OpenPhoto } from './bucket.js'
 import { findName, liveIn } from './find-name.js'
 import type { PlacedPart } from '../nodes/bucket-caches.js'
 import { folderOfUpload, type PartsPointer } from './photo-of.js'
-import { readNeedle } from '../read/read-from-nodes.js'
+import { readNeedle } from '../read/read-replicas.js'
 
 export const listPrefix = 'list.'
 

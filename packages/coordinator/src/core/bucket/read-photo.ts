@@ -6,7 +6,7 @@ import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
 import { findIn, findName, isLive, liveIn, type LiveNeedle } from './find-name.js'
 import { readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
-import { readNeedle, type WantedNeedle } from '../read/read-from-nodes.js'
+import { readNeedle, type WantedNeedle } from '../read/read-replicas.js'
 
 /** The photo may be replaced between the lookup and the read. */
 const triesMax = 5

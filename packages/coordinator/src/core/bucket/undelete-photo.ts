@@ -1,8 +1,8 @@
 // Restores a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
-import { restoreVersion, type UndeleteReceipt, versionsAt } from '../undelete/handle-undelete.js'
-import { gone, type PhotoPlace, type ShardLook, type ShardVersion } from '../undelete/look-at-nodes.js'
+import { restoreVersion, type UndeleteReceipt, versionsAt } from '../delete/handle-undelete.js'
+import { gone, type PhotoPlace, type ShardLook, type ShardVersion } from '../delete/deleted-versions.js'
 import {
   bucketOf,
   type BucketWriteScope,

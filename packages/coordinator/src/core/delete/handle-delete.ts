@@ -5,7 +5,7 @@ import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack
 import { tryNode, nodesToQuery } from '../nodes/node-health.js'
 import { mintVersion } from '../mint-version.js'
 import type { CoreContext } from '../core-context.js'
-import { shardToRead } from '../read/read-from-nodes.js'
+import { shardToRead } from '../read/read-replicas.js'
 
 export type DeleteContext = Pick<CoreContext, 'watch' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'>
 

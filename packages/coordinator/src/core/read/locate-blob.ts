@@ -4,7 +4,7 @@ import { ClusterError, codeOf, pathOfName } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/node-health.js'
-import { type ReadContext, readReplicas, type ShardBlob } from './read-from-nodes.js'
+import { type ReadContext, readReplicas, type ShardBlob } from './read-replicas.js'
 
 type LocateContext = ReadContext & Pick<CoreContext, 'random'>
 

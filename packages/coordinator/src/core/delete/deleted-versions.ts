@@ -3,7 +3,7 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
 import { queryNode, nodesToQuery } from '../nodes/node-health.js'
-import type { DeleteContext } from '../delete/handle-delete.js'
+import type { DeleteContext } from './handle-delete.js'
 
 export interface ShardVersion extends NodeVersion {
   /** The nodes that have it. */

@@ -4,8 +4,8 @@ import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { mintVersion } from '../mint-version.js'
 import { tryNode } from '../nodes/node-health.js'
-import type { DeleteContext } from '../delete/handle-delete.js'
-import { shardToRead } from '../read/read-from-nodes.js'
+import type { DeleteContext } from './handle-delete.js'
+import { shardToRead } from '../read/read-replicas.js'
 import {
   gone,
   lookAtNodes,
@@ -13,7 +13,7 @@ import {
   type PhotoPlace,
   type ShardLook,
   type ShardVersion,
-} from './look-at-nodes.js'
+} from './deleted-versions.js'
 
 export interface UndeleteRequest extends BlobAddress {
   /** The photo to restore, as handleDeletedVersions() lists them. Default: the newest that is older than the current one. */
