@@ -13,11 +13,11 @@ import type { CombinedListening, CombinedOptions, Listening, ListenOptions } fro
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
 import type { ImageContext } from './api/images/open-images.js'
-import type { CoordinatorContext } from './core/context.js'
 import {
   type AlarmNews,
   type Bucket,
   type CoordinatorOptions,
+  type Core,
   type DeleteReceipt,
   type ImageOptions,
   type OpenBlob,
@@ -49,7 +49,7 @@ export interface PutBlobOptions {
 export class Coordinator implements AsyncDisposable {
   readonly tree: ClusterTree
   readonly queue: ReplicationQueue
-  readonly #core: CoordinatorContext
+  readonly #core: Core
   readonly #gateway: GatewaySettings
   readonly #closers: Closer[]
   /** Whether requests to stores are signed with the cluster secret. */
@@ -62,7 +62,7 @@ export class Coordinator implements AsyncDisposable {
   #images: Promise<ImageContext> | undefined
 
   private constructor(
-    core: CoordinatorContext,
+    core: Core,
     { gateway, closers, signs }: { gateway: GatewaySettings; closers: Closer[]; signs: boolean },
   ) {
     this.tree = core.tree
@@ -82,7 +82,7 @@ export class Coordinator implements AsyncDisposable {
     const resolved = withSettings(resolveOptions(options), gateway)
     const closers: Closer[] = []
     try {
-      const core = (await openCore(resolved, closers)) as CoordinatorContext
+      const core = await openCore(resolved, closers)
       const signs = resolved.clusterSecret !== undefined
       const coordinator = new Coordinator(core, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)

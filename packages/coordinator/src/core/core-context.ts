@@ -59,8 +59,6 @@ export interface CoreContext {
   readonly alarms: AlarmWatch
   readonly receiver: UploadReceiver
   readonly served: ServedCounts
-  /** Where this coordinator serves S3 now, as an error message names it. */
-  readonly s3Endpoints: Set<string>
   readonly inFlight: InFlight
   readonly sharedDraw: SharedDraw
   readonly uploads: UploadCounters

@@ -3,13 +3,30 @@
 import type { ClusterSnapshot, ClusterTree, NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import type { NodeBlob, ReadEnd, StoredVariant } from '@backpack/store-client'
 import type { DaemonLog } from '@backpack/system'
-import type { Bucket, PhotoOptions, UploadAddress, BodyOptions, PageOptions, PartUploads, PhotoRange, WriteConditions } from './bucket/bucket.js'
+import type {
+  Bucket,
+  PhotoOptions,
+  UploadAddress,
+  BodyOptions,
+  PageOptions,
+  PartUploads,
+  PhotoRange,
+  WriteConditions,
+} from './bucket/bucket.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
 import { type BucketBody, deletePhoto, metadataOfPhoto, putPhoto } from './bucket/write-photo.js'
 import type { UploadWatcher, CoreContext } from './core-context.js'
 import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
 import type { CoordinatorLimits } from './limits.js'
-import { handleGet, handleHead, readReplicas, type OpenBlob, type ForwardAttempt, type ShardBlob, shardToRead } from './read/read-replicas.js'
+import {
+  handleGet,
+  handleHead,
+  readReplicas,
+  type OpenBlob,
+  type ForwardAttempt,
+  type ShardBlob,
+  shardToRead,
+} from './read/read-replicas.js'
 import { inspectReplicas, locateBlob, type Holder, type ReplicaState } from './read/locate-blob.js'
 import { findOriginal, readVariant, storeVariant, type Original, type OriginalAddress } from './variants.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
@@ -25,7 +42,13 @@ import { putInParts } from './bucket/put-in-parts.js'
 import { getPhoto, headPhoto } from './bucket/read-photo.js'
 import { deletedVersionsOf, undeletePhoto } from './bucket/undelete-photo.js'
 import { completeUpload, listParts, putPart } from './bucket/upload-parts.js'
-import { beginUpload, closeUpload, listUploads, readUploadOptions, uploadUnknown } from './bucket/upload-records.js'
+import {
+  beginUpload,
+  closeUpload,
+  listUploads,
+  readUploadOptions,
+  uploadUnknown,
+} from './bucket/upload-records.js'
 
 export interface Core {
   /** Stores a blob outside of buckets, in the requested shard or in one that the core chooses. See handlePut(). */

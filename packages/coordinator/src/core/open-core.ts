@@ -56,7 +56,6 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits, jobs })
   const orphans = new OrphanCopies({ nodes, health, limits, log, jobs })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
-  const served = new ServedCounts()
   const context: CoreContext = {
     tree,
     watch,
@@ -73,8 +72,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     readRepair,
     alarms,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
-    served,
-    s3Endpoints: served.s3Endpoints,
+    served: new ServedCounts(),
     inFlight: new InFlight(),
     sharedDraw: new SharedDraw(limits),
     uploads: new UploadCounters(limits),
@@ -105,7 +103,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     const reporter = new StatsdReporter(context, statsd)
     closers.push(() => reporter.close())
   }
-  return { ...context, ...coreOf(context) }
+  return coreOf(context)
 }
 
 function startNodeStats(

@@ -3,7 +3,14 @@ import { ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
 import { formatChecksum } from '../receive/receive-upload.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
-import type { CompleteOptions, ListedPhoto, PartPageOptions, PhotoOptions, UploadAddress, UploadedPart } from './bucket.js'
+import type {
+  CompleteOptions,
+  ListedPhoto,
+  PartPageOptions,
+  PhotoOptions,
+  UploadAddress,
+  UploadedPart,
+} from './bucket.js'
 import { withQuotes, metadataOfPhoto, putPhoto, type NeedleToWrite, writeNeedle } from './write-photo.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'

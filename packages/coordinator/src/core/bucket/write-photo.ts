@@ -1,6 +1,13 @@
 // An upload to a bucket, step by step: find the name → store the photo, there if possible → remove what other shards have. And a delete.
 import { type TreeLock, takeLock, treePaths, type Shard } from '@backpack/cluster-model'
-import { type BlobMetadata, ClusterError, metadataOfOptions, formatVersion, pathOfName, versionBefore } from '@backpack/protocol'
+import {
+  type BlobMetadata,
+  ClusterError,
+  metadataOfOptions,
+  formatVersion,
+  pathOfName,
+  versionBefore,
+} from '@backpack/protocol'
 import type { Predecessor } from '../placement/choose-shard.js'
 import { bucketOf, type BucketWriteScope, storedNameOf, requireEveryShard } from './bucket-scope.js'
 import type { ListedPhoto, PhotoOptions, WriteConditions, BodyOptions, PhotoBody } from './bucket.js'
@@ -9,6 +16,17 @@ import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../upload/handle-put.js'
+
+export type BucketBody = PhotoBody | PutRequest['receive']
+
+export interface NeedleToWrite extends BodyOptions {
+  readonly name: string
+  readonly body: BucketBody
+  readonly contentType?: string | undefined
+  readonly details?: BlobMetadata | undefined
+  /** Only of a photo. Nobody has used the other names before. */
+  readonly predecessor?: Predecessor
+}
 
 /** Throws HEADERS_INVALID. */
 export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
@@ -148,19 +166,6 @@ function isAmong(etag: string | undefined, tags: string): boolean {
   return tags.trim() === '*' || tags.split(',').some((tag) => withQuotes(tag.trim()) === etag)
 }
 
-// Writes and deletes one name in a bucket, be it that of a photo, an upload or a part, and removes what other shards have of it.
-
-export type BucketBody = PhotoBody | PutRequest['receive']
-
-export interface NeedleToWrite extends BodyOptions {
-  readonly name: string
-  readonly body: BucketBody
-  readonly contentType?: string | undefined
-  readonly details?: BlobMetadata | undefined
-  /** Only of a photo. Nobody has used the other names before. */
-  readonly predecessor?: Predecessor
-}
-
 export function receiverOf(
   { context }: BucketWriteScope,
   { body, sizeBytes }: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
@@ -168,7 +173,7 @@ export function receiverOf(
   return typeof body === 'function' ? body : () => context.receiver.receiveFrom(body, sizeBytes)
 }
 
-/** Like handlePut(). */
+/** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(). */
 export function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Promise<PutReceipt> {
   const { writableAtMs } = bucketOf(scope)
   return handlePut(scope.context, {

@@ -1,5 +1,5 @@
-// What this process knows about the nodes that it talks to. Other modules use it: nodes that are down are read from last
-// and get no first copies, and `node-probe.ts` probes them until they respond.
+// What this process knows about the nodes that it talks to. Each request to a node also shows whether it is up. Nodes that are down
+// are read from last and get no first copies, and `node-probe.ts` probes them until they respond.
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -73,36 +73,6 @@ export function nodesToQuery(
   return up.length > 0 ? up : nodes
 }
 
-/** Nodes that respond, but were too slow to store a copy. If every upload tried them, every upload would be slow. */
-export class Stragglers {
-  readonly #triedEveryMs: number
-  /** When the next upload may try the node, by its id. */
-  readonly #nextMs = new Map<string, number>()
-
-  constructor(triedEveryMs: number) {
-    this.#triedEveryMs = triedEveryMs
-  }
-
-  noteLate(nodeId: string): void {
-    this.#nextMs.set(nodeId, performance.now() + this.#triedEveryMs)
-  }
-
-  noteInTime(nodeId: string): void {
-    this.#nextMs.delete(nodeId)
-  }
-
-  /** Whether this upload should try the node. For a straggler that is true once in a while, for one upload. */
-  mayTry(nodeId: string): boolean {
-    const nextMs = this.#nextMs.get(nodeId)
-    if (nextMs === undefined) return true
-    if (performance.now() < nextMs) return false
-    this.noteLate(nodeId)
-    return true
-  }
-}
-
-// Each request to a node also shows whether the node is up.
-
 /** Returns the result of `request`, and records whether the node responded or is unreachable. */
 export async function queryNode<T>(
   health: NodeHealth,
@@ -132,5 +102,33 @@ export async function tryNode<T>(
     if (codeOf(error) === undefined) throw error
     if (warning !== undefined) log.warn({ err: error, node: node.id }, warning)
     return undefined
+  }
+}
+
+/** Nodes that respond, but were too slow to store a copy. If every upload tried them, every upload would be slow. */
+export class Stragglers {
+  readonly #triedEveryMs: number
+  /** When the next upload may try the node, by its id. */
+  readonly #nextMs = new Map<string, number>()
+
+  constructor(triedEveryMs: number) {
+    this.#triedEveryMs = triedEveryMs
+  }
+
+  noteLate(nodeId: string): void {
+    this.#nextMs.set(nodeId, performance.now() + this.#triedEveryMs)
+  }
+
+  noteInTime(nodeId: string): void {
+    this.#nextMs.delete(nodeId)
+  }
+
+  /** Whether this upload should try the node. For a straggler that is true once in a while, for one upload. */
+  mayTry(nodeId: string): boolean {
+    const nextMs = this.#nextMs.get(nodeId)
+    if (nextMs === undefined) return true
+    if (performance.now() < nextMs) return false
+    this.noteLate(nodeId)
+    return true
   }
 }

@@ -8,8 +8,20 @@ import { accessDenied, placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 
-export type PlacementContext = MeasuringContext &
-  Pick<CoreContext, 'watch' | 'queue' | 'isUp' | 'sharedDraw' | 'limits'>
+export type PlacementContext = Pick<
+  CoreContext,
+  | 'writes'
+  | 'nodeStats'
+  | 'health'
+  | 'inFlight'
+  | 'freeSpaceLimits'
+  | 'random'
+  | 'watch'
+  | 'queue'
+  | 'isUp'
+  | 'sharedDraw'
+  | 'limits'
+>
 
 /** What the shards of a bucket already store under a name. */
 export interface Predecessor {
@@ -152,14 +164,8 @@ function candidatesOf(
   return { among: rated.length > 0 ? 'any' : 'none', candidates: rated }
 }
 
-// Collects the current measurements from the components that track them.
-
-export type MeasuringContext = Pick<
-  CoreContext,
-  'writes' | 'nodeStats' | 'health' | 'inFlight' | 'freeSpaceLimits' | 'random'
->
-
-export function measurementsOf(context: MeasuringContext): Measurements {
+/** Collects the current measurements from the components that track them. */
+export function measurementsOf(context: PlacementContext): Measurements {
   const { writes, nodeStats, health, inFlight, freeSpaceLimits, random } = context
   const nowMs = performance.now()
   // One upload looks at a node several times, and must see the same values each time.

@@ -2,7 +2,14 @@
 // response: the rules for order, node health, tombstones, read repair and errors are in readReplicas().
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { type BlobAddress, checkName, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
-import { blobOf, drain, errorResponseOf, type NodeBlob, type ReadEnd, type StoreRequests } from '@backpack/store-client'
+import {
+  blobOf,
+  drain,
+  errorResponseOf,
+  type NodeBlob,
+  type ReadEnd,
+  type StoreRequests,
+} from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { CoreContext } from '../core-context.js'
 import type { NodeHealth } from '../nodes/node-health.js'
@@ -165,8 +172,6 @@ async function readNeedleAt(
     if (!isWanted) body.destroy()
   }
 }
-
-export { readReplicas as readFromNodes }
 
 /** Undefined if there is no such shard. Throws MODEL_MISSING if there are no shards at all: perhaps they could not be read. */
 export function shardToRead({ watch }: Pick<CoreContext, 'watch'>, shardId: string): Shard | undefined {

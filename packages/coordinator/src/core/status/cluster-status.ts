@@ -11,6 +11,15 @@ type StatusContext = ReadinessContext &
   PlacementContext &
   Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'copies'>
 
+interface ClusterSizes {
+  /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */
+  readonly totalBytes: number
+  readonly usedBytes: number
+  readonly availableBytes: number
+  readonly shards: number
+  readonly writableShards: number
+}
+
 /** The weights of the shards are reported for an upload of this size. */
 const photoBytes = 64 * 1024
 
@@ -87,15 +96,7 @@ export class ClusterStatus {
   }
 }
 
-export async function describeCluster({
-  watch,
-  health,
-  inFlight,
-  queue,
-  alarms,
-  uploads,
-  served,
-}: StatusContext) {
+async function describeCluster({ watch, health, inFlight, queue, alarms, uploads, served }: StatusContext) {
   const { snapshot } = watch
   const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
   return {
@@ -131,17 +132,6 @@ export async function describeCluster({
   }
 }
 
-// Figures of the cluster for `/stats` of 2013, statsd and Prometheus.
-
-export interface ClusterSizes {
-  /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */
-  readonly totalBytes: number
-  readonly usedBytes: number
-  readonly availableBytes: number
-  readonly shards: number
-  readonly writableShards: number
-}
-
 export function sizesOf({ shards }: ClusterSnapshot): ClusterSizes {
   let totalBytes = 0
   let usedBytes = 0
@@ -157,7 +147,7 @@ export function sizesOf({ shards }: ClusterSnapshot): ClusterSizes {
 }
 
 /** The response to `GET /stats`, with the names and units of 2013. */
-export async function statsOf2013(
+async function statsOf2013(
   { watch, uploads, queue }: Pick<CoreContext, 'watch' | 'uploads' | 'queue'>,
   startedAtMs: number,
 ) {
