@@ -1,26 +1,34 @@
-export { AcceptedFirst } from './fairness/accepted-first.js'
-export { ResponseCounts } from './metrics/response-counts.js'
 export { type BodyErrors, BodyReader, type BodySender, type BodyWatch } from './bodies/body-reader.js'
-export { CountedListener } from './connections/counted-listener.js'
-export { clientOfAddress } from './fairness/client-of-address.js'
 export { endAndLinger, endUnread } from './bodies/end-unread.js'
-export { FairShares, type ShareLimits } from './fairness/fair-shares.js'
-export { isForeignWrite } from './requests/foreign-write.js'
-export { faultOfWriteHeader } from './requests/write-headers.js'
-export { FastPathBody } from './fast-path/fast-path-body.js'
-export type { FastPathConnection } from './fast-path/fast-path-connections.js'
-export { FastPathConnections } from './fast-path/fast-path-connections.js'
-export { FastPathHead, type HeaderLine } from './fast-path/fast-path-head.js'
-export { type OwnHeaders, readFastPathHeaders } from './fast-path/fast-path-request.js'
-export { type FastPathMethod, FastPathRequest } from './fast-path/fast-path-request.js'
 export { sendLateJson, withinHeartbeat } from './bodies/late-json.js'
+export { CountedListener } from './connections/counted-listener.js'
+export { makeServer, type RequestHandler } from './connections/make-server.js'
+export { AcceptedFirst } from './fairness/accepted-first.js'
+export { clientOfAddress } from './fairness/client-of-address.js'
+export { FairShares, type ShareLimits } from './fairness/fair-shares.js'
+export { FastPathBody } from './fast-path/fast-path-body.js'
+export { type FastPathConnection, FastPathConnections } from './fast-path/fast-path-connections.js'
+export { FastPathHead, type HeaderLine } from './fast-path/fast-path-head.js'
+export {
+  type OwnHeaders,
+  readFastPathHeaders,
+  type FastPathMethod,
+  FastPathRequest,
+} from './fast-path/fast-path-request.js'
 export { type Endpoint, listen, type Listener, type ListenerOptions, type ListenHandler } from './listen.js'
 export { makeApp } from './make-app.js'
-export { makeServer, type RequestHandler } from './connections/make-server.js'
 export { MetricsRegistry } from './metrics/metrics-registry.js'
-export { expectsContinue, faultStatuses } from './requests/request-fault.js'
+export { ResponseCounts } from './metrics/response-counts.js'
+export { isForeignWrite } from './requests/foreign-write.js'
+export {
+  expectsContinue,
+  faultStatuses,
+  isPlaceholderBody,
+  placeholderBytesMax,
+  unexpectedBody,
+} from './requests/request-fault.js'
 export { type ListenerRules, RequestRules } from './requests/request-rules.js'
+export { faultOfWriteHeader } from './requests/write-headers.js'
 export type { ServerLimits, ServerLog } from './server-limits.js'
 export { type CertificateFiles, readCertificate, readPem } from './tls/certificate-files.js'
 export { FileWatch } from './tls/file-watch.js'
-export { isPlaceholderBody, placeholderBytesMax, unexpectedBody } from './requests/request-fault.js'

@@ -20,7 +20,7 @@ import { isS3Request, notS3Endpoint, s3ErrorDocument } from './s3-request.js'
 import type { ServerLimits } from '../server-limits.js'
 import { RequestSequencer } from './request-sequencer.js'
 import { faultOfWrite } from './write-headers.js'
-import { SlowConnections } from '../connections/slow-connections.js'
+import { SlowConnections } from './slow-connections.js'
 
 const errorStatuses = { ...faultStatuses, METHOD_NOT_ALLOWED: 405 } as const
 

@@ -1,4 +1,4 @@
-// Reads the options of a POST: a small JSON object that may be signed.
+// Reads the options of a request: its query, or for a POST a small JSON object that may be signed.
 import { type BodyReader, expectsContinue } from '@backpack/http-server'
 import { problemsOf } from '@backpack/system'
 import type { FastifyReply, FastifyRequest } from 'fastify'
