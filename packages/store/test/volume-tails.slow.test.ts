@@ -15,7 +15,7 @@ import { copyStore } from './helpers/filled-store.js'
 import { lanes, runDaemon } from './helpers/daemon.js'
 import { openStore } from './helpers/open-store.js'
 import { skipDirectoryLocks } from './helpers/skip-directory-locks.js'
-import { TroubledDisk } from './helpers/troubled-disk.js'
+import { TroubledDisk } from './helpers/faulty-disk.js'
 import { WatchedDisk } from './helpers/watched-disk.js'
 import { volumePath } from './helpers/volume-on-disk.js'
 

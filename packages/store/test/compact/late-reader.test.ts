@@ -7,7 +7,7 @@ import { until } from '@backpack/test-cluster/until'
 import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 import { openStore } from '../helpers/open-store.js'
 import { skippableTime } from '../helpers/test-time.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)

@@ -6,7 +6,7 @@ import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { FileImage } from '../helpers/file-image.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 function makeDisk() {
   const root = temporaryDirectory()

@@ -4,7 +4,7 @@ import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { DiskFile } from '../../src/engine/disk/disk-files.js'
 import { readFully, writeFully } from '../../src/engine/disk/whole-io.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 async function openFile() {
   const disk = new TroubledDisk()

@@ -10,7 +10,7 @@ import { lookAtVolumeFiles } from '../../src/replication/epochs/volume-files.js'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 import { frozenDate } from '../helpers/test-time.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 5_000

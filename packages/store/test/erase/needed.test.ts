@@ -6,7 +6,7 @@ import { until } from '@backpack/test-cluster/until'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { appendNeedle, indexPath, volumePath } from '../helpers/volume-on-disk.js'
 
 const soon = { eraseAfterMs: 50, flushIntervalMs: 10 }

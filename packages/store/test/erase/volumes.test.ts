@@ -8,7 +8,7 @@ import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { storeOfFormat1 } from '../helpers/store-of-format-1.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { indexPath, needlesOf, patch, sealPath, volumePath } from '../helpers/volume-on-disk.js'
 
 skipDirectoryLocks()

@@ -9,7 +9,7 @@ import { Store, StoreError, type StoreOptions } from '../../src/index.js'
 import { type Attempt, ExpectedBlobs, problemsOf, sourceOf } from '../helpers/expected-blobs.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { threadlessFiles } from '../helpers/threadless-files.js'
 
 export type Change =

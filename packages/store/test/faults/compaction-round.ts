@@ -7,7 +7,7 @@ import { type DiskFiles, Store, type StoreOptions } from '../../src/index.js'
 import { ExpectedBlobs, observe, type Observed, problemsOf } from '../helpers/expected-blobs.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 export const troubles = ['EIO', 'ENOSPC', 'short write', 'kill', 'power cut'] as const
 export type Trouble = (typeof troubles)[number]

@@ -16,7 +16,7 @@ import { LosingDisk } from '../helpers/losing-disk.js'
 import { openFilesBelow } from '../helpers/open-files.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 skipDirectoryLocks()
 

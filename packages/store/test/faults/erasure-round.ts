@@ -9,7 +9,7 @@ import { Store, type StoreOptions } from '../../src/index.js'
 import { ExpectedBlobs, observe, type Observed } from '../helpers/expected-blobs.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
 export const troubles = ['EIO', 'ENOSPC', 'short write', 'kill', 'power cut'] as const

@@ -11,7 +11,7 @@ import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { indexPath, sealPath } from '../helpers/volume-on-disk.js'
 

@@ -4,7 +4,7 @@ import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 async function expectIntactBlobs(disk: TroubledDisk, blobs: ReadonlyMap<string, Buffer>): Promise<void> {
   const path = temporaryDirectory()

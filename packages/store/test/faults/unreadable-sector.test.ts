@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 test('an unreadable blob can be overwritten, repaired and deleted', async () => {
   const path = temporaryDirectory()

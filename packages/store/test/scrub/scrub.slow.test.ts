@@ -8,7 +8,7 @@ import type { Store } from '../../src/index.js'
 import { halfDeletedStore } from '../helpers/half-deleted-store.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 import { WatchedDisk } from '../helpers/watched-disk.js'
 

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { backpack, startServe } from '../cli/backpack.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import { addSize, addSizes, bytesOfSizes, namesOf, onDisk, served, sizeFiles } from './with-sizes.js'
 
 const sizesBytesMax = 2 ** 30

@@ -7,7 +7,7 @@ import { encodeBlock, encodeRecord, type IndexRecord } from '../../src/engine/vo
 import { IndexLog } from '../../src/engine/volume/index-log.js'
 import { IndexLogReader } from '../../src/engine/volume/index-log-reader.js'
 import { indexRecord } from '../helpers/needles.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 
 const superblock = { format: 2, volumeId: 1, storeId: 2, salt: Buffer.alloc(16, 7), createdAtMs: 0 } as const
 

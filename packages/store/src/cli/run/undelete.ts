@@ -19,7 +19,7 @@ import { describeBlob } from '../describe-blob.js'
 import { keyMapArguments, keyMapOf, storeUrlArgument } from '../key-map-arguments.js'
 import { openStopped } from '../open-stopped.js'
 import { openReadOnly } from '../open-store.js'
-import { listThrough, undeleteThrough } from '../undelete-through.js'
+import { listThrough, undeleteThrough } from '../remote-store.js'
 import * as z from 'zod'
 
 const schema = z.object({

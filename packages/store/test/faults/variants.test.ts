@@ -10,7 +10,7 @@ import type { Store } from '../../src/index.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/troubled-disk.js'
+import { TroubledDisk } from '../helpers/faulty-disk.js'
 import {
   addSize,
   addSizes,
