@@ -14,9 +14,9 @@ export interface ProgressOptions extends BarOptions {
 
 /**
  * Appears after 2 s. On a terminal it is a bar that is redrawn, elsewhere it prints a line every 5 s. The code that creates it
- * must call stop(), also after a failure.
+ * must call stop(), also after a failure, or declare it with `using`.
  */
-export class Progress {
+export class Progress implements Disposable {
   readonly #options: ProgressOptions
   #total: number | undefined
   #value = 0
@@ -45,6 +45,10 @@ export class Progress {
     this.#redraw()
     this.#bar?.stop()
     this.#bar = undefined
+  }
+
+  [Symbol.dispose](): void {
+    this.stop()
   }
 
   async #show(): Promise<void> {

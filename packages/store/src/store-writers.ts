@@ -4,7 +4,7 @@ import type { BlobFinder } from './engine/blob/blob-finder.js'
 import { BatchReads } from './batch-reads.js'
 import { BatchWrites } from './engine/blob/batch-writes.js'
 import { BlobWriter } from './engine/blob/blob-writer.js'
-import { VolumeEnds, volumeEndsMax } from './engine/blob/volume-tails.js'
+import { VolumeTails, volumeTailsMax } from './engine/blob/volume-tails.js'
 import { VolumeSyncer } from './engine/blob/volume-syncer.js'
 import { VolumeWriter } from './engine/blob/volume-writer.js'
 import type { MemoryBudget } from './engine/blob/incoming/memory-budget.js'
@@ -47,7 +47,7 @@ export interface StoreBatches {
 
 export class StoreWriters {
   readonly blobs: BlobWriter
-  readonly ends: VolumeEnds
+  readonly tails: VolumeTails
   readonly batches: StoreBatches
   readonly compactor: CountedCompactor
   readonly undeleter: Undeleter
@@ -58,11 +58,11 @@ export class StoreWriters {
   readonly #sizes: StoreVariants
   readonly #retired: RetiredVolumes
 
-  constructor(parts: StoreWritersContext) {
-    const { options, volumes, keyMap, tombstones, storeId, finder, space, onFatal } = parts
+  constructor(context: StoreWritersContext) {
+    const { options, volumes, keyMap, tombstones, storeId, finder, space, onFatal } = context
     const { files, path, durability, batchBlobsMax, flushIntervalMs, log } = options
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
-    this.names = new NameIndex({ ...parts, syncer })
+    this.names = new NameIndex({ ...context, syncer })
     const { noteNews: onIndexed } = this.names
     const writer = { volumes, keyMap, durability, batchBlobsMax, flushIntervalMs, log, syncer, onIndexed }
     const small = new VolumeWriter({ ...writer, name: 'small' })
@@ -73,31 +73,31 @@ export class StoreWriters {
     const unpublished: Pick<KeyMap, 'publish'> = {
       publish: (old, position) => keyMap.pass?.(old, position),
     }
-    const binned = new VolumeWriter({ ...writer, name: 'bin', durability: 'sync', keyMap: unpublished })
-    const straight = Array.from(
-      { length: volumeEndsMax },
+    const trashed = new VolumeWriter({ ...writer, name: 'bin', durability: 'sync', keyMap: unpublished })
+    const tailWriters = Array.from(
+      { length: volumeTailsMax },
       () => new VolumeWriter({ ...writer, name: 'large' }),
     )
-    this.ends = new VolumeEnds(straight, syncer)
-    this.all = [small, large, ...straight, moved, binned]
+    this.tails = new VolumeTails(tailWriters, syncer)
+    this.all = [small, large, ...tailWriters, moved, trashed]
     this.#log = log
-    this.#sizes = parts.sizes
+    this.#sizes = context.sizes
     const blobs = new BlobWriter({ finder, small, large, space, storeId, tombstones })
     this.blobs = blobs
     this.batches = {
-      writes: new BatchWrites({ ...parts, blobs }),
+      writes: new BatchWrites({ ...context, blobs }),
       reads: new BatchReads({ finder, keyMap, volumes }),
     }
     const holding: MaintenanceContext['holding'] = (name, work) => blobs.holding(name, work)
     const { keepDeletedMs } = options
-    const census = new Census({ volumes, tombstones: parts.tombstones, keepDeletedMs })
+    const census = new Census({ volumes, tombstones: context.tombstones, keepDeletedMs })
     const deaths = new DeletionTimes({ files, path, log })
     const { all: writers, names } = this
     const remover = new VolumeRemover({ volumes, keyMap, census, finder, writers, names })
     const { eraseAfterMs = Number.POSITIVE_INFINITY } = options
     const { emptiedMsMax } = erasureTimes({ eraseAfterMs, keepDeletedMs })
     this.#retired = new RetiredVolumes({
-      ...{ volumes, files, path, log, jobs: parts.jobs, readOnly: options.readOnly },
+      ...{ volumes, files, path, log, jobs: context.jobs, readOnly: options.readOnly },
       graceMs: Math.min(options.compactGraceMs, emptiedMsMax),
       heldMsMax: emptiedMsMax,
       isShort: () => isShortOf(space, options.volumeBytesMax),
@@ -106,17 +106,17 @@ export class StoreWriters {
     this.compactor = new CountedCompactor({
       ...{ files, path, volumes, keyMap, finder, remover, census },
       retired: this.#retired,
-      bin: new Bin({ volumes, writer: binned, finder, holding, deaths, keepDeletedMs }),
+      bin: new Bin({ volumes, writer: trashed, finder, holding, deaths, keepDeletedMs }),
       writer: moved,
       writers: this.all,
       holding,
-      dropSizes: (bytes) => parts.sizes.free(bytes),
+      dropSizes: (bytes) => context.sizes.free(bytes),
       freeBytes: async () => (await files.space(path)).freeBytes,
       log,
     })
-    this.undeleter = new Undeleter({ ...parts, blobs, keepDeletedMs })
+    this.undeleter = new Undeleter({ ...context, blobs, keepDeletedMs })
     this.upkeep = new Upkeep({
-      ...parts,
+      ...context,
       compactor: this.compactor,
       holding,
       deaths,
@@ -141,7 +141,7 @@ export class StoreWriters {
     ])
     await this.#retired.close()
     await this.blobs.idle()
-    await this.ends.close()
+    await this.tails.close()
     const note = (err: unknown) => this.#log.error({ err }, 'closed unfinished')
     await Promise.all(this.all.map((writer) => writer.close().catch(note)))
     await this.names.close()

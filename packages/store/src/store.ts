@@ -107,12 +107,12 @@ export class Store implements AsyncDisposable {
   async put(name: string, source: BodySource, options: PutOptions = {}): Promise<PutResult> {
     const startedAtMs = performance.now()
     this.#state.requireWritable()
-    const about = encodePut(name, options)
-    const body = await this.bodies.receive(source, options, this.#writers.ends.for(about))
+    const encoded = encodePut(name, options)
+    const body = await this.bodies.receive(source, options, this.#writers.tails.for(encoded))
     try {
       checkChecksum(body.dataChecksum, options.checksum)
       this.#state.requireWritable()
-      const result = await this.#writers.blobs.put(name, { about, body, options })
+      const result = await this.#writers.blobs.put(name, { encoded, body, options })
       this.puts.add(body.dataLength, performance.now() - startedAtMs)
       return result
     } finally {

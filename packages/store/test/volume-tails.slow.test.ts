@@ -15,7 +15,7 @@ import { copyStore } from './helpers/filled-store.js'
 import { lanes, runDaemon } from './helpers/daemon.js'
 import { openStore } from './helpers/open-store.js'
 import { skipDirectoryLocks } from './helpers/skip-directory-locks.js'
-import { TroubledDisk } from './helpers/faulty-disk.js'
+import { FaultyDisk } from './helpers/faulty-disk.js'
 import { WatchedDisk } from './helpers/watched-disk.js'
 import { volumePath } from './helpers/volume-on-disk.js'
 
@@ -88,7 +88,7 @@ async function expectBlob(store: Store, name: string, data: Buffer): Promise<voi
   expect((await store.get(name))?.data.equals(data), name).toBe(true)
 }
 
-test('two bodies at a time go to the ends of volumes, and further ones are spooled to files', async () => {
+test('two bodies at a time go to the tails of volumes, and further ones are spooled to files', async () => {
   const { store, incoming, sizeOf } = await openWatched()
   const uploads: HalfDone[] = []
   for (const name of ['one', 'two', 'three', 'four']) uploads.push(await new HalfDone(store, name).arrived())
@@ -124,7 +124,7 @@ test('a body that arrives slowly, or whose length is not known, is spooled to a 
 
 test.each(lanes)('a large upload is written once ($lane)', async ({ fastLane }) => {
   let writtenBytes = 0
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   disk.shorten = (lengthBytes) => {
     writtenBytes += lengthBytes
     return lengthBytes
@@ -207,7 +207,7 @@ test('a compaction that had to wait for an upload does not wait for the next one
 })
 
 test('a volume that fails during an upload is compacted, however long the upload pauses', async () => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const { store, path } = await openWatched({ files: disk, durability: 'os', flushIntervalMs: 60_000 })
   for (const name of ['before', 'small']) await store.put(name, random.bytes(name === 'small' ? 100 : 20_000))
   const upload = await new HalfDone(store, 'photo').arrived()
@@ -251,7 +251,7 @@ test.each([
   ['a failed write seals the volume', 'write', 'WRITE_FAILED', true],
   ['a failed sync seals the volume', 'dataSync', 'SYNC_FAILED', true],
 ])('when a large body is written, %s', async (_, fault, code, isSealed) => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const { store, path, sizeOf } = await openWatched({ files: disk })
   const data = random.bytes(20_000)
   await store.put('before', data)

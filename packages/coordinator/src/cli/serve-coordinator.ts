@@ -38,7 +38,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
   const { tlsCert: certFile, tlsKey: keyFile } = settings
   const tls = certFile === undefined || keyFile === undefined ? undefined : { certFile, keyFile }
   const combined = settings.combined && new CombinedCommand({ ...settings.combined, tls })
-  const life: DaemonLife<Coordinator> = {
+  const lifecycle: DaemonLife<Coordinator> = {
     log,
     finishing: 'answering the requests under way',
     open: () =>
@@ -82,7 +82,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       combined?.close()
     },
   }
-  return runDaemon(life, signal)
+  return runDaemon(lifecycle, signal)
 }
 
 export async function open(options: Parameters<typeof Coordinator.open>[0]): Promise<Coordinator> {

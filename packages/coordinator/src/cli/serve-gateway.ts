@@ -26,11 +26,11 @@ export class GatewayCommand {
     } catch (cause) {
       const problems = codeOf(cause) === 'INVALID_OPTIONS' ? detailOf(cause, 'problems') : undefined
       if (!Array.isArray(problems)) throw listenError(cause, { host: 'the gateway', port: 0 })
-      throw this.#errorResponseOf(problems as string[], cause)
+      throw this.#configurationError(problems as string[], cause)
     }
     const taken = this.#listening.doors.filter(({ address }) => isOverlapping(address, plain))
     if (taken.length === 0) return
-    throw this.#errorResponseOf(
+    throw this.#configurationError(
       taken.map(({ secure }) => {
         const name = secure ? 'proxy.https_address' : 'proxy.address'
         return `${name}: must not be where the coordinator itself listens, ${showAddress(plain)}`
@@ -38,7 +38,7 @@ export class GatewayCommand {
     )
   }
 
-  #errorResponseOf(problems: readonly string[], cause?: unknown): CliError {
+  #configurationError(problems: readonly string[], cause?: unknown): CliError {
     return new CliError([`${this.#configFile} is not accepted:`, ...problems].join('\n'), {
       advice: 'docs/gateway-configuration.md explains every name.',
       exitCode: exitCodes.usage,

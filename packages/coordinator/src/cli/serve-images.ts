@@ -22,7 +22,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
   const clusterSecret = await readClusterSecret(args.clusterSecretFile)
   const redis = await readRedisAccess(args)
   const log = pino({ level: args.logLevel })
-  const life: DaemonLife<Coordinator> = {
+  const lifecycle: DaemonLife<Coordinator> = {
     log,
     finishing: 'answering the requests under way',
     open: () =>
@@ -45,5 +45,5 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
     },
     close: (coordinator) => coordinator.close(),
   }
-  return runDaemon(life, signal)
+  return runDaemon(lifecycle, signal)
 }

@@ -2,11 +2,13 @@
 import { ClusterError, Secret } from '@backpack/protocol'
 import {
   closeToOthers,
+  importPackage,
   makeDirectory,
   privateDirectoryMode,
   readSecret,
   replacePrivateFile,
 } from '@backpack/system'
+import type * as StorePackage from '@backpack/store'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -134,4 +136,9 @@ export async function readStoreIdentity(path: string): Promise<{ uuid?: string |
     // Store.open() names the cause.
     return {}
   }
+}
+
+/** Loads the package that reads and writes stores. Throws PACKAGE_MISSING. */
+export function importStore(): Promise<typeof StorePackage> {
+  return importPackage({ from: ['coordinator', import.meta.url], name: 'store' })
 }

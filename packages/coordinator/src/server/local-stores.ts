@@ -9,12 +9,12 @@ import {
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
 import { messageOf, type Secret } from '@backpack/protocol'
-import { type DaemonLog, importPackage, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
+import { type DaemonLog, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import type { StoreSettings } from './backpack-options.js'
-import { readStoreIdentity } from './data-directory.js'
+import { importStore, readStoreIdentity } from './data-directory.js'
 import { refuseSupersedingStore } from './takeover/refuse-replaced.js'
 import { readIdentity } from './takeover/server-identity.js'
 
@@ -85,10 +85,7 @@ export class LocalStores {
       return
     }
     await this.#refuseTakenOver(path)
-    const { Store, startDaemon } = await importPackage<typeof StorePackage>({
-      from: ['coordinator', import.meta.url],
-      name: 'store',
-    })
+    const { Store, startDaemon } = await importStore()
     await makeDirectory(path, privateDirectoryMode)
     const store = await Store.open({
       path,

@@ -24,7 +24,7 @@ import { statSync } from 'node:fs'
 import { pino } from 'pino'
 import * as z from 'zod'
 import type { ServerAccess, ServerCopy } from './open-server.js'
-import { nearUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
+import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 
 /** The start message waits this long for the server to become ready. */
 const readyWaitMs = 5_000
@@ -138,7 +138,7 @@ function announce(
   directory: string,
 ): void {
   const { snapshot } = coordinator
-  const near = nearUrlOf(url)
+  const near = localUrlOf(url)
   const [bucket] = snapshot.buckets.keys()
   const open = openBucketsOf(snapshot)
   printNote(`Serving ${directory} at ${url} (S3 and resized images)`)

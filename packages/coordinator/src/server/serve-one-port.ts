@@ -96,6 +96,6 @@ async function readModel(directory: string): Promise<ClusterSnapshot | undefined
 }
 
 /** The URL at which this machine reaches a listener, also one on all addresses. */
-export function nearUrlOf(url: string): string {
+export function localUrlOf(url: string): string {
   return url.replace(/\/\/(?:0\.0\.0\.0|\[::\]):/, `//${localHost}:`)
 }

@@ -64,7 +64,7 @@ export async function setUpCopies(
     port: 0,
     storeUuid: undefined,
   }))
-  for (const store of known) await startOrGoOn(stores, store, options)
+  for (const store of known) await startOrSkip(stores, store, options)
   refuseShardsWithoutCopy(snapshot, stores)
   for (const store of newStores) await stores.start(store)
 
@@ -98,7 +98,7 @@ async function adoptEarlierStores(tree: ClusterTree, { directory, storePort }: C
 }
 
 /** One disk that fails must not keep the other from being served. A mistake of the operator, such as a busy port, must. */
-async function startOrGoOn(
+async function startOrSkip(
   stores: LocalStores,
   store: LocalStore,
   { isDevelopment }: CopyOptions,

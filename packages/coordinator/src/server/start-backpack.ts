@@ -9,7 +9,7 @@ import * as z from 'zod'
 import type { ImageOptions } from '../core/index.js'
 import type { Backpack, BackpackOptions, StoreSettings } from './backpack-options.js'
 import { defaultBucket } from './open-server.js'
-import { nearUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
+import { localUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
 
 /** Long enough to rebuild the name index of some million photos. */
 const readyMsMax = 300_000
@@ -87,7 +87,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
     await close()
     throw error
   }
-  const url = nearUrlOf(server.url)
+  const url = localUrlOf(server.url)
   const credentials = { accessKeyId: accessKey ?? 'backpack', secretAccessKey: secretKey ?? 'backpack' }
   const s3Config = { endpoint: url, region: 'us-east-1', forcePathStyle: true, credentials } as const
   return { url, bucket, s3Config, close, [Symbol.asyncDispose]: close }

@@ -38,12 +38,8 @@ export function openWritable(
 }
 
 async function open(options: StoreOptions, quiet: boolean): Promise<Store> {
-  const progress = new Progress({ label: `opening ${options.path}`, enabled: !quiet })
-  try {
-    return await Store.open({ ...options, log: noteLog })
-  } finally {
-    progress.stop()
-  }
+  using _progress = new Progress({ label: `opening ${options.path}`, enabled: !quiet })
+  return await Store.open({ ...options, log: noteLog })
 }
 
 /**

@@ -1,14 +1,18 @@
-// Undeletes blobs of a store through its daemon.
+// Compacts a store and undeletes its blobs through its daemon.
 import { checksumOfBytes, pathOfName, type Secret, versionPattern } from '@backpack/protocol'
 import { type NodeResponse, readLate, readText } from '@backpack/store-client'
 import { randomInt } from 'node:crypto'
-import * as z from 'zod'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
 import { undeleteTarget } from '../http/blob-target.js'
 import { Daemon, systemErrorOf } from '@backpack/transfer'
 import type { DeletedVersions } from '../maintenance/undelete/deleted-versions.js'
 import { formatVersion, nextVersion, parseVersion } from '../engine/volume/blob-version.js'
 import { explainUrl, errorResponseOf } from './explain-url.js'
+import { CliError } from '@backpack/command-line'
+import type { Readable } from 'node:stream'
+import type { CompactOptions, CompactResult } from '../maintenance/compact/compactor.js'
+import { type CompactLine, compactLine, type CompactRequest, compactTarget } from '../http/compact-lines.js'
+import * as z from 'zod'
 
 const errorResponseBytesMax = 64 * 1024
 const conflictsMax = 3
@@ -88,20 +92,48 @@ export function undeleteThrough(
   })
 }
 
+/** Like Store.compact(), with the errors of listThrough(). */
+export function compactThrough(
+  store: StoreAddress,
+  { signal, onProgress, onVolume, ...options }: CompactOptions,
+): Promise<CompactResult> {
+  const body = Buffer.from(JSON.stringify(options satisfies CompactRequest))
+  return withDaemon(store, signal, async (daemon) => {
+    const response = await daemon.ask({
+      method: 'POST',
+      target: compactTarget,
+      headers: { 'Content-Type': 'application/json' },
+      body: { sizeBytes: body.length, open: () => body },
+      checksum: store.secret && (await checksumOfBytes(body)),
+      signal,
+    })
+    const ifUnknown = 'Only a store of this release or a later one can be compacted while it runs.'
+    if (response.status !== 200)
+      throw errorResponseOf(response.status, await readText(response.body, errorResponseBytesMax), ifUnknown)
+    for await (const line of linesOf(response.body)) {
+      if ('progress' in line) onProgress?.(line.progress)
+      else if ('volume' in line) onVolume?.(line.volume)
+      else if ('result' in line) return line.result
+      else throw new CliError(`${line.error} (${line.code})`)
+    }
+    throw new CliError(`${store.url.origin} ended its answer early. Run the same command again to go on.`)
+  })
+}
+
 function targetOf(name: string): string {
   return undeleteTarget + pathOfName(name).slice(1)
 }
 
 async function withDaemon<Result>(
   { url, secret }: StoreAddress,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
   work: (daemon: Daemon) => Promise<Result>,
 ): Promise<Result> {
   await using daemon = new Daemon(url, { connectionsMax: 1, secret })
   try {
     return await work(daemon)
   } catch (thrown) {
-    signal.throwIfAborted()
+    signal?.throwIfAborted()
     throw explainUrl(systemErrorOf(thrown), url)
   }
 }
@@ -110,4 +142,13 @@ async function resultOf(response: NodeResponse): Promise<unknown> {
   const { status, text } = await readLate(response)
   if (status === 200) return JSON.parse(text) as unknown
   throw errorResponseOf(status, text, 'Only a store of this release or a later one brings blobs back.')
+}
+
+async function* linesOf(body: Readable): AsyncGenerator<CompactLine, void, undefined> {
+  let rest = ''
+  for await (const text of body.setEncoding('utf8') as AsyncIterable<string>) {
+    const lines = (rest + text).split('\n')
+    rest = lines.pop() ?? ''
+    for (const line of lines) if (line !== '') yield compactLine.parse(JSON.parse(line))
+  }
 }

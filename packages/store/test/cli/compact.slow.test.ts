@@ -108,8 +108,8 @@ test.each(['with', 'without'])(
     expect((await redis.client.get('kept/1')) === before).toBe(how === 'without')
     const { url } = await runDaemon({ storeOptions })
     for (let number = 0; number < keptBlobs; number++) {
-      const answer = await fetch(`${url}kept/${number}`)
-      expect(Buffer.from(await answer.arrayBuffer()).equals(bodyOfKept(number))).toBe(true)
+      const response = await fetch(`${url}kept/${number}`)
+      expect(Buffer.from(await response.arrayBuffer()).equals(bodyOfKept(number))).toBe(true)
     }
     expect((await fetch(`${url}deleted/1`)).status).toBe(410)
   },

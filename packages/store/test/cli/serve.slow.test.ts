@@ -22,11 +22,11 @@ function logLines(text: string): Record<string, unknown>[] {
 /** Resolves when the store has begun a PUT whose second half is held back until release(). */
 async function startUpload(url: string, name: string, body: string) {
   const request = http.request(url + name, { method: 'PUT', headers: { 'Content-Length': body.length } })
-  const answered = once(request, 'response') as Promise<[http.IncomingMessage]>
+  const responded = once(request, 'response') as Promise<[http.IncomingMessage]>
   request.write(body.slice(0, body.length / 2))
   const stats = async () => (await (await fetch(`${url}-/stats`)).json()) as { bodyMemoryBytes: number }
   await expect.poll(async () => (await stats()).bodyMemoryBytes).toBeGreaterThan(0)
-  return { answered, release: () => request.end(body.slice(body.length / 2)) }
+  return { responded, release: () => request.end(body.slice(body.length / 2)) }
 }
 
 test('serve says where it listens, its curl line works, and its log is JSON with escaped names at debug', async () => {
@@ -61,7 +61,7 @@ test('SIGTERM lets an upload in flight finish, then exits 0, and the blob is sto
   running.kill('SIGTERM')
   await running.printed(/stopping/)
   upload.release()
-  const [response] = await upload.answered
+  const [response] = await upload.responded
   expect(response.statusCode).toBe(201)
   response.resume()
   const { code, stdout } = await running.ended()
@@ -86,7 +86,7 @@ test("a second store is refused with the first one's pid, until SIGINT stops tha
 test('another signal while requests are in flight ends the process at once', async () => {
   const { running, url } = await startServe(temporaryDirectory())
   const upload = await startUpload(url, 'never.txt', 'never')
-  upload.answered.catch(() => undefined)
+  upload.responded.catch(() => undefined)
   running.kill('SIGTERM')
   await running.printed(/stopping/)
   const again = setInterval(() => running.kill('SIGTERM'), 50)

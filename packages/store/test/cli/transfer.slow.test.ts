@@ -179,11 +179,11 @@ test('an unreachable daemon is reported once, with a remedy', async () => {
 })
 
 test('a response in mid-body is understood, also from a server without 100 Continue', async () => {
-  const answer = 'HTTP/1.1 507 Full\r\nConnection: close\r\nContent-Length: 12\r\n\r\nno room here'
+  const response = 'HTTP/1.1 507 Full\r\nConnection: close\r\nContent-Length: 12\r\n\r\nno room here'
   // It only half-closes and reads what still arrives: unread data would reset the connection, and whether the
   // client had seen the response by then would be chance.
   const refusing = await startServer((request) => {
-    request.once('data', () => request.socket.end(answer))
+    request.once('data', () => request.socket.end(response))
   })
   const { code, stderr } = await backpack([
     'upload',

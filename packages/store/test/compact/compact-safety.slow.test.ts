@@ -11,7 +11,7 @@ import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { appendNeedle, flipBit, indexPath, sealPath, volumePath } from '../helpers/volume-on-disk.js'
 
@@ -134,7 +134,7 @@ test("with durability 'os' a power cut after a compaction does not lose both a p
 })
 
 test("with durability 'os' a volume stays while the replacements of its photos are unsynced in a sealed one", async () => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const path = temporaryDirectory()
   const options = { durability: 'os', flushIntervalMs: 60_000, volumeBytesMax: 60_000 } as const
   const store = await openStore({ path, files: disk, ...options })
@@ -151,7 +151,7 @@ test("with durability 'os' a volume stays while the replacements of its photos a
 })
 
 test('the highest id is not reused, even if a higher one could not be created', async () => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const path = temporaryDirectory()
   const store = await openStore({ path, files: disk })
   await store.put('small', bodyOf('small'))
@@ -229,7 +229,7 @@ test('writes that a sealed volume rejected stay rejected when its removal is int
   for (let calls = 1, isDone = false; !isDone; calls++) {
     const path = temporaryDirectory()
     const killable = new KillableFiles(unsyncedFiles)
-    const disk = new TroubledDisk(killable)
+    const disk = new FaultyDisk(killable)
     const store = await openStore({ path, files: disk })
     await store.put('a', bodyOf('older'))
     await store.put('a', bodyOf('a'))
@@ -248,7 +248,7 @@ test('writes that a sealed volume rejected stay rejected when its removal is int
 })
 
 test('a volume that could not be created leaves no index log behind', async () => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const path = temporaryDirectory()
   const store = await openStore({ path, files: disk })
   disk.fails = (operation) => operation === 'syncDirectory' && existsSync(indexPath(path))

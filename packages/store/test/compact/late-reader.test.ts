@@ -7,7 +7,7 @@ import { until } from '@backpack/test-cluster/until'
 import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 import { openStore } from '../helpers/open-store.js'
 import { skippableTime } from '../helpers/test-time.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
@@ -72,7 +72,7 @@ test('a compaction that reaches a volume after its removal harms no other file',
 
 test('a volume is removed once, though its index log cannot be read to the end after that', async () => {
   const path = temporaryDirectory()
-  const files = new TroubledDisk()
+  const files = new FaultyDisk()
   const store = await openStore({ path, files, standalone: true })
   await store.put('a', bodyOf('a'))
   await store.put('b', bodyOf('b'))

@@ -6,7 +6,7 @@ import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { FileImage } from '../helpers/file-image.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
 function makeDisk() {
   const root = temporaryDirectory()
@@ -29,18 +29,18 @@ test('only what was written before a sync survives a power cut', async () => {
 })
 
 test('what a failed sync should have covered can be read, and no later sync persists it', async () => {
-  const trouble = new TroubledDisk()
+  const faulty = new FaultyDisk()
   const root = temporaryDirectory()
   const after = join(temporaryDirectory(), 'after')
-  const disk = new LosingDisk(root, 'none', trouble)
+  const disk = new LosingDisk(root, 'none', faulty)
   const file = await disk.open(join(root, 'a'), 'wx+')
   await disk.syncDirectory(root)
   await file.write([Buffer.from('synced')], 0)
   await file.dataSync()
   await file.write([Buffer.from(' lost')], 6)
-  trouble.fails = () => true
+  faulty.fails = () => true
   await expect(file.dataSync()).rejects.toThrow(/EIO/)
-  trouble.fails = () => false
+  faulty.fails = () => false
   await file.dataSync()
   expect(readFileSync(join(root, 'a'), 'utf8')).toBe('synced lost')
   await file.close()

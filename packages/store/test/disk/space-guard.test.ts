@@ -1,12 +1,12 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { guardSpace } from '../../src/engine/disk/space-guard.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
 async function lookedAt(
   freeBytes: number,
   options: { reserveBytes: number | undefined; volumeBytesMax: number },
 ) {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   disk.freeBytes = freeBytes
   const guard = guardSpace(disk, '/', options)
   await guard.refresh()

@@ -4,10 +4,10 @@ import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { DiskFile } from '../../src/engine/disk/disk-files.js'
 import { readFully, writeFully } from '../../src/engine/disk/whole-io.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
 async function openFile() {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const file = await disk.open(join(temporaryDirectory(), 'file'), 'wx+')
   onTestFinished(() => file.close())
   return { disk, file }

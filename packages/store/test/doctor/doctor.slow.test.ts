@@ -6,7 +6,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkSync } from '../../src/cli/doctor/disk-checks.js'
-import { lookAtPlace, surveyPhotos } from '../../src/cli/doctor/survey-directory.js'
+import { surveyDirectory, surveyPhotos } from '../../src/cli/doctor/survey-directory.js'
 import { backpack, startServe } from '../cli/backpack.js'
 import { fillStore } from '../helpers/filled-store.js'
 import { openStore } from '../helpers/open-store.js'
@@ -41,7 +41,7 @@ test('a running store is examined and not changed', async () => {
   expect((await fetch(`${url}cat.jpg`, { method: 'PUT', body: 'meow' })).status).toBe(201)
   // The index log lists the photo a moment later.
   await expect
-    .poll(async () => (await surveyPhotos(await lookAtPlace(directory))).photos, { timeout: 60_000 })
+    .poll(async () => (await surveyPhotos(await surveyDirectory(directory))).photos, { timeout: 60_000 })
     .toBe(1)
   const before = contentsOf(directory)
   const findings = await examined(directory)
@@ -116,7 +116,7 @@ test('a photo from the future is found, also if many volumes are older', async (
   await store.put('late', Buffer.from('x'), { version: BigInt(newestMs) << 16n })
   expect((await store.stats()).volumes.length).toBeGreaterThan(5)
   await store.close()
-  const { photos, newestAtMs } = await surveyPhotos(await lookAtPlace(path))
+  const { photos, newestAtMs } = await surveyPhotos(await surveyDirectory(path))
   expect(newestAtMs).toBe(newestMs)
   expect(photos).toBeGreaterThan(15)
   expect(photos).toBeLessThan(30)
@@ -125,7 +125,7 @@ test('a photo from the future is found, also if many volumes are older', async (
 
 test('a sync is measured on the disk of the directory, and leaves nothing there', async () => {
   const before = fs.readdirSync(import.meta.dirname)
-  const { says } = await checkSync(await lookAtPlace(import.meta.dirname))
+  const { says } = await checkSync(await surveyDirectory(import.meta.dirname))
   expect(says).toMatch(/^A sync takes [\d.]+ ms|is in memory/)
   expect(fs.readdirSync(import.meta.dirname)).toEqual(before)
 })

@@ -10,7 +10,7 @@ import { lookAtVolumeFiles } from '../../src/replication/epochs/volume-files.js'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 import { frozenDate } from '../helpers/test-time.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
 /** A file counts as a copy if it is a second younger than its volume. */
 const copyAgeMs = 5_000
@@ -49,8 +49,8 @@ async function openPlain(options: Partial<StoreOptions> = {}) {
 }
 
 /** The clock, which the test has set back, catches up while a volume is created. */
-class SlowDisk extends TroubledDisk {
-  override async open(...[path, flags]: Parameters<TroubledDisk['open']>) {
+class SlowDisk extends FaultyDisk {
+  override async open(...[path, flags]: Parameters<FaultyDisk['open']>) {
     if (flags === 'wx+' && path.endsWith('.volume')) vi.useRealTimers()
     return super.open(path, flags)
   }
@@ -110,7 +110,7 @@ test('a store that is marked unverified while a comparison is being recorded sta
 })
 
 test('an unverified state that could not be written is written when it is reported again', async () => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const { lineage, path, close } = await openPlain({ files: disk })
   await lineage.settle('4')
   disk.fails = (_, file) => file.includes('lineage.json')

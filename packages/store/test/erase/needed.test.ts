@@ -6,7 +6,7 @@ import { until } from '@backpack/test-cluster/until'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { appendNeedle, indexPath, volumePath } from '../helpers/volume-on-disk.js'
 
 const soon = { eraseAfterMs: 50, flushIntervalMs: 10 }
@@ -18,7 +18,7 @@ test("with durability 'os', a photo is not erased before the one that replaced i
   await store.put('a', first)
   await store.close()
   const losing = new LosingDisk(path)
-  const disk = new TroubledDisk(losing)
+  const disk = new FaultyDisk(losing)
   const unsynced = { durability: 'os', flushIntervalMs: 60_000 } as const
   const hasty = await openStore({ path, files: disk, eraseAfterMs: 50, ...unsynced })
   await hasty.put('a', Buffer.from('the second one'))
@@ -59,7 +59,7 @@ test('a store that is closed while it erases resumes after the next start', asyn
   for (const name of names) await filled.put(name, Buffer.alloc(1_100_000, `SECRET ${name}`))
   for (const name of names) await filled.delete(name)
   await filled.close()
-  const files = new TroubledDisk()
+  const files = new FaultyDisk()
   let isErasing = false
   let isClosing = false
   files.beforeWrite = async (bytes) => {

@@ -8,7 +8,7 @@ import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { storeOfFormat1 } from '../helpers/store-of-format-1.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { indexPath, needlesOf, patch, sealPath, volumePath } from '../helpers/volume-on-disk.js'
 
 skipDirectoryLocks()
@@ -34,7 +34,7 @@ test.each(['dataSync', 'write'] as const)(
   'when a %s fails during erasure, no acknowledged photo is lost, and the old bytes are removed with their volume',
   async (failing) => {
     const path = temporaryDirectory()
-    const disk = new TroubledDisk()
+    const disk = new FaultyDisk()
     const store = await openStore({ path, files: disk, ...soon })
     await store.put('a', secret)
     await store.put('b', harmless)
@@ -55,7 +55,7 @@ test.each(['dataSync', 'write'] as const)(
 
 test('bytes after the seal of a volume are removed with the volume', async () => {
   const path = temporaryDirectory()
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const store = await openStore({ path, files: disk, ...soon })
   await store.put('b', harmless)
   disk.fails = (operation, file) => operation === 'dataSync' && file === volumePath(path)

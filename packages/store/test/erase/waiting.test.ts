@@ -104,13 +104,13 @@ test('a download of a photo that is erased meanwhile ends with an error, and get
   await store.put('a', data)
   const blob = await store.openBlob('a')
   const small = await store.openBlob('a', { withData: false })
-  const parts = blob?.read()
-  const first = (await parts?.next())?.value ?? Buffer.alloc(0)
+  const chunks = blob?.read()
+  const first = (await chunks?.next())?.value ?? Buffer.alloc(0)
   expect(first.equals(data.subarray(0, first.length))).toBe(true)
   await store.delete('a')
   await until(() => isGone(path), 'it is gone')
   const gone = { code: 'STORE_CLOSED', message: expect.stringContaining('replaced') as string }
-  await expect(parts?.next()).rejects.toMatchObject(gone)
+  await expect(chunks?.next()).rejects.toMatchObject(gone)
   await expect(small?.readAgain({ start: 0, end: 99 }, crc32(data.subarray(0, 100)))).rejects.toMatchObject(
     gone,
   )

@@ -5,7 +5,7 @@ import { faultCount, fullFaults } from '@backpack/test-cluster/fault-count'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { AnySteps, type Step, type Upkeep } from './any-steps.js'
+import { AnySteps, type Step, type MaintenanceOptions } from './any-steps.js'
 
 skipDirectoryLocks()
 
@@ -63,7 +63,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('short writes' as const), seed: fc.nat() }) },
 )
-const upkeep: fc.Arbitrary<Upkeep> = fc.record({
+const maintenance: fc.Arbitrary<MaintenanceOptions> = fc.record({
   compactGraceMs: fc.constantFrom(0, 0, 3_600_000),
   /** A pass takes less than 100 ms. */
   scrubDays: fc.constantFrom(undefined, undefined, 0.000_001),
@@ -91,7 +91,7 @@ test('after any sequence every name reflects its last acknowledged step', async 
   const counts = new Map<string, number>()
   let done = 0
   let batches = 0
-  const run = async (options: Upkeep, some: readonly Step[]) => {
+  const run = async (options: MaintenanceOptions, some: readonly Step[]) => {
     await new AnySteps(base, options).run(some)
     for (const { kind } of some) counts.set(kind, (counts.get(kind) ?? 0) + 1)
     done += some.length
@@ -101,7 +101,7 @@ test('after any sequence every name reflects its last acknowledged step', async 
   // A failure names the seed of its batch. With this seed in BACKPACK_TEST_SEED, the batch comes first.
   const runBatches = async () => {
     while (done < stepsMin)
-      await fc.assert(fc.asyncProperty(upkeep, steps, run), {
+      await fc.assert(fc.asyncProperty(maintenance, steps, run), {
         seed: (first + batches++) | 0,
         numRuns: 2,
         interruptAfterTimeLimit: smallerExampleMs,

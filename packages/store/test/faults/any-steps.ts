@@ -9,7 +9,7 @@ import { Store, StoreError, type StoreOptions } from '../../src/index.js'
 import { type Attempt, ExpectedBlobs, problemsOf, sourceOf } from '../helpers/expected-blobs.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { threadlessFiles } from '../helpers/threadless-files.js'
 
 export type Change =
@@ -54,7 +54,7 @@ export type Step =
   | { readonly kind: 'short writes'; readonly seed: number }
 
 /** The store's maintenance, and what it may forget. */
-export interface Upkeep
+export interface MaintenanceOptions
   extends Pick<
     StoreOptions,
     | 'scrubDays'
@@ -75,14 +75,14 @@ const slowWriteTurns = 40
 
 export class AnySteps {
   readonly #base: string
-  readonly #upkeep: Upkeep
+  readonly #maintenance: MaintenanceOptions
   readonly #expected: ExpectedBlobs
   /** The full history of every name. */
   readonly #photos = new Map<string, readonly Buffer[]>()
   /** From the top: the process, the page cache, the disk. */
   #process: KillableFiles
   #system: LosingDisk
-  readonly #disk = new TroubledDisk(threadlessFiles(new SeededRandom(1)))
+  readonly #disk = new FaultyDisk(threadlessFiles(new SeededRandom(1)))
   #path: string
   #lives = 0
   #cut: { readonly seed: number | undefined } | undefined
@@ -97,9 +97,9 @@ export class AnySteps {
   #store: Store | undefined
   #generation = 0
 
-  constructor(base: string, upkeep: Upkeep) {
-    this.#upkeep = upkeep
-    this.#expected = new ExpectedBlobs({ forgetsDeletions: upkeep.standalone })
+  constructor(base: string, maintenance: MaintenanceOptions) {
+    this.#maintenance = maintenance
+    this.#expected = new ExpectedBlobs({ forgetsDeletions: maintenance.standalone })
     this.#base = mkdtempSync(join(base, 'steps-'))
     this.#path = this.#nextPath()
     this.#system = new LosingDisk(this.#path, 'none', this.#disk)
@@ -272,7 +272,7 @@ export class AnySteps {
     this.#troubled = false
   }
 
-  #failAfter(after: number, only?: Parameters<TroubledDisk['fails']>[0]): void {
+  #failAfter(after: number, only?: Parameters<FaultyDisk['fails']>[0]): void {
     let calls = 0
     this.#disk.fails = (operation) => (only === undefined || operation === only) && ++calls === after
     this.#troubled = true
@@ -320,7 +320,7 @@ export class AnySteps {
       path: this.#path,
       files: this.#process,
       reserveBytes: 0,
-      ...this.#upkeep,
+      ...this.#maintenance,
       volumeBytesMax: 16 * 1024,
       onFatal: () => {
         this.#failed = true
@@ -332,7 +332,7 @@ export class AnySteps {
     const store = this.#store as Store
     const problems = await problemsOf(store, this.#expected, when)
     if (problems.length > 0) throw new Error(problems.join('; '))
-    if (this.#upkeep.nameIndex === true) await this.#compareListing(store, when)
+    if (this.#maintenance.nameIndex === true) await this.#compareListing(store, when)
   }
 
   async #compareListing(store: Store, when: string): Promise<void> {

@@ -7,15 +7,15 @@ import { type DiskFiles, Store, type StoreOptions } from '../../src/index.js'
 import { ExpectedBlobs, observe, type Observed, problemsOf } from '../helpers/expected-blobs.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
-export const troubles = ['EIO', 'ENOSPC', 'short write', 'kill', 'power cut'] as const
-export type Trouble = (typeof troubles)[number]
+export const faults = ['EIO', 'ENOSPC', 'short write', 'kill', 'power cut'] as const
+export type Fault = (typeof faults)[number]
 
-type Operation = Parameters<TroubledDisk['fails']>[0]
+type Operation = Parameters<FaultyDisk['fails']>[0]
 
 /** The system calls at which a fault can make a difference. */
-const meets: Readonly<Record<Trouble, (operation: Operation) => boolean>> = {
+const meets: Readonly<Record<Fault, (operation: Operation) => boolean>> = {
   EIO: () => true,
   ENOSPC: (operation) => operation === 'write',
   'short write': (operation) => operation === 'write',
@@ -48,7 +48,7 @@ export class CompactionRounds {
   }
 
   /** Fills the store with which every round begins. Returns at how many system calls of its compaction each fault can occur. */
-  async fill(): Promise<Readonly<Record<Trouble, number>>> {
+  async fill(): Promise<Readonly<Record<Fault, number>>> {
     const { random } = this.#options
     const store = await this.#open(this.#filled)
     await store.put(largeName, random.bytes(1_100_000))
@@ -65,11 +65,11 @@ export class CompactionRounds {
     this.#observed = await observe(store, [...names, largeName, 'older film.mp4'])
     await store.close()
     const calls = { EIO: 0, ENOSPC: 0, 'short write': 0, kill: 0, 'power cut': 0 }
-    const disk = new TroubledDisk()
+    const disk = new FaultyDisk()
     const path = this.#copy()
     const counted = await this.#open(path, disk)
     disk.fails = (operation) => {
-      for (const trouble of troubles) if (meets[trouble](operation)) calls[trouble]++
+      for (const fault of faults) if (meets[fault](operation)) calls[fault]++
       return false
     }
     await counted.compact({ garbageRatioMin: 0.01 })
@@ -78,19 +78,15 @@ export class CompactionRounds {
   }
 
   /** Returns what was lost, came back or could not be repaired; nothing when all is well. */
-  async run(
-    trouble: Trouble,
-    atCall: number,
-    { besideOthers }: { besideOthers: boolean },
-  ): Promise<string[]> {
+  async run(fault: Fault, atCall: number, { besideOthers }: { besideOthers: boolean }): Promise<string[]> {
     const expected = new ExpectedBlobs()
     expected.settle(this.#observed)
     let path = this.#copy()
     const losing = new LosingDisk(path)
-    const killable = new KillableFiles(trouble === 'power cut' ? losing : new TroubledDisk())
-    const disk = new TroubledDisk(killable)
+    const killable = new KillableFiles(fault === 'power cut' ? losing : new FaultyDisk())
+    const disk = new FaultyDisk(killable)
     const store = await this.#open(path, disk)
-    this.#prepare(trouble, atCall, disk, killable)
+    this.#prepare(fault, atCall, disk, killable)
     let busy = besideOthers
     const working = this.#work(store, expected, () => busy && !killable.killed)
     const compacted = await store.compact({ garbageRatioMin: 0.01 }).then(
@@ -101,7 +97,7 @@ export class CompactionRounds {
     busy = false
     await working
     // The compaction may have taken fewer calls than expected.
-    if (trouble === 'kill' || trouble === 'power cut') killable.killAfter(0)
+    if (fault === 'kill' || fault === 'power cut') killable.killAfter(0)
     const problems: string[] = []
     if (!killable.killed) {
       disk.fails = () => false
@@ -112,7 +108,7 @@ export class CompactionRounds {
       problems.push(...(await problemsOf(store, expected, 'after another compaction')))
     }
     await store.close()
-    if (trouble === 'power cut') {
+    if (fault === 'power cut') {
       const after = this.#nextPath()
       losing.powerCut(after, this.#options.random.chance(0.3) ? undefined : this.#options.random)
       rmSync(path, { recursive: true })
@@ -123,19 +119,19 @@ export class CompactionRounds {
     return problems
   }
 
-  #prepare(trouble: Trouble, atCall: number, disk: TroubledDisk, killable: KillableFiles): void {
-    if (trouble === 'kill' || trouble === 'power cut') {
+  #prepare(fault: Fault, atCall: number, disk: FaultyDisk, killable: KillableFiles): void {
+    if (fault === 'kill' || fault === 'power cut') {
       killable.killAfter(atCall)
       return
     }
     const { random } = this.#options
-    if (trouble === 'short write') disk.shorten = (lengthBytes) => random.between(1, lengthBytes)
+    if (fault === 'short write') disk.shorten = (lengthBytes) => random.between(1, lengthBytes)
     let calls = 0
     disk.fails = (operation) => {
-      if (!meets[trouble](operation) || ++calls !== atCall) return false
-      if (trouble === 'EIO') return true
+      if (!meets[fault](operation) || ++calls !== atCall) return false
+      if (fault === 'EIO') return true
       // A part of the next write still fits.
-      disk.spaceLeftBytes = trouble === 'ENOSPC' ? 0 : random.between(1, 3_000)
+      disk.spaceLeftBytes = fault === 'ENOSPC' ? 0 : random.between(1, 3_000)
       return false
     }
   }

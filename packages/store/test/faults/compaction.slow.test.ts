@@ -6,7 +6,7 @@ import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { CompactionRounds, type Trouble, troubles } from './compaction-round.js'
+import { CompactionRounds, type Fault, faults } from './compaction-round.js'
 
 skipDirectoryLocks()
 
@@ -14,7 +14,7 @@ skipDirectoryLocks()
 const atOnce = { table: 4, redis: 1 }
 
 interface Round {
-  readonly trouble: Trouble
+  readonly fault: Fault
   readonly atCall: number
   readonly besideOthers: boolean
 }
@@ -27,9 +27,9 @@ async function expectNoProblems(
   const left = [...planned]
   const goOn = async () => {
     for (let round = left.pop(); round !== undefined; round = left.pop()) {
-      const { trouble, atCall, besideOthers } = round
-      const where = `${trouble} at call ${atCall}${besideOthers ? ' beside others' : ''}`
-      expect(await rounds.run(trouble, atCall, { besideOthers }), where).toEqual([])
+      const { fault, atCall, besideOthers } = round
+      const where = `${fault} at call ${atCall}${besideOthers ? ' beside others' : ''}`
+      expect(await rounds.run(fault, atCall, { besideOthers }), where).toEqual([])
     }
   }
   await Promise.all(Array.from({ length: roundsAtOnce }, goOn))
@@ -45,24 +45,24 @@ test.each([
   { kind: 'table', part: 1 },
   { kind: 'redis', part: 0.1 },
 ] as const)('at every system call of a compaction, with the key map $kind', async ({ kind, part }) => {
-  const random = printedRandom(`compactions in trouble, ${kind}`)
+  const random = printedRandom(`compactions with faults, ${kind}`)
   const redis = kind === 'redis' ? { port: (await startRedis()).port, ...patientRedis } : undefined
   const store = redis === undefined ? {} : { keyMap: { kind: 'redis' as const, redis } }
   const rounds = new CompactionRounds({ base: temporaryDirectory(), random, store })
   const calls = await rounds.fill()
-  for (const trouble of troubles) {
-    const all = calls[trouble]
-    const count = faultCount(`${trouble} at so many of ${all} system calls`, {
+  for (const fault of faults) {
+    const all = calls[fault]
+    const count = faultCount(`${fault} at so many of ${all} system calls`, {
       short: 1,
       full: Math.ceil(all * part),
     })
     const alone = spread(all, count).map((atCall) => ({
-      trouble,
+      fault,
       atCall,
       besideOthers: false,
     }))
     const some = Array.from({ length: Math.ceil(count / 5) }, () => random.between(1, all))
-    const beside = some.map((atCall) => ({ trouble, atCall, besideOthers: true }))
+    const beside = some.map((atCall) => ({ fault, atCall, besideOthers: true }))
     await expectNoProblems(rounds, [...alone, ...beside], atOnce[kind])
   }
   console.log(`compactions that failed: ${rounds.ends.failed}, that ended well: ${rounds.ends.done}`)
@@ -77,7 +77,7 @@ test('a power cut during a compaction loses nothing that was acknowledged', asyn
     const some = Array.from({ length: fullFaults ? 40 : 2 }, () => random.between(1, calls['power cut']))
     await expectNoProblems(
       rounds,
-      some.map((atCall) => ({ trouble: 'power cut', atCall, besideOthers: true })),
+      some.map((atCall) => ({ fault: 'power cut', atCall, besideOthers: true })),
       atOnce.table,
     )
   }

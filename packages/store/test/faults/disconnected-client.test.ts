@@ -30,7 +30,7 @@ async function expectNothingLeft(store: Store, path: string): Promise<void> {
 }
 
 /** Yields chunks of 100 KB up to a length, then does what the test wants. */
-async function* parts(lengthBytes: number, then: () => void): AsyncGenerator<Buffer> {
+async function* chunks(lengthBytes: number, then: () => void): AsyncGenerator<Buffer> {
   for (let sent = 0; sent < lengthBytes; sent += 100_000) yield Buffer.alloc(100_000, 'x')
   then()
 }
@@ -39,7 +39,7 @@ const lengths = [0, 500_000, 1_500_000, 5_000_000]
 
 test.each(lengths)('a stream that fails after %i bytes', async (lengthBytes) => {
   const { store, path } = await open()
-  const source = parts(lengthBytes, () => {
+  const source = chunks(lengthBytes, () => {
     throw new Error('connection reset by peer')
   })
   await expect(store.put('upload', source)).rejects.toThrow('connection reset by peer')
@@ -48,7 +48,7 @@ test.each(lengths)('a stream that fails after %i bytes', async (lengthBytes) => 
 
 test.each(lengths)('a Node stream that is destroyed after %i bytes', async (lengthBytes) => {
   const { store, path } = await open()
-  const source = Readable.from(parts(lengthBytes, () => source.destroy(new Error('aborted'))))
+  const source = Readable.from(chunks(lengthBytes, () => source.destroy(new Error('aborted'))))
   await expect(store.put('upload', source)).rejects.toThrow()
   await expectNothingLeft(store, path)
 })
@@ -56,7 +56,7 @@ test.each(lengths)('a Node stream that is destroyed after %i bytes', async (leng
 test.each(lengths)('an upload that is aborted after %i bytes', async (lengthBytes) => {
   const { store, path } = await open()
   const controller = new AbortController()
-  const source = parts(lengthBytes, () => controller.abort(new Error('the user left')))
+  const source = chunks(lengthBytes, () => controller.abort(new Error('the user left')))
   const error = await thrownBy(store.put('upload', source, { signal: controller.signal }))
   expect(error).toMatchObject({ code: 'ABORTED', cause: { message: 'the user left' } })
   await expectNothingLeft(store, path)
@@ -72,7 +72,7 @@ const misfits: [string, string, number, PutOptions][] = [
 
 test.each(misfits)('an upload that is %s is %s', async (_, code, lengthBytes, options) => {
   const { store, path } = await open()
-  const source = parts(lengthBytes, () => undefined)
+  const source = chunks(lengthBytes, () => undefined)
   expect((await thrownBy(store.put('upload', source, options))).code).toBe(code)
   await expectNothingLeft(store, path)
 })
@@ -80,7 +80,7 @@ test.each(misfits)('an upload that is %s is %s', async (_, code, lengthBytes, op
 test('an upload larger than allowed is BLOB_TOO_LARGE, with or without a declared length', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, blobBytesMax: 2_000_000 })
-  const source = () => parts(3_000_000, () => undefined)
+  const source = () => chunks(3_000_000, () => undefined)
   expect((await thrownBy(store.put('upload', source()))).code).toBe('BLOB_TOO_LARGE')
   expect((await thrownBy(store.put('upload', source(), { sizeBytes: 3_000_000 }))).code).toBe(
     'BLOB_TOO_LARGE',
@@ -95,7 +95,7 @@ test('many uploads that fail at once release all their memory', async () => {
   const uploads = Array.from({ length: 60 }, (_, at) =>
     store.put(
       'upload',
-      parts((at % 4) * 600_000, () => {
+      chunks((at % 4) * 600_000, () => {
         throw new Error('gone')
       }),
     ),
@@ -109,8 +109,8 @@ test('a reader that disconnects in the middle of a large blob releases its memor
   const { store } = await open()
   await store.put('large', Buffer.alloc(3_000_000, 'y'))
   const found = await store.getStream('large')
-  for await (const part of found?.stream ?? []) {
-    expect((part as Buffer).length).toBeGreaterThan(0)
+  for await (const chunk of found?.stream ?? []) {
+    expect((chunk as Buffer).length).toBeGreaterThan(0)
     break
   }
   await vi.waitUntil(async () => (await store.stats()).bodyMemoryBytes === 0, { timeout: 60_000 })

@@ -16,7 +16,7 @@ import { LosingDisk } from '../helpers/losing-disk.js'
 import { openFilesBelow } from '../helpers/open-files.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
 skipDirectoryLocks()
 
@@ -48,7 +48,7 @@ async function putMany(store: Store, stored: Map<string, Buffer>, random: Seeded
 }
 
 async function openTroubled(options: Partial<StoreOptions> = {}) {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const path = temporaryDirectory()
   const onFatal = vi.fn()
   const store = await openStore({ path, files: disk, onFatal, ...options })
@@ -57,7 +57,7 @@ async function openTroubled(options: Partial<StoreOptions> = {}) {
 
 test.each([
   { bodies: 'in memory', heldBytesMax: undefined },
-  { bodies: 'at the ends of volumes', heldBytesMax: 500 },
+  { bodies: 'at the tails of volumes', heldBytesMax: 500 },
 ])(
   'a disk that fills up after any number of bytes, with short writes before, rejects puts and recovers ($bodies)',
   async ({ heldBytesMax }) => {
@@ -115,7 +115,7 @@ test('blobs that a full disk rejected do not come back after a power cut', async
   for (let round = 0; round < rounds; round++) {
     const [root, after] = [temporaryDirectory(), join(temporaryDirectory(), 'after')]
     const plug = new LosingDisk(root)
-    const disk = new TroubledDisk(plug)
+    const disk = new FaultyDisk(plug)
     const store = await openStore({ path: join(root, 'store'), files: disk })
     await store.put('before', Buffer.from('stored'))
     disk.spaceLeftBytes = random.between(1_000, 9_000)

@@ -9,11 +9,11 @@ import { Store, type StoreOptions } from '../../src/index.js'
 import { ExpectedBlobs, observe, type Observed } from '../helpers/expected-blobs.js'
 import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { volumePath } from '../helpers/volume-on-disk.js'
 
-export const troubles = ['EIO', 'ENOSPC', 'short write', 'kill', 'power cut'] as const
-export type Trouble = (typeof troubles)[number]
+export const faults = ['EIO', 'ENOSPC', 'short write', 'kill', 'power cut'] as const
+export type Fault = (typeof faults)[number]
 
 const nameCount = 30
 const names = [...Array.from({ length: nameCount }, (_, at) => `photo ${at + 1}`), 'film', 'older film']
@@ -58,7 +58,7 @@ export class ErasureRounds {
     this.#observed = await observe(store, names)
     await store.close()
     let calls = 0
-    const disk = new TroubledDisk()
+    const disk = new FaultyDisk()
     const path = this.#copy()
     const counted = await this.#open(path, { ...erasing, files: disk })
     disk.fails = () => ++calls < 0
@@ -68,20 +68,20 @@ export class ErasureRounds {
   }
 
   /** Returns what was lost, came back, was left or looks like damage; nothing when all is well. */
-  async run(trouble: Trouble, atCall: number): Promise<string[]> {
+  async run(fault: Fault, atCall: number): Promise<string[]> {
     const expected = new ExpectedBlobs()
     expected.settle(this.#observed)
     let path = this.#copy()
     const losing = new LosingDisk(path)
-    const killable = new KillableFiles(trouble === 'power cut' ? losing : new TroubledDisk())
-    const disk = new TroubledDisk(killable)
+    const killable = new KillableFiles(fault === 'power cut' ? losing : new FaultyDisk())
+    const disk = new FaultyDisk(killable)
     const store = await this.#open(path, { ...erasing, files: disk })
     let calls = 0
-    this.#prepare(trouble, atCall, disk, killable, () => ++calls)
+    this.#prepare(fault, atCall, disk, killable, () => ++calls)
     let busy = true
     const working = this.#work(store, expected, () => busy && !killable.killed)
-    const isDeadly = trouble === 'kill' || trouble === 'power cut'
-    await until(() => (isDeadly ? killable.killed : calls >= atCall), 'the trouble came')
+    const isDeadly = fault === 'kill' || fault === 'power cut'
+    await until(() => (isDeadly ? killable.killed : calls >= atCall), 'the fault came')
     busy = false
     await working
     const problems: string[] = []
@@ -94,7 +94,7 @@ export class ErasureRounds {
       problems.push(...(await problemsOf(store, expected, 'after all was erased')))
     }
     await store.close()
-    if (trouble === 'power cut') {
+    if (fault === 'power cut') {
       const after = this.#nextPath()
       losing.powerCut(after, this.#options.random.chance(0.3) ? undefined : this.#options.random)
       rmSync(path, { recursive: true })
@@ -106,20 +106,20 @@ export class ErasureRounds {
   }
 
   #prepare(
-    trouble: Trouble,
+    fault: Fault,
     atCall: number,
-    disk: TroubledDisk,
+    disk: FaultyDisk,
     killable: KillableFiles,
     count: () => number,
   ): void {
     const { random } = this.#options
-    if (trouble === 'kill' || trouble === 'power cut') killable.killAfter(atCall)
-    if (trouble === 'short write') disk.shorten = (lengthBytes) => random.between(1, lengthBytes)
+    if (fault === 'kill' || fault === 'power cut') killable.killAfter(atCall)
+    if (fault === 'short write') disk.shorten = (lengthBytes) => random.between(1, lengthBytes)
     disk.fails = () => {
       if (count() !== atCall) return false
       // A part of the next write still fits.
-      if (trouble === 'ENOSPC') disk.spaceLeftBytes = random.between(0, 3_000)
-      return trouble === 'EIO'
+      if (fault === 'ENOSPC') disk.spaceLeftBytes = random.between(0, 3_000)
+      return fault === 'EIO'
     }
   }
 

@@ -11,14 +11,14 @@ import { KillableFiles } from '../helpers/killable-files.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { unsyncedFiles } from '../helpers/unsynced-files.js'
 import { indexPath, sealPath } from '../helpers/volume-on-disk.js'
 
 skipDirectoryLocks()
 
 async function openWithBlob() {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const path = temporaryDirectory()
   const onFatal = vi.fn()
   const store = await openStore({ path, files: disk, onFatal })
@@ -116,7 +116,7 @@ test('a seal survives a power cut right after the rejection, and nothing rejecte
   for (let round = 0; round < rounds; round++) {
     const [root, after] = [temporaryDirectory(), join(temporaryDirectory(), 'after')]
     const plug = new LosingDisk(root)
-    const disk = new TroubledDisk(plug)
+    const disk = new FaultyDisk(plug)
     const store = await openStore({ path: join(root, 'store'), files: disk })
     await store.put('before', Buffer.from('synced'))
     disk.fails = (operation, file) => operation === 'dataSync' && file.endsWith('01.volume')
@@ -131,7 +131,7 @@ test('a seal survives a power cut right after the rejection, and nothing rejecte
 
 test('data from a process that died after a failed sync survives a power cut once it was served', async () => {
   const [root, after] = [temporaryDirectory(), join(temporaryDirectory(), 'after')]
-  const disk = new TroubledDisk(unsyncedFiles)
+  const disk = new FaultyDisk(unsyncedFiles)
   const plug = new LosingDisk(root, 'none', disk)
   const dying = new KillableFiles(plug)
   const store = await openStore({ path: join(root, 'store'), files: dying })
@@ -152,7 +152,7 @@ test('data from a process that died after a failed sync survives a power cut onc
 })
 
 test("with durability 'os' a failed sync in the background seals the volume", async () => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   const path = temporaryDirectory()
   const store = await openStore({ path, files: disk, durability: 'os', flushIntervalMs: 10 })
   await store.put('zero', Buffer.from('makes the volume'))

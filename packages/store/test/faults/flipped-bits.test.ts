@@ -22,9 +22,9 @@ function readHot(store: Store): Buffer | undefined {
 async function readStream(store: Store): Promise<Buffer | undefined> {
   const found = await store.getStream(name)
   if (found === undefined) return undefined
-  const parts: Buffer[] = []
-  for await (const part of found.stream) parts.push(part as Buffer)
-  return Buffer.concat(parts)
+  const chunks: Buffer[] = []
+  for await (const chunk of found.stream) chunks.push(chunk as Buffer)
+  return Buffer.concat(chunks)
 }
 
 /** Every way to read the blob; each gives its bytes, undefined for "not known", or throws. */
@@ -56,8 +56,8 @@ test('no flipped bit of a small needle is served, by any way of reading it, also
     const position = 64 + (bit >> 3)
     flipBit(volumePath(path), position, bit & 7)
     for (const [way, read] of Object.entries(ways)) {
-      const answer = await read(store).catch(() => undefined)
-      expect(answer?.toString(), `${way}, bit ${bit}`).toBeUndefined()
+      const result = await read(store).catch(() => undefined)
+      expect(result?.toString(), `${way}, bit ${bit}`).toBeUndefined()
     }
     flipBit(volumePath(path), position, bit & 7)
   }
@@ -141,12 +141,12 @@ test('a stream of a chunked blob gives the intact chunks and then fails, never a
   onTestFinished(() => {
     found?.stream.destroy()
   })
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   const readAll = async () => {
-    for await (const part of found?.stream ?? []) parts.push(part as Buffer)
+    for await (const chunk of found?.stream ?? []) chunks.push(chunk as Buffer)
   }
   await expect(readAll()).rejects.toMatchObject({ code: 'BLOB_DAMAGED' })
-  const received = Buffer.concat(parts)
+  const received = Buffer.concat(chunks)
   expect(received.length).toBeLessThanOrEqual(3 * chunkBytes)
   expect(received.equals(data.subarray(0, received.length))).toBe(true)
 })

@@ -10,7 +10,7 @@ import { ExpectedBlobs, observe } from '../helpers/expected-blobs.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { skippableTime } from '../helpers/test-time.js'
-import { expectListing, type Listing, put, remove, whenBack } from '../key-map/expected-listing.js'
+import { expectListing, type Listing, put, remove, whenReachable } from '../key-map/expected-listing.js'
 import { SyncGate } from '../key-map/sync-gate.js'
 
 async function begin(more: Partial<StoreOptions> = {}) {
@@ -47,12 +47,12 @@ async function change(store: Store, listing: Listing): Promise<void> {
 async function expectNoLie(store: Store, listing: Listing): Promise<void> {
   await Promise.all(
     [...listing].map(async ([name, text]) => {
-      const answer = await store.openBlob(name).catch((error: unknown) => error)
-      if (answer instanceof StoreError) {
-        expect(answer.code).toBe('KEY_MAP_AWAY')
+      const result = await store.openBlob(name).catch((error: unknown) => error)
+      if (result instanceof StoreError) {
+        expect(result.code).toBe('KEY_MAP_AWAY')
         return
       }
-      expect(answer, name).toMatchObject({ deleted: text === undefined })
+      expect(result, name).toMatchObject({ deleted: text === undefined })
     }),
   )
 }
@@ -68,7 +68,7 @@ test('a Redis emptied under an open store is noticed by the first lookup and ref
   expect(store.ready()).toBe(true)
   await redis.client.flushall()
   await expect(store.put('n100', Buffer.from('x'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
-  await whenBack(() => put(store, listing, 'n100', 'put after it was emptied'))
+  await whenReachable(() => put(store, listing, 'n100', 'put after it was emptied'))
   await expectListing(store, listing)
 })
 
@@ -78,7 +78,7 @@ test('a Redis restarted from an old snapshot under an open store hides nothing a
   const snapshot = redis.snapshot()
   await change(store, listing)
   const restarted = redis.restartFrom(snapshot)
-  for (let asked = 0; asked < 5; asked++) await expectNoLie(store, listing)
+  for (let attempt = 0; attempt < 5; attempt++) await expectNoLie(store, listing)
   await restarted
   await expectNoLie(store, listing)
   await expectListing(store, listing)
@@ -163,8 +163,8 @@ test('a needle that is committed while Redis is being filled is not left out', a
   }
   await expect(store.put('n7', Buffer.from('meanwhile'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   redis.thaw()
-  expect((await whenBack(() => store.get('n7')))?.data.toString()).toBe('meanwhile')
-  expect((await whenBack(() => store.get('n3999')))?.data.toString()).toBe('text 3999')
+  expect((await whenReachable(() => store.get('n7')))?.data.toString()).toBe('meanwhile')
+  expect((await whenReachable(() => store.get('n3999')))?.data.toString()).toBe('text 3999')
 })
 
 test('a publication that a frozen Redis applies too late does no harm', async () => {
@@ -220,7 +220,7 @@ test('puts and deletes while Redis is killed and comes back empty, old or unchan
 
 async function expectAll(store: Store, expected: ExpectedBlobs): Promise<void> {
   const names = expected.names()
-  const observed = await whenBack(() => observe(store, names))
+  const observed = await whenReachable(() => observe(store, names))
   const problems = names.flatMap((name) => {
     const seen = observed.get(name)
     return seen === undefined ? [] : (expected.problemWith(name, seen) ?? [])

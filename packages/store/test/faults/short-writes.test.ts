@@ -4,9 +4,9 @@ import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom, SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
-async function expectIntactBlobs(disk: TroubledDisk, blobs: ReadonlyMap<string, Buffer>): Promise<void> {
+async function expectIntactBlobs(disk: FaultyDisk, blobs: ReadonlyMap<string, Buffer>): Promise<void> {
   const path = temporaryDirectory()
   const store = await openStore({ path, files: disk })
   await Promise.all([...blobs].map(([name, data]) => store.put(name, data)))
@@ -18,7 +18,7 @@ async function expectIntactBlobs(disk: TroubledDisk, blobs: ReadonlyMap<string, 
 }
 
 test('writes of one byte at a time give intact blobs', async () => {
-  const disk = new TroubledDisk()
+  const disk = new FaultyDisk()
   disk.shorten = () => 1
   const random = new SeededRandom(1)
   const blobs = new Map(
@@ -31,7 +31,7 @@ test('random short writes give intact blobs, small and large', async () => {
   const random = printedRandom('short writes')
   const rounds = faultCount('stores written short', { short: 1, full: 30 })
   for (let round = 0; round < rounds; round++) {
-    const disk = new TroubledDisk()
+    const disk = new FaultyDisk()
     disk.shorten = (lengthBytes) => (random.chance(0.3) ? lengthBytes : random.between(1, lengthBytes))
     const blobs = new Map(
       Array.from({ length: 30 }, (_, blob) => [

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { openStore } from '../helpers/open-store.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
 test('an unreadable blob can be overwritten, repaired and deleted', async () => {
   const path = temporaryDirectory()
-  const files = new TroubledDisk()
+  const files = new FaultyDisk()
   const store = await openStore({ path, files })
   const { version } = await store.put('healed', Buffer.from('first'))
   await store.put('replaced', Buffer.from('first'))

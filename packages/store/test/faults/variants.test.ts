@@ -10,7 +10,7 @@ import type { Store } from '../../src/index.js'
 import { LosingDisk } from '../helpers/losing-disk.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import {
   addSize,
   addSizes,
@@ -55,8 +55,8 @@ async function startAgain(path: string, { live, dead }: { live: MadeSize[]; dead
   return names
 }
 
-test.each(['kill', 'power cut'])('a %s at any system call', async (trouble) => {
-  const random = printedRandom(`sizes and a ${trouble}`)
+test.each(['kill', 'power cut'])('a %s at any system call', async (fault) => {
+  const random = printedRandom(`variants and a ${fault}`)
   const { copy, live, dead } = await prepared(5_000)
   // The last one evicts old volumes.
   const more = live.map((size, at) => ({
@@ -84,7 +84,7 @@ test.each(['kill', 'power cut'])('a %s at any system call', async (trouble) => {
     files.unplugAfter(0)
     await store.close()
     // The real files have all that was written, as after a kill.
-    const after = trouble === 'kill' ? path : temporaryDirectory()
+    const after = fault === 'kill' ? path : temporaryDirectory()
     if (after !== path) files.powerCut(after, random)
     const names = await startAgain(after, { live: [...live, ...more], dead })
     if (dropped === 0) expect(names.slice(0, live.length), `call ${atCall}`).toEqual(namesOf(live))
@@ -110,7 +110,7 @@ test.each(['open', 'write', 'dataSync'])(
   'if %s fails for variants, the store keeps running',
   async (failing) => {
     const path = temporaryDirectory()
-    const files = new TroubledDisk()
+    const files = new FaultyDisk()
     const store = await openStore({ path, files, sizesBytesMax })
     const sizes = await addSizes(store, failing === 'open' ? 3 : 5)
     files.fails = (operation, file) => operation === failing && file.startsWith(join(path, 'sizes'))

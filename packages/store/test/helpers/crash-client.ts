@@ -32,13 +32,13 @@ export class CrashClient {
     const puts = next.kind === 'blob'
     let status: number
     try {
-      const answer = await this.#pool.request({
+      const response = await this.#pool.request({
         path: this.#path(index),
         method: puts ? 'PUT' : 'DELETE',
         body: puts ? this.#journal.dataOf(index, next) : null,
       })
-      status = answer.statusCode
-      await answer.body.dump()
+      status = response.statusCode
+      await response.body.dump()
     } catch {
       return false
     }
@@ -57,9 +57,9 @@ export class CrashClient {
     const work = async () => {
       while (index < this.#journal.names) {
         const mine = index++
-        const answer = await this.#pool.request({ path: this.#path(mine), method: 'GET' })
-        const data = Buffer.from(await answer.body.arrayBuffer())
-        const { statusCode } = answer
+        const response = await this.#pool.request({ path: this.#path(mine), method: 'GET' })
+        const data = Buffer.from(await response.body.arrayBuffer())
+        const { statusCode } = response
         if (![200, 404, 410].includes(statusCode)) {
           throw new Error(`${this.#journal.nameOf(mine)} is answered with ${statusCode}: ${data.toString()}`)
         }

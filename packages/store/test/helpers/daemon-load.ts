@@ -31,29 +31,29 @@ function connect(blob: number, method: string, headers: Record<string, string> =
   return request({ agent, host: '127.0.0.1', port: orders.port, path: `/load/${blob}`, method, headers })
 }
 
-function answer(sent: ClientRequest): Promise<IncomingMessage> {
+function responseTo(sent: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => sent.once('response', resolve).once('error', reject))
 }
 
 async function upload(blob: number, slow: boolean): Promise<void> {
   const { sizeBytes } = orders
   const sent = connect(blob, 'PUT', { 'Content-Length': String(sizeBytes) })
-  const answered = answer(sent)
+  const responded = responseTo(sent)
   for (let start = 0; start < sizeBytes; start += partBytes) {
     const bytes = part(blob, start, Math.min(partBytes, sizeBytes - start))
     if (!sent.write(bytes))
-      await Promise.race([new Promise((resolve) => sent.once('drain', resolve)), answered])
+      await Promise.race([new Promise((resolve) => sent.once('drain', resolve)), responded])
     if (slow) await sleep(slowPauseMs)
   }
   sent.end()
-  const { statusCode } = (await answered).resume()
+  const { statusCode } = (await responded).resume()
   if (statusCode !== 201) throw new Error(`The upload of ${blob} was answered with ${statusCode}`)
 }
 
 async function download(blob: number, slow: boolean): Promise<void> {
   const sent = connect(blob, 'GET')
   sent.end()
-  const response = await answer(sent)
+  const response = await responseTo(sent)
   if (response.statusCode !== 200)
     throw new Error(`The download of ${blob} was answered with ${response.statusCode}`)
   let received = 0

@@ -100,9 +100,9 @@ async function observeOne(store: Store, name: string): Promise<Observed> {
   if (blob === undefined) return missing
   const { version } = blob.info
   if (blob.deleted) return { state: 'deleted', version, data: undefined }
-  const parts: Buffer[] = []
-  for await (const part of blob.read()) parts.push(part)
-  return { state: 'blob', version, data: Buffer.concat(parts) }
+  const chunks: Buffer[] = []
+  for await (const chunk of blob.read()) chunks.push(chunk)
+  return { state: 'blob', version, data: Buffer.concat(chunks) }
 }
 
 /**

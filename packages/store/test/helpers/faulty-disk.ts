@@ -4,7 +4,7 @@ import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../src/engine/d
 
 const wholeBytes = 8
 
-export class TroubledDisk implements DiskFiles {
+export class FaultyDisk implements DiskFiles {
   readonly #files: DiskFiles
   /** Bytes that may still be written before ENOSPC; a truncate or removal does not free any. */
   spaceLeftBytes = Number.POSITIVE_INFINITY
@@ -49,7 +49,7 @@ export class TroubledDisk implements DiskFiles {
     return { ...space, freeBytes: this.freeBytes ?? space.freeBytes }
   }
 
-  check(operation: Parameters<TroubledDisk['fails']>[0], path: string): void {
+  check(operation: Parameters<FaultyDisk['fails']>[0], path: string): void {
     if (this.fails(operation, path)) {
       throw Object.assign(new Error(`EIO: i/o error, ${operation} ${path}`), { code: 'EIO' })
     }
@@ -57,11 +57,11 @@ export class TroubledDisk implements DiskFiles {
 }
 
 class TroubledFile implements DiskFile {
-  readonly #disk: TroubledDisk
+  readonly #disk: FaultyDisk
   readonly #path: string
   readonly #file: DiskFile
 
-  constructor(disk: TroubledDisk, path: string, file: DiskFile) {
+  constructor(disk: FaultyDisk, path: string, file: DiskFile) {
     this.#disk = disk
     this.#path = path
     this.#file = file

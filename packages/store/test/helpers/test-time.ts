@@ -8,8 +8,8 @@ const faked = {
 } as const
 
 /** The given clocks and timers run as usual, and the returned function fast-forwards them. Call it before a store is opened. */
-export function skippableTime(...parts: readonly (keyof typeof faked)[]): (ms: number) => Promise<void> {
-  const toFake = parts.flatMap((part) => [...faked[part]])
+export function skippableTime(...kinds: readonly (keyof typeof faked)[]): (ms: number) => Promise<void> {
+  const toFake = kinds.flatMap((kind) => [...faked[kind]])
   vi.useFakeTimers({ toFake, shouldAdvanceTime: true, advanceTimeDelta: 5 })
   onTestFinished(() => void vi.useRealTimers())
   return async (ms) => void (await vi.advanceTimersByTimeAsync(ms))

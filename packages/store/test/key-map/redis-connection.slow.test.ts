@@ -6,7 +6,7 @@ import type { Socket } from 'node:net'
 import { expect, test } from 'vitest'
 import { openStore } from '../helpers/open-store.js'
 import { startRedis } from '../helpers/redis-server.js'
-import { whenBack } from './expected-listing.js'
+import { whenReachable } from './expected-listing.js'
 import { SyncGate } from './sync-gate.js'
 
 /** The timeout for responses that are dropped on purpose; long enough for real responses on a busy machine. */
@@ -25,11 +25,11 @@ test('a connection that no longer responds is replaced with a new one', async ()
   const keyMap = { kind: 'redis', redis: { port: proxy.port, commandTimeoutMs: deadlineMs } } as const
   const clock = new DeadlineClock()
   const store = await openStore({ keyMap })
-  await whenBack(() => store.put('a', Buffer.from('a')))
+  await whenReachable(() => store.put('a', Buffer.from('a')))
   // The existing connections stay open and carry nothing any more; new ones work.
   for (const link of links) link.unpipe().pause()
   await expect(clock.expire(store.openBlob('a'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
-  expect((await whenBack(() => store.get('a')))?.data.toString()).toBe('a')
+  expect((await whenReachable(() => store.get('a')))?.data.toString()).toBe('a')
 })
 
 test('a publication rejected while an older one is still in flight fails its put and nothing else', async () => {
@@ -38,7 +38,7 @@ test('a publication rejected while an older one is still in flight fails its put
   const keyMap = { kind: 'redis', redis: { port: redis.port, commandTimeoutMs } } as const
   const store = await openStore({ keyMap, files: gate.files, batchBlobsMax: 1 })
   await store.put('makes', Buffer.from('the volume'))
-  const isAway = expect.objectContaining({ code: 'KEY_MAP_AWAY' }) as unknown
+  const isUnreachable = expect.objectContaining({ code: 'KEY_MAP_AWAY' }) as unknown
   let lookup: Promise<unknown> | undefined
   let syncs = 0
   gate.beforeSync = async () => {
@@ -46,7 +46,7 @@ test('a publication rejected while an older one is still in flight fails its put
       // Redis responds in order. So the put of this name has its response too, and continues.
       await store.openBlob('second')
       redis.freeze()
-      lookup = expect(store.openBlob('makes')).rejects.toEqual(isAway)
+      lookup = expect(store.openBlob('makes')).rejects.toEqual(isUnreachable)
     } else if (syncs === 2) {
       await lookup
     }
@@ -56,10 +56,10 @@ test('a publication rejected while an older one is still in flight fails its put
     store.put('second', Buffer.from('not even sent')),
   ])
   expect(puts).toEqual([
-    { status: 'rejected', reason: isAway },
-    { status: 'rejected', reason: isAway },
+    { status: 'rejected', reason: isUnreachable },
+    { status: 'rejected', reason: isUnreachable },
   ])
   redis.thaw()
-  expect((await whenBack(() => store.get('first')))?.data.toString()).toBe('sent to a frozen Redis')
-  expect((await whenBack(() => store.get('second')))?.data.toString()).toBe('not even sent')
+  expect((await whenReachable(() => store.get('first')))?.data.toString()).toBe('sent to a frozen Redis')
+  expect((await whenReachable(() => store.get('second')))?.data.toString()).toBe('not even sent')
 })

@@ -104,8 +104,8 @@ test('two processes on copies of one directory take over Redis from each other b
   const [one, other] = [await open({ port }, { path }), await open({ port }, { path: copy })]
   await expect(one.put('mine', Buffer.from('one'))).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   for (const store of [one, other, one]) {
-    const answer = await store.openBlob('both').catch((error: unknown) => error)
-    expect(answer).not.toBeUndefined()
+    const result = await store.openBlob('both').catch((error: unknown) => error)
+    expect(result).not.toBeUndefined()
   }
 })
 

@@ -10,14 +10,14 @@ import { expect, test } from 'vitest'
 import type { Store } from '../../src/index.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, type RedisServer, startRedis } from '../helpers/redis-server.js'
-import { whenBack } from './expected-listing.js'
+import { whenReachable } from './expected-listing.js'
 
 const text = async (store: Store, name: string) => (await store.get(name))?.data.toString()
 
 async function expectRefused(store: Store, reason: RegExp): Promise<void> {
   const isRefused = { code: 'KEY_MAP_AWAY', message: expect.stringMatching(reason) as string }
-  for (let asked = 0; asked < 3; asked++) {
-    await expect(store.put(`new ${asked}`, Buffer.from('new'))).rejects.toMatchObject(isRefused)
+  for (let attempt = 0; attempt < 3; attempt++) {
+    await expect(store.put(`new ${attempt}`, Buffer.from('new'))).rejects.toMatchObject(isRefused)
     await expect(store.delete('a')).rejects.toMatchObject(isRefused)
     expect(await text(store, 'a')).toBe('a')
     expect(await store.openBlob('never')).toBeUndefined()
@@ -67,7 +67,7 @@ test.each(causes)('%s', async (_, reason, refuse) => {
   const end = await refuse(redis)
   await expectRefused(store, reason)
   await end()
-  await whenBack(() => store.put('a', Buffer.from('newer')))
+  await whenReachable(() => store.put('a', Buffer.from('newer')))
   expect(await text(store, 'a')).toBe('newer')
 })
 
@@ -83,7 +83,7 @@ test('a store that has all its keys in a full Redis can be restarted, also after
   expect(await text(again, 'a')).toBe('a')
   await expectRefused(again, /full/)
   await redis.client.call('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes')
-  expect(await whenBack(() => text(again, 'a'))).toBe('a')
+  expect(await whenReachable(() => text(again, 'a'))).toBe('a')
   await expect.poll(() => again.ready()).toBe(true)
   await expectRefused(again, /full/)
 })
@@ -104,12 +104,12 @@ test.each(causes)(
     const again = await openStore({ path, keyMap })
     await expectRefused(again, reason)
     await redis.client.call('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes')
-    expect(await whenBack(() => text(again, 'a'))).toBe('a')
+    expect(await whenReachable(() => text(again, 'a'))).toBe('a')
     await expect.poll(() => again.ready()).toBe(true)
     await expectRefused(again, reason)
     const before = await Promise.all(['b', 'c', 'old'].map((name) => text(again, name)))
     await end()
-    await whenBack(() => again.put('a', Buffer.from('newer')))
+    await whenReachable(() => again.put('a', Buffer.from('newer')))
     expect(await text(again, 'a')).toBe('newer')
     expect(await Promise.all(['b', 'c', 'old'].map((name) => text(again, name)))).toEqual(before)
   },
@@ -137,7 +137,7 @@ test('what a full Redis lacks after a restore from backup is served from the vol
   expect(await text(again, 'new')).toBe('new')
   expect(await again.openBlob('deleted')).toMatchObject({ deleted: true })
   await redis.client.config('SET', 'maxmemory', '0')
-  await whenBack(() => again.put('more', Buffer.from('more')))
+  await whenReachable(() => again.put('more', Buffer.from('more')))
   expect(await text(again, 'new')).toBe('new')
   expect(await redis.client.get('new')).toBe(located)
 })
@@ -156,7 +156,7 @@ test('after a failover the store finds the new primary behind the same address',
   await primary.client.replicaof('127.0.0.1', replica.port)
   await expectRefused(store, /read-only replica/)
   target = replica.port
-  await whenBack(() => store.put('b', Buffer.from('b')))
+  await whenReachable(() => store.put('b', Buffer.from('b')))
   expect([await text(store, 'a'), await text(store, 'b')]).toEqual(['a', 'b'])
   expect(await replica.client.exists('b')).toBe(1)
 })

@@ -17,8 +17,8 @@ async function put(machine: Machine, name: string, body = `the photo ${name}`): 
 async function contents(machine: Machine, names: readonly string[] = photos): Promise<(string | number)[]> {
   return Promise.all(
     names.map(async (name) => {
-      const answer = await fetch(machine.url + name)
-      return answer.ok ? answer.text() : answer.status
+      const response = await fetch(machine.url + name)
+      return response.ok ? response.text() : response.status
     }),
   )
 }

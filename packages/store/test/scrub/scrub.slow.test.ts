@@ -8,7 +8,7 @@ import type { Store } from '../../src/index.js'
 import { halfDeletedStore } from '../helpers/half-deleted-store.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
 import { WatchedDisk } from '../helpers/watched-disk.js'
 
@@ -108,7 +108,7 @@ test('what was replaced and overwritten before the scrub reached it is not repor
 })
 
 test('an unreadable blob counts as damaged until it is readable again', async () => {
-  const files = new TroubledDisk()
+  const files = new FaultyDisk()
   const store = await openStore({ files, scrubDays: always })
   await store.put('a', Buffer.from('a'))
   await untilScrubbed(store)

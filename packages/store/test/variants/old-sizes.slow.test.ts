@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { backpack, startServe } from '../cli/backpack.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 import { addSize, addSizes, bytesOfSizes, namesOf, onDisk, served, sizeFiles } from './with-sizes.js'
 
 const sizesBytesMax = 2 ** 30
@@ -72,7 +72,7 @@ test('variants are added and served while their volume is compacted', async () =
 })
 
 test('the search reads no original that has not moved', async () => {
-  const files = new TroubledDisk()
+  const files = new FaultyDisk()
   const store = await openStore({ files })
   await addSizes(store, 5)
   files.fails = (operation, path) => operation === 'read' && path.endsWith('.volume')

@@ -7,7 +7,7 @@ import { encodeBlock, encodeRecord, type IndexRecord } from '../../src/engine/vo
 import { IndexLog } from '../../src/engine/volume/index-log.js'
 import { IndexLogReader } from '../../src/engine/volume/index-log-reader.js'
 import { indexRecord } from '../helpers/needles.js'
-import { TroubledDisk } from '../helpers/faulty-disk.js'
+import { FaultyDisk } from '../helpers/faulty-disk.js'
 
 const superblock = { format: 2, volumeId: 1, storeId: 2, salt: Buffer.alloc(16, 7), createdAtMs: 0 } as const
 
@@ -33,7 +33,7 @@ function asText(records: readonly IndexRecord[]): string[] {
   })
 }
 
-async function createLog(files = new TroubledDisk()) {
+async function createLog(files = new FaultyDisk()) {
   const path = join(temporaryDirectory(), '00000001.index')
   const log = await IndexLog.create(files, path, superblock)
   onTestFinished(() => log.close())

@@ -44,9 +44,9 @@ test.each(sizes)(
         if (sizeBytes <= wholeChecksumBytesMax)
           expect((await store.openBlob(name))?.data?.equals(data)).toBe(true)
         const unread = await store.openBlob(name, { withData: false })
-        const parts: Buffer[] = []
-        for await (const part of unread?.stream() ?? []) parts.push(part as Buffer)
-        expect(Buffer.concat(parts).equals(data)).toBe(true)
+        const chunks: Buffer[] = []
+        for await (const chunk of unread?.stream() ?? []) chunks.push(chunk as Buffer)
+        expect(Buffer.concat(chunks).equals(data)).toBe(true)
         const range = { start: sizeBytes >> 1, end: sizeBytes - 1 }
         expect((await store.get(name, { range }))?.data.equals(data.subarray(range.start))).toBe(true)
         expect((await store.head(name))?.sizeBytes).toBe(sizeBytes)

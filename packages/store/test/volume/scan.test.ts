@@ -121,9 +121,9 @@ test('large blobs have no data but are read through open()', async () => {
   const opened = new Map<string, Buffer>()
   for await (const { info, data, open } of store.scan({ withData: true })) {
     expect(data === undefined).toBe(info.name === 'large')
-    const parts: Buffer[] = []
-    for await (const part of open()) parts.push(part as Buffer)
-    opened.set(info.name, Buffer.concat(parts))
+    const chunks: Buffer[] = []
+    for await (const chunk of open()) chunks.push(chunk as Buffer)
+    opened.set(info.name, Buffer.concat(chunks))
   }
   expect(opened.get('large')?.equals(large)).toBe(true)
   expect(opened.get('small')?.toString()).toBe('small')

@@ -1,5 +1,4 @@
 import { CliError } from '@backpack/command-line'
-import { importPackage } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 
 /** The code of @backpack/store that reads and writes volumes. */
@@ -10,12 +9,6 @@ export type VolumeSnapshots = Awaited<ReturnType<BackupInternals['snapshotVolume
 
 /** The command has done its work, but found damage or missing data. restic uses the same code. */
 export const exitCodeOfProblems = 3
-
-/** Throws PACKAGE_MISSING. */
-export async function loadBackupInternals(): Promise<BackupInternals> {
-  const from = ['coordinator', import.meta.url] as const
-  return (await importPackage<typeof StorePackage>({ from, name: 'store' })).backupInternals
-}
 
 export function refuse(problem: string, advice: string): never {
   throw new CliError(problem, { advice })

@@ -3,11 +3,9 @@ import {
   type ClusterTree,
   FileTree,
   type ModelNodes,
-  epochRecordCodec,
   readCluster,
   readModelNodes,
   type ServerNode,
-  treePaths,
 } from '@backpack/cluster-model'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -18,9 +16,10 @@ import { dataFiles, readStoreIdentity } from '../data-directory.js'
 import { type BackupInternals, refuse, type VolumeSnapshots } from './backup-internals.js'
 import { type Choice, chooseStores, type NodeState, type Preferences } from './choose-stores.js'
 import { readBacklog } from './read-backlog.js'
+import { readEpochRecord } from '../takeover/server-identity.js'
 
 const pollMs = 250
-const ownLineageSchema = z.object({ inDoubt: z.boolean() })
+const ownEpochsSchema = z.object({ inDoubt: z.boolean() })
 
 export interface SourceShard {
   readonly id: string
@@ -146,9 +145,7 @@ async function describeNode(
   { id, url, storeUuid }: ServerNode,
   path: string | undefined,
 ): Promise<Omit<NodeState, 'isLeaving'>> {
-  const recordPath = `${treePaths.lineage}/${id}`
-  const record = await tree.get(recordPath)
-  const { run, problem } = record === undefined ? {} : epochRecordCodec.decode(recordPath, record.data)
+  const { run, problem } = (await readEpochRecord(tree, id)) ?? {}
   const recorded =
     problem === undefined && run !== undefined ? 'compared' : (problem ?? 'new') === 'new' ? 'new' : 'behind'
   if (path === undefined)
@@ -167,7 +164,7 @@ async function describeNode(
 
 async function knowsOfComparison(store: string): Promise<boolean> {
   try {
-    return !ownLineageSchema.parse(JSON.parse(await readFile(join(store, 'lineage.json'), 'utf8'))).inDoubt
+    return !ownEpochsSchema.parse(JSON.parse(await readFile(join(store, 'lineage.json'), 'utf8'))).inDoubt
   } catch {
     return false
   }

@@ -11,14 +11,7 @@ import {
   Progress,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import {
-  exitCodeOfProblems,
-  isDiskFull,
-  loadBackupInternals,
-  refuse,
-  type SegmentFiles,
-  withAdvice,
-} from './backup-internals.js'
+import { exitCodeOfProblems, isDiskFull, refuse, type SegmentFiles, withAdvice } from './backup-internals.js'
 import { readSource } from './backup-source.js'
 import { checkDestination, type ClaimedDirectory, claimDirectory, entriesOf } from './claim-directory.js'
 import { checkSameServer, copySource } from './copy-source.js'
@@ -30,6 +23,7 @@ import {
   writeManifest,
   writeSpareManifest,
 } from './manifest.js'
+import { importStore } from '../data-directory.js'
 
 const schema = z.object({
   directory: pathArgument,
@@ -67,7 +61,7 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
 
 async function backUp(options: Arguments, signal: AbortSignal) {
   const { directory, target } = options
-  const internals = await loadBackupInternals()
+  const { backupInternals: internals } = await importStore()
   const source = await readSource(directory)
   checkDestination(target, [
     directory,
@@ -88,12 +82,12 @@ async function backUp(options: Arguments, signal: AbortSignal) {
     if (found === undefined) await writeManifest(target, { state: 'empty' })
     segments.findLeftovers(hashesOf(previous))
     let doneBytes = 0
-    let mustTellOfWait = !options.json && !options.quiet
+    let shouldReportWait = !options.json && !options.quiet
     const { contents, stores, problems } = await copySource({
       ...{ ...options, internals, segments, previous, waitMs: options.wait, signal: claim.signal },
       onWait() {
-        if (mustTellOfWait) printNote('Waiting for a local copy to catch up with the others.')
-        mustTellOfWait = false
+        if (shouldReportWait) printNote('Waiting for a local copy to catch up with the others.')
+        shouldReportWait = false
       },
       onPass: (bytes) => progress.setTotal(doneBytes + bytes),
       onBytes(bytes) {
@@ -122,7 +116,7 @@ async function backUp(options: Arguments, signal: AbortSignal) {
     }
   } catch (error) {
     if (!isDiskFull(error)) throw error
-    return await giveSpaceBack(target, { segments, claim })
+    return await freeSpaceAndRefuse(target, { segments, claim })
   } finally {
     progress.stop()
     claim.release()
@@ -140,7 +134,7 @@ async function readTarget(target: string) {
   return manifest
 }
 
-async function giveSpaceBack(
+async function freeSpaceAndRefuse(
   target: string,
   { segments, claim }: { segments: SegmentFiles; claim: ClaimedDirectory },
 ): Promise<never> {

@@ -13,8 +13,8 @@ import {
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { dataFiles } from '../data-directory.js'
-import { exitCodeOfProblems, loadBackupInternals, refuse, withAdvice } from './backup-internals.js'
+import { dataFiles, importStore } from '../data-directory.js'
+import { exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
 import { checkDestination, claimDirectory, entriesOf, syncDirectory } from './claim-directory.js'
 import { readManifest, totalsOf, writeManifest } from './manifest.js'
 
@@ -43,7 +43,7 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
 
 async function restore(options: z.output<typeof schema>, signal: AbortSignal) {
   const { backup, directory, skipDamaged } = options
-  const internals = await loadBackupInternals()
+  const { backupInternals: internals } = await importStore()
   const { contents, isSpare } = await readBackup(backup)
   checkDestination(directory, [backup])
   await findUnfinished(directory)

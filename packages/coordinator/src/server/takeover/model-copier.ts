@@ -5,8 +5,8 @@ import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { markSuperseded, setBackError } from './refuse-replaced.js'
-import { buildModelCopy, isCompared, lineagePathOf, readLineage } from './server-identity.js'
+import { markSuperseded, restoredError } from './refuse-replaced.js'
+import { buildModelCopy, isCompared, epochRecordPathOf, readEpochRecord } from './server-identity.js'
 
 const retryMs = { first: 250, max: 10_000 }
 /** A restarting store is usually back by then. A new one must first be identified by the coordinator. */
@@ -130,7 +130,7 @@ export class ModelCopier {
     this.#copy = await buildModelCopy(tree, clusterSecret)
     const paths = [
       ...Object.keys(this.#copy.nodes ?? {}).filter(isCompared),
-      ...[...servers.keys()].map(lineagePathOf),
+      ...[...servers.keys()].map(epochRecordPathOf),
     ]
     for (const path of paths.filter((each) => !this.#watches.has(each))) {
       this.#watches.set(
@@ -142,7 +142,7 @@ export class ModelCopier {
     }
     for (const id of this.#targets.keys()) if (!servers.has(id)) this.#targets.delete(id)
     for (const node of servers.values()) {
-      const run = (await readLineage(tree, node.id))?.run
+      const run = (await readEpochRecord(tree, node.id))?.run
       const target = Object.assign(this.#targets.get(node.id) ?? {}, { node, run })
       this.#targets.set(node.id, target)
       this.#update(target)
@@ -214,7 +214,7 @@ export class ModelCopier {
       )
     const { directory } = this.#options
     this.#supersededError ??=
-      order === 'newer' ? setBackError(directory, place) : await markSuperseded(directory, place)
+      order === 'newer' ? restoredError(directory, place) : await markSuperseded(directory, place)
     this.#onSuperseded(this.#supersededError)
     throw this.#supersededError
   }

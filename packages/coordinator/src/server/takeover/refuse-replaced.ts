@@ -53,11 +53,11 @@ export async function refuseSupersedingStore(
   const held = await readModelCopy(path).catch(() => undefined)
   const order = typeof held === 'object' ? compareVersions(held, version) : undefined
   if (order === 'superseding') throw await markSuperseded(directory, path)
-  if (order === 'newer') throw setBackError(directory, path)
+  if (order === 'newer') throw restoredError(directory, path)
 }
 
 /** Serving the older model would revive the keys that were revoked since. */
-export function setBackError(directory: string, place: string): ClusterError {
+export function restoredError(directory: string, place: string): ClusterError {
   const advice = `To keep the newer ones, run \`backpack takeover\` on that store. To keep the older ones, remove ${modelCopyFile} from the store's directory.`
   return new ClusterError(
     'START_REFUSED',

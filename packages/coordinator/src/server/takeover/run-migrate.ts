@@ -41,7 +41,7 @@ import { dataFiles, readDirectorySecret, readStoreIdentity } from '../data-direc
 import { refuse, requireOwner } from './operator-messages.js'
 import { addressWarnings, migratedNodes, nextCommands, placeStores } from './plan-migration.js'
 import { refuseReplacedServer } from './refuse-replaced.js'
-import { buildModelCopy, lineagePathOf } from './server-identity.js'
+import { buildModelCopy, epochRecordPathOf } from './server-identity.js'
 
 /** Names the server whose migration has begun. While it exists, a repeated command may replace what the first one wrote. */
 const migrationPath = '/migration'
@@ -244,7 +244,7 @@ async function copyModel(source: ClusterTree, target: ClusterTree, nodes: ModelN
   for (const path of Object.keys(await readModelNodes(target)).reverse()) await target.remove(path)
   await restoreModel(target, nodes)
   // Without it, a node that is still being filled would be forgotten, and all nodes would count as new.
-  for (const path of ((await source.children(treePaths.lineage)) ?? []).map(lineagePathOf)) {
+  for (const path of ((await source.children(treePaths.lineage)) ?? []).map(epochRecordPathOf)) {
     const node = await source.get(path)
     if (node !== undefined) await writeNode(target, path, node.data)
   }

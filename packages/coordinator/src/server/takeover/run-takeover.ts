@@ -10,14 +10,13 @@ import {
   Progress,
 } from '@backpack/command-line'
 import { detailOf, Secret } from '@backpack/protocol'
-import { importPackage } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 import { type ModelCopy, modelCopyFile, readModelCopy, writeModelCopy } from '@backpack/store-client'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { dataFiles, keepClusterSecret } from '../data-directory.js'
+import { dataFiles, importStore, keepClusterSecret } from '../data-directory.js'
 import { refuse, requireOwner, shellWord } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
 
@@ -27,37 +26,32 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
   const { directory, dryRun, json } = parseArguments(schema, given)
   await requireCopy(directory)
   if (!dryRun) requireOwner(directory)
-  const store = await openStopped(directory, { readOnly: dryRun })
-  try {
-    // The copy may have changed until the store was locked.
-    const copy = await requireCopy(directory)
-    const storeUuid = store.uuid ?? ''
-    const { shardId, copies } = findShard(copy.nodes, { directory, storeUuid })
-    const { node, inDoubt } = store.lineage.report()
-    const isComplete =
-      !copy.incompleteStores.includes(storeUuid) && !inDoubt && (copies === 1 || node !== undefined)
-    signal.throwIfAborted()
-    if (!dryRun) await takeOver(directory, copy, { shardId, storeUuid })
-    if (json)
-      return printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
-    printLine(`${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server.`)
-    printLine(
-      `Its buckets and keys are as of ${formatTime(copy.changedAtMs)}. If a key was revoked after that, revoke it again.`,
+  await using store = await openStopped(directory, { readOnly: dryRun })
+  // The copy may have changed until the store was locked.
+  const copy = await requireCopy(directory)
+  const storeUuid = store.uuid ?? ''
+  const { shardId, copies } = findShard(copy.nodes, { directory, storeUuid })
+  const { node, inDoubt } = store.lineage.report()
+  const isComplete =
+    !copy.incompleteStores.includes(storeUuid) && !inDoubt && (copies === 1 || node !== undefined)
+  signal.throwIfAborted()
+  if (!dryRun) await takeOver(directory, copy, { shardId, storeUuid })
+  if (json) return printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
+  printLine(`${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server.`)
+  printLine(
+    `Its buckets and keys are as of ${formatTime(copy.changedAtMs)}. If a key was revoked after that, revoke it again.`,
+  )
+  if (!isComplete)
+    printNote(
+      'Warning: this store was still being filled or compared, so it may lack photos. Keep the other disks and the backup.',
     )
-    if (!isComplete)
-      printNote(
-        'Warning: this store was still being filled or compared, so it may lack photos. Keep the other disks and the backup.',
-      )
-    if (dryRun) return
-    printLine(
-      `It has one copy of each photo, and a new cluster secret in ${join(directory, dataFiles.clusterSecret)}.`,
-    )
-    printLine(
-      `Start it with the --host, --port and TLS options of the old server: backpack start ${shellWord(directory)}`,
-    )
-  } finally {
-    await store.close()
-  }
+  if (dryRun) return
+  printLine(
+    `It has one copy of each photo, and a new cluster secret in ${join(directory, dataFiles.clusterSecret)}.`,
+  )
+  printLine(
+    `Start it with the --host, --port and TLS options of the old server: backpack start ${shellWord(directory)}`,
+  )
 }
 
 /** The last write is the one that counts. After a kill before it, the command can be repeated. */
@@ -139,11 +133,8 @@ function findShard(nodes: ModelNodes, { directory, storeUuid }: { directory: str
 
 /** The lock of a store that is opened for writing keeps `backpack serve` out. */
 async function openStopped(path: string, { readOnly }: { readOnly: boolean }): Promise<StorePackage.Store> {
-  const { Store } = await importPackage<typeof StorePackage>({
-    from: ['coordinator', import.meta.url],
-    name: 'store',
-  })
-  const progress = new Progress({ label: `opening ${path}`, enabled: true })
+  const { Store } = await importStore()
+  using _progress = new Progress({ label: `opening ${path}`, enabled: true })
   try {
     return await Store.open({ path, readOnly })
   } catch (error) {
@@ -152,7 +143,5 @@ async function openStopped(path: string, { readOnly }: { readOnly: boolean }): P
       `${path} is being served by process ${String(detailOf(error, 'pid'))}`,
       'Stop and disable that service first.',
     )
-  } finally {
-    progress.stop()
   }
 }

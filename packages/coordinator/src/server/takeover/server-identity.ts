@@ -44,10 +44,10 @@ export async function buildModelCopy(
   const incompleteStores: string[] = []
   for (const { nodes: members, leaving = [] } of shards.values()) {
     for (const id of [...members, ...leaving]) {
-      const past = await readLineage(tree, id)
-      const isOnlyCopy = past === undefined && members.length + leaving.length === 1
+      const record = await readEpochRecord(tree, id)
+      const isOnlyCopy = record === undefined && members.length + leaving.length === 1
       const isComplete =
-        !leaving.includes(id) && (isOnlyCopy || (past?.run !== undefined && past.problem === undefined))
+        !leaving.includes(id) && (isOnlyCopy || (record?.run !== undefined && record.problem === undefined))
       const uuid = servers.get(id)?.store_uuid
       if (!isComplete && uuid !== undefined) incompleteStores.push(uuid)
     }
@@ -77,12 +77,12 @@ export function isCompared(path: string): boolean {
   return !path.startsWith(treePaths.shardSize(''))
 }
 
-export function lineagePathOf(serverId: string): string {
+export function epochRecordPathOf(serverId: string): string {
   return `${treePaths.lineage}/${serverId}`
 }
 
-export async function readLineage(tree: ClusterTree, serverId: string) {
-  const path = lineagePathOf(serverId)
+export async function readEpochRecord(tree: ClusterTree, serverId: string) {
+  const path = epochRecordPathOf(serverId)
   const node = await tree.get(path)
   return node && epochRecordCodec.decode(path, node.data)
 }

@@ -4,14 +4,14 @@ import { constants, type Stats } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { refuseForeignFiles } from '../../engine/new-directory.js'
-import type { Place } from './survey-directory.js'
+import type { DirectorySurvey } from './survey-directory.js'
 
 const check = 'permissions'
 /** As long as the directory is closed to others, the modes of the files in it do not matter. */
 const othersMode = 0o007
 const folders = ['.', 'volumes', 'incoming']
 
-export async function checkOwnership(place: Place): Promise<Finding> {
+export async function checkOwnership(place: DirectorySurvey): Promise<Finding> {
   const { directory, exists, nearest, fileInTheWay } = place
   if (fileInTheWay !== undefined) {
     const remedy = 'Choose another directory'

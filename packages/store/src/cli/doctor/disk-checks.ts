@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { type Finding, formatBytes, formatCount } from '@backpack/command-line'
 import { spaceOf, privateFileMode } from '@backpack/system'
 import { reserveOf } from '../../engine/disk/space-guard.js'
-import type { Place } from './survey-directory.js'
+import type { DirectorySurvey } from './survey-directory.js'
 import { statfs } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
@@ -29,7 +29,7 @@ export interface Reserve {
 }
 
 /** Whether the disk has room for photos above the reserve that a store keeps free. */
-export async function checkSpace({ nearest }: Place, reserve: Reserve): Promise<Finding> {
+export async function checkSpace({ nearest }: DirectorySurvey, reserve: Reserve): Promise<Finding> {
   const { freeBytes, totalBytes } = await spaceOf(nearest)
   return judgeSpace({ freeBytes, totalBytes, reserveBytes: reserveOf(totalBytes, reserve) })
 }
@@ -56,7 +56,7 @@ export function judgeSpace(disk: { freeBytes: number; totalBytes: number; reserv
 }
 
 /** Whether the file system can make the files of all volumes that fit on the disk. */
-export async function checkInodes({ nearest }: Place, volumeBytesMax: number): Promise<Finding> {
+export async function checkInodes({ nearest }: DirectorySurvey, volumeBytesMax: number): Promise<Finding> {
   const { files, ffree } = await statfs(nearest)
   const { freeBytes } = await spaceOf(nearest)
   return judgeInodes({ total: files, free: ffree, moreVolumes: Math.ceil(freeBytes / volumeBytesMax) })
@@ -80,7 +80,7 @@ export function judgeInodes(disk: { total: number; free: number; moreVolumes: nu
 }
 
 /** Whether a sync can have reached the disk, judged by how long it takes. */
-export async function checkSync({ nearest }: Place): Promise<Finding> {
+export async function checkSync({ nearest }: DirectorySurvey): Promise<Finding> {
   const { type } = await statfs(nearest)
   if (memoryTypes.has(type)) {
     return {

@@ -3,7 +3,7 @@ import { countOf, type Finding, formatBytes, formatCount, formatTime } from '@ba
 import { spaceOf } from '@backpack/system'
 import { freeMemoryBytes, memoryLimitBytes } from '../../engine/disk/free-memory.js'
 import type { ResolvedOptions } from '../../engine/options.js'
-import type { Place } from './survey-directory.js'
+import type { DirectorySurvey } from './survey-directory.js'
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
@@ -33,7 +33,7 @@ type Buffers = Pick<ResolvedOptions, 'memoryBytesMax' | 'downloadMemoryBytesMax'
 
 /** Whether the locations of all photos fit into memory, today and when the disk is full. */
 export async function checkMemory(
-  { nearest, volumes, ownerPid }: Place,
+  { nearest, volumes, ownerPid }: DirectorySurvey,
   { photos, buffers, isInRedis }: { photos: number; buffers: Buffers; isInRedis: boolean },
 ): Promise<Finding> {
   const { freeBytes } = await spaceOf(nearest)
@@ -84,7 +84,7 @@ export function judgeMemory(store: {
 }
 
 /** Whether a store may open all its volumes and serve all its connections at the same time. */
-export async function checkOpenFiles(place: Place, volumeBytesMax: number): Promise<Finding> {
+export async function checkOpenFiles(place: DirectorySurvey, volumeBytesMax: number): Promise<Finding> {
   const { ownerPid, volumes, nearest } = place
   const { freeBytes } = await spaceOf(nearest)
   return judgeOpenFiles({

@@ -17,7 +17,7 @@ export interface FileOfStore {
   readonly changedAtMs: number
 }
 
-export interface Place {
+export interface DirectorySurvey {
   readonly directory: string
   readonly exists: boolean
   /** The directory, or the nearest one above it that exists. A new store gets the disk and the permissions of that one. */
@@ -41,7 +41,7 @@ export interface PhotoSurvey {
 }
 
 /** Leaves out what it may not read: checkOwnership() reports that. */
-export async function lookAtPlace(given: string): Promise<Place> {
+export async function surveyDirectory(given: string): Promise<DirectorySurvey> {
   const directory = resolve(given)
   const { nearest, fileInTheWay } = await nearestDirectory(directory)
   const exists = nearest === directory
@@ -60,7 +60,7 @@ export async function lookAtPlace(given: string): Promise<Place> {
 async function nearestDirectory(
   path: string,
   fileInTheWay?: string,
-): Promise<Pick<Place, 'nearest' | 'fileInTheWay'>> {
+): Promise<Pick<DirectorySurvey, 'nearest' | 'fileInTheWay'>> {
   const found = await fs.stat(path).catch(() => undefined)
   const parent = dirname(path)
   if (found?.isDirectory() === true || parent === path) return { nearest: path, fileInTheWay }
@@ -91,7 +91,7 @@ async function filesIn(folder: string): Promise<FileOfStore[]> {
  * How many photos a store has, and when the newest one was stored. It reads only the index logs that changed last, because all
  * of them can have many gigabytes.
  */
-export async function surveyPhotos({ indexLogs }: Pick<Place, 'indexLogs'>): Promise<PhotoSurvey> {
+export async function surveyPhotos({ indexLogs }: Pick<DirectorySurvey, 'indexLogs'>): Promise<PhotoSurvey> {
   const newestFirst = [...indexLogs].sort((one, other) => other.changedAtMs - one.changedAtMs)
   const read = newestFirst.slice(0, logsRead)
   let records = 0

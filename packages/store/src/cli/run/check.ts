@@ -29,20 +29,16 @@ async function checkWithProgress(
   directory: string,
   { signal, enabled }: { signal: AbortSignal; enabled: boolean },
 ): Promise<CheckReport> {
-  const progress = new Progress({ label: 'checking', unit: 'bytes', enabled })
+  using progress = new Progress({ label: 'checking', unit: 'bytes', enabled })
   let shownBytes = 0
-  try {
-    return await checkDirectory(directory, {
-      signal,
-      onProgress(doneBytes, totalBytes) {
-        progress.setTotal(totalBytes)
-        progress.advance(doneBytes - shownBytes)
-        shownBytes = doneBytes
-      },
-    })
-  } finally {
-    progress.stop()
-  }
+  return await checkDirectory(directory, {
+    signal,
+    onProgress(doneBytes, totalBytes) {
+      progress.setTotal(totalBytes)
+      progress.advance(doneBytes - shownBytes)
+      shownBytes = doneBytes
+    },
+  })
 }
 
 function printReport(report: CheckReport): void {

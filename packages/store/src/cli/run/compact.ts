@@ -14,7 +14,7 @@ import {
   printNote,
 } from '@backpack/command-line'
 import type { CompactedVolume, CompactOptions, CompactResult } from '../../maintenance/compact/compactor.js'
-import { compactThrough } from '../compact-through.js'
+import { compactThrough } from '../remote-store.js'
 import { keyMapArguments, keyMapOf, storeUrlArgument } from '../key-map-arguments.js'
 import { openStopped } from '../open-stopped.js'
 import { garbageOf } from '../../maintenance/compact/plan-compaction.js'

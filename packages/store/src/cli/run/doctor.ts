@@ -13,7 +13,7 @@ import { resolveOptions, type StoreOptions } from '../../engine/options.js'
 import { judgeClock, checkMemory, checkOpenFiles } from '../doctor/machine-checks.js'
 import { checkInodes, checkSpace, checkSync } from '../doctor/disk-checks.js'
 import { checkOwnership } from '../doctor/check-ownership.js'
-import { lookAtPlace, surveyPhotos } from '../doctor/survey-directory.js'
+import { surveyDirectory, surveyPhotos } from '../doctor/survey-directory.js'
 import * as z from 'zod'
 
 const schema = z.object({
@@ -38,7 +38,7 @@ export async function runDoctor(given: unknown): Promise<number> {
 async function examine(given: Pick<StoreOptions, 'path' | 'keyMap' | 'reserveBytes'>): Promise<Finding[]> {
   const options = resolveOptions(given)
   const { path, keyMap, volumeBytesMax, reserveBytes } = options
-  const place = await lookAtPlace(path)
+  const place = await surveyDirectory(path)
   const { photos, newestAtMs } = await surveyPhotos(place)
   const isInRedis = keyMap.kind === 'redis'
   const findings = [

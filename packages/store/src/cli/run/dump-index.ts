@@ -4,7 +4,7 @@ import * as z from 'zod'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
-import { endOf, readIndex, recordLine } from '../read-index.js'
+import { expiryOf, readIndex, recordLine } from '../read-index.js'
 
 const schema = z.object({ file: pathArgument, json: z.boolean() })
 
@@ -28,7 +28,7 @@ function jsonLine(record: IndexRecord): string {
     version: formatVersion(record.version),
     sizeBytes: record.dataLength,
     checksum: formatChecksum(record.dataChecksum),
-    ...(endSeconds > 0 && { expiresAt: endOf(record) }),
+    ...(endSeconds > 0 && { expiresAt: expiryOf(record) }),
     ...(detailsChecksum !== 0 && { details: formatChecksum(detailsChecksum) }),
     ...(kind !== needleKinds.blob && { kind }),
   })

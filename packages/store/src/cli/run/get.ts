@@ -33,7 +33,7 @@ const schema = z.object({
 export async function runGet(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { name, url, output, range, quiet, clusterSecretFile } = parseArguments(schema, given)
   const secret = await readClusterSecret(clusterSecretFile)
-  const progress = new Progress({ label: 'getting', unit: 'bytes', enabled: !quiet })
+  using progress = new Progress({ label: 'getting', unit: 'bytes', enabled: !quiet })
   await using daemon = new Daemon(url, { connectionsMax: 1, secret })
   const transfer = {
     daemon,
@@ -42,19 +42,15 @@ export async function runGet(given: unknown, signal: AbortSignal): Promise<numbe
     signal,
     onBytes: (bytes: number) => progress.advance(bytes),
   }
-  const onAnswer = (response: Answer) => progress.setTotal(Number(response.header('content-length')))
-  try {
-    if (output === standardOutput) await getToOutput(transfer, onAnswer)
-    else await getToFile(transfer, { output, onAnswer, quiet })
-  } finally {
-    progress.stop()
-  }
+  const onResponse = (response: Answer) => progress.setTotal(Number(response.header('content-length')))
+  if (output === standardOutput) await getToOutput(transfer, onResponse)
+  else await getToFile(transfer, { output, onResponse, quiet })
 }
 
 type RangeTransfer = Transfer & { range: string | undefined }
 type OnResponse = (response: Answer) => void
 
-async function getToOutput(transfer: RangeTransfer, onAnswer: OnResponse): Promise<void> {
+async function getToOutput(transfer: RangeTransfer, onResponse: OnResponse): Promise<void> {
   await getBlob(transfer, (response) => {
     const contentType = response.header('content-type') ?? ''
     if (process.stdout.isTTY && !readableType.test(contentType)) {
@@ -62,7 +58,7 @@ async function getToOutput(transfer: RangeTransfer, onAnswer: OnResponse): Promi
         advice: 'Write it to a file with --output <file>, or pipe it into a program.',
       })
     }
-    onAnswer(response)
+    onResponse(response)
     return process.stdout
   })
 }
@@ -70,7 +66,7 @@ async function getToOutput(transfer: RangeTransfer, onAnswer: OnResponse): Promi
 /** The file appears only when it is complete and its checksum is right. */
 async function getToFile(
   transfer: RangeTransfer,
-  { output, onAnswer, quiet }: { output: string; onAnswer: OnResponse; quiet: boolean },
+  { output, onResponse, quiet }: { output: string; onResponse: OnResponse; quiet: boolean },
 ): Promise<void> {
   const present = await stat(output).catch(() => undefined)
   if (present?.isDirectory() === true) throw new CliError(`${output}: is a directory; name a file in it`)
@@ -78,7 +74,7 @@ async function getToFile(
   let response: Answer
   try {
     response = await getBlob(transfer, (head) => {
-      onAnswer(head)
+      onResponse(head)
       return createWriteStream(partial, { flags: 'wx' })
     })
     await rename(partial, output)

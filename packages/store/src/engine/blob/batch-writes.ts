@@ -59,7 +59,7 @@ export class BatchWrites {
     const { blobs, puts, requireWritable } = this.#context
     const { blobBytesMax } = this.#context.options
     requireWritable()
-    const about = encodePut(name, options)
+    const encoded = encodePut(name, options)
     if (data.length > blobBytesMax) {
       const message = `A blob may have ${blobBytesMax} bytes, this one has ${data.length}`
       throw new StoreError('BLOB_TOO_LARGE', message)
@@ -67,7 +67,7 @@ export class BatchWrites {
     const dataChecksum = crc32(data)
     checkChecksum(dataChecksum, options.checksum)
     const body = { data: [data], dataLength: data.length, dataChecksum, chunkChecksums: none, release: noop }
-    const blob = { about, body, options }
+    const blob = { encoded, body, options }
     const listener: PutListener = (error, result) => {
       if (result !== undefined) puts.add(data.length, performance.now() - startedAtMs)
       onPut(error, result)

@@ -98,8 +98,8 @@ export class BlobWriter {
   }
 
   /** Like put(), for a caller that is holding the name. */
-  async putHeld(name: string, { about, body, options }: NewBlob): Promise<PutResult> {
-    const { name: nameBytes, contentType, details, endSeconds } = about
+  async putHeld(name: string, { encoded, body, options }: NewBlob): Promise<PutResult> {
+    const { name: nameBytes, contentType, details, endSeconds } = encoded
     const present = await this.#context.finder.present(nameBytes)
     checkPreconditions(present, options)
     const version = options.version ?? this.#nextVersion(present)
@@ -134,7 +134,7 @@ export class BlobWriter {
     if (inMemory) this.#context.space.claim(dataLength)
     const writer =
       body.writer ?? (dataLength <= wholeChecksumBytesMax ? this.#context.small : this.#context.large)
-    const location = await writer.append(draftOf({ about, body, version, replaces: present?.entry }))
+    const location = await writer.append(draftOf({ encoded, body, version, replaces: present?.entry }))
     return resultAt(location, true)
   }
 
@@ -142,9 +142,9 @@ export class BlobWriter {
    * Like put(), for a blob up to 1 MiB. It takes a fraction of the time, but only if the name is new. For others it returns false and does
    * nothing.
    */
-  putNew(name: string, { about, body, options }: NewBlob, onPut: PutListener): boolean {
+  putNew(name: string, { encoded, body, options }: NewBlob, onPut: PutListener): boolean {
     const { finder, small, space } = this.#context
-    if (!finder.isUnknown(about.name) || !this.#locks.tryAcquire(name)) return false
+    if (!finder.isUnknown(encoded.name) || !this.#locks.tryAcquire(name)) return false
     const version = options.version ?? this.#nextVersion(undefined)
     const failed = (error: unknown) => {
       this.#locks.release(name)
@@ -157,7 +157,7 @@ export class BlobWriter {
     try {
       checkPreconditions(undefined, options)
       space.claim(body.dataLength)
-      small.add(draftOf({ about, body, version, replaces: undefined }), { stored, failed })
+      small.add(draftOf({ encoded, body, version, replaces: undefined }), { stored, failed })
     } catch (error) {
       failed(error)
     }
@@ -233,17 +233,17 @@ export class BlobWriter {
 
 /** A body that has arrived, with everything that is stored with it. */
 export interface NewBlob {
-  readonly about: EncodedPut
+  readonly encoded: EncodedPut
   readonly body: ReceivedBody
   readonly options: PutOptions
 }
 
 function draftOf({
-  about: { name, contentType, details, endSeconds },
+  encoded: { name, contentType, details, endSeconds },
   body: { data, dataLength, dataChecksum, chunkChecksums },
   version,
   replaces,
-}: Pick<NewBlob, 'about' | 'body'> & Pick<Draft, 'version' | 'replaces'>): Draft {
+}: Pick<NewBlob, 'encoded' | 'body'> & Pick<Draft, 'version' | 'replaces'>): Draft {
   return {
     name,
     contentType,

@@ -58,28 +58,28 @@ export class DownloadMemory {
    * responses are waiting for their clients.
    */
   tryLend(dataBytes: number): Buffer | undefined {
-    const buffer = takeReadBuffer(dataBytes)
+    const buffer = acquireReadBuffer(dataBytes)
     if (this.#held.tryTake(buffer.length)) return buffer
-    giveBackReadBuffer(buffer)
+    releaseReadBuffer(buffer)
     return undefined
   }
 
   /** The next download overwrites the buffer, so the kernel must have accepted everything that was sent from it. */
   takeBack(lent: Buffer): void {
     this.#held.release(lent.length)
-    giveBackReadBuffer(lent)
+    releaseReadBuffer(lent)
   }
 }
 
 /** Returns a buffer with room for `dataBytes`, which are one chunk or a blob without chunks, and for what comes before them. */
-function takeReadBuffer(dataBytes: number): Buffer {
+function acquireReadBuffer(dataBytes: number): Buffer {
   const kind = kinds.find(({ bytes }) => dataBytes + roomBytes <= bytes)
   if (kind === undefined) throw new RangeError(`${dataBytes} bytes are never read at once`)
   return kind.free.pop() ?? Buffer.allocUnsafeSlow(kind.bytes)
 }
 
 /** The buffer must not be read or written afterwards, not even by the kernel. */
-function giveBackReadBuffer(buffer: Buffer): void {
+function releaseReadBuffer(buffer: Buffer): void {
   const kind = kinds.find(({ bytes }) => bytes === buffer.length)
   if (kind !== undefined && kind.free.length < kind.freeMax) kind.free.push(buffer)
 }

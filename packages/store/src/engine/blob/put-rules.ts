@@ -70,7 +70,7 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
     name: encodeNewName(name),
     contentType: encodeContentType(contentType),
     details: encodeMetadata(headers),
-    endSeconds: endSecondsOf(expiresAtMs),
+    endSeconds: expirySecondsOf(expiresAtMs),
   }
 }
 
@@ -107,7 +107,7 @@ export function checkVersion(version: bigint | undefined): void {
 }
 
 /** Returns the expiry of a blob in seconds since 1970, or 0 if it has none. Throws HEADERS_INVALID. */
-function endSecondsOf(expiresAtMs: number | undefined): number {
+function expirySecondsOf(expiresAtMs: number | undefined): number {
   if (expiresAtMs === undefined) return 0
   const seconds = Math.ceil(expiresAtMs / 1000)
   if (seconds > 0 && seconds <= endSecondsMax) return seconds

@@ -12,10 +12,10 @@ export interface VolumeSyncerContext {
 }
 
 export class VolumeSyncer {
-  readonly #parts: VolumeSyncerContext
+  readonly #context: VolumeSyncerContext
 
-  constructor(parts: VolumeSyncerContext) {
-    this.#parts = parts
+  constructor(context: VolumeSyncerContext) {
+    this.#context = context
   }
 
   /** Everything before `endBytes` was written. Throws SYNC_FAILED, and the volume is sealed then. */
@@ -34,14 +34,14 @@ export class VolumeSyncer {
    * volume stays in use. Any other error seals the volume. Before that, one sync is tried to keep what was acknowledged without a
    * sync.
    */
-  async takeBack(volume: Volume, startBytes: number, cause: unknown): Promise<void> {
+  async rollBack(volume: Volume, startBytes: number, cause: unknown): Promise<void> {
     if (isDiskFull(cause) || cause instanceof StoreError) {
       try {
         await volume.file.file.truncate(startBytes)
         await volume.file.file.dataSync()
         return
       } catch (error) {
-        this.#parts.log.error(
+        this.#context.log.error(
           { err: error, volumeId: volume.id },
           'an incomplete needle could not be cut off',
         )
@@ -52,7 +52,7 @@ export class VolumeSyncer {
   }
 
   async #seal(volume: Volume, cause: unknown): Promise<void> {
-    const { log, onFatal, volumes } = this.#parts
+    const { log, onFatal, volumes } = this.#context
     log.error({ err: cause, volumeId: volume.id, sealedAtBytes: volume.file.syncedBytes }, 'volume sealed')
     try {
       await volume.seal(volumes.files, cause)

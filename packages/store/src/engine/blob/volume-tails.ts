@@ -13,20 +13,20 @@ import {
   type NeedleSizes,
 } from '../volume/needle-format.js'
 import type { Volume } from '../volume/volume.js'
-import type { BodyPlace, TakeEnd } from './incoming/arriving-body.js'
+import type { BodyDestination, TakeTail } from './incoming/arriving-body.js'
 import type { EncodedPut } from './put-rules.js'
 import type { VolumeSyncer } from './volume-syncer.js'
 import type { VolumeWriter } from './volume-writer.js'
 import { DataInPlace } from './write-needles.js'
 
 /** A slow client may hold a volume tail for a long time, so there are only a few. */
-export const volumeEndsMax = 2
+export const volumeTailsMax = 2
 
-export class VolumeEnds {
+export class VolumeTails {
   readonly #syncer: VolumeSyncer
   /** Most recently used first, so that few volumes grow. */
   readonly #free: VolumeWriter[]
-  readonly #taken = new Set<Promise<VolumeEnd>>()
+  readonly #taken = new Set<Promise<VolumeTail>>()
   #closed = false
 
   /** Nobody else may append to these writers. */
@@ -36,20 +36,20 @@ export class VolumeEnds {
   }
 
   /** Returns a function that finds a destination for the body of this blob. It throws DISK_FULL and WRITE_FAILED. */
-  for(about: EncodedPut): TakeEnd {
+  for(encoded: EncodedPut): TakeTail {
     return async (dataLength) => {
       const writer = this.#closed ? undefined : this.#free.shift()
       if (writer === undefined) return undefined
-      const taking = this.#take(writer, { ...about, dataLength })
+      const taking = this.#take(writer, { ...encoded, dataLength })
       this.#taken.add(taking)
       const giveBack = () => {
         this.#taken.delete(taking)
         this.#free.unshift(writer)
       }
       try {
-        const end = await taking
-        end.onLeft(giveBack)
-        return end
+        const tail = await taking
+        tail.onLeft(giveBack)
+        return tail
       } catch (error) {
         giveBack()
         throw error
@@ -57,15 +57,15 @@ export class VolumeEnds {
     }
   }
 
-  async #take(writer: VolumeWriter, sizes: NeedleSizes): Promise<VolumeEnd> {
+  async #take(writer: VolumeWriter, sizes: NeedleSizes): Promise<VolumeTail> {
     const volume = await writer.takeVolume(needleLength(sizes))
-    return new VolumeEnd(volume, { writer, syncer: this.#syncer, prefix: encodeBegun(sizes, volume) })
+    return new VolumeTail(volume, { writer, syncer: this.#syncer, prefix: encodePlaceholder(sizes, volume) })
   }
 
   /** Truncates bodies that are still arriving. Their uploads fail with STORE_CLOSED if they continue. No append may be in flight. */
   async close(): Promise<void> {
     this.#closed = true
-    const discard = (end: VolumeEnd) => end.discard()
+    const discard = (tail: VolumeTail) => tail.discard()
     await Promise.allSettled([...this.#taken].map((taking) => taking.then(discard)))
   }
 }
@@ -74,23 +74,23 @@ export class VolumeEnds {
  * The placeholder prefix written while the data arrives. It declares the needle longer than it will be. So if the process dies, the
  * next start sees an incomplete needle, and need not search the data for others.
  */
-function encodeBegun(sizes: NeedleSizes, { file }: Volume): Buffer {
+function encodePlaceholder(sizes: NeedleSizes, { file }: Volume): Buffer {
   // Random, so that no client can send matching data.
   const dataChecksum = randomInt(2 ** 32)
   const chunkChecksums = Array.from({ length: chunkCount(sizes.dataLength) }, () => dataChecksum)
-  const begun = { version: 0n, tombstone: false, kind: needleKinds.blob, endSeconds: 0 }
+  const fields = { version: 0n, tombstone: false, kind: needleKinds.blob, endSeconds: 0 }
   const place = { seed: file.seed, offsetBytes: file.committedBytes, spareBytes: needleAlignBytes }
-  return encodeNeedlePrefix({ ...sizes, ...begun, dataChecksum, chunkChecksums }, place)
+  return encodeNeedlePrefix({ ...sizes, ...fields, dataChecksum, chunkChecksums }, place)
 }
 
-interface VolumeEndContext {
+interface VolumeTailContext {
   readonly writer: VolumeWriter
   readonly syncer: VolumeSyncer
   /** The placeholder for the header until that is written. */
   readonly prefix: Buffer
 }
 
-class VolumeEnd implements BodyPlace {
+class VolumeTail implements BodyDestination {
   readonly data: DataInPlace
   readonly writer: VolumeWriter
   readonly #syncer: VolumeSyncer
@@ -103,7 +103,7 @@ class VolumeEnd implements BodyPlace {
   #leaving: Promise<void> | undefined
   #onLeft: () => void = () => undefined
 
-  constructor(volume: Volume, { writer, syncer, prefix }: VolumeEndContext) {
+  constructor(volume: Volume, { writer, syncer, prefix }: VolumeTailContext) {
     this.data = new DataInPlace(volume)
     this.writer = writer
     this.#syncer = syncer
@@ -153,7 +153,7 @@ class VolumeEnd implements BodyPlace {
     const { file } = this.#volume
     if (this.#isWritten && !this.isStored && !file.sealed) {
       // If it cannot even be sealed, the store has failed, and reports that itself.
-      await this.#syncer.takeBack(this.#volume, this.#startBytes, this.#failure).catch(() => undefined)
+      await this.#syncer.rollBack(this.#volume, this.#startBytes, this.#failure).catch(() => undefined)
     }
     file.isTaken = false
     this.#onLeft()

@@ -241,7 +241,7 @@ export class VolumeWriter {
       )
       return batch.reduce((endBytes, { lengthBytes }) => endBytes + lengthBytes, startBytes)
     } catch (cause) {
-      await this.#options.syncer.takeBack(volume, startBytes, cause)
+      await this.#options.syncer.rollBack(volume, startBytes, cause)
       throw writeError(cause, `Volume ${volume.id} could not be written`)
     }
   }

@@ -50,14 +50,14 @@ export interface Draft extends NeedleDraft {
 
 export class NeedleWriter {
   /** All batches use this buffer, because only one batch is written at a time. */
-  #pieces: CoalescedBuffers | undefined
+  #buffers: CoalescedBuffers | undefined
 
   /** Throws the errors of the disk. After an error, any part may have been written. Nothing is synced. */
   async write(volume: VolumeFile, drafts: readonly NeedleDraft[], startBytes: number): Promise<void> {
     volume.changedAtMs = Date.now()
-    const pieces = (this.#pieces ??= new CoalescedBuffers())
+    const buffers = (this.#buffers ??= new CoalescedBuffers())
     // An error may have left data from the last batch.
-    pieces.take()
+    buffers.take()
     let offsetBytes = startBytes
     for (const draft of drafts) {
       const { data, dataLength } = draft
@@ -72,12 +72,12 @@ export class NeedleWriter {
         const prefix = encodeNeedlePrefix(draft, place)
         return writeFile(volume, { prefix, file: data, padding, draft, startBytes })
       }
-      pieces.addPrefix(draft, prefixBytes, place)
-      for (const piece of data) pieces.add(piece)
-      if (padding.length > 0) pieces.add(padding)
+      buffers.addPrefix(draft, prefixBytes, place)
+      for (const buffer of data) buffers.add(buffer)
+      if (padding.length > 0) buffers.add(padding)
       offsetBytes += prefixBytes + dataLength + padding.length
     }
-    await writeFully(volume.file, pieces.take(), startBytes)
+    await writeFully(volume.file, buffers.take(), startBytes)
   }
 }
 
@@ -96,14 +96,14 @@ class CoalescedBuffers {
     }
   }
 
-  add(piece: Buffer): void {
-    if (piece.length <= smallBytesMax && this.#end + piece.length <= this.#memory.length) {
-      this.#memory.set(piece, this.#end)
-      this.#end += piece.length
+  add(buffer: Buffer): void {
+    if (buffer.length <= smallBytesMax && this.#end + buffer.length <= this.#memory.length) {
+      this.#memory.set(buffer, this.#end)
+      this.#end += buffer.length
       return
     }
     this.#endBuffer()
-    this.#buffers.push(piece)
+    this.#buffers.push(buffer)
   }
 
   #endBuffer(): void {
@@ -111,7 +111,7 @@ class CoalescedBuffers {
     this.#start = this.#end
   }
 
-  /** Returns everything that was added since the last call. It must be written before the next piece is added. */
+  /** Returns everything that was added since the last call. It must be written before the next buffer is added. */
   take(): Buffer[] {
     this.#endBuffer()
     const buffers = this.#buffers

@@ -159,10 +159,10 @@ export class RedisConnection {
 
   #failure(error: unknown): StoreError {
     const { why, isRefusal, noWrites, cause } = explainRedisError(error, this.#options)
-    return isRefusal ? this.refused(why, cause) : this.away(why, cause, noWrites)
+    return isRefusal ? this.refused(why, cause) : this.unreachable(why, cause, noWrites)
   }
 
-  away(why: string, cause?: unknown, noWrites?: NoWrites): StoreError {
+  unreachable(why: string, cause?: unknown, noWrites?: NoWrites): StoreError {
     return new StoreError('KEY_MAP_AWAY', `${this.#where} ${why}`, { cause, noWrites })
   }
 

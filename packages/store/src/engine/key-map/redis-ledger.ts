@@ -229,7 +229,7 @@ export class RedisLedger {
   }
 
   #notAsLeft(): StoreError {
-    return this.#connection.away('is not as this process left it')
+    return this.#connection.unreachable('is not as this process left it')
   }
 
   /** -1 if another process set the token. */

@@ -44,17 +44,17 @@ export class RedisReader implements KeyMap {
         .exec(),
     )
     const [fields, value] = (reply ?? []).map(([error, result]) => {
-      if (error !== null) throw this.#connection.away(`does not answer: ${error.message}`, error)
+      if (error !== null) throw this.#connection.unreachable(`does not answer: ${error.message}`, error)
       return result
     }) as [(string | null)[], Buffer | null]
     if (!this.#isCurrent(volumeIds, fields)) {
-      throw this.#connection.away(
+      throw this.#connection.unreachable(
         'does not know all of this directory; open it again, as compaction may have moved blobs, or start the store on it once',
       )
     }
     const entry = value === null ? undefined : this.#codec.decode(value)
     if (entry !== undefined && entry.offsetBytes >= (this.#ends.get(entry.volumeId) ?? 0)) {
-      throw this.#connection.away(
+      throw this.#connection.unreachable(
         'knows a newer needle of this name than this process can see; open the store again',
       )
     }

@@ -13,7 +13,7 @@ import {
   isTombstone,
   segmentShift,
   slotOf,
-  standsAt,
+  isSlotAt,
   type TableEntry,
   TableSegments,
   toEntry,
@@ -76,7 +76,7 @@ export class TableKeyMap implements KeyMap {
     const { words } = segment
     const at = slotOf(segment, this.#hash.low)
     const taken = (words[at + 2] as number) !== 0
-    if (taken && !(replaces !== undefined && standsAt(words, at, replaces))) {
+    if (taken && !(replaces !== undefined && isSlotAt(words, at, replaces))) {
       words[at + 1] = (words[at + 1] as number) | flagContested
       this.#overflow.set(name.toString('latin1'), { place, where })
       this.#names++
@@ -99,7 +99,7 @@ export class TableKeyMap implements KeyMap {
     const at = slotOf(segment, this.#hash.low)
     const slot = segment.words[at + 1] as number
     // A contested slot leads to other names.
-    if (!standsAt(segment.words, at, place) || (slot & flagContested) !== 0) return
+    if (!isSlotAt(segment.words, at, place) || (slot & flagContested) !== 0) return
     this.#countTombstone(0, slot)
     this.#names--
     freeSlot(segment, at)
@@ -117,7 +117,7 @@ export class TableKeyMap implements KeyMap {
     if (segment === undefined) return
     const { words } = segment
     const at = slotOf(segment, this.#hash.low)
-    if (!standsAt(words, at, entry)) return
+    if (!isSlotAt(words, at, entry)) return
     if (segment.epoch !== this.#epoch) {
       for (let slot = 1; slot < words.length; slot += wordsPerSlot)
         words[slot] = (words[slot] as number) & ~flagRecent

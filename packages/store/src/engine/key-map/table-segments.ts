@@ -153,7 +153,7 @@ export function entryAt(words: Uint32Array, at: number): TableEntry {
   return toEntry(words[at + 1] as number, words[at + 2] as number, false)
 }
 
-export function standsAt(words: Uint32Array, at: number, { volumeId, offsetBytes }: Place): boolean {
+export function isSlotAt(words: Uint32Array, at: number, { volumeId, offsetBytes }: Place): boolean {
   return (
     (words[at + 2] as number) >>> 12 === volumeId &&
     ((words[at + 1] as number) & offsetMask) * 8 === offsetBytes

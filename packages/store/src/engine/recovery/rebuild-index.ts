@@ -29,7 +29,7 @@ export interface RebuildWatch {
   readonly onDamagedNeedle: (place: Place) => void
 }
 
-interface Stretch {
+interface DamagedRange {
   readonly offsetBytes: number
   readonly lengthBytes: number
 }
@@ -155,10 +155,10 @@ class OldIndexLog {
    * the old log knows its name. With this name, a reader gets an error. Without it, a reader would get an older blob or none.
    * After the last name in a torn tail there is nothing to record. The calls must come in order of offset.
    */
-  async explain(stretch: Stretch, kind: 'damage' | 'torn'): Promise<IndexRecord[]> {
-    const endBytes = stretch.offsetBytes + stretch.lengthBytes
+  async explain(range: DamagedRange, kind: 'damage' | 'torn'): Promise<IndexRecord[]> {
+    const endBytes = range.offsetBytes + range.lengthBytes
     const explained: IndexRecord[] = []
-    let at = stretch.offsetBytes
+    let at = range.offsetBytes
     for (let record = await this.#peek(); record !== undefined; record = await this.#peek()) {
       if (record.offsetBytes >= endBytes) break
       this.#next = undefined

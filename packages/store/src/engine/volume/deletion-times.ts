@@ -26,16 +26,16 @@ export class DeletionTimes {
   }
 
   /** Returns the earliest time that was noted for this needle. */
-  note(place: Place, diedAtMs: number): number {
+  note(place: Place, deletedAtMs: number): number {
     const known = this.get(place)
-    if (known !== undefined && known <= diedAtMs) return known
-    if (known === undefined && this.#count >= needlesMax) return diedAtMs
+    if (known !== undefined && known <= deletedAtMs) return known
+    if (known === undefined && this.#count >= needlesMax) return deletedAtMs
     if (known === undefined) this.#count++
     const { volumeId, offsetBytes } = place
     const times = this.#times.get(volumeId) ?? new Map<number, number>()
-    this.#times.set(volumeId, times.set(offsetBytes, diedAtMs))
+    this.#times.set(volumeId, times.set(offsetBytes, deletedAtMs))
     this.#changed = true
-    return diedAtMs
+    return deletedAtMs
   }
 
   /** For a needle that is erased, or that is the newest of its name after all: the directory was restored from an older state. */
@@ -47,8 +47,8 @@ export class DeletionTimes {
 
   /** A copy of a dead needle inherits its deletion time. */
   copy(from: Place, to: Place): void {
-    const diedAtMs = this.get(from)
-    if (diedAtMs !== undefined) this.note(to, diedAtMs)
+    const deletedAtMs = this.get(from)
+    if (deletedAtMs !== undefined) this.note(to, deletedAtMs)
   }
 
   /** If the file cannot be read, the needles are noted anew. */

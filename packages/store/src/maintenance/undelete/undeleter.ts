@@ -138,7 +138,7 @@ export class Undeleter {
         // The writer claims the space of a blob in memory.
         if (!Array.isArray(draft.data)) space.claim(draft.dataLength)
         return await blobs.putHeld(name, {
-          about: draft,
+          encoded: draft,
           body: { ...draft, release: () => undefined },
           options: { ...options, version: options.newVersion },
         })

@@ -17,7 +17,7 @@ interface ArrivingBodyContext {
 }
 
 /** Where a body is written while it arrives. */
-export interface BodyPlace {
+export interface BodyDestination {
   /** What a needle gets as its data when the body is complete. */
   readonly data: NeedleData
   /** Only this writer can append that needle. Undefined: any can. */
@@ -31,10 +31,10 @@ export interface BodyPlace {
 }
 
 /** Returns a destination for a body of this length at the tail of a volume, or undefined if none is free. */
-export type TakeEnd = (dataLength: number) => Promise<BodyPlace | undefined>
+export type TakeTail = (dataLength: number) => Promise<BodyDestination | undefined>
 
 export class ArrivingBody {
-  readonly place: BodyPlace
+  readonly destination: BodyDestination
   readonly #bytesMax: number
   readonly #space: SpaceGuard
   readonly #sums = new BodySums()
@@ -44,8 +44,8 @@ export class ArrivingBody {
   #claimedBytes = 0
   #finished = false
 
-  constructor(place: BodyPlace, { bytesMax, space }: ArrivingBodyContext) {
-    this.place = place
+  constructor(destination: BodyDestination, { bytesMax, space }: ArrivingBodyContext) {
+    this.destination = destination
     this.#bytesMax = bytesMax
     this.#space = space
   }
@@ -87,7 +87,7 @@ export class ArrivingBody {
     this.#space.claim(lengthBytes)
     this.#claimedBytes += lengthBytes
     try {
-      await this.place.write(pending, position)
+      await this.destination.write(pending, position)
     } catch (cause) {
       throw writeError(cause, 'An upload could not be written')
     }
@@ -103,9 +103,9 @@ export class ArrivingBody {
   /** It may be called at any time. */
   async discard(): Promise<void> {
     // Space that now belongs to a volume stays claimed.
-    const freedBytes = this.#finished && this.place.isStored ? 0 : this.#claimedBytes
+    const freedBytes = this.#finished && this.destination.isStored ? 0 : this.#claimedBytes
     this.#space.giveBack(freedBytes)
-    await this.place.discard()
+    await this.destination.discard()
     this.#space.removed(freedBytes)
   }
 }
@@ -114,7 +114,7 @@ export class ArrivingBody {
  * A file in `incoming/` that holds a body while it arrives. When the body is complete, it is copied to a volume. The file is
  * never synced, because the blob does not exist before that.
  */
-export class IncomingFile implements BodyPlace {
+export class IncomingFile implements BodyDestination {
   readonly data: DiskFile
   readonly writer = undefined
   /** A completely received body is normally copied to a volume. */

@@ -3,7 +3,7 @@ import type { SpaceGuard } from '@backpack/system'
 import type { DiskFiles } from '../../disk/disk-files.js'
 import { incomingDirectory } from '../../recovery/open-directory.js'
 import type { PutOptions } from '../put-rules.js'
-import type { TakeEnd } from './arriving-body.js'
+import type { TakeTail } from './arriving-body.js'
 import { type MemoryBudget, uploadMemory } from './memory-budget.js'
 import { type BodySource, type ReceivedBody, receiveBody } from './receive-body.js'
 
@@ -35,7 +35,7 @@ export class BodyReceiver {
   async receive(
     source: BodySource,
     { sizeBytes, signal, client }: PutOptions,
-    takeEnd: TakeEnd,
+    takeTail: TakeTail,
   ): Promise<ReceivedBody> {
     const space = this.#space
     await space.refresh()
@@ -47,7 +47,7 @@ export class BodyReceiver {
       budget: this.budget,
       blobBytesMax,
       heldBytesMax,
-      takeEnd,
+      takeTail,
       id: ++this.#bodies,
       sizeBytes,
       signal,

@@ -10,7 +10,7 @@ import { heldBytesMax } from '../../options.js'
 import { chunkBytes, wholeChecksumBytesMax } from '../../volume/needle-format.js'
 import type { VolumeWriter } from '../volume-writer.js'
 import type { NeedleData } from '../write-needles.js'
-import { ArrivingBody, type TakeEnd, IncomingFile } from './arriving-body.js'
+import { ArrivingBody, type TakeTail, IncomingFile } from './arriving-body.js'
 import { BodySums, type Sums } from './body-sums.js'
 import type { MemoryBudget } from './memory-budget.js'
 
@@ -22,7 +22,7 @@ export const heldMsMax = 2_000
 /** The first mebibyte of a larger body must arrive within this time. Otherwise a slow client would monopolize the tail of a volume. */
 export const quickMsMax = 500
 /** How much of a body is checksummed before yielding to the event loop. */
-const turnBytes = 1024 * 1024
+const yieldBytes = 1024 * 1024
 
 /** A complete body whose checksums were computed while it arrived. */
 export class SummedBody {
@@ -59,7 +59,7 @@ export interface ReceiveOptions {
   readonly blobBytesMax: number
   /** The largest body that is kept in memory. */
   readonly heldBytesMax: number
-  readonly takeEnd: TakeEnd
+  readonly takeTail: TakeTail
   /** The file gets this number as its name. */
   readonly id: number
   /** The size that the sender announced. Any other length is refused with LENGTH_MISMATCH. */
@@ -139,12 +139,12 @@ async function receiveStream(
   const isLarge = sizeBytes !== undefined && sizeBytes > wholeChecksumBytesMax
   // This much of a body is enough to tell how fast it arrives.
   const quickBytes = Math.min(wholeChecksumBytesMax, options.heldBytesMax)
-  const goesStraight = !isHeld && sizeBytes !== undefined && sizeBytes > options.heldBytesMax
+  const goesToTail = !isHeld && sizeBytes !== undefined && sizeBytes > options.heldBytesMax
   const spill = new Spill(charge, options)
   const onLate = () => spill.open()
   const chunks =
-    (goesStraight || (isHeld && isLarge)) && Symbol.asyncIterator in source
-      ? chunksInTime(source, { ms: goesStraight ? quickMsMax : heldMsMax, onLate })
+    (goesToTail || (isHeld && isLarge)) && Symbol.asyncIterator in source
+      ? chunksInTime(source, { ms: goesToTail ? quickMsMax : heldMsMax, onLate })
       : source
   let receivedBytes = 0
   try {
@@ -152,8 +152,8 @@ async function receiveStream(
       throwIfAborted(signal)
       receivedBytes += chunk.byteLength
       if (sizeBytes !== undefined && receivedBytes > sizeBytes) break
-      if (goesStraight) {
-        if (receivedBytes >= quickBytes) await spill.open(() => options.takeEnd(sizeBytes))
+      if (goesToTail) {
+        if (receivedBytes >= quickBytes) await spill.open(() => options.takeTail(sizeBytes))
       } else if (!isHeld && (isLarge || receivedBytes > wholeChecksumBytesMax)) await spill.open()
       await spill.add(toBuffer(chunk))
     }
@@ -189,15 +189,15 @@ class Spill {
   }
 
   /** Later chunks go to the same destination. Without `take`, or if it finds none, that is a file in `incoming/`. */
-  open(take?: () => ReturnType<TakeEnd>): Promise<void> {
+  open(take?: () => ReturnType<TakeTail>): Promise<void> {
     this.#opening ??= this.#open(take)
     return this.#opening
   }
 
-  async #open(take?: () => ReturnType<TakeEnd>): Promise<void> {
+  async #open(take?: () => ReturnType<TakeTail>): Promise<void> {
     const { files, directory, id, blobBytesMax: bytesMax, space } = this.#options
-    const place = (await take?.()) ?? (await IncomingFile.create(files, directory, id))
-    this.#body = new ArrivingBody(place, { bytesMax, space })
+    const destination = (await take?.()) ?? (await IncomingFile.create(files, directory, id))
+    this.#body = new ArrivingBody(destination, { bytesMax, space })
     for (const chunk of this.#held.splice(0)) await this.#body.add(chunk)
     this.#charge.shrinkTo(streamBytes)
   }
@@ -217,7 +217,7 @@ class Spill {
       return held(this.#held, sums, this.#charge)
     }
     const sums = await body.finish()
-    const { data, writer } = body.place
+    const { data, writer } = body.destination
     return {
       ...{ data, writer, ...sums },
       release: () => {
@@ -240,9 +240,9 @@ function held(data: readonly Buffer[], sums: Sums, charge: Charge): ReceivedBody
 
 async function sumsOf(bytes: Buffer): Promise<Sums> {
   const sums = new BodySums()
-  for (let at = 0; at < bytes.length; at += turnBytes) {
+  for (let at = 0; at < bytes.length; at += yieldBytes) {
     if (at > 0) await setImmediate()
-    sums.add(bytes.subarray(at, at + turnBytes))
+    sums.add(bytes.subarray(at, at + yieldBytes))
   }
   return sums.finish()
 }
