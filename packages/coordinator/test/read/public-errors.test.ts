@@ -2,7 +2,7 @@
 import { gatewayErrorResponseOf } from '../../src/api/gateway/gateway-responses.js'
 import { ClusterError } from '@backpack/protocol'
 import { expect, test } from 'vitest'
-import { refusal } from '../../src/api/images/serve/handle-image-request.js'
+import { imageErrorResponse } from '../../src/api/images/serve/handle-image-request.js'
 import type { ApiRequest } from '../../src/api/common/messages.js'
 import { asApiError } from '../../src/api/common/api-error.js'
 import { smallS3 } from '../s3/small-s3.js'
@@ -24,7 +24,11 @@ test.each([
 ] as const)('S3, the image server and the gateway replace the message of %s', (code) => {
   const error = new ClusterError(code, internal, { nodeId: '4' })
   const request = { target: '/photos/a', headers: new Map() } as unknown as ApiRequest
-  const shown = [asApiError(error).message, refusal(error, request).body, gatewayErrorResponseOf(error).error]
+  const shown = [
+    asApiError(error).message,
+    imageErrorResponse(error, request).body,
+    gatewayErrorResponseOf(error).error,
+  ]
   for (const text of shown) expect((text as Buffer | string).toString()).not.toMatch(/store\.internal|\/var/)
 })
 

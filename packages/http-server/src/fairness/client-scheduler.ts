@@ -16,7 +16,7 @@ export class ClientScheduler {
   /** Waiting requests by client, in order of arrival. The client to be served next comes first. */
   readonly #waiting = new Map<string, (() => void)[]>()
   #waitingCount = 0
-  readonly #next = () => this.#nextTurn()
+  readonly #next = () => this.#nextRound()
 
   /** In each turn, `begunMax` requests begin. */
   constructor(begunMax: number) {
@@ -46,7 +46,7 @@ export class ClientScheduler {
     serve()
   }
 
-  #nextTurn(): void {
+  #nextRound(): void {
     this.#begun = []
     while (this.#begun.length < this.#begunMax) {
       const [next] = this.#waiting

@@ -112,11 +112,11 @@ export class FastPathConnections {
   }
 
   /** Continues after a response. An `unanswered` request goes to node:http. */
-  finish(connection: FastPathConnection, unanswered: Buffer | undefined): void {
+  finish(connection: FastPathConnection, unserved: Buffer | undefined): void {
     const { socket } = connection
     connection.busy = false
     if (socket.destroyed) return
-    if (unanswered !== undefined) this.handOver(connection, unanswered)
+    if (unserved !== undefined) this.handOver(connection, unserved)
     else if (this.#draining) socket.destroySoon()
     else connection.reading.release()
   }

@@ -112,7 +112,7 @@ export class RequestRules {
   }
 
   /** Schedules `serve` fairly, for a client whose request does not come through admit(). */
-  takeTurn(clientOf: () => string, serve: () => void): void {
+  schedule(clientOf: () => string, serve: () => void): void {
     this.#clients.take(clientOf, serve)
   }
 

@@ -7,7 +7,7 @@ export class DaemonMetrics {
   readonly #store: Store
   #metrics: Promise<StoreMetrics> | undefined
   /** The responses of both paths. */
-  readonly answers = new ResponseCounts()
+  readonly responses = new ResponseCounts()
   connections = () => 0
 
   constructor(store: Store) {
@@ -17,6 +17,9 @@ export class DaemonMetrics {
   async render(): Promise<{ readonly contentType: string; readonly text: string }> {
     this.#metrics ??= import('./store-metrics.js').then(({ StoreMetrics }) => new StoreMetrics(this.#store))
     const metrics = await this.#metrics
-    return { contentType: metrics.contentType, text: await metrics.render(this.answers, this.connections()) }
+    return {
+      contentType: metrics.contentType,
+      text: await metrics.render(this.responses, this.connections()),
+    }
   }
 }

@@ -79,7 +79,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
       const startedAtMs = performance.now()
       response.once('close', () => {
         const { statusCode: status } = response
-        metrics.answers.add(method, status)
+        metrics.responses.add(method, status)
         logRequest?.({ method, target, status, ms: performance.now() - startedAtMs }, 'request')
       })
     },

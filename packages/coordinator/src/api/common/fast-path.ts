@@ -87,7 +87,7 @@ export class FastPath {
     // The timeout was set for the previous response.
     if (socket.timeout) socket.setTimeout(0)
     if (connection.body === undefined) this.connections.begin(connection)
-    this.#rules.takeTurn(() => clientOfAddress(socket.remoteAddress), serve)
+    this.#rules.schedule(() => clientOfAddress(socket.remoteAddress), serve)
   }
 
   /** Reads the rest of `request` into it. At `untilMs`, an incomplete request is handed over to node:http. */

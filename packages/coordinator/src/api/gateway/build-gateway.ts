@@ -12,7 +12,7 @@ import { lookup } from './handlers/lookup.js'
 import { nobucketUpload, upload } from './handlers/upload.js'
 import { ping, proxyStat, stat } from './handlers/stat.js'
 import { redirect } from './handlers/redirect.js'
-import { refuse } from './gateway-responses.js'
+import { sendError } from './gateway-responses.js'
 import { staticFiles } from './handlers/static-files.js'
 import { updateLocalConfig } from './handlers/update-local-config.js'
 import type { IncomingHttpHeaders } from 'node:http'
@@ -49,11 +49,11 @@ export async function buildGateway(context: GatewayContext): Promise<FastifyInst
   const app = makeApp({
     rewriteUrl: ({ url = '/' }) => routeOf(url),
     frameworkErrors: (error, request, reply) => {
-      void refuse(context, { request, reply }, error)
+      void sendError(context, { request, reply }, error)
     },
     unreadMethods: ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'QUERY'],
   })
-  app.setErrorHandler((error, request, reply) => refuse(context, { request, reply }, error))
+  app.setErrorHandler((error, request, reply) => sendError(context, { request, reply }, error))
   app.setNotFoundHandler((request, reply) => handleWrongMethod(app, context, request, reply))
   registerAccess(app, context)
   for (const handler of Object.values(handlers)) app.register(handler, context)
@@ -82,7 +82,7 @@ function handleWrongMethod(
   }
   const headers = { Allow: allowedMethods.join(', ') }
   const error = new ClusterError('REQUEST_INVALID', `This takes ${allowedMethods.join(' and ')}`, { headers })
-  return refuse(context, { request, reply }, error)
+  return sendError(context, { request, reply }, error)
 }
 
 /**

@@ -47,7 +47,7 @@ export function blobMissing(): ClusterError {
  * Responds to a request with the error that was thrown, and records it for /proxy_stat. Sends one line of text. With `fields` it
  * sends JSON: the error, its code and these fields.
  */
-export function refuse(
+export function sendError(
   { recentErrors, clients, core }: GatewayContext,
   { request, reply }: { readonly request: FastifyRequest; readonly reply: FastifyReply },
   thrown: unknown,

@@ -5,16 +5,16 @@ import { problemsOf, readSecret } from '@backpack/system'
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
-import { parseVariantText, type Size } from './variant.js'
+import { parseVariantText, type Variant } from './variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {
-  readonly sizes: ReadonlyMap<string, Size>
+  readonly sizes: ReadonlyMap<string, Variant>
   /** Undefined: any variant is allowed. */
   readonly widths: readonly number[] | undefined
   readonly token: Secret | undefined
   readonly unresizable: 'refuse' | 'original'
-  readonly presets: readonly Size[]
+  readonly presets: readonly Variant[]
   readonly describe: boolean
   readonly limits: ImageLimits
 }
@@ -39,7 +39,7 @@ export async function readImageConfig({ configFile, ...given }: ImageOptions): P
   const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
   const options = { ...fromFile, ...checked(defined) }
   const problems: string[] = []
-  const variantOf = (place: string, text: string): Size[] => {
+  const variantOf = (place: string, text: string): Variant[] => {
     try {
       return [parseVariantText(text)]
     } catch (error) {

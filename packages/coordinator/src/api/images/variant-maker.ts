@@ -2,9 +2,9 @@
 // stored on those nodes.
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { readBytes } from '@backpack/store-client'
-import { keyOf, type Size } from './variant.js'
+import { keyOf, type Variant } from './variant.js'
 import type { Picture } from './work/worker.js'
-import type { Turn, WorkerPool } from './work/worker-pool.js'
+import type { Priority, WorkerPool } from './work/worker-pool.js'
 import type { ImageLimits, Core, Original } from '../../core/index.js'
 
 /** How long a failed variant is not retried. Repeated requests must not keep the child processes busy. */
@@ -16,7 +16,7 @@ const retryDelaysMs: Readonly<Record<string, number>> = {
 const backgroundRetryDelayMs = 600_000
 const failuresMax = 10_000
 
-export interface SizedPicture extends Picture {
+export interface VariantPicture extends Picture {
   /** Whether it had to be generated. */
   readonly isNew: boolean
 }
@@ -43,7 +43,7 @@ export class VariantMaker {
   readonly #core: Core
   readonly #pool: WorkerPool
   readonly #limits: ImageLimits
-  readonly #inFlight = new Map<string, { turn: Turn; picture: Promise<SizedPicture | undefined> }>()
+  readonly #inFlight = new Map<string, { priority: Priority; picture: Promise<VariantPicture | undefined> }>()
   readonly #failures = new Map<string, Failure>()
 
   constructor(core: Core, pool: WorkerPool, limits: ImageLimits) {
@@ -53,7 +53,7 @@ export class VariantMaker {
   }
 
   /** Undefined if no reachable node has it in a form that may be served. */
-  async find(original: Original, variant: Size): Promise<SizedPicture | undefined> {
+  async find(original: Original, variant: Variant): Promise<VariantPicture | undefined> {
     const picture = await this.#core.variants.read(original, keyOf(variant), fromStoredVariant)
     if (picture === undefined) return undefined
     this.counts.found++
@@ -63,30 +63,30 @@ export class VariantMaker {
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
   async get(
     original: Original,
-    variant: Size,
-    { isUrgent }: Turn = { isUrgent: true },
-  ): Promise<SizedPicture | undefined> {
+    variant: Variant,
+    { isUrgent }: Priority = { isUrgent: true },
+  ): Promise<VariantPicture | undefined> {
     const id = idOf(original, variant)
     const { error, atMs = 0 } = this.#failures.get(id) ?? {}
     if (error !== undefined && performance.now() - atMs < (retryDelaysMs[codeOf(error) ?? ''] ?? 0))
       throw error
     let pending = this.#inFlight.get(id)
     if (pending === undefined) {
-      const turn = { isUrgent, photoId: `${original.shard.id} ${original.photo.name}` }
+      const priority = { isUrgent, photoId: `${original.shard.id} ${original.photo.name}` }
       pending = {
-        turn,
-        picture: this.#findOrMake(original, variant, turn).finally(() => this.#inFlight.delete(id)),
+        priority,
+        picture: this.#findOrMake(original, variant, priority).finally(() => this.#inFlight.delete(id)),
       }
       this.#inFlight.set(id, pending)
-    } else if (isUrgent && !pending.turn.isUrgent) {
-      pending.turn.isUrgent = true
+    } else if (isUrgent && !pending.priority.isUrgent) {
+      pending.priority.isUrgent = true
       this.#pool.hurry()
     }
     return pending.picture
   }
 
   /** Generates the variant in the background. Returns false if a recent attempt was unsuccessful. */
-  makeLater(original: Original, variant: Size): boolean {
+  makeLater(original: Original, variant: Variant): boolean {
     const id = idOf(original, variant)
     const failure = this.#failures.get(id)
     if (failure !== undefined && performance.now() - failure.atMs < backgroundRetryDelayMs) return false
@@ -97,11 +97,15 @@ export class VariantMaker {
     return true
   }
 
-  async #findOrMake(original: Original, variant: Size, turn: Turn): Promise<SizedPicture | undefined> {
+  async #findOrMake(
+    original: Original,
+    variant: Variant,
+    priority: Priority,
+  ): Promise<VariantPicture | undefined> {
     const found = await this.find(original, variant)
     if (found !== undefined) return found
     try {
-      const picture = await this.#make(original, variant, turn)
+      const picture = await this.#make(original, variant, priority)
       if (picture === undefined) return undefined
       const isStored = await this.#core.variants.store(original, keyOf(variant), toStoredVariant(picture))
       this.counts.made++
@@ -115,7 +119,7 @@ export class VariantMaker {
     }
   }
 
-  #make(original: Original, variant: Size, turn: Turn): Promise<Picture | undefined> {
+  #make(original: Original, variant: Variant, priority: Priority): Promise<Picture | undefined> {
     const limits = this.#limits
     const { sizeBytes, contentType } = original.photo
     if (sizeBytes > limits.originalBytesMax) {
@@ -126,7 +130,7 @@ export class VariantMaker {
           )
         : new ClusterError('IMAGE_UNSUPPORTED', `This is ${contentType}, and no picture`)
     }
-    return this.#pool.run(turn, async (worker) => {
+    return this.#pool.run(priority, async (worker) => {
       const body = await original.open()
       return (
         body &&
@@ -141,7 +145,7 @@ export class VariantMaker {
   }
 }
 
-function idOf({ shard, photo }: Original, variant: Size): string {
+function idOf({ shard, photo }: Original, variant: Variant): string {
   return `${shard.id} ${photo.etag} ${keyOf(variant)} ${photo.name}`
 }
 

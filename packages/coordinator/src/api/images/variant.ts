@@ -7,7 +7,7 @@ const formats = ['jpeg', 'png', 'webp', 'avif', 'gif'] as const
 export type Fit = (typeof fits)[number]
 export type Format = (typeof formats)[number]
 
-export interface Size {
+export interface Variant {
   /** In pixels of the picture, whatever `dpr` was. */
   readonly width: number | undefined
   readonly height: number | undefined
@@ -37,7 +37,7 @@ const dprMax = 5
 const recipe = 1
 
 /** Undefined if the query requests the original. Throws SIZE_INVALID. */
-export function parseVariant(query: Query): Size | undefined {
+export function parseVariant(query: Query): Variant | undefined {
   const textOf = (name: keyof typeof synonyms) => query.get(name) || query.get(synonyms[name]) || undefined
   const dpr = numberOf('dpr', query.get('dpr') || undefined, [0.1, dprMax]) ?? 1
   const sideOf = (name: 'w' | 'h') => {
@@ -65,7 +65,7 @@ export function parseVariant(query: Query): Size | undefined {
 }
 
 /** For a variant in a configuration, where a mistyped parameter must not go unnoticed: `w=200&h=200&fit=crop`. Throws SIZE_INVALID. */
-export function parseVariantText(text: string): Size {
+export function parseVariantText(text: string): Variant {
   const query = new Map(new URLSearchParams(text))
   const variant = [...query.keys()].every((name) => variantParameters.has(name))
     ? parseVariant(query)
@@ -79,7 +79,7 @@ export function enlarges(fit: Fit): boolean {
 }
 
 /** Equal for variants that produce the same bytes. */
-export function keyOf({ width = 0, height = 0, fit, quality = 0, format, negotiates }: Size): string {
+export function keyOf({ width = 0, height = 0, fit, quality = 0, format, negotiates }: Variant): string {
   // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
   const ending = format === 'avif' && negotiates ? 'best' : (format ?? 'plain')
   return `${recipe}-${width}x${height}-${fit}-${quality}.${ending}`

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { placeSlice, sliceOfQuery } from '../../../src/api/gateway/read/blob-read.js'
+import { resolveSlice, sliceOfQuery } from '../../../src/api/gateway/read/blob-read.js'
 import { frameMultipart, newBoundary } from '../../../src/api/gateway/read/serve-multipart.js'
 
 it('the length of a multipart body is that of its frame and its ranges', () => {
@@ -26,9 +26,9 @@ describe('offset and size', () => {
     expect(() => sliceOfQuery([['size', text]])).toThrow(refusal)
   })
   it('must be entirely within the blob', () => {
-    expect(placeSlice({ offset: 0, size: undefined }, 12)).toEqual({ start: 0, end: 11 })
-    expect(placeSlice({ offset: 11, size: 1 }, 12)).toEqual({ start: 11, end: 11 })
-    expect(placeSlice({ offset: 11, size: 2 }, 12)).toBeUndefined()
-    expect(placeSlice({ offset: 12, size: undefined }, 12)).toBeUndefined()
+    expect(resolveSlice({ offset: 0, size: undefined }, 12)).toEqual({ start: 0, end: 11 })
+    expect(resolveSlice({ offset: 11, size: 1 }, 12)).toEqual({ start: 11, end: 11 })
+    expect(resolveSlice({ offset: 11, size: 2 }, 12)).toBeUndefined()
+    expect(resolveSlice({ offset: 12, size: undefined }, 12)).toBeUndefined()
   })
 })

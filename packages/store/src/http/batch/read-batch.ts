@@ -27,7 +27,7 @@ const chunkBytesMin = 8 * 1024
 
 export interface BatchReadRequest {
   /** The heads of the response, and the data as it was read. */
-  readonly parts: readonly Buffer[]
+  readonly chunks: readonly Buffer[]
   readonly sizeBytes: number
   /** Call it when the response is no longer buffered. */
   readonly release: () => void
@@ -62,12 +62,12 @@ export async function readBatch(
       const { bytes, memory: copied } = encodeBatch(responses, buffers)
       memory = copied
       read.release()
-      return { parts: [bytes], sizeBytes: bytes.length, release }
+      return { chunks: [bytes], sizeBytes: bytes.length, release }
     }
     const heads = encodeHeads(responses, { buffers })
     memory = heads.memory
     const chunks = [heads.bytes, ...data]
-    return { parts: chunks, sizeBytes: bytesIn(chunks), release }
+    return { chunks, sizeBytes: bytesIn(chunks), release }
   } catch (error) {
     release()
     throw error

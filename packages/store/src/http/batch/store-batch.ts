@@ -23,7 +23,7 @@ const stragglerMs = 2_000
 
 export interface StoredBatch {
   /** The body of the response. */
-  readonly answer: Buffer
+  readonly body: Buffer
   /** Never rejects. Until then the store needs the data. */
   readonly settled: Promise<unknown>
 }
@@ -57,7 +57,7 @@ export async function storeBatch(
   }
   await work.most
   for (let place = 0; place < records.length; place++) responses[place] ??= errorRecord(stragglerError, place)
-  return { answer: encodeBatch(responses).bytes, settled: work.all }
+  return { body: encodeBatch(responses).bytes, settled: work.all }
 }
 
 /** Applies what node:http and the route of a PUT check, and throws the same errors. */

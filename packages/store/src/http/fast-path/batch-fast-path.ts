@@ -40,7 +40,7 @@ export interface BatchFastPathContext {
   readonly access: RequestAccess
   readonly response: FastPathResponse
   /** Called after the response to a request. Then the connection may send another one. */
-  readonly onAnswered: (connection: FastPathConnection) => void
+  readonly onResponded: (connection: FastPathConnection) => void
 }
 
 /** A body that is still being received. */
@@ -57,7 +57,7 @@ interface Arriving {
 }
 
 interface BatchResponse {
-  readonly parts: readonly Buffer[]
+  readonly chunks: readonly Buffer[]
   readonly sizeBytes: number
   /** Called when the body is no longer buffered: the kernel has it, or the client is gone. */
   readonly onTaken?: () => void
@@ -183,17 +183,17 @@ export class BatchFastPath {
   }
 
   async #respond(connection: FastPathConnection, arriving: Arriving): Promise<void> {
-    const { response, log, onAnswered } = this.#context
+    const { response, log, onResponded } = this.#context
     const { target, release, buffer } = arriving
     const done = () => {
       release()
       this.#buffers.giveBack(buffer)
     }
     try {
-      const { parts, sizeBytes, onTaken } = await this.#work(arriving, done)
+      const { chunks, sizeBytes, onTaken } = await this.#work(arriving, done)
       this.#send(connection, arriving, {
         status: 200,
-        parts: [response.batchHead(sizeBytes), ...parts],
+        chunks: [response.batchHead(sizeBytes), ...chunks],
         onTaken,
       })
     } catch (error) {
@@ -201,28 +201,28 @@ export class BatchFastPath {
       const errorResponse = errorResponseOf(error as Error)
       const { status } = errorResponse
       if (status >= 500) log.error({ err: error, method: 'POST', target }, 'request failed')
-      this.#send(connection, arriving, { status, parts: [response.refused(errorResponse)] })
+      this.#send(connection, arriving, { status, chunks: [response.refused(errorResponse)] })
     }
-    onAnswered(connection)
+    onResponded(connection)
   }
 
   /** Calls `done` when the body is not needed any more. If it rejects, the caller does. */
   async #work({ target, permit, buffer, sizeBytes }: Arriving, done: () => void): Promise<BatchResponse> {
     const records = recordsIn(buffer.subarray(0, sizeBytes), permit)
     if (target === batchTarget) {
-      const { answer, settled } = await storeBatch(this.#context, records, permit.checksum !== undefined)
+      const { body, settled } = await storeBatch(this.#context, records, permit.checksum !== undefined)
       void settled.then(done)
-      return { parts: [answer], sizeBytes: answer.length }
+      return { chunks: [body], sizeBytes: body.length }
     }
     this.#context.access.requireReader()
     if (target === batchHeadTarget) {
-      const answer = await headBatch(this.#context, records)
+      const body = await headBatch(this.#context, records)
       done()
-      return { parts: [answer], sizeBytes: answer.length }
+      return { chunks: [body], sizeBytes: body.length }
     }
-    const { release: onTaken, ...answer } = await readBatch(this.#context, records, this.#buffers)
+    const { release: onTaken, ...body } = await readBatch(this.#context, records, this.#buffers)
     done()
-    return { ...answer, onTaken }
+    return { ...body, onTaken }
   }
 
   #send(
@@ -230,9 +230,9 @@ export class BatchFastPath {
     { target, isLast }: Arriving,
     {
       status,
-      parts,
+      chunks,
       onTaken,
-    }: { status: number; parts: readonly Buffer[]; onTaken?: (() => void) | undefined },
+    }: { status: number; chunks: readonly Buffer[]; onTaken?: (() => void) | undefined },
   ): void {
     const { limits, metrics, logRequest } = this.#context
     const { socket } = connection
@@ -243,13 +243,13 @@ export class BatchFastPath {
     connection.requests++
     connection.sinceMs = Date.now()
     socket.cork()
-    for (const [at, chunk] of parts.entries())
-      socket.write(chunk, at === parts.length - 1 ? onTaken : undefined)
+    for (const [at, chunk] of chunks.entries())
+      socket.write(chunk, at === chunks.length - 1 ? onTaken : undefined)
     socket.uncork()
     // As for other responses: a slow client may go on as long as it reads at all.
     if (socket.writableLength > 0) socket.setTimeout(limits.stalledMs)
     if (isLast) socket.destroySoon()
-    metrics.answers.add('POST', status)
+    metrics.responses.add('POST', status)
     logRequest?.({ method: 'POST', target, status, lane: 'fast' }, 'request')
   }
 

@@ -22,7 +22,7 @@ export interface FastPathReadsContext extends DownloadContext {
   /** Reads no more from the connection until finish(). */
   readonly begin: (connection: FastPathConnection) => void
   /** Gives an `unanswered` request to node:http. */
-  readonly finish: (connection: FastPathConnection, unanswered: Buffer | undefined) => void
+  readonly finish: (connection: FastPathConnection, unserved: Buffer | undefined) => void
 }
 
 interface HotOrder {
@@ -40,9 +40,9 @@ export class FastPathReads {
   }
 
   /** Handles the GET or HEAD that was parsed last. `bytes` is valid only during this call. */
-  answer(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): void {
+  serve(connection: FastPathConnection, bytes: Buffer, request: StoreRequest): void {
     if (request.method === 'GET' && this.#respondHot(connection, bytes, request)) return
-    void this.answerCold(connection, Buffer.from(bytes), request)
+    void this.serveCold(connection, Buffer.from(bytes), request)
   }
 
   /** Returns false if the blob is not recent, or if too many responses wait for their clients. */
@@ -99,7 +99,7 @@ export class FastPathReads {
   }
 
   /** Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http responds. */
-  async answerCold(connection: FastPathConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
+  async serveCold(connection: FastPathConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
     const { store, reader, send, begin, finish } = this.#context
     const startedAtMs = performance.now()
     const { method, name, nameStart, nameEnd } = parsed

@@ -130,16 +130,16 @@ export class FastPathResponse {
     return template
   }
 
-  #makeTemplate(type: string, details = ''): Template {
+  #makeTemplate(type: string, metadata = ''): Template {
     const contentType = type === '' ? defaultContentType : type
     const policy = documentPolicyFor(contentType)
-    const [, own] = /^cache-control: (.*)\r$/m.exec(details) ?? []
+    const [, own] = /^cache-control: (.*)\r$/m.exec(metadata) ?? []
     // Caches prefer a max-age to the blob's own Expires.
-    const usual = /^expires: /m.test(details) ? '' : `\r\nCache-Control: ${photoCacheControl}`
+    const usual = /^expires: /m.test(metadata) ? '' : `\r\nCache-Control: ${photoCacheControl}`
     const text =
       `HTTP/1.1 200 OK\r\nContent-Type: ${contentType}\r\nAccept-Ranges: bytes\r\nX-Content-Type-Options: nosniff` +
       (own === undefined ? usual : `\r\n${ownCacheControlHeader}: ${own}`) +
-      (details === '' ? '' : `\r\n${details}${metadataHeader}: ${checksumOf(details)}`) +
+      (metadata === '' ? '' : `\r\n${metadata}${metadataHeader}: ${checksumOf(metadata)}`) +
       (policy === undefined ? '' : `\r\n${documentPolicyHeader}: ${policy}`) +
       `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\nETag: "${etagHolder}"` +
       `\r\nDate: ${dateHolder}\r\nLast-Modified: ${dateHolder}\r\nContent-Length: `
@@ -154,8 +154,8 @@ export class FastPathResponse {
   }
 }
 
-function checksumOf(details: string): string {
-  return formatChecksum(detailsChecksum(Buffer.from(details, 'latin1'), 0))
+function checksumOf(metadata: string): string {
+  return formatChecksum(detailsChecksum(Buffer.from(metadata, 'latin1'), 0))
 }
 
 function startsWith(bytes: Buffer, start: number, text: Buffer): boolean {

@@ -27,7 +27,7 @@ export type UploadPermit = Pick<Permit, 'checksum' | 'seal'>
 
 interface UploadResponse {
   readonly status: number
-  readonly answer: Buffer
+  readonly bytes: Buffer
 }
 
 export interface FastPathUploadsContext {
@@ -38,7 +38,7 @@ export interface FastPathUploadsContext {
   /** Reads no more from the connection. */
   begin(connection: FastPathConnection): void
   /** Resumes after a response. An `unanswered` request goes to node:http. */
-  finish(connection: FastPathConnection, unanswered: Buffer | undefined): void
+  finish(connection: FastPathConnection, unserved: Buffer | undefined): void
   write(connection: FastPathConnection, response: UploadResponse, request: Buffer): void
 }
 
@@ -150,7 +150,7 @@ export class FastPathUploads {
     try {
       const { version, checksum, created } = await stored
       // If exactly this needle was already stored, node:http responds. It finds the needle there again.
-      if (created) result = { status: 201, answer: response.created(formatEtag(version, checksum)) }
+      if (created) result = { status: 201, bytes: response.created(formatEtag(version, checksum)) }
     } catch (error) {
       // The connection may have gone to node:http, or closed.
       if (connection.body !== body || socket.destroyed) return
@@ -178,7 +178,7 @@ export class FastPathUploads {
     const errorResponse = errorResponseOf(error)
     write(
       connection,
-      { status: errorResponse.status, answer: response.refused(errorResponse, true) },
+      { status: errorResponse.status, bytes: response.refused(errorResponse, true) },
       body.received,
     )
     endAndLinger(connection.socket)
@@ -189,6 +189,6 @@ export class FastPathUploads {
     const errorResponse = errorResponseOf(error)
     if (errorResponse.status < 500) return undefined
     this.#context.log.error({ err: error, method: 'PUT', name }, 'request failed')
-    return { status: errorResponse.status, answer: this.#context.response.refused(errorResponse) }
+    return { status: errorResponse.status, bytes: this.#context.response.refused(errorResponse) }
   }
 }

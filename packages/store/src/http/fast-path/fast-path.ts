@@ -57,12 +57,12 @@ export class FastPath {
       errorOf: () => new StoreError('ABORTED', 'The client has gone'),
     })
     this.#connections = connections
-    const onAnswered = (connection: FastPathConnection) => connections.finish(connection, undefined)
-    this.#batches = new BatchFastPath({ ...context, response, onAnswered })
+    const onResponded = (connection: FastPathConnection) => connections.finish(connection, undefined)
+    this.#batches = new BatchFastPath({ ...context, response, onResponded })
     const flowControl = {
       begin: (connection: FastPathConnection) => connections.begin(connection),
-      finish: (connection: FastPathConnection, unanswered: Buffer | undefined) =>
-        connections.finish(connection, unanswered),
+      finish: (connection: FastPathConnection, unserved: Buffer | undefined) =>
+        connections.finish(connection, unserved),
     }
     this.#reads = new FastPathReads({
       ...context,
@@ -73,7 +73,7 @@ export class FastPath {
       ...context,
       ...flowControl,
       response,
-      write: (connection, { answer: response, status }, request) =>
+      write: (connection, { bytes: response, status }, request) =>
         this.#write(connection, response, status, { method: 'PUT', request }),
     })
     this.#access = context.access.isOpen ? undefined : context.access
@@ -120,7 +120,7 @@ export class FastPath {
       return
     }
     if (store.lineage.verdictAwaited !== undefined) {
-      void this.#reads.answerCold(connection, Buffer.from(bytes), request)
+      void this.#reads.serveCold(connection, Buffer.from(bytes), request)
       return
     }
     const { method } = request
@@ -129,7 +129,7 @@ export class FastPath {
     const place = { start: request.nameStart, end: request.nameEnd }
     const header = reader.read(request.name, place, scratch, headRoomBytes)
     if (header === undefined) {
-      this.#reads.answer(connection, bytes, request)
+      this.#reads.serve(connection, bytes, request)
       return
     }
     this.#send(connection, { bytes: scratch, header }, { method, request: bytes })
@@ -169,7 +169,7 @@ export class FastPath {
     { method, request, onTaken }: Answering,
   ): void {
     this.#connections.write(connection, response, onTaken)
-    this.#context.metrics.answers.add(method, status)
+    this.#context.metrics.responses.add(method, status)
     const { logRequest } = this.#context
     if (logRequest !== undefined) {
       const [, target] = request.toString('latin1', 0, headBytesMax).split(' ', 2)

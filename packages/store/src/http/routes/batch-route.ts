@@ -33,7 +33,7 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
       const stored = await storeBatch({ store, log }, records, isSigned)
       settled = stored.settled
       reply.header('Content-Type', 'application/octet-stream')
-      return await reply.send(stored.answer)
+      return await reply.send(stored.body)
     } finally {
       if (settled === undefined) release()
       else void settled.then(release)
@@ -64,12 +64,12 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
     )
     try {
       const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
-      const { parts, release } = await readBatch({ store, log }, names, buffers)
+      const { chunks, release } = await readBatch({ store, log }, names, buffers)
       // The client may have gone meanwhile.
       if (reply.raw.closed) release()
       else reply.raw.once('close', release)
       reply.header('Content-Type', 'application/octet-stream')
-      return await reply.send(parts.length === 1 ? parts[0] : Buffer.concat(parts))
+      return await reply.send(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks))
     } finally {
       releaseNames()
     }

@@ -19,7 +19,7 @@ import type { Shard } from '@backpack/cluster-model'
 import { expectsContinue } from '@backpack/http-server'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { firstOf } from '../../auth/read-credentials.js'
-import { refuse } from '../gateway-responses.js'
+import { sendError } from '../gateway-responses.js'
 import { lookupResultOf } from './lookup.js'
 import type { PutReceipt } from '../../../core/index.js'
 
@@ -102,7 +102,7 @@ async function storeUpload(
     const explained = choice.fields()
     if (explained.explain === undefined) throw error
     // The client asked for an explanation, which a line of text cannot contain.
-    return refuse(context, { request, reply }, error, { ...reasonFields(error), ...explained })
+    return sendError(context, { request, reply }, error, { ...reasonFields(error), ...explained })
   }
   const { version, etag, nodes } = stored
   reply.headers({

@@ -52,7 +52,8 @@ export function shapeFor(read: BlobRead, place: NodePlace, slice: RequestedSlice
     if (status !== 200 && status !== 206) return { outcome: 'refused', status, headers }
     if (slice !== undefined) {
       const sizeBytes = parseContentRange(headers['content-range'])?.sizeBytes
-      if (sizeBytes !== undefined && placeSlice(slice, sizeBytes) === undefined) return outOfRange(sizeBytes)
+      if (sizeBytes !== undefined && resolveSlice(slice, sizeBytes) === undefined)
+        return outOfRange(sizeBytes)
     }
     const type = knownType(read, headers)
     if (type === undefined) return { headers, undecided: byFirstBytes(read, place, headers) }
@@ -161,7 +162,7 @@ function numberOf(
 }
 
 /** Undefined if a part of the slice lies outside of the blob. */
-export function placeSlice({ offset, size }: RequestedSlice, sizeBytes: number): ByteRange | undefined {
+export function resolveSlice({ offset, size }: RequestedSlice, sizeBytes: number): ByteRange | undefined {
   const end = size === undefined ? sizeBytes : offset + size
   return offset < sizeBytes && end <= sizeBytes ? { start: offset, end: end - 1 } : undefined
 }

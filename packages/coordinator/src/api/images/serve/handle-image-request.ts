@@ -13,9 +13,9 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { accepts, type Size, parseVariant } from '../variant.js'
+import { accepts, type Variant, parseVariant } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
-import { type Answering, originalResponse, variantResponse } from './image-responses.js'
+import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { ImageConfig } from '../config.js'
@@ -45,7 +45,7 @@ export async function handleImageRequest(
     else if (method === 'GET' || method === 'HEAD') response = await read(core, images, { request, target })
     else throw new ApiError('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
   } catch (error) {
-    response = refusal(error, request)
+    response = imageErrorResponse(error, request)
     // The query is left out: it may have a signature.
     if (response.status >= 500)
       logFailure(core.log, error, { method, target: target?.rawPath }, 'request failed')
@@ -86,8 +86,8 @@ async function read(
 /** Undefined if the original was replaced meanwhile. */
 async function serveVariant(
   { config, maker }: ImageContext,
-  responseContext: Answering,
-  { size: variant, isStillThere }: { size: Size; isStillThere: () => Promise<boolean> },
+  responseContext: ResponseContext,
+  { size: variant, isStillThere }: { size: Variant; isStillThere: () => Promise<boolean> },
 ): Promise<ApiResponse | undefined> {
   const { original, request } = responseContext
   const { negotiates } = variant
@@ -110,7 +110,7 @@ async function serveVariant(
   }
 }
 
-export function refusal(thrown: unknown, request: ApiRequest): ApiResponse {
+export function imageErrorResponse(thrown: unknown, request: ApiRequest): ApiResponse {
   const described = errorResponseOf(thrown)
   let { status, code, error } = described
   if (thrown instanceof ApiError) {
@@ -139,7 +139,7 @@ function requestedVariant(
   config: ImageConfig,
   target: string,
   query: ReadonlyMap<string, string>,
-): Size | undefined {
+): Variant | undefined {
   const { sizes, widths } = config
   const name = query.get('size')
   const variant = parseVariant(query)

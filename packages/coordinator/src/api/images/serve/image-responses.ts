@@ -18,13 +18,13 @@ import {
 } from '@backpack/protocol'
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
-import { type SizedPicture, mayHaveExif } from '../variant-maker.js'
+import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
 import type { Photo, Original } from '../../../core/index.js'
 
 /** How long an image may be cached while its AVIF variant is being generated. */
 const interimSeconds = 60
 
-export interface Answering {
+export interface ResponseContext {
   readonly request: ApiRequest
   readonly original: Original
   readonly isPersonal: boolean
@@ -33,8 +33,8 @@ export interface Answering {
 }
 
 export function variantResponse(
-  responseContext: Answering,
-  picture: SizedPicture,
+  responseContext: ResponseContext,
+  picture: VariantPicture,
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
 ): ApiResponse {
   const { contentType, data, isNew } = picture
@@ -61,7 +61,7 @@ export function variantResponse(
 }
 
 /** Undefined if it was replaced or deleted meanwhile. */
-export async function originalResponse(responseContext: Answering): Promise<ApiResponse | undefined> {
+export async function originalResponse(responseContext: ResponseContext): Promise<ApiResponse | undefined> {
   const { request, original } = responseContext
   const { photo } = original
   const common = commonHeaders(responseContext, photo.etag)
@@ -98,7 +98,7 @@ function isUnchanged(conditions: ReadConditions, validators: Validators): boolea
 
 /** A variant may be cached as long as its original. */
 function commonHeaders(
-  { original: { photo, shard }, isPersonal, version }: Answering,
+  { original: { photo, shard }, isPersonal, version }: ResponseContext,
   etag: Photo['etag'],
 ): ResponseHeaders {
   const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo

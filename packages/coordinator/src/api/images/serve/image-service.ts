@@ -6,7 +6,7 @@ import { serveHttp } from '../../common/serve-http.js'
 import type { ApiResponse } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { handleImageRequest, refusal } from './handle-image-request.js'
+import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 import type { ImageMetrics } from './image-metrics.js'
 import type { Core } from '../../../core/index.js'
@@ -46,7 +46,7 @@ export class ImageService {
     const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0
     if (bytes <= this.#core.limits.answerBufferBytesMax || response.destroyed) return result
     if (!this.#memory.take(client, bytes))
-      return refusal(
+      return imageErrorResponse(
         new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait for their clients: try again'),
         request,
       )

@@ -1,10 +1,10 @@
 // A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
 import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
-import type { Job, JobEnd } from './worker.js'
+import type { Job, JobResult } from './worker.js'
 
 const checkEveryMs = 10
 
-const send = (outcome: JobEnd) => process.send?.(outcome)
+const send = (outcome: JobResult) => process.send?.(outcome)
 
 process.on('message', (job: Job) => void work(job).then(send))
 // exit() would wait for the decoder.
@@ -12,7 +12,7 @@ process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 // Ctrl-C and systemd signal all processes, but the daemon still serves its requests.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
 
-async function work(job: Job): Promise<JobEnd> {
+async function work(job: Job): Promise<JobResult> {
   const { memoryBytesMax } = job.limits
   // sharp works in other threads, so this one is free to monitor memory.
   const watch = setInterval(() => {

@@ -1,6 +1,6 @@
 // Plans the output from the header of an original, before anything is decoded. Pure.
 import { ClusterError } from '@backpack/protocol'
-import { enlarges, type Format, type Size } from '../variant.js'
+import { enlarges, type Format, type Variant } from '../variant.js'
 import type { ImageLimits } from '../../../core/index.js'
 
 export interface Header {
@@ -27,7 +27,7 @@ const modernSideMax = 16_383
 const sideMax = 65_500
 
 /** Throws IMAGE_TOO_LARGE. */
-export function planPicture(header: Header, variant: Size, limits: ImageLimits): PicturePlan {
+export function planPicture(header: Header, variant: Variant, limits: ImageLimits): PicturePlan {
   const { frames } = header
   const { width, height, fit } = boxOf(header, variant)
   const [pixels, outputPixels] = [header.width * header.height, width * height]
@@ -53,7 +53,10 @@ export function planPicture(header: Header, variant: Size, limits: ImageLimits):
   return { width, height, fit, format, animated: mayAnimate && (format === 'gif' || format === 'webp') }
 }
 
-function boxOf(header: Header, { width, height, fit }: Size): Pick<PicturePlan, 'width' | 'height' | 'fit'> {
+function boxOf(
+  header: Header,
+  { width, height, fit }: Variant,
+): Pick<PicturePlan, 'width' | 'height' | 'fit'> {
   // A vector image is sharp at any size.
   const scaleMax = enlarges(fit) || header.format === 'svg' ? Number.POSITIVE_INFINITY : 1
   if (width === undefined && height === undefined) return { ...scaled(header, 1), fit: 'fill' }

@@ -3,7 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import { Worker } from './worker.js'
 import type { ImageLimits } from '../../../core/index.js'
 
-export interface Turn {
+export interface Priority {
   /** Whether a client waits for the result. After a change, call hurry(). */
   isUrgent: boolean
   /**
@@ -14,7 +14,7 @@ export interface Turn {
 }
 
 interface Waiting {
-  readonly turn: Turn
+  readonly priority: Priority
   readonly begin: (worker: Worker) => void
   readonly refuse: () => void
   timer?: NodeJS.Timeout
@@ -27,7 +27,7 @@ export class WorkerPool {
   readonly #all: readonly Worker[]
   readonly #free: Worker[]
   #waiting: Waiting[] = []
-  readonly #working = new Set<Turn>()
+  readonly #working = new Set<Priority>()
   #inBackground = 0
   #closed = false
 
@@ -42,16 +42,17 @@ export class WorkerPool {
   }
 
   /** Throws COORDINATOR_BUSY, and what `work` throws. */
-  run<Result>(turn: Turn, work: (worker: Worker) => Promise<Result>): Promise<Result> {
+  run<Result>(priority: Priority, work: (worker: Worker) => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const refuse = () =>
         reject(new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait to be made: try again'))
       const alike = this.#waiting
-        .map((other) => other.turn)
-        .filter((other) => other.isUrgent === turn.isUrgent)
-      const places = turn.isUrgent ? this.#limits.waitingMax : backgroundWaitingMax
-      if (this.#closed || alike.length >= places || countOfPhoto(turn, alike) >= places / 2) return refuse()
-      this.#waiting.push({ turn, refuse, begin: (worker) => resolve(this.#lend(worker, turn, work)) })
+        .map((other) => other.priority)
+        .filter((other) => other.isUrgent === priority.isUrgent)
+      const places = priority.isUrgent ? this.#limits.waitingMax : backgroundWaitingMax
+      if (this.#closed || alike.length >= places || countOfPhoto(priority, alike) >= places / 2)
+        return refuse()
+      this.#waiting.push({ priority, refuse, begin: (worker) => resolve(this.#lend(worker, priority, work)) })
       this.hurry()
     })
   }
@@ -60,15 +61,15 @@ export class WorkerPool {
   hurry(): void {
     while (this.#free.length > 0) {
       const mayIdle = this.#inBackground < Math.max(1, Math.floor(this.#all.length / 2))
-      const urgent = this.#waiting.filter(({ turn }) => turn.isUrgent)
-      const next = (urgent.length === 0 && mayIdle ? this.#waiting : urgent).find(({ turn }) =>
-        this.#mayBegin(turn),
+      const urgent = this.#waiting.filter(({ priority }) => priority.isUrgent)
+      const next = (urgent.length === 0 && mayIdle ? this.#waiting : urgent).find(({ priority }) =>
+        this.#mayBegin(priority),
       )
       if (next === undefined) break
       this.#take(next).begin(this.#free.pop() as Worker)
     }
     for (const waiting of this.#waiting)
-      if (waiting.turn.isUrgent)
+      if (waiting.priority.isUrgent)
         waiting.timer ??= setTimeout(() => this.#take(waiting).refuse(), this.#limits.waitMs)
   }
 
@@ -80,9 +81,9 @@ export class WorkerPool {
   }
 
   /** Background jobs for a photo do not delay a variant that a client is waiting for. */
-  #mayBegin(turn: Turn): boolean {
-    const others = [...this.#working].filter((other) => other.isUrgent || !turn.isUrgent)
-    return countOfPhoto(turn, others) < Math.max(1, this.#all.length - 1)
+  #mayBegin(priority: Priority): boolean {
+    const others = [...this.#working].filter((other) => other.isUrgent || !priority.isUrgent)
+    return countOfPhoto(priority, others) < Math.max(1, this.#all.length - 1)
   }
 
   #take(waiting: Waiting): Waiting {
@@ -93,17 +94,17 @@ export class WorkerPool {
 
   async #lend<Result>(
     worker: Worker,
-    turn: Turn,
+    priority: Priority,
     work: (worker: Worker) => Promise<Result>,
   ): Promise<Result> {
-    const { isUrgent } = turn
+    const { isUrgent } = priority
     if (!isUrgent) this.#inBackground++
-    this.#working.add(turn)
+    this.#working.add(priority)
     try {
       return await work(worker)
     } finally {
       if (!isUrgent) this.#inBackground--
-      this.#working.delete(turn)
+      this.#working.delete(priority)
       if (this.#closed) worker.stop()
       this.#free.push(worker)
       this.hurry()
@@ -111,6 +112,6 @@ export class WorkerPool {
   }
 }
 
-function countOfPhoto({ photoId }: Turn, others: readonly Turn[]): number {
+function countOfPhoto({ photoId }: Priority, others: readonly Priority[]): number {
   return photoId === undefined ? 0 : others.filter((other) => other.photoId === photoId).length
 }

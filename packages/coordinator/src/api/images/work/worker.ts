@@ -3,7 +3,7 @@ import { ClusterError, type ClusterErrorCode } from '@backpack/protocol'
 import { findBuiltFile, forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import type { ImageFacts, ImageLimits } from '../../../core/index.js'
-import type { Size } from '../variant.js'
+import type { Variant } from '../variant.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
@@ -17,11 +17,11 @@ export interface Picture {
 export interface Job {
   readonly original: Buffer
   /** Undefined requests the ImageFacts instead of a variant. */
-  readonly size: Size | undefined
+  readonly size: Variant | undefined
   readonly limits: ImageLimits
 }
 
-export type JobEnd =
+export type JobResult =
   | { readonly result: Picture | ImageFacts }
   | { readonly code: ClusterErrorCode; readonly message: string; readonly isSpent?: true }
 
@@ -29,7 +29,7 @@ export class Worker {
   #child: ChildProcess | undefined
   #jobs = 0
   #timer: NodeJS.Timeout | undefined
-  #onEnd: ((outcome: JobEnd) => void) | undefined
+  #onEnd: ((outcome: JobResult) => void) | undefined
 
   /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED. */
   async run(job: Job): Promise<Picture | ImageFacts> {
@@ -37,7 +37,7 @@ export class Worker {
     const child = (this.#child ??= this.#start())
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.stop(`it took longer than ${workMs} ms`), workMs)
-    const outcome = await new Promise<JobEnd>((resolve) => {
+    const outcome = await new Promise<JobResult>((resolve) => {
       this.#onEnd = resolve
       if (child.connected) child.send(job)
     })
@@ -70,7 +70,7 @@ export class Worker {
       )
     const child = forkWorker(file)
     const isCurrent = () => this.#child === child
-    child.on('message', (outcome: JobEnd) => isCurrent() && this.#onEnd?.(outcome))
+    child.on('message', (outcome: JobResult) => isCurrent() && this.#onEnd?.(outcome))
     child.on('error', ({ message }) => isCurrent() && this.stop(message))
     child.on('exit', (code, signal) => isCurrent() && this.stop(`its process ended with ${signal ?? code}`))
     this.#jobs = 0
