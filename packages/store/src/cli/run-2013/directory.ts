@@ -16,7 +16,7 @@ import { openWritable, openReadOnly, refuseDirectoryOf2013 } from '../open-store
 import { describeBlob } from '../describe-blob.js'
 import { readIndex, recordLine } from '../read-index.js'
 import type { StoreOptions } from '../../engine/options.js'
-import { restoreKeys } from '../restore-keys.js'
+import { restoreKeys } from './restore-keys.js'
 import { keyMapOf } from '../key-map-arguments.js'
 
 const volumeIdArgument = wholeNumberArgument({ min: 1, max: 2 ** 20 - 1 })
