@@ -1,4 +1,4 @@
-// Says what to do when a command cannot use the store at a URL, or needs the URL of a running store.
+// Says what to do when a command cannot use the store at a URL.
 import { CliError } from '@backpack/command-line'
 import { StoreError } from '../errors.js'
 import { connectionErrors, errorResponseCode, errorResponseText } from '@backpack/transfer'
@@ -31,12 +31,4 @@ export function errorResponseOf(status: number, text: string, ifUnknown: string)
   const message = errorResponseText(status, text)
   if (code === 'SIGNATURE_REQUIRED' || code === 'SIGNATURE_INVALID') return new StoreError(code, message)
   return new CliError(message, { advice: unknownCodes.has(code) ? ifUnknown : undefined })
-}
-
-/** For a DIRECTORY_LOCKED. `verb` is what the user wanted to do. */
-export function lockedBy(error: StoreError, verb: string): CliError {
-  return new CliError(error.message, {
-    advice: `To ${verb} through the daemon, give its address instead of the directory: --url http://host:port/`,
-    cause: error,
-  })
 }

@@ -4,6 +4,9 @@ import { printNote, Progress, CliError } from '@backpack/command-line'
 import type { StoreOptions } from '../engine/options.js'
 import { Store } from '../store.js'
 import type { DaemonLog } from '@backpack/system'
+import { nodeDiskFiles } from '../engine/disk/disk-files.js'
+import { StoreError } from '../errors.js'
+import { readIdentity } from '../engine/recovery/open-directory.js'
 
 /** Prints the warnings and errors of the store for the user. */
 export const noteLog: DaemonLog = {
@@ -55,4 +58,30 @@ export function refuseDirectoryOf2013(directory: string): void {
       advice: `backpack import <new directory> --from-2013 ${directory} --redis host:port`,
     },
   )
+}
+
+/**
+ * Opens a store for a command that changes it and also works through a daemon. `verb` is what the user wants to do. If the store
+ * runs, the error says how to do it through the daemon.
+ */
+export async function openStopped(
+  directory: string,
+  { verb, ...options }: { verb: string; quiet: boolean; keyMap: StoreOptions['keyMap'] },
+): Promise<Store> {
+  // Opening a directory for writing would make a store there.
+  await readIdentity(directory, { files: nodeDiskFiles, writable: false, log: noteLog })
+  try {
+    return await openWritable(directory, options)
+  } catch (error) {
+    const isLocked = error instanceof StoreError && error.code === 'DIRECTORY_LOCKED'
+    throw isLocked ? lockedBy(error, verb) : error
+  }
+}
+
+/** For a DIRECTORY_LOCKED. `verb` is what the user wanted to do. */
+export function lockedBy(error: StoreError, verb: string): CliError {
+  return new CliError(error.message, {
+    advice: `To ${verb} through the daemon, give its address instead of the directory: --url http://host:port/`,
+    cause: error,
+  })
 }

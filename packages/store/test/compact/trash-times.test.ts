@@ -14,7 +14,7 @@ const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
 const longAgo = () => ({ version: versionOfTime(Date.now() - 240 * hourMs) })
 
 /** The trash volumes. */
-function binOf(path: string): Buffer[] {
+function trashOf(path: string): Buffer[] {
   const folder = join(path, 'volumes')
   const volumes = readdirSync(folder).filter((name) => name.endsWith('.volume'))
   return volumes
@@ -44,8 +44,8 @@ test('a photo that was only moved is not in the trash', async () => {
   await store.put('c', bodyOf('newer'))
   await putEnded(store, 'ended')
   await store.compact({ garbageRatioMin: 0.01 })
-  const bin = Buffer.concat(binOf(path))
-  expect(['a a', 'b b', 'newer', 'c c'].filter((text) => bin.includes(text))).toEqual(['c c'])
+  const trash = Buffer.concat(trashOf(path))
+  expect(['a a', 'b b', 'newer', 'c c'].filter((text) => trash.includes(text))).toEqual(['c c'])
 })
 
 test('a photo stays for its retention time when its tombstone is moved first', async () => {
@@ -70,5 +70,5 @@ test('a long compaction starts new trash volumes, so that each photo gets its fu
   await putEnded(store, 'ended')
   // A volume accepts photos for an eighth of their time in the trash.
   await store.compact({ garbageRatioMin: 0.001, onProgress: () => advance(hourMs / 6) })
-  expect(binOf(path).length).toBeGreaterThan(1)
+  expect(trashOf(path).length).toBeGreaterThan(1)
 })

@@ -1,7 +1,7 @@
 // The commands that read a store and change nothing.
 import { clusterSecretOption, type Command, quietOption, jsonOption } from '@backpack/command-line'
 import { defaultUrl } from '@backpack/transfer'
-import { keyMapOptions } from './key-map-options.js'
+import { keyMapOptions } from './serve.js'
 
 export const getCommand: Command = {
   usage: 'get <name>',

@@ -1,6 +1,6 @@
 // The commands that repair a store, reclaim its space or restore its blobs.
 import { clusterSecretOption, type Command, jsonOption, quietOption } from '@backpack/command-line'
-import { keyMapOptions } from './key-map-options.js'
+import { keyMapOptions } from './serve.js'
 import { defaultUrl } from '@backpack/transfer'
 
 export const compactCommand: Command = {

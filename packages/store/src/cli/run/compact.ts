@@ -16,7 +16,7 @@ import {
 import type { CompactedVolume, CompactOptions, CompactResult } from '../../maintenance/compact/compactor.js'
 import { compactThrough } from '../remote-store.js'
 import { keyMapArguments, keyMapOf, storeUrlArgument } from '../key-map-arguments.js'
-import { openStopped } from '../open-stopped.js'
+import { openStopped } from '../open-store.js'
 import { garbageOf } from '../../maintenance/compact/plan-compaction.js'
 import * as z from 'zod'
 

@@ -34,9 +34,9 @@ import {
 import { DataFiles2013 } from '../../transfer/from-2013/data-files.js'
 import { LogSource2013 } from '../../transfer/from-2013/log-source.js'
 import { StoreTarget } from '../../transfer/store-target.js'
-import { explainUrl, lockedBy } from '../explain-url.js'
+import { explainUrl } from '../explain-url.js'
 import { redisAddressArgument, refuseAccessAlone } from '../key-map-arguments.js'
-import { openWritable } from '../open-store.js'
+import { lockedBy, openWritable } from '../open-store.js'
 
 const schema = z.object({
   source: pathArgument.optional(),

@@ -15,7 +15,7 @@ import type { ListEntry } from '../../names/list-options.js'
 import type { ScanEntry } from '../../engine/scan.js'
 import type { Store } from '../../store.js'
 import { describeBlob } from '../describe-blob.js'
-import { openReadOnly } from '../open-store.js'
+import { openReadOnly, openStopped } from '../open-store.js'
 import { storeUrlArgument } from '../key-map-arguments.js'
 
 const sizeWidth = 9
@@ -56,10 +56,7 @@ async function listByName(args: z.output<typeof schema>, signal: AbortSignal): P
   if (headers) throw usageError('headers: not with --prefix, --delimiter or --url')
   const show = json ? jsonEntry : long ? longLine : plainLine
   // Loaded only here, because the HTTP client takes a while to load.
-  const [{ openStopped }, { namesInStore, namesThrough }] = await Promise.all([
-    import('../open-stopped.js'),
-    import('../names-in-order.js'),
-  ])
+  const { namesInStore, namesThrough } = await import('../names-in-order.js')
   if (directory === undefined) {
     if (url === undefined) throw usageError('give a data directory, or --url for a store that runs')
     const secret = await readClusterSecret(clusterSecretFile)

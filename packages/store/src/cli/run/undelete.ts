@@ -17,8 +17,7 @@ import type { DeletedVersions } from '../../maintenance/undelete/deleted-version
 import { formatVersion } from '../../engine/volume/blob-version.js'
 import { describeBlob } from '../describe-blob.js'
 import { keyMapArguments, keyMapOf, storeUrlArgument } from '../key-map-arguments.js'
-import { openStopped } from '../open-stopped.js'
-import { openReadOnly } from '../open-store.js'
+import { openStopped, openReadOnly } from '../open-store.js'
 import { listThrough, undeleteThrough } from '../remote-store.js'
 import * as z from 'zod'
 
