@@ -1,24 +1,3 @@
-export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './addresses.js'
-export {
-  bucketNameRule,
-  bucketOfName,
-  bucketOfPath,
-  isBucketName,
-  namespaceOf,
-  storedNameBytesMax,
-} from './bucket-names.js'
-export { crc32 } from './crc32.js'
-export { combineChecksums } from './combine-checksums.js'
-export {
-  addressOfTarget,
-  type BlobAddress,
-  checkName,
-  checkNameInBucket,
-  storedNameOfTarget,
-  decodeTarget,
-  nameOfTarget,
-} from './blob-address.js'
-export { ReusedBuffers } from './reused-buffers.js'
 export {
   batchBlobBytesMax,
   batchBytesMax,
@@ -35,9 +14,9 @@ export {
   onlyNewStatus,
   readBatch,
   type ReceivedRecord,
-} from './blob-batch.js'
-export { type PassedOn, passOnBatch, statusesIn } from './pass-on-batch.js'
-export { nameOfPath, pathOfName } from './blob-path.js'
+} from './batch/blob-batch.js'
+export { type PassedOn, passOnBatch, statusesIn } from './batch/pass-on-batch.js'
+export { crc32, combineChecksums, checksumOfBytes, checksumOfFile, formatChecksum } from './checksums.js'
 export {
   ClusterError,
   clusterErrorCatalogue,
@@ -47,43 +26,22 @@ export {
   isClusterError,
   messageOf,
 } from './errors.js'
-export { blamesRequest, meaningOf, type ErrorResponse, errorResponseOf } from './error-codes.js'
-export { reasonFields, recordChoice } from './explain-response.js'
-export { type BlobTag, formatVersion, msOfVersion, parseEtag, versionBefore, versionPattern } from './etag.js'
 export {
-  lineageTarget,
-  lineageVerdicts,
-  type LineageReport,
-  type LineageVerdict,
-} from './lineage.js'
-export {
-  announcedBytes,
-  copiesHeader,
-  copiesWanted,
-  forwardedHeaders,
-  unverifiedHeader,
-  refuseConditions,
-  shardHeader,
-  versionHeader,
-} from './request-headers.js'
-export { checksumOfBytes, checksumOfFile } from './checksum-of.js'
-export { formatChecksum } from './format-checksum.js'
-export { guessContentType } from './guess-content-type.js'
-export { versionOfTime } from './version-of-time.js'
-export { BodyMac, type ExpectedMac, followsBody, macOfBody, MacCheck, macTagBytes } from './body-mac.js'
-export { derivedKey, type KeyPurpose } from './derived-key.js'
-export {
-  challengePattern,
-  identityTarget,
-  isProofOf,
-  proveIdentity,
-  storeUuidPattern,
-} from './store-identity.js'
-export { isSignatureOf, signText } from './hmac.js'
-export { parseHttpDate } from './http-date.js'
-export { documentPolicy, documentPolicyFor, documentPolicyHeader, safeTypes } from './document-policy.js'
-export { retryAfterMs } from './retry-after.js'
-export { Secret, secretMask } from './secret.js'
+  type BlobHeaders,
+  headerLines,
+  headersInLines,
+  headersToStore,
+  isStoredHeader,
+  type BlobMetadata,
+  metadataHeader,
+  metadataOfOptions,
+  metadataOfUpload,
+  metadataToSign,
+  endSecondsMax,
+  expireAfterHeader,
+  expiresAtHeader,
+  headersOfMetadata,
+} from './headers/blob-metadata.js'
 export {
   accelExpiresHeader,
   accelExpiresOf,
@@ -98,36 +56,89 @@ export {
   photoMaxAgeSeconds,
   type PhotoLifetime,
   uncached,
-} from './cache-control.js'
+} from './headers/cache-control.js'
 export {
-  type BlobHeaders,
-  headerLines,
-  headersInLines,
-  headersToStore,
-  isStoredHeader,
-} from './stored-headers.js'
-export { trimHeaderValue } from './trim-header-value.js'
+  documentPolicy,
+  documentPolicyFor,
+  documentPolicyHeader,
+  safeTypes,
+} from './headers/document-policy.js'
+export { blamesRequest, meaningOf, type ErrorResponse, errorResponseOf } from './headers/error-responses.js'
+export { guessContentType } from './headers/guess-content-type.js'
+export { parseHttpDate, retryAfterMs, trimHeaderValue } from './headers/header-values.js'
 export {
-  type BlobMetadata,
-  metadataHeader,
-  metadataOfOptions,
-  metadataOfUpload,
-  metadataToSign,
-  endSecondsMax,
-  expireAfterHeader,
-  expiresAtHeader,
-  headersOfMetadata,
-} from './blob-metadata.js'
-export { formEncode, signedText, type SignedParts } from './signed-text.js'
-export { storedVariantBytesMax, variantKeyPattern, variantsTarget } from './variant-target.js'
+  reasonFields,
+  recordChoice,
+  announcedBytes,
+  copiesHeader,
+  copiesWanted,
+  forwardedHeaders,
+  unverifiedHeader,
+  refuseConditions,
+  shardHeader,
+  versionHeader,
+} from './headers/request-headers.js'
 export {
+  bucketNameRule,
+  bucketOfName,
+  bucketOfPath,
+  isBucketName,
+  namespaceOf,
+  storedNameBytesMax,
+  addressOfTarget,
+  type BlobAddress,
+  checkName,
+  checkNameInBucket,
+  storedNameOfTarget,
+  decodeTarget,
+  nameOfTarget,
+  nameOfPath,
+  pathOfName,
+} from './names/blob-names.js'
+export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './names/hosts.js'
+export {
+  lineageTarget,
+  lineageVerdicts,
+  type LineageReport,
+  type LineageVerdict,
+  storedVariantBytesMax,
+  variantKeyPattern,
+  variantsTarget,
+} from './names/store-routes.js'
+export {
+  type BlobTag,
+  formatVersion,
+  msOfVersion,
+  parseEtag,
+  versionBefore,
+  versionPattern,
+  versionOfTime,
+} from './names/versions.js'
+export { ReusedBuffers } from './reused-buffers.js'
+export {
+  BodyMac,
+  type ExpectedMac,
+  followsBody,
+  macOfBody,
+  MacCheck,
+  macTagBytes,
+} from './signatures/body-mac.js'
+export {
+  challengePattern,
+  identityTarget,
+  isProofOf,
+  proveIdentity,
+  storeUuidPattern,
   checkDaemonSignature,
   type DaemonRequest,
   type SignatureCheck,
   signatureWindowMs,
   signDaemonRequest,
   daemonSignatureHeader,
-} from './daemon-signature.js'
+} from './signatures/daemon-signature.js'
+export { derivedKey, type KeyPurpose, isSignatureOf, signText } from './signatures/hmac.js'
+export { Secret, secretMask } from './signatures/secret.js'
+export { formEncode, signedText, type SignedParts } from './signatures/signed-text.js'
 export { childrenOf, childText, parseXmlDocument, type XmlElement } from './xml.js'
 export {
   allowsRange,

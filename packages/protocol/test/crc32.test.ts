@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { crc32 as ofNode } from 'node:zlib'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { expect, test } from 'vitest'
-import { crc32 } from '../src/crc32.js'
+import { crc32 } from '../src/checksums.js'
 
 const isLoaded = () =>
   Object.keys(createRequire(import.meta.url).cache).some((path) => /crc32.*\.node$/.test(path))

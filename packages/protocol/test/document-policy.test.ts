@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { documentPolicyFor } from '../src/document-policy.js'
+import { documentPolicyFor } from '../src/headers/document-policy.js'
 
 describe('a blob that is opened as a page', () => {
   test.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseHttpDate } from '../src/http-date.js'
+import { parseHttpDate } from '../src/headers/header-values.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
 const example = Date.UTC(1994, 10, 6, 8, 49, 37)

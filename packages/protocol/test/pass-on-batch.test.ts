@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
-import { ReusedBuffers, encodeBatch, isIntact, passOnBatch, readBatch, statusesIn } from '../src/index.js'
+import { encodeBatch, isIntact, passOnBatch, readBatch, statusesIn } from '../src/index.js'
+
+const buffers = { take: (bytes: number) => Buffer.alloc(bytes, 'old'), giveBack: () => undefined }
 
 const names = ['a', 'ü', 'c', 'd']
 const details = Buffer.from('cache-control: max-age=5\r\n')
@@ -12,7 +14,7 @@ test('the photos of a batch response become a request with their names', () => {
     refused,
     { ...photo, place: 1, data: Buffer.from('of ü, and longer than the reason') },
   ])
-  const passed = passOnBatch(answer.bytes, names, new ReusedBuffers())
+  const passed = passOnBatch(answer.bytes, names, buffers)
   if (typeof passed === 'string') throw new Error(passed)
   expect(passed).toMatchObject({ places: [2, 1], answered: [2, 0, 1] })
   const request = readBatch(Buffer.concat([passed.heads.bytes, passed.data]))
@@ -28,10 +30,10 @@ test('the photos of a batch response become a request with their names', () => {
 
 test('a response that does not match the request is rejected', () => {
   const passOn = (records: Parameters<typeof encodeBatch>[0]) =>
-    passOnBatch(encodeBatch(records).bytes, names, new ReusedBuffers())
+    passOnBatch(encodeBatch(records).bytes, names, buffers)
   expect(passOn([{ ...photo, place: 4 }])).toBe('record 0 is about nothing that was asked for')
   expect(passOn([photo, photo])).toBe('record 1 is about nothing that was asked for')
-  expect(passOnBatch(Buffer.alloc(0), names, new ReusedBuffers())).toBe('it does not begin as a batch does')
+  expect(passOnBatch(Buffer.alloc(0), names, buffers)).toBe('it does not begin as a batch does')
 })
 
 test('the status of each stored photo is found by its position', () => {

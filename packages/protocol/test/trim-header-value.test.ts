@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { trimHeaderValue } from '../src/trim-header-value.js'
+import { trimHeaderValue } from '../src/headers/header-values.js'
 
 test('trimHeaderValue removes outer spaces and tabs, and no other white space', () => {
   const value = fc.string({ unit: fc.constantFrom(' ', '\t', 'a', '\n', '\u00a0'), maxLength: 8 })

@@ -10,15 +10,10 @@ import {
 } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import type { Readable } from 'node:stream'
-import * as z from 'zod'
-import { batchedBytesMax, recordOf } from './batch-record.js'
-import { BatchSupport } from './batch-support.js'
-import { MetadataSupport, ofEarlierRelease } from './metadata-support.js'
-import { hasMetadata } from './metadata-of-response.js'
-import { BatchedRequests } from './batched-requests.js'
-import { identifyStore } from './identify-store.js'
-import { NameLookups } from './name-lookups.js'
+import { batchedBytesMax, recordOf, BatchedRequests } from './batches/batched-requests.js'
+import { BatchSupport, MetadataSupport, ofEarlierRelease } from './operations/store-features.js'
 import {
+  hasMetadata,
   blobOf,
   drain,
   notAStore,
@@ -29,6 +24,8 @@ import {
   errorResponseOf,
   versionOf,
 } from './node-responses.js'
+import { identifyStore } from './dispatch/store-identities.js'
+import { NameLookups } from './batches/name-lookups.js'
 import type {
   Absence,
   DeleteNodeResult,
@@ -43,12 +40,13 @@ import type {
   UndeleteNodeOptions,
   UndeleteNodeResult,
 } from './node-client.js'
-import type { NodeResponse } from './node-exchange.js'
-import { PhotoBatches } from './photo-batches.js'
-import { sendBatch } from './send-batch.js'
-import { SentBody } from './sent-body.js'
-import { type StoreRequest, StoreRequests } from './store-requests.js'
-import { undeletedIn, undeletePath, versionsIn } from './undelete-responses.js'
+import type { NodeResponse } from './dispatch/exchange.js'
+import { PhotoBatches } from './batches/photo-batches.js'
+import { sendBatch } from './batches/send-batch.js'
+import { SentBody } from './dispatch/sent-body.js'
+import { type StoreRequest, StoreRequests } from './dispatch/store-requests.js'
+import { undeletedIn, undeletePath, versionsIn } from './operations/undelete-responses.js'
+import * as z from 'zod'
 
 const jsonBytesMax = 16 * 1024 * 1024
 

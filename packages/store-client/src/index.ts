@@ -1,12 +1,39 @@
-export { recordOf } from './batch-record.js'
-export { BatchSupport } from './batch-support.js'
-export { addCacheHeaders } from './cache-headers.js'
-export { metadataOfResponse } from './metadata-of-response.js'
-export { needsUpgrade } from './metadata-support.js'
-export { exactBody } from './exact-body.js'
-export { BatchedRequests } from './batched-requests.js'
+export { recordOf, BatchedRequests } from './batches/batched-requests.js'
+export { type FetchedPhotos, type PhotoBatches, type WantedPhoto } from './batches/photo-batches.js'
+export { requestBatched } from './batches/send-batch.js'
+export { type ResponseHeaders, type NodeResponse } from './dispatch/exchange.js'
+export { exactBody, SentBody } from './dispatch/sent-body.js'
+export { identifyStore } from './dispatch/store-identities.js'
+export { type StoreRequest, StoreRequests } from './dispatch/store-requests.js'
+export { WholeBody } from './dispatch/stream-handler.js'
+export { addCacheHeaders } from './forward/cache-headers.js'
+export {
+  type ResponseShape,
+  headersToPassOn,
+  proxyRead,
+  type ReadEnd,
+  type UndecidedHeaders,
+  unwantedResponse,
+} from './forward/forward-read.js'
+export { KnownHeads } from './forward/known-heads.js'
+export { type PlainClient, readPlainly } from './forward/read-outputs.js'
 export { HttpNodeClient, type HttpNodeClientOptions } from './http-node-client.js'
 export {
+  type DeleteNodeResult,
+  type GetResult,
+  type HeadResult,
+  type NodeBlob,
+  type NodeClient,
+  type NodeVersion,
+  type NodeVersions,
+  type PutNodeOptions,
+  type PutNodeResult,
+  type ResendableBody,
+  type StoreNode,
+  type UndeleteNodeResult,
+} from './node-client.js'
+export {
+  metadataOfResponse,
   blobOf,
   checksumOfEtag,
   drain,
@@ -15,8 +42,7 @@ export {
   readText,
   errorResponseOf,
 } from './node-responses.js'
-export { identifyStore } from './identify-store.js'
-export { type StoredVariant, StoredVariants, type SizeAddress } from './stored-variants.js'
+export { ModelCopyClient } from './operations/model-copy-client.js'
 export {
   compareVersions,
   decryptMessage,
@@ -32,35 +58,6 @@ export {
   parseModelCopy,
   readModelCopy,
   writeModelCopy,
-} from './model-copy.js'
-export { ModelCopyClient } from './model-copy-client.js'
-export type {
-  DeleteNodeResult,
-  GetResult,
-  HeadResult,
-  NodeBlob,
-  NodeClient,
-  NodeVersion,
-  NodeVersions,
-  PutNodeOptions,
-  PutNodeResult,
-  ResendableBody,
-  StoreNode,
-  UndeleteNodeResult,
-} from './node-client.js'
-export type { ResponseHeaders, NodeResponse } from './node-exchange.js'
-export type { FetchedPhotos, PhotoBatches, WantedPhoto } from './photo-batches.js'
-export { KnownHeads } from './plain/known-heads.js'
-export { type PlainClient, readPlainly } from './plain-read.js'
-export {
-  type ResponseShape,
-  headersToPassOn,
-  proxyRead,
-  type ReadEnd,
-  type UndecidedHeaders,
-  unwantedResponse,
-} from './proxy-read.js'
-export { requestBatched } from './send-batch.js'
-export { SentBody } from './sent-body.js'
-export { type StoreRequest, StoreRequests } from './store-requests.js'
-export { WholeBody } from './plain/opened-response.js'
+} from './operations/model-copy.js'
+export { BatchSupport, needsUpgrade } from './operations/store-features.js'
+export { type StoredVariant, StoredVariants, type SizeAddress } from './operations/stored-variants.js'

@@ -1,11 +1,17 @@
 // Interprets a node's responses: headers become a blob, error responses become errors. Pure, apart from reading short bodies.
-import { ClusterError, parseEtag, versionPattern } from '@backpack/protocol'
+import {
+  ClusterError,
+  parseEtag,
+  versionPattern,
+  type BlobMetadata,
+  type BlobHeaders,
+  isStoredHeader,
+  photoCachingOf,
+} from '@backpack/protocol'
 import type { Readable } from 'node:stream'
+import type { StoreNode, NodeBlob } from './node-client.js'
+import type { ResponseHeaders, NodeResponse } from './dispatch/exchange.js'
 import * as z from 'zod'
-import { metadataOfResponse, hasMetadata } from './metadata-of-response.js'
-import type { StoreNode } from './node-client.js'
-import type { NodeBlob } from './node-client.js'
-import type { ResponseHeaders, NodeResponse } from './node-exchange.js'
 
 export const errorResponseBytesMax = 64 * 1024
 const lateBytesMax = 64 * 1024 * 1024
@@ -136,4 +142,26 @@ export function notAStore(node: StoreNode, status: number, what: string): Cluste
 function textOf(headers: ResponseHeaders, name: string): string | undefined {
   const value = headers[name]
   return typeof value === 'string' ? value : undefined
+}
+
+/** Whether the response is for a blob with metadata. Few blobs have any, and only their responses have additional headers. */
+export function hasMetadata(headers: ResponseHeaders): boolean {
+  return headers['x-backpack-details'] !== undefined
+}
+
+/** The stored headers as they appear in the response. Cache-Control is excluded, because it is the store's own. */
+export function storedHeadersIn(headers: ResponseHeaders): Record<string, string> {
+  const stored: Record<string, string> = {}
+  for (const name in headers) {
+    if (isStoredHeader(name) && name !== 'cache-control') stored[name] = String(headers[name])
+  }
+  return stored
+}
+
+/** What another store must get to have the same blob. */
+export function metadataOfResponse(headers: ResponseHeaders): BlobMetadata {
+  const { own, expiresAtMs } = photoCachingOf(headers)
+  const stored: BlobHeaders =
+    own === undefined ? storedHeadersIn(headers) : { ...storedHeadersIn(headers), 'cache-control': own }
+  return { headers: Object.keys(stored).length === 0 ? undefined : stored, expiresAtMs }
 }

@@ -1,7 +1,7 @@
 // Cached response heads for clients equal those that are built for each response.
 import { expect, test } from 'vitest'
-import { readResponseHead } from '../src/plain/response-head.js'
-import { KnownHeads } from '../src/plain/known-heads.js'
+import { readResponseHead } from '../src/transports/response-head.js'
+import { KnownHeads } from '../src/forward/known-heads.js'
 
 interface Photo {
   readonly type?: string

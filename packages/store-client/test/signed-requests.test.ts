@@ -5,7 +5,7 @@ import { Readable } from 'node:stream'
 import { buffer, text } from 'node:stream/consumers'
 import { crc32 } from 'node:zlib'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { StoreRequests } from '../src/store-requests.js'
+import { StoreRequests } from '../src/dispatch/store-requests.js'
 import { httpNode, type ListeningNode } from './listening-node.js'
 import { openClient } from './open-client.js'
 

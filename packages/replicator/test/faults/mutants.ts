@@ -52,7 +52,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'coordinator/test/read/fail-over.slow',
     edits: [
       {
-        file: 'store-client/src/proxy-read.ts',
+        file: 'store-client/src/forward/forward-read.ts',
         text: "if (status === 404) return { outcome: 'missing' }",
         replacement: "if (status === 404 || status === 410) return { outcome: 'missing' }",
       },

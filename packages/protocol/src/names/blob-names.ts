@@ -1,0 +1,125 @@
+// The names of blobs: their rules, and their form in request targets. A name is opaque UTF-8. On the wire, everything but unreserved
+// characters and `/` is escaped. A photo's address is `<shard>:<name>`, split at the first colon.
+//
+// Stores keep what belongs to a bucket in a namespace: `-/b/photos/cat.jpg`. Clients of coordinators, gateways and the edge cannot
+// request a name that begins with `-/`, so the only way to such a photo is through the access list of its bucket.
+import { ClusterError } from '../errors.js'
+
+/** With room for a name of 1,024 bytes, its namespace and the id of an upload. */
+export const storedNameBytesMax = 1_152
+/** Names of these characters stay as they are, and most names are such. encodeURIComponent() takes much longer to find that out. */
+const unchanged = /^[\w./-]*$/
+/** The letter in the name. */
+const letters = { photo: 'b', upload: 'u', part: 'p' } as const
+const namespacePattern = /^-\/[bup]\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])\/(?!$)/
+const bucketPattern = /^(?!.*(?:\.\.|\.-|-\.))(?!\d+(?:\.\d+){3}$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/
+const nameBytesMax = 1024
+const controlCharacter = /[\u0000-\u001f\u007f]/
+
+export interface BlobAddress {
+  readonly shardId: string
+  readonly name: string
+}
+
+/**
+ * Applies the rules of a store: 1 to 1,024 bytes of well-formed UTF-8 without control characters, and no reserved name.
+ * Throws NAME_INVALID, NAME_RESERVED or NAME_TOO_LONG.
+ */
+export function checkName(name: string): void {
+  if (controlCharacter.test(name)) {
+    throw new ClusterError('NAME_INVALID', 'A name must hold no control characters')
+  }
+  if (name === 'stats' || name.startsWith('-/')) {
+    throw new ClusterError('NAME_RESERVED', 'The names "stats" and "-/…" are the stores\' own')
+  }
+  checkNameInBucket(name)
+}
+
+/** In a bucket every character is allowed, and no name is reserved. Throws NAME_INVALID or NAME_TOO_LONG. */
+export function checkNameInBucket(name: string): void {
+  if (name === '') throw new ClusterError('NAME_INVALID', 'A name must have at least one byte')
+  if (!name.isWellFormed()) throw new ClusterError('NAME_INVALID', 'A name must be well-formed Unicode')
+  if (name.length > nameBytesMax || Buffer.byteLength(name) > nameBytesMax) {
+    throw new ClusterError('NAME_TOO_LONG', `A name may have ${nameBytesMax} bytes`)
+  }
+}
+
+/** The name in a request target: everything after its slash, including the query. Throws like checkName(). */
+export function nameOfTarget(target: string): string {
+  const name = decodeTarget(target)
+  checkName(name)
+  return name
+}
+
+/** Like nameOfTarget(), between daemons: the name may be in the namespace of a bucket. */
+export function storedNameOfTarget(target: string): string {
+  const name = decodeTarget(target)
+  const isInBucket = bucketOfName(name) !== undefined && name.isWellFormed()
+  if (!isInBucket || Buffer.byteLength(name) > storedNameBytesMax) checkName(name)
+  return name
+}
+
+/**
+ * The address in a request target. Throws ADDRESS_INVALID if it does not begin with a shard and a colon, else like
+ * checkName().
+ */
+export function addressOfTarget(target: string): BlobAddress {
+  const address = decodeTarget(target)
+  const colon = address.indexOf(':')
+  if (colon < 1) throw new ClusterError('ADDRESS_INVALID', 'The address of a photo is /<shard>:<name>')
+  const name = address.slice(colon + 1)
+  checkName(name)
+  return { shardId: address.slice(0, colon), name }
+}
+
+/** Everything after the slash, percent-decoded once. Throws NAME_INVALID. */
+export function decodeTarget(target: string): string {
+  if (!target.startsWith('/')) {
+    throw new ClusterError('NAME_INVALID', 'The request target must begin with a slash')
+  }
+  const text = target.slice(1)
+  if (!text.includes('%')) return text
+  try {
+    return decodeURIComponent(text)
+  } catch (cause) {
+    throw new ClusterError('NAME_INVALID', 'The name is not valid percent-encoded UTF-8', { cause })
+  }
+}
+
+/** `/` and the percent-encoded name. This is the target to request from a store node. */
+export function pathOfName(name: string): string {
+  if (unchanged.test(name)) return `/${name}`
+  return `/${encodeURIComponent(name).replaceAll('%2F', '/')}`
+}
+
+/** The name in a request target, decoded once. Undefined when its percent-encoding is not valid UTF-8. */
+export function nameOfPath(path: string): string | undefined {
+  try {
+    return decodeURIComponent(path.slice(1))
+  } catch {
+    return undefined
+  }
+}
+
+export const bucketNameRule =
+  '3 to 63 small letters, digits, dots and hyphens, as in a host name that is no IP address'
+
+/** The rules are those of S3. */
+export function isBucketName(name: string): boolean {
+  return bucketPattern.test(name)
+}
+
+/** The name prefix of a bucket's photos, of its multipart uploads, or of their parts. */
+export function namespaceOf(bucket: string, kind: keyof typeof letters): string {
+  return `-/${letters[kind]}/${bucket}/`
+}
+
+/** Undefined if the name is in no namespace. */
+export function bucketOfName(storedName: string): string | undefined {
+  return storedName.startsWith('-/') ? namespacePattern.exec(storedName)?.[1] : undefined
+}
+
+/** Like bucketOfName(), for the target of a request to a store. */
+export function bucketOfPath(path: string): string | undefined {
+  return path.startsWith('/-/') ? bucketOfName(path.slice(1)) : undefined
+}

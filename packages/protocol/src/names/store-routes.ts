@@ -1,0 +1,37 @@
+// The routes of a store for epoch histories and variants.
+
+/** `GET /-/lineage`, and `POST /-/lineage?node=<id>&verdict=<known|sound|doubt|alone|misplaced>&run=<run>` */
+export const lineageTarget = '/-/lineage'
+
+/** The epoch history of a store. A replicator compares it with what it knows, and so notices a disk that was wiped or restored. */
+export interface LineageReport {
+  /** A random text for each time that the store was opened. */
+  readonly run: string
+  /** The runs before it in this directory, the newest first. Those before the store joined a cluster are missing. */
+  readonly earlierRuns: readonly string[]
+  /** When something was last written, and what was last written before this run. In ms since 1970; 0: never. */
+  readonly changedAtMs: number
+  readonly openedWithChangeMs: number
+  /** The node that the store was when it was last compared. Undefined if it never was. */
+  readonly node?: string | undefined
+  /** Whether it must be compared before it serves what it had when it was opened. */
+  readonly inDoubt: boolean
+  /** Whether it has just started, and its reads wait for a verdict. */
+  readonly awaitsVerdict: boolean
+  /** How many blobs were found damaged. It only grows during a run. */
+  readonly damagesNoted: number
+  /** Whether the store has no blob and no tombstone. */
+  readonly isEmpty: boolean
+}
+
+/**
+ * `known`: this run has nothing that must not be served. `sound`: it was compared. `alone`: unverified, but no other node can respond, so
+ * this one does. `misplaced`: the disk belongs to another shard.
+ */
+export const lineageVerdicts = ['known', 'sound', 'doubt', 'alone', 'misplaced'] as const
+export type LineageVerdict = (typeof lineageVerdicts)[number]
+
+/** The key follows, then the name of the original as in every other target of a blob. docs/formats/sizes.md has the requests. */
+export const variantsTarget = '/-/sizes/'
+export const variantKeyPattern = /^[a-z0-9_.-]{1,64}$/
+export const storedVariantBytesMax = 16 * 1024 * 1024

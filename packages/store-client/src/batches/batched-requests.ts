@@ -1,0 +1,249 @@
+// Collects requests for small photos while others are in flight to the same store, and sends them as one batch. A request to an
+// idle store is sent at once. So no request waits for a batch to grow, and a busy store gets few requests with many photos each.
+import {
+  type BatchRecord,
+  batchRecordBytes,
+  batchRecordsMax,
+  type BlobMetadata,
+  crc32,
+  headerLines,
+  headersToStore,
+  nameOfPath,
+  versionPattern,
+} from '@backpack/protocol'
+import type { BatchSupport } from '../operations/store-features.js'
+import type { StoreNode, PutNodeOptions } from '../node-client.js'
+
+/** For larger photos, the overhead of a separate request is negligible. */
+export const batchedBytesMax = 256 * 1024
+/** Excludes a store's reserved names, and characters that are invalid in a request target. */
+const pathPattern = /^\/(?!-\/(?![bup]\/)|stats)[!"$-~]{1,3072}$/
+const typePattern = /^[ -~]{0,255}$/
+const checksumPattern = /^[0-9a-f]{8}$/
+const nothing = Buffer.alloc(0)
+/** While the store processes one request, the next one is in transit. */
+const inFlightMax = 2
+/** One more request is sent after this time if none has completed: a connection may be dead. */
+const stallTimeoutMs = 250
+/** A batch of this size keeps neither side busy for long. */
+const bytesMax = 2 * 1024 * 1024
+
+export interface BatchedRequest<Result> {
+  /** Undefined if the photo must be sent in a separate request. */
+  readonly recordOf: () => BatchRecord | undefined
+  /** Sends the request without batching. */
+  readonly alone: () => Promise<Result>
+  readonly signal: AbortSignal | undefined
+}
+
+/** Undefined: the store does not support batches. Otherwise a result or an error for each record. Throws NODE_AWAY. */
+export type SendBatch<Result> = (
+  node: StoreNode,
+  records: readonly BatchRecord[],
+) => Promise<readonly (Result | Error)[] | undefined>
+
+type SupportCheck = Pick<BatchSupport, 'has' | 'refused'>
+
+interface Waiting<Result> {
+  readonly photo: BatchedRequest<Result>
+  readonly record: BatchRecord
+  readonly resolve: (result: Result | Promise<Result>) => void
+  readonly reject: (error: unknown) => void
+}
+
+/** For callers that have many requests, and prefer few batches to early responses. */
+export interface Patience {
+  /** A batch waits until it has this many requests, */
+  readonly together: number
+  /** but not longer than this. */
+  readonly waitMs: number
+}
+
+const noPatience: Patience = { together: 1, waitMs: 0 }
+
+/** The requests that are queued or in flight for one store. */
+interface StoreQueue<Result> {
+  node: StoreNode
+  underWay: number
+  waiting: Waiting<Result>[]
+  isSending: boolean
+  patience: NodeJS.Timeout | undefined
+}
+
+export class BatchedRequests<Result> {
+  readonly #batchSupport: SupportCheck
+  readonly #send: SendBatch<Result>
+  readonly #patience: Patience
+  /** By address, as long as a request is queued or in flight. */
+  readonly #queues = new Map<string, StoreQueue<Result>>()
+
+  constructor(batchSupport: SupportCheck, send: SendBatch<Result>, patience = noPatience) {
+    this.#batchSupport = batchSupport
+    this.#send = send
+    this.#patience = patience
+  }
+
+  ask(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
+    const queue = this.#queueOf(node)
+    const isIdle = this.#patience.together === 1 && queue.underWay === 0 && queue.waiting.length === 0
+    if (isIdle || photo.signal?.aborted === true || !this.#batchSupport.has(node)) {
+      return this.#trackInFlight(queue, photo.alone)
+    }
+    const record = photo.recordOf()
+    if (record === undefined) return photo.alone()
+    queue.node = node
+    return this.#enqueue(queue, photo, record)
+  }
+
+  async #enqueue(
+    queue: StoreQueue<Result>,
+    photo: BatchedRequest<Result>,
+    record: BatchRecord,
+  ): Promise<Result> {
+    const { signal } = photo
+    let onAbort: (() => void) | undefined
+    try {
+      return await new Promise((resolve, reject) => {
+        const waiting = { photo, record, resolve, reject }
+        queue.waiting.push(waiting)
+        this.#sendSoon(queue)
+        if (signal === undefined) return
+        onAbort = () => {
+          queue.waiting = queue.waiting.filter((each) => each !== waiting)
+          reject(signal.reason as Error)
+        }
+        signal.addEventListener('abort', onAbort, { once: true })
+      })
+    } finally {
+      if (onAbort !== undefined) signal?.removeEventListener('abort', onAbort)
+    }
+  }
+
+  #queueOf(node: StoreNode): StoreQueue<Result> {
+    let queue = this.#queues.get(node.url)
+    if (queue === undefined) {
+      queue = { node, underWay: 0, waiting: [], isSending: false, patience: undefined }
+      this.#queues.set(node.url, queue)
+    }
+    return queue
+  }
+
+  async #trackInFlight<Value>(queue: StoreQueue<Result>, work: () => Promise<Value>): Promise<Value> {
+    queue.underWay++
+    try {
+      return await work()
+    } finally {
+      queue.underWay--
+      clearTimeout(queue.patience)
+      queue.patience = undefined
+      if (queue.waiting.length > 0) this.#sendSoon(queue)
+      else if (queue.underWay === 0) this.#queues.delete(queue.node.url)
+    }
+  }
+
+  /** Requests that arrive in the same iteration of the event loop are batched. */
+  #sendSoon(queue: StoreQueue<Result>): void {
+    if (queue.isSending) return
+    const isBusy = queue.underWay >= inFlightMax
+    if (isBusy || queue.waiting.length < this.#patience.together) {
+      const sendNext = () => {
+        queue.patience = undefined
+        this.#sendNext(queue)
+      }
+      queue.patience ??= setTimeout(sendNext, isBusy ? stallTimeoutMs : this.#patience.waitMs)
+      return
+    }
+    queue.isSending = true
+    setImmediate(() => {
+      queue.isSending = false
+      this.#sendNext(queue)
+    })
+  }
+
+  #sendNext(queue: StoreQueue<Result>): void {
+    const photos = takeBatch(queue)
+    const [first] = photos
+    if (first === undefined) return
+    if (photos.length === 1) first.resolve(this.#trackInFlight(queue, first.photo.alone))
+    else void this.#trackInFlight(queue, () => this.#sendBatch(queue.node, photos))
+    if (queue.waiting.length > 0) this.#sendSoon(queue)
+  }
+
+  /** Never rejects. */
+  async #sendBatch(node: StoreNode, photos: readonly Waiting<Result>[]): Promise<void> {
+    try {
+      const results = await this.#send(
+        node,
+        photos.map(({ record }) => record),
+      )
+      if (results === undefined) {
+        this.#batchSupport.refused(node)
+        // The other requests were aborted, so nobody waits for them.
+        const wanted = photos.filter(({ photo }) => photo.signal?.aborted !== true)
+        for (const { photo, resolve } of wanted) resolve(photo.alone())
+        return
+      }
+      for (const [at, { resolve, reject }] of photos.entries()) {
+        const result = results[at] as Result | Error
+        if (result instanceof Error) reject(result)
+        else resolve(result)
+      }
+    } catch (error) {
+      for (const { reject } of photos) reject(error)
+    }
+  }
+}
+
+function takeBatch<Result>(queue: StoreQueue<Result>): Waiting<Result>[] {
+  let bytes = 0
+  let count = 0
+  for (const { record } of queue.waiting) {
+    bytes += batchRecordBytes(record)
+    if (count > 0 && (bytes > bytesMax || count >= batchRecordsMax)) break
+    count++
+  }
+  return queue.waiting.splice(0, count)
+}
+
+/** Undefined for anything unusual: that is sent as a PUT, so that it gets the same responses as always. */
+export function recordOf(
+  path: string,
+  body: Buffer,
+  { contentType = '', version, checksum, details }: PutNodeOptions,
+): BatchRecord | undefined {
+  const isPlain = pathPattern.test(path) && typePattern.test(contentType)
+  const isKnown = version === undefined || (versionPattern.test(version) && version !== '0000000000000000')
+  if (!isPlain || !isKnown || (checksum !== undefined && !checksumPattern.test(checksum))) return undefined
+  const name = path.includes('%') ? nameOfPath(path) : path.slice(1)
+  const encoded = details === undefined ? noMetadata : encodeMetadata(details)
+  if (name === undefined || encoded === undefined) return undefined
+  return {
+    name,
+    version: version === undefined ? 0n : BigInt(`0x${version}`),
+    contentType: contentType.trim(),
+    data: body,
+    checksum: checksum === undefined ? crc32(body) : Number.parseInt(checksum, 16),
+    endSeconds: encoded.endSeconds,
+    details: encoded.lines,
+  }
+}
+
+interface EncodedMetadata {
+  readonly lines: Buffer
+  readonly endSeconds: number
+}
+
+const noMetadata: EncodedMetadata = { lines: nothing, endSeconds: 0 }
+
+function encodeMetadata({ headers, expiresAtMs = 0 }: BlobMetadata): EncodedMetadata | undefined {
+  try {
+    const stored = headers === undefined ? undefined : headersToStore(headers)
+    return {
+      lines: stored === undefined ? nothing : headerLines(stored),
+      // An HTTP date has a resolution of one second.
+      endSeconds: Math.floor(expiresAtMs / 1000),
+    }
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,64 @@
+// Looks up a name on stores. Most of them do not have it, and that result costs far less in a batch than as the response to a HEAD.
+import {
+  batchHeadTarget,
+  type BatchRecord,
+  formatVersion,
+  headersInLines,
+  pathOfName,
+  type ReceivedRecord,
+} from '@backpack/protocol'
+import { BatchedRequests } from './batched-requests.js'
+import { errorIn } from '../node-responses.js'
+import type { HeadResult, NodeClient, StoreNode } from '../node-client.js'
+import { requestBatched } from './send-batch.js'
+import type { StoreRequests } from '../dispatch/store-requests.js'
+
+const missing: HeadResult = { outcome: 'missing' }
+/** Every store that supports buckets accepts batches. */
+const everyStore = { has: () => true, refused: () => undefined }
+
+export class NameLookups {
+  readonly #requests: StoreRequests
+  readonly #client: Pick<NodeClient, 'head'>
+  readonly #batched = new BatchedRequests(everyStore, (node, records) => this.#send(node, records))
+
+  constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>) {
+    this.#requests = requests
+    this.#client = client
+  }
+
+  ask(node: StoreNode, name: string): Promise<HeadResult> {
+    const alone = () => this.#lookUpAlone(node, name)
+    return this.#batched.ask(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
+  }
+
+  async #lookUpAlone(node: StoreNode, name: string): Promise<HeadResult> {
+    const [result] = (await this.#send(node, [{ name }])) ?? []
+    if (result instanceof Error) throw result
+    return result ?? this.#client.head(node, pathOfName(name))
+  }
+
+  async #send(node: StoreNode, records: readonly BatchRecord[]): Promise<(HeadResult | Error)[] | undefined> {
+    const results = await requestBatched(this.#requests, node, { target: batchHeadTarget, records })
+    return results?.map((record) => resultOf(node, record))
+  }
+}
+
+function resultOf(node: StoreNode, record: ReceivedRecord): HeadResult | Error {
+  const { status, data, endSeconds } = record
+  if (status === 404) return missing
+  const version = formatVersion(record.version)
+  if (status === 410) return { outcome: 'deleted', version }
+  if (status !== 200) return errorIn(node, status, data.toString('utf8'))
+  const { sizeBytes, checksum } = JSON.parse(data.toString('utf8')) as { sizeBytes: number; checksum: string }
+  const blob = {
+    version,
+    etag: `"${version}-${checksum}"`,
+    sizeBytes,
+    contentType: record.contentType || 'application/octet-stream',
+    lastModified: undefined,
+    headers: headersInLines(record.details),
+    expiresAtMs: endSeconds === 0 ? undefined : endSeconds * 1000,
+  }
+  return { outcome: 'found', blob }
+}

@@ -1,0 +1,113 @@
+// Reads many small photos from a store in one request, and writes them to another store in a second one. This is for repairs, which
+// know in advance what they will copy. The photos stay in the form in which they were received.
+import {
+  batchReadTarget,
+  batchRecordsMax,
+  batchTarget,
+  encodeHeads,
+  type PassedOn,
+  passOnBatch,
+  statusesIn,
+} from '@backpack/protocol'
+import type { BatchSupport } from '../operations/store-features.js'
+import type { StoreNode } from '../node-client.js'
+import { batchBuffers } from '../dispatch/whole-handler.js'
+import { requestBatch, damaged } from './send-batch.js'
+import type { StoreRequests } from '../dispatch/store-requests.js'
+
+/** For the first request to a store. */
+const firstRequestedMax = 128
+
+/** One photo of a read request. */
+export interface WantedPhoto {
+  readonly name: string
+  /** Sixteen hex digits. No older version is returned. */
+  readonly version: string | undefined
+}
+
+/** The data is not verified. The store that receives it does that. */
+export interface FetchedPhotos extends PassedOn {
+  /** Call it when the photos are no longer needed. */
+  release(): void
+}
+
+export class PhotoBatches {
+  readonly #requests: StoreRequests
+  readonly #batchSupport: BatchSupport
+  /** By address: how many photos to request, so that most of them fit into the response. */
+  readonly #requestedMax = new Map<string, number>()
+
+  constructor(requests: StoreRequests, batchSupport: BatchSupport) {
+    this.#requests = requests
+    this.#batchSupport = batchSupport
+  }
+
+  /** Whether the store supports such requests. False if it does not respond. */
+  knows(node: StoreNode): Promise<boolean> {
+    return this.#batchSupport.find(node)
+  }
+
+  /** Fetches some photos from the start of the list. Undefined if the store does not support this. Throws NODE_AWAY and NODE_REFUSED. */
+  async fetch(
+    node: StoreNode,
+    wanted: readonly WantedPhoto[],
+    signal?: AbortSignal,
+  ): Promise<FetchedPhotos | undefined> {
+    const requested = wanted.slice(0, this.#requestedMax.get(node.url) ?? firstRequestedMax)
+    const records = requested.map(({ name, version }) => ({
+      name,
+      version: version === undefined ? 0n : BigInt(`0x${version}`),
+    }))
+    const heads = encodeHeads(records, { buffers: batchBuffers })
+    const response = await requestBatch(this.#requests, {
+      node,
+      target: batchReadTarget,
+      heads,
+      mayRepeat: true,
+      signal,
+    })
+    if (response === undefined) return undefined
+    const names = requested.map(({ name }) => name)
+    const photos = passOnBatch(response.body, names, batchBuffers)
+    if (typeof photos === 'string') {
+      response.release()
+      throw damaged(node)
+    }
+    this.#adjustRequestedMax(node, requested.length, photos.answered.length)
+    return { ...photos, release: () => response.release() }
+  }
+
+  /**
+   * Stores fetched photos, once. Returns the positions of those that the store now has, possibly in a newer version. Otherwise like
+   * fetch().
+   */
+  async store(
+    node: StoreNode,
+    { heads, data, places }: FetchedPhotos,
+    signal?: AbortSignal,
+  ): Promise<readonly number[] | undefined> {
+    const response = await requestBatch(this.#requests, {
+      node,
+      target: batchTarget,
+      heads,
+      data,
+      mayRepeat: true,
+      signal,
+    })
+    if (response === undefined) return undefined
+    const statuses = statusesIn(response.body)
+    response.release()
+    if (typeof statuses === 'string') throw damaged(node)
+    return places.filter((_, at) => isThere(statuses[at]))
+  }
+
+  /** A store looks up every name before it knows how much fits. */
+  #adjustRequestedMax({ url }: StoreNode, requested: number, returned: number): void {
+    const next = returned < requested ? Math.ceil(returned * 1.1) : requested * 2
+    this.#requestedMax.set(url, Math.min(batchRecordsMax, Math.max(1, next)))
+  }
+}
+
+function isThere(status: number | undefined): boolean {
+  return status === 201 || status === 204 || status === 409
+}

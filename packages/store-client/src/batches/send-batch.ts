@@ -1,0 +1,111 @@
+// Sends many photos to a store in one request, and reads the result for each of them.
+import {
+  batchBytesMax,
+  type BatchRecord,
+  batchTarget,
+  encodeBatch,
+  type EncodedBatch,
+  formatChecksum,
+  formatVersion,
+  isIntact,
+  readBatch,
+  type ReceivedRecord,
+} from '@backpack/protocol'
+import { errorResponseBytesMax, errorIn, showNode } from '../node-responses.js'
+import type { PutNodeResult, StoreNode } from '../node-client.js'
+import { nodeUnreachable } from '../dispatch/exchange.js'
+import { batchBuffers, type WholeResponse } from '../dispatch/whole-handler.js'
+import { SentBody } from '../dispatch/sent-body.js'
+import type { StoreRequests } from '../dispatch/store-requests.js'
+
+const answerBytesMax = 2 * batchBytesMax
+
+/**
+ * The records have their checksums. Returns a result for each of them, or the error that put() would throw. Returns undefined if
+ * the store does not accept batches, or not this one. Throws NODE_AWAY, also if the response is damaged: then the photos may be
+ * stored, as after a broken connection.
+ */
+export async function sendBatch(
+  requests: StoreRequests,
+  node: StoreNode,
+  records: readonly BatchRecord[],
+): Promise<(PutNodeResult | Error)[] | undefined> {
+  const results = await requestBatched(requests, node, { target: batchTarget, records })
+  return results?.map((each, place) => resultOf(node, each, records[place]?.checksum ?? 0))
+}
+
+/** Sends a batch. Returns the store's result for each record, in their order. Undefined and errors as in sendBatch(). */
+export async function requestBatched(
+  requests: StoreRequests,
+  node: StoreNode,
+  { target, records }: { readonly target: string; readonly records: readonly BatchRecord[] },
+): Promise<ReceivedRecord[] | undefined> {
+  const response = await requestBatch(requests, { node, target, heads: encodeBatch(records, batchBuffers) })
+  if (response === undefined) return undefined
+  // The response is short, and the records keep references into it.
+  const batch = readBatch(Buffer.from(response.body))
+  response.release()
+  if (typeof batch === 'string' || !batch.records.every(isIntact)) throw damaged(node)
+  const results: ReceivedRecord[] = []
+  for (const record of batch.records) results[record.place] = record
+  if (records.some((_, place) => results[place] === undefined)) throw damaged(node)
+  return results
+}
+
+interface BatchRequest {
+  readonly node: StoreNode
+  readonly target: string
+  readonly heads: EncodedBatch
+  /** The data that follows the heads, if it is in a separate buffer. */
+  readonly data?: Buffer | undefined
+  /** As in WholeOptions. */
+  readonly mayRepeat?: boolean
+  readonly signal?: AbortSignal | undefined
+}
+
+/**
+ * Sends a batch, and returns the response. Undefined and errors as in sendBatch(). The heads' memory is returned to `batchBuffers`. If
+ * undici sends the data, it may still read it after an error.
+ */
+export async function requestBatch(
+  requests: StoreRequests,
+  { node, target, heads, data, mayRepeat, signal }: BatchRequest,
+): Promise<WholeResponse | undefined> {
+  const body = new SentBody(data === undefined ? heads.bytes : [heads.bytes, data])
+  const request = {
+    method: 'POST',
+    path: target,
+    headers: { 'Content-Length': String(body.sizeBytes), 'Content-Type': 'application/octet-stream' },
+    body,
+    checksum: formatChecksum(heads.checksum),
+    signal,
+  } as const
+  const response = await requests.requestWhole(node, request, { answerBytesMax, mayRepeat })
+  if (response.status === 200) {
+    // The store has read all of it. Otherwise the socket may still need the memory.
+    batchBuffers.giveBack(heads.memory)
+    return response
+  }
+  const text = response.body.toString('utf8', 0, errorResponseBytesMax)
+  response.release()
+  // Only an unreachable store would also refuse each photo separately. A proxy in front of it may reject a POST, or a body this large.
+  if (response.status === 503) throw errorIn(node, response.status, text)
+  return undefined
+}
+
+function resultOf(node: StoreNode, record: ReceivedRecord, checksum: number): PutNodeResult | Error {
+  const { status, data } = record
+  const version = record.version === 0n ? undefined : formatVersion(record.version)
+  if (status === 409) return { outcome: 'older', version }
+  if ((status !== 201 && status !== 204) || version === undefined)
+    return errorIn(node, status, data.toString('utf8'))
+  const etag = `"${version}-${formatChecksum(checksum)}"`
+  return { outcome: 'stored', created: status === 201, version, etag }
+}
+
+export function damaged(node: StoreNode): Error {
+  return nodeUnreachable(
+    { nodeText: showNode(node), nodeId: node.id },
+    'its answer about many photos is damaged',
+  )
+}

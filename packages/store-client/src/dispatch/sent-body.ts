@@ -1,0 +1,121 @@
+// The body of a request to a node. It distinguishes which side has stalled: the node that does not accept the next chunk, or the source
+// that does not deliver it. The source has its own deadlines.
+import { Readable } from 'node:stream'
+import { BodyMac, macTagBytes, type Secret, ClusterError } from '@backpack/protocol'
+import type { ResendableBody } from '../node-client.js'
+
+/** Larger bodies are sent in chunks of this size, to see whether the node accepts them. */
+const chunkBytes = 256 * 1024
+const nothing = Buffer.alloc(0)
+
+/** Called with true when the request is waiting for the node, else with false. */
+export type NodesTurn = (its: boolean) => void
+
+export class SentBody {
+  readonly sizeBytes: number
+  /** Undefined if the body is not in memory. */
+  readonly pieces: readonly Buffer[] | undefined
+  /** The error of the source. The request then fails with it. */
+  failure: unknown
+  readonly #open: () => Readable
+  #source: Readable | undefined
+  #trailingMac: BodyMac | undefined
+  #destroyed = false
+
+  /** The size is needed only for a stream. */
+  constructor(body: ResendableBody | readonly Buffer[], sizeBytes = 0) {
+    const pieces =
+      typeof body === 'function' ? undefined : (Buffer.isBuffer(body) ? [body] : body).flatMap(chunksOf)
+    this.pieces = pieces
+    this.sizeBytes = pieces === undefined ? sizeBytes : pieces.reduce((sum, { length }) => sum + length, 0)
+    this.#open = typeof body === 'function' ? body : () => Readable.from(pieces ?? [])
+  }
+
+  /** Call it before the body is sent. A stream is opened and read one more time for this. */
+  seal(secret: Secret): string | Promise<string> {
+    if (this.pieces === undefined) return this.#macOfStream(secret)
+    const mac = new BodyMac(secret)
+    for (const chunk of this.pieces) mac.add(chunk)
+    return mac.finish()
+  }
+
+  /** For a stream that cannot be read beforehand: its MAC trails it. Returns the values that the signature must cover. */
+  sealBehind(secret: Secret): { seal: string; sizeBytes: number } {
+    this.#trailingMac = new BodyMac(secret)
+    return { seal: this.#trailingMac.nonce, sizeBytes: this.sizeBytes + macTagBytes }
+  }
+
+  /** What undici sends: the bytes, or chunks as fast as the node accepts them. */
+  outgoing(setWaitingForNode: NodesTurn): Buffer | AsyncIterable<Buffer> {
+    const { pieces } = this
+    return pieces !== undefined && pieces.length < 2
+      ? (pieces[0] ?? nothing)
+      : this.#chunksFor(setWaitingForNode)
+  }
+
+  /** Destroys the source. Called when the request is over, successful or not. */
+  destroy(): void {
+    this.#destroyed = true
+    this.#source?.destroy()
+  }
+
+  async #macOfStream(secret: Secret): Promise<string> {
+    const mac = new BodyMac(secret)
+    for await (const chunk of this.#read()) mac.add(chunk)
+    return mac.finish()
+  }
+
+  async *#chunksFor(setWaitingForNode: NodesTurn): AsyncGenerator<Buffer, void, undefined> {
+    if (this.#destroyed) return
+    setWaitingForNode(false)
+    try {
+      for await (const chunk of exactBody(this.#read(), this.sizeBytes)) {
+        this.#trailingMac?.add(chunk)
+        setWaitingForNode(true)
+        yield chunk
+        setWaitingForNode(false)
+      }
+    } catch (error) {
+      this.failure = error
+      throw error
+    }
+    setWaitingForNode(true)
+    if (this.#trailingMac !== undefined)
+      yield Buffer.from(this.#trailingMac.finish().slice(-macTagBytes), 'latin1')
+  }
+
+  #read(): AsyncIterable<Buffer> {
+    this.#source = this.#open()
+    return this.#source
+  }
+}
+
+function chunksOf(bytes: Buffer): Buffer[] {
+  if (bytes.length <= chunkBytes) return bytes.length === 0 ? [] : [bytes]
+  const count = Math.ceil(bytes.length / chunkBytes)
+  return Array.from({ length: count }, (_, at) => bytes.subarray(at * chunkBytes, (at + 1) * chunkBytes))
+}
+
+/**
+ * Yields the bytes of a body, if there are exactly as many as were announced. Otherwise it throws COPY_DAMAGED. The last chunk is
+ * withheld until the source has ended, so the receiver never gets a body that looks complete but is not.
+ */
+export async function* exactBody(
+  source: AsyncIterable<Buffer>,
+  sizeBytes: number,
+): AsyncGenerator<Buffer, void, undefined> {
+  let seenBytes = 0
+  let last: Buffer | undefined
+  for await (const chunk of source) {
+    seenBytes += chunk.length
+    if (seenBytes > sizeBytes) throw wrongLength(`more than ${sizeBytes}`)
+    if (seenBytes < sizeBytes) yield chunk
+    else if (chunk.length > 0) last = chunk
+  }
+  if (seenBytes < sizeBytes) throw wrongLength(`${seenBytes} instead of ${sizeBytes}`)
+  if (last !== undefined) yield last
+}
+
+function wrongLength(bytes: string): ClusterError {
+  return new ClusterError('COPY_DAMAGED', `The body to send has ${bytes} bytes`)
+}

@@ -1,0 +1,109 @@
+// Finds the UUID to sign for while the model has none for a store, as in the first seconds of a new cluster. A signature without a
+// UUID is valid at every store and has no body MAC, so only a store that reports having no UUID gets one.
+import { storeUuidPattern, codeOf, identityTarget, isProofOf, type Secret } from '@backpack/protocol'
+import { readText, errorIn, showNode } from '../node-responses.js'
+import type { StoreNode } from '../node-client.js'
+import { exchange } from './exchange.js'
+import { NodePools } from '../transports/undici-transport.js'
+import { randomBytes } from 'node:crypto'
+import * as z from 'zod'
+
+const identitySchema = z.object({ uuid: z.string().regex(storeUuidPattern), proof: z.string() })
+const challengeBytes = 16
+/** A store may be upgraded or get a new disk at any time. */
+const cacheMs = 1_000
+const statsBytesMax = 16 * 1024 * 1024
+/** No store has this UUID. Servers that check no signatures accept such a request, and every other one refuses it. */
+const nilUuid = '00000000-0000-0000-0000-000000000000'
+
+/** Every release reports `usedBytes`. It tells a store without a UUID from another server that responds with JSON. */
+const statsSchema = z.object({ usedBytes: z.number(), uuid: z.string().regex(storeUuidPattern).optional() })
+
+export interface StoreIdentity {
+  /** Undefined only for a store that has none, such as one of an earlier release. */
+  readonly storeUuid?: string | undefined
+}
+
+export class StoreIdentities {
+  /** Separate connections, because a store's fast path gives up a connection that has requested statistics. */
+  readonly #pools: NodePools
+  readonly #silenceMsMax: number
+  /** By address. */
+  readonly #cache = new Map<string, StoreIdentity & { readonly expiresAtMs: number }>()
+  readonly #pending = new Map<string, Promise<StoreIdentity>>()
+
+  constructor({ connectMs, silenceMsMax }: { readonly connectMs: number; readonly silenceMsMax: number }) {
+    this.#pools = new NodePools({ connectionsPerNodeMax: 1, connectMs })
+    this.#silenceMsMax = silenceMsMax
+  }
+
+  /** Undefined if the store has to be queried. */
+  known(node: StoreNode): StoreIdentity | undefined {
+    if (node.storeUuid !== undefined) return node
+    const cached = this.#cache.get(node.url)
+    return cached !== undefined && performance.now() < cached.expiresAtMs ? cached : undefined
+  }
+
+  /** Concurrent callers share one request. Throws NODE_AWAY, NODE_REFUSED for a server error, and the reason of the signal. */
+  async query(node: StoreNode, signal?: AbortSignal): Promise<StoreIdentity> {
+    signal?.throwIfAborted()
+    const { url } = node
+    const pending = this.#pending.get(url) ?? this.#request(node).finally(() => this.#pending.delete(url))
+    this.#pending.set(url, pending)
+    return new Promise((resolve, reject) => {
+      const onAbort = () => reject(signal?.reason as Error)
+      signal?.addEventListener('abort', onAbort, { once: true })
+      void pending.then(resolve, reject).finally(() => signal?.removeEventListener('abort', onAbort))
+    })
+  }
+
+  close(): Promise<void> {
+    return this.#pools.close()
+  }
+
+  /** The statistics need no signature in any release. */
+  async #request(node: StoreNode): Promise<StoreIdentity> {
+    const pool = this.#pools.get(node.url)
+    const { status, body } = await exchange(
+      { pool, nodeText: showNode(node), nodeId: node.id, silenceMsMax: this.#silenceMsMax },
+      { method: 'GET', path: '/-/stats', headers: {} },
+    )
+    const text = await readText(body, statsBytesMax)
+    if (status >= 500) throw errorIn(node, status, text)
+    const storeUuid = status === 200 ? uuidIn(text) : nilUuid
+    const identity = { storeUuid, expiresAtMs: performance.now() + cacheMs }
+    this.#cache.set(node.url, identity)
+    return identity
+  }
+}
+
+function uuidIn(stats: string): string | undefined {
+  try {
+    return statsSchema.parse(JSON.parse(stats)).uuid
+  } catch {
+    return nilUuid
+  }
+}
+
+/**
+ * Identifies the store that responds at an address. Only a daemon with the cluster secret can prove its identity.
+ * `getJson` queries the store. Returns undefined if it has no UUID, as in earlier releases, or no cluster secret or another one. Throws
+ * NODE_AWAY.
+ */
+export async function identifyStore(
+  secret: Secret,
+  getJson: (target: string) => Promise<unknown>,
+): Promise<string | undefined> {
+  const challenge = randomBytes(challengeBytes).toString('hex')
+  let response: unknown
+  try {
+    response = await getJson(`${identityTarget}?challenge=${challenge}`)
+  } catch (error) {
+    if (codeOf(error) === 'NODE_REFUSED') return undefined
+    throw error
+  }
+  const parsed = identitySchema.safeParse(response)
+  if (!parsed.success) return undefined
+  const { uuid: storeUuid, proof } = parsed.data
+  return isProofOf(secret, { storeUuid, proof }, challenge) ? storeUuid : undefined
+}

@@ -1,0 +1,84 @@
+// Stores the variants of a photo on a node that has the original, and fetches them again. A node may drop a variant at any time.
+import { crc32, formatChecksum, storedVariantBytesMax, pathOfName, variantsTarget } from '@backpack/protocol'
+import { blobOf, checksumOfEtag, drain, readBytes, errorResponseOf } from '../node-responses.js'
+import type { StoreNode } from '../node-client.js'
+import type { NodeResponse } from '../dispatch/exchange.js'
+import { SentBody } from '../dispatch/sent-body.js'
+import type { StoreRequests } from '../dispatch/store-requests.js'
+
+export interface SizeAddress {
+  /** Of the original, as the store knows it. */
+  readonly name: string
+  /** Of the original: 16 hex digits. */
+  readonly version: string
+  /** Distinguishes the variants of one photo. See variantKeyPattern. */
+  readonly key: string
+}
+
+export interface StoredVariant {
+  readonly contentType: string
+  readonly data: Buffer
+}
+
+/** Error codes that only mean that the variant is not stored. An earlier release responds with NAME_RESERVED. */
+const notStoredCodes: ReadonlySet<unknown> = new Set([
+  'NOT_FOUND',
+  'NAME_RESERVED',
+  'NAME_INVALID',
+  'NAME_TOO_LONG',
+  'BLOB_TOO_LARGE',
+  'DISK_FULL',
+  'WRITE_FAILED',
+])
+
+export class StoredVariants {
+  readonly #requests: StoreRequests
+
+  constructor(requests: StoreRequests) {
+    this.#requests = requests
+  }
+
+  /** Undefined unless the node has the whole variant, and serves its original in this version. Throws NODE_AWAY and NODE_REFUSED. */
+  async get(node: StoreNode, address: SizeAddress): Promise<StoredVariant | undefined> {
+    if (!address.name.isWellFormed()) return undefined
+    const headers = { 'X-Backpack-Version': address.version }
+    const response = await this.#requests.ask(node, { method: 'GET', path: pathOf(address), headers })
+    if (response.status !== 200) return requireNotStored(node, response)
+    // A node ends the response early if it drops the variant meanwhile.
+    const data = await readBytes(response.body, storedVariantBytesMax).catch(() => undefined)
+    const { etag, contentType } = blobOf(node, response)
+    return data !== undefined && checksumOf(data) === checksumOfEtag(etag) ? { contentType, data } : undefined
+  }
+
+  /** Returns whether the node has stored it, replacing any variant with the same address. Throws NODE_AWAY and NODE_REFUSED. */
+  async put(node: StoreNode, address: SizeAddress, { contentType, data }: StoredVariant): Promise<boolean> {
+    if (!address.name.isWellFormed() || data.length > storedVariantBytesMax) return false
+    const response = await this.#requests.ask(node, {
+      method: 'PUT',
+      path: pathOf(address),
+      headers: {
+        'Content-Length': String(data.length),
+        'Content-Type': contentType,
+        'X-Backpack-Version': address.version,
+      },
+      body: new SentBody(data),
+      checksum: checksumOf(data),
+    })
+    const isStored = response.status === 201
+    await (isStored ? drain(response) : requireNotStored(node, response))
+    return isStored
+  }
+}
+
+function pathOf({ name, key }: SizeAddress): string {
+  return variantsTarget + encodeURIComponent(key.toWellFormed()) + pathOfName(name)
+}
+
+function checksumOf(data: Buffer): string {
+  return formatChecksum(crc32(data))
+}
+
+async function requireNotStored(node: StoreNode, response: NodeResponse): Promise<undefined> {
+  const error = await errorResponseOf(node, response)
+  if (!notStoredCodes.has(error.details['code'])) throw error
+}

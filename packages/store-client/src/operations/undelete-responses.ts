@@ -1,0 +1,69 @@
+// The requests to a store about deleted photos, and what its responses mean.
+import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
+import * as z from 'zod'
+import { ofEarlierRelease } from './store-features.js'
+import { notAStore, parseErrorResponse, presentVersion, readLate, errorIn } from '../node-responses.js'
+import type { NodeVersions, StoreNode, UndeleteNodeResult } from '../node-client.js'
+import type { NodeResponse } from '../dispatch/exchange.js'
+
+/** The error codes of stores that do not support the request. */
+const unknownCodes: ReadonlySet<unknown> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
+
+const versionSchema = z.string().regex(versionPattern)
+
+const versionsSchema = z.object({
+  present: versionSchema.optional(),
+  versions: z.array(
+    z.object({
+      version: versionSchema,
+      etag: z.string(),
+      sizeBytes: z.number(),
+      contentType: z.string().optional(),
+      modifiedAtMs: z.number(),
+      headers: z.record(z.string(), z.string()).optional(),
+      expiresAtMs: z.number().optional(),
+      replacedAtMs: z.number().optional(),
+      deleted: z.boolean(),
+    }),
+  ),
+  keepDeletedMs: z.number().optional(),
+}) satisfies z.ZodType<NodeVersions>
+
+const undeletedSchema = z.object({ version: versionSchema, etag: z.string() })
+
+/** `path` is the target of the photo. */
+export function undeletePath(path: string): string {
+  return `/-/undelete${path}`
+}
+
+/** Throws NODE_REFUSED and NODE_AWAY. */
+export async function versionsIn(node: StoreNode, response: NodeResponse): Promise<NodeVersions> {
+  const { status, text } = await readLate(response)
+  if (status !== 200) throw errorOf(node, status, text)
+  return parsed(versionsSchema, node, text)
+}
+
+/** Throws NODE_REFUSED and NODE_AWAY. */
+export async function undeletedIn(node: StoreNode, response: NodeResponse): Promise<UndeleteNodeResult> {
+  const { status, text } = await readLate(response)
+  if (status === 200) return { outcome: 'stored', ...parsed(undeletedSchema, node, text) }
+  const { code, version } = parseErrorResponse(text)
+  if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) ?? version }
+  if (code === 'VERSION_GONE') return { outcome: 'missing' }
+  throw errorOf(node, status, text)
+}
+
+function errorOf(node: StoreNode, status: number, text: string): ClusterError {
+  const error = errorIn(node, status, text)
+  return unknownCodes.has(detailOf(error, 'code'))
+    ? ofEarlierRelease(node, 'cannot bring photos back')
+    : error
+}
+
+function parsed<Schema extends z.ZodType>(schema: Schema, node: StoreNode, text: string): z.output<Schema> {
+  try {
+    return schema.parse(JSON.parse(text))
+  } catch {
+    throw notAStore(node, 200, 'another JSON than expected')
+  }
+}
