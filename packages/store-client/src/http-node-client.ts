@@ -27,6 +27,7 @@ import {
 import { identifyStore } from './dispatch/store-identities.js'
 import { NameLookups } from './batches/name-lookups.js'
 import type {
+  NodeResponse,
   Absence,
   DeleteNodeResult,
   GetResult,
@@ -40,11 +41,11 @@ import type {
   UndeleteNodeOptions,
   UndeleteNodeResult,
 } from './node-client.js'
-import type { NodeResponse } from './dispatch/exchange.js'
 import { PhotoBatches } from './batches/photo-batches.js'
 import { sendBatch } from './batches/send-batch.js'
 import { SentBody } from './dispatch/sent-body.js'
-import { type StoreRequest, StoreRequests } from './dispatch/store-requests.js'
+import type { StoreRequest } from './dispatch/exchange.js'
+import { StoreRequests } from './dispatch/store-requests.js'
 import { undeletedIn, undeletePath, versionsIn } from './operations/undelete-responses.js'
 import * as z from 'zod'
 
@@ -106,7 +107,7 @@ export class HttpNodeClient implements NodeClient {
   }
 
   lookUp(node: StoreNode, name: string): Promise<HeadResult> {
-    return this.#lookups.ask(node, name)
+    return this.#lookups.lookUp(node, name)
   }
 
   /** The stream fails with NODE_AWAY when it is read and the node sends nothing for `idleMs`. */
@@ -160,10 +161,17 @@ export class HttpNodeClient implements NodeClient {
       ...versionHeader(version),
     }
     const headers = details === undefined ? plain : { ...plain, ...headersOfMetadata(details) }
-    const request = { method: 'PUT', path, headers, body: sent, checksum, isArriving, signal } as const
-    const response = await this.#requestsFor(request).requestWhole(node, request, {
-      answerBytesMax: errorResponseBytesMax,
-    })
+    const request = {
+      method: 'PUT',
+      path,
+      headers,
+      body: sent,
+      checksum,
+      isArriving,
+      signal,
+      mayRepeat: 'rarely',
+    } as const
+    const response = await this.#requestsFor(request).requestWhole(node, request, errorResponseBytesMax)
     const { status } = response
     const text = response.body.toString('utf8')
     response.release()

@@ -1,22 +1,23 @@
 export { recordOf, BatchedRequests } from './batches/batched-requests.js'
 export { type FetchedPhotos, type PhotoBatches, type WantedPhoto } from './batches/photo-batches.js'
 export { requestBatched } from './batches/send-batch.js'
-export { type ResponseHeaders, type NodeResponse } from './dispatch/exchange.js'
+export type { StoreRequest } from './dispatch/exchange.js'
+export { WholeBody } from './dispatch/handlers.js'
 export { exactBody, SentBody } from './dispatch/sent-body.js'
 export { identifyStore } from './dispatch/store-identities.js'
-export { type StoreRequest, StoreRequests } from './dispatch/store-requests.js'
-export { WholeBody } from './dispatch/stream-handler.js'
+export { StoreRequests } from './dispatch/store-requests.js'
 export { addCacheHeaders } from './forward/cache-headers.js'
 export {
   type ResponseShape,
   headersToPassOn,
   proxyRead,
+  readPlainly,
   type ReadEnd,
   type UndecidedHeaders,
   unwantedResponse,
 } from './forward/forward-read.js'
 export { KnownHeads } from './forward/known-heads.js'
-export { type PlainClient, readPlainly } from './forward/read-outputs.js'
+export type { PlainClient } from './forward/read-outputs.js'
 export { HttpNodeClient, type HttpNodeClientOptions } from './http-node-client.js'
 export {
   type DeleteNodeResult,
@@ -24,6 +25,8 @@ export {
   type HeadResult,
   type NodeBlob,
   type NodeClient,
+  type NodeResponse,
+  type ResponseHeaders,
   type NodeVersion,
   type NodeVersions,
   type PutNodeOptions,

@@ -10,6 +10,15 @@ export interface StoreNode {
   readonly storeUuid?: string | undefined
 }
 
+export type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
+
+export interface NodeResponse {
+  readonly status: number
+  readonly headers: ResponseHeaders
+  /** Read it to its end or destroy it: until then it holds a connection. It fails with the same errors as the request. */
+  readonly body: Readable
+}
+
 /** One blob, as described by the headers of a store's response. */
 export interface NodeBlob {
   /** Sixteen hex digits. */

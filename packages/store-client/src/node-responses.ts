@@ -9,8 +9,7 @@ import {
   photoCachingOf,
 } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import type { StoreNode, NodeBlob } from './node-client.js'
-import type { ResponseHeaders, NodeResponse } from './dispatch/exchange.js'
+import type { NodeBlob, NodeResponse, ResponseHeaders, StoreNode } from './node-client.js'
 import * as z from 'zod'
 
 export const errorResponseBytesMax = 64 * 1024
@@ -132,6 +131,13 @@ export function parseErrorResponse(text: string): z.output<typeof errorResponseS
     // The response comes from a proxy or another server. The caller then uses the plain text.
     return {}
   }
+}
+
+export function nodeUnreachable(node: StoreNode, reason: string, cause?: unknown): ClusterError {
+  return new ClusterError('NODE_AWAY', `Store ${showNode(node)} is away: ${reason}`, {
+    nodeId: node.id,
+    cause,
+  })
 }
 
 export function notAStore(node: StoreNode, status: number, what: string): ClusterError {

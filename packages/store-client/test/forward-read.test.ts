@@ -110,12 +110,19 @@ test('truncation is a node failure before the first byte, and aborts the respons
 test.each([
   ['in chunks', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nmeow\r\n0\r\n\r\n'],
   ['without a length', 'HTTP/1.1 200 OK\r\n\r\nmeow'],
-  ['with a header twice', 'HTTP/1.1 200 OK\r\nA: 1\r\nA: 2\r\nContent-Length: 0\r\n\r\n'],
-  ['that is not final', `HTTP/1.1 103 Early Hints\r\n\r\n${head(0)}`],
-  ['with a large head', `HTTP/1.1 200 OK\r\nA: ${'a'.repeat(4_000)}\r\nContent-Length: 0\r\n\r\n`],
-])('a response %s falls back to the full HTTP client', async (_, bytes) => {
+])('a response %s is left to node:http', async (_, bytes) => {
   const node = await nodeThat((socket) => socket.write(bytes))
   expect(await read(node)).toEqual({ end: undefined, text: '', isBroken: false })
+})
+
+test.each([
+  ['with a header twice', head(4, '200 OK\r\nA: 1\r\nA: 2')],
+  ['that is not final', `HTTP/1.1 103 Early Hints\r\n\r\n${head(4)}`],
+  ['with a large head', head(4, `200 OK\r\nA: ${'a'.repeat(4_000)}`)],
+])('a response %s falls back to the full HTTP client', async (_, bytes) => {
+  const node = await nodeThat((socket) => socket.write(`${bytes}meow`))
+  expect(await read(node)).toEqual({ end: whole, text: '200 image/png meow', isBroken: false })
+  expect(node.connections()).toBe(2)
 })
 
 test('a node that sends nothing, and one that sends too much, count as failed', async () => {

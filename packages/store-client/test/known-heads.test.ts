@@ -41,7 +41,7 @@ function found(heads: KnownHeads, text: string, maxAgeSeconds?: number): string 
   if (known === undefined) return undefined
   expect(known.headBytes).toBe(text.length)
   expect(known.sizeBytes).toBe(Number(/Length: (\d+)/.exec(text)?.[1]))
-  return known.answer.toString()
+  return known.clientHead.toString()
 }
 
 function note(heads: KnownHeads, text: string, maxAgeSeconds?: number): void {

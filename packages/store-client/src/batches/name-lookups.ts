@@ -27,7 +27,7 @@ export class NameLookups {
     this.#client = client
   }
 
-  ask(node: StoreNode, name: string): Promise<HeadResult> {
+  lookUp(node: StoreNode, name: string): Promise<HeadResult> {
     const alone = () => this.#lookUpAlone(node, name)
     return this.#batched.ask(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
   }

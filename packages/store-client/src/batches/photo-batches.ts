@@ -11,7 +11,7 @@ import {
 } from '@backpack/protocol'
 import type { BatchSupport } from '../operations/store-features.js'
 import type { StoreNode } from '../node-client.js'
-import { batchBuffers } from '../dispatch/whole-handler.js'
+import { batchBuffers } from '../dispatch/handlers.js'
 import { requestBatch, damaged } from './send-batch.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
@@ -63,7 +63,7 @@ export class PhotoBatches {
       node,
       target: batchReadTarget,
       heads,
-      mayRepeat: true,
+      mayRepeat: 'freely',
       signal,
     })
     if (response === undefined) return undefined
@@ -91,7 +91,7 @@ export class PhotoBatches {
       target: batchTarget,
       heads,
       data,
-      mayRepeat: true,
+      mayRepeat: 'freely',
       signal,
     })
     if (response === undefined) return undefined

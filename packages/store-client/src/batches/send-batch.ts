@@ -11,14 +11,13 @@ import {
   readBatch,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import { errorResponseBytesMax, errorIn, showNode } from '../node-responses.js'
+import { errorResponseBytesMax, errorIn, nodeUnreachable } from '../node-responses.js'
 import type { PutNodeResult, StoreNode } from '../node-client.js'
-import { nodeUnreachable } from '../dispatch/exchange.js'
-import { batchBuffers, type WholeResponse } from '../dispatch/whole-handler.js'
+import { batchBuffers, type WholeResponse } from '../dispatch/handlers.js'
 import { SentBody } from '../dispatch/sent-body.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
-const answerBytesMax = 2 * batchBytesMax
+const responseBytesMax = 2 * batchBytesMax
 
 /**
  * The records have their checksums. Returns a result for each of them, or the error that put() would throw. Returns undefined if
@@ -58,8 +57,8 @@ interface BatchRequest {
   readonly heads: EncodedBatch
   /** The data that follows the heads, if it is in a separate buffer. */
   readonly data?: Buffer | undefined
-  /** As in WholeOptions. */
-  readonly mayRepeat?: boolean
+  /** As in StoreRequest. Default: 'rarely'. */
+  readonly mayRepeat?: 'freely' | 'rarely'
   readonly signal?: AbortSignal | undefined
 }
 
@@ -69,7 +68,7 @@ interface BatchRequest {
  */
 export async function requestBatch(
   requests: StoreRequests,
-  { node, target, heads, data, mayRepeat, signal }: BatchRequest,
+  { node, target, heads, data, mayRepeat = 'rarely', signal }: BatchRequest,
 ): Promise<WholeResponse | undefined> {
   const body = new SentBody(data === undefined ? heads.bytes : [heads.bytes, data])
   const request = {
@@ -79,8 +78,9 @@ export async function requestBatch(
     body,
     checksum: formatChecksum(heads.checksum),
     signal,
+    mayRepeat,
   } as const
-  const response = await requests.requestWhole(node, request, { answerBytesMax, mayRepeat })
+  const response = await requests.requestWhole(node, request, responseBytesMax)
   if (response.status === 200) {
     // The store has read all of it. Otherwise the socket may still need the memory.
     batchBuffers.giveBack(heads.memory)
@@ -104,8 +104,5 @@ function resultOf(node: StoreNode, record: ReceivedRecord, checksum: number): Pu
 }
 
 export function damaged(node: StoreNode): Error {
-  return nodeUnreachable(
-    { nodeText: showNode(node), nodeId: node.id },
-    'its answer about many photos is damaged',
-  )
+  return nodeUnreachable(node, 'its answer about many photos is damaged')
 }

@@ -3,22 +3,20 @@
 import { Readable } from 'node:stream'
 import { BodyMac, macTagBytes, type Secret, ClusterError } from '@backpack/protocol'
 import type { ResendableBody } from '../node-client.js'
+import type { TransportBody } from '../transports/transport.js'
 
 /** Larger bodies are sent in chunks of this size, to see whether the node accepts them. */
 const chunkBytes = 256 * 1024
 const nothing = Buffer.alloc(0)
 
-/** Called with true when the request is waiting for the node, else with false. */
-export type NodesTurn = (its: boolean) => void
-
-export class SentBody {
+export class SentBody implements TransportBody {
   readonly sizeBytes: number
-  /** Undefined if the body is not in memory. */
   readonly pieces: readonly Buffer[] | undefined
   /** The error of the source. The request then fails with it. */
   failure: unknown
   readonly #open: () => Readable
   #source: Readable | undefined
+  #macOfStream: string | undefined
   #trailingMac: BodyMac | undefined
   #destroyed = false
 
@@ -31,26 +29,30 @@ export class SentBody {
     this.#open = typeof body === 'function' ? body : () => Readable.from(pieces ?? [])
   }
 
-  /** Call it before the body is sent. A stream is opened and read one more time for this. */
-  seal(secret: Secret): string | Promise<string> {
-    if (this.pieces === undefined) return this.#macOfStream(secret)
+  /** For a stream, readMac() must have resolved. */
+  mac(secret: Secret): string | undefined {
+    if (this.pieces === undefined) return this.#macOfStream
     const mac = new BodyMac(secret)
     for (const chunk of this.pieces) mac.add(chunk)
     return mac.finish()
   }
 
-  /** For a stream that cannot be read beforehand: its MAC trails it. Returns the values that the signature must cover. */
-  sealBehind(secret: Secret): { seal: string; sizeBytes: number } {
-    this.#trailingMac = new BodyMac(secret)
-    return { seal: this.#trailingMac.nonce, sizeBytes: this.sizeBytes + macTagBytes }
+  /** Opens and reads a stream one more time, before it is sent. */
+  async readMac(secret: Secret): Promise<void> {
+    const mac = new BodyMac(secret)
+    for await (const chunk of this.#read()) mac.add(chunk)
+    this.#macOfStream = mac.finish()
   }
 
-  /** What undici sends: the bytes, or chunks as fast as the node accepts them. */
-  outgoing(setWaitingForNode: NodesTurn): Buffer | AsyncIterable<Buffer> {
+  /** For a stream that cannot be read beforehand: its MAC trails it. Returns the values that the signature must cover. */
+  appendMac(secret: Secret): { nonce: string; sizeBytes: number } {
+    this.#trailingMac = new BodyMac(secret)
+    return { nonce: this.#trailingMac.nonce, sizeBytes: this.sizeBytes + macTagBytes }
+  }
+
+  outgoing(onProgress: (isWaiting: boolean) => void): Buffer | AsyncIterable<Buffer> {
     const { pieces } = this
-    return pieces !== undefined && pieces.length < 2
-      ? (pieces[0] ?? nothing)
-      : this.#chunksFor(setWaitingForNode)
+    return pieces !== undefined && pieces.length < 2 ? (pieces[0] ?? nothing) : this.#chunksFor(onProgress)
   }
 
   /** Destroys the source. Called when the request is over, successful or not. */
@@ -59,27 +61,21 @@ export class SentBody {
     this.#source?.destroy()
   }
 
-  async #macOfStream(secret: Secret): Promise<string> {
-    const mac = new BodyMac(secret)
-    for await (const chunk of this.#read()) mac.add(chunk)
-    return mac.finish()
-  }
-
-  async *#chunksFor(setWaitingForNode: NodesTurn): AsyncGenerator<Buffer, void, undefined> {
+  async *#chunksFor(onProgress: (isWaiting: boolean) => void): AsyncGenerator<Buffer, void, undefined> {
     if (this.#destroyed) return
-    setWaitingForNode(false)
+    onProgress(false)
     try {
       for await (const chunk of exactBody(this.#read(), this.sizeBytes)) {
         this.#trailingMac?.add(chunk)
-        setWaitingForNode(true)
+        onProgress(true)
         yield chunk
-        setWaitingForNode(false)
+        onProgress(false)
       }
     } catch (error) {
       this.failure = error
       throw error
     }
-    setWaitingForNode(true)
+    onProgress(true)
     if (this.#trailingMac !== undefined)
       yield Buffer.from(this.#trailingMac.finish().slice(-macTagBytes), 'latin1')
   }

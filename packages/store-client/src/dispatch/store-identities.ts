@@ -1,10 +1,11 @@
 // Finds the UUID to sign for while the model has none for a store, as in the first seconds of a new cluster. A signature without a
 // UUID is valid at every store and has no body MAC, so only a store that reports having no UUID gets one.
 import { storeUuidPattern, codeOf, identityTarget, isProofOf, type Secret } from '@backpack/protocol'
-import { readText, errorIn, showNode } from '../node-responses.js'
+import { errorIn } from '../node-responses.js'
 import type { StoreNode } from '../node-client.js'
-import { exchange } from './exchange.js'
-import { NodePools } from '../transports/undici-transport.js'
+import { Exchange } from './exchange.js'
+import { WholeHandler, type WholeResponse } from './handlers.js'
+import { UndiciTransport } from '../transports/undici-transport.js'
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 
@@ -12,6 +13,7 @@ const identitySchema = z.object({ uuid: z.string().regex(storeUuidPattern), proo
 const challengeBytes = 16
 /** A store may be upgraded or get a new disk at any time. */
 const cacheMs = 1_000
+const statsRequest = { method: 'GET', path: '/-/stats', headers: {} } as const
 const statsBytesMax = 16 * 1024 * 1024
 /** No store has this UUID. Servers that check no signatures accept such a request, and every other one refuses it. */
 const nilUuid = '00000000-0000-0000-0000-000000000000'
@@ -26,14 +28,14 @@ export interface StoreIdentity {
 
 export class StoreIdentities {
   /** Separate connections, because a store's fast path gives up a connection that has requested statistics. */
-  readonly #pools: NodePools
+  readonly #transport: UndiciTransport
   readonly #silenceMsMax: number
   /** By address. */
   readonly #cache = new Map<string, StoreIdentity & { readonly expiresAtMs: number }>()
   readonly #pending = new Map<string, Promise<StoreIdentity>>()
 
   constructor({ connectMs, silenceMsMax }: { readonly connectMs: number; readonly silenceMsMax: number }) {
-    this.#pools = new NodePools({ connectionsPerNodeMax: 1, connectMs })
+    this.#transport = new UndiciTransport({ connectionsPerNodeMax: 1, connectMs })
     this.#silenceMsMax = silenceMsMax
   }
 
@@ -58,17 +60,18 @@ export class StoreIdentities {
   }
 
   close(): Promise<void> {
-    return this.#pools.close()
+    return this.#transport.close()
   }
 
   /** The statistics need no signature in any release. */
   async #request(node: StoreNode): Promise<StoreIdentity> {
-    const pool = this.#pools.get(node.url)
-    const { status, body } = await exchange(
-      { pool, nodeText: showNode(node), nodeId: node.id, silenceMsMax: this.#silenceMsMax },
-      { method: 'GET', path: '/-/stats', headers: {} },
-    )
-    const text = await readText(body, statsBytesMax)
+    const response = await new Promise<WholeResponse>((resolve, reject) => {
+      const handler = new WholeHandler({ resolve, reject }, statsBytesMax)
+      new Exchange(node, statsRequest, handler, this.#silenceMsMax).send(statsRequest, [this.#transport])
+    })
+    const { status } = response
+    const text = response.body.toString('utf8')
+    response.release()
     if (status >= 500) throw errorIn(node, status, text)
     const storeUuid = status === 200 ? uuidIn(text) : nilUuid
     const identity = { storeUuid, expiresAtMs: performance.now() + cacheMs }

@@ -1,29 +1,43 @@
 // One attempt to serve a read from one node. The client gets nothing before the node's first body byte has arrived. Until
 // then another node can take over. If the node fails later, the connection is closed, so that there is never a short 200.
-import {
-  documentPolicyFor,
-  documentPolicyHeader,
-  type PhotoCaching,
-  photoCachingOf,
-  type PhotoLifetime,
-} from '@backpack/protocol'
+import type { PhotoLifetime } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
-import type { IncomingHttpHeaders } from 'undici/types/header.js'
-import type { Dispatcher } from 'undici'
-import { endsTurn } from './fair-scheduling.js'
-import { addCacheHeaders, type SetHeaders } from './cache-headers.js'
+import type { StoreRequest } from '../dispatch/exchange.js'
+import type { StoreRequests } from '../dispatch/store-requests.js'
+import type { ResponseHeaders, StoreNode } from '../node-client.js'
 import { hasMetadata, storedHeadersIn } from '../node-responses.js'
-import type { StoreNode } from '../node-client.js'
-import type { PassedOnRequest, StoreRequests } from '../dispatch/store-requests.js'
+import {
+  ownBytesOf,
+  type RecognizedHead,
+  type RequestController,
+  type ResponseChunk,
+  type ResponseHandler,
+  type ResponseHead,
+} from '../transports/transport.js'
+import { endsTurn } from './fair-scheduling.js'
+import type { KnownHeads } from './known-heads.js'
+import { HttpOutput, type PlainClient, RawOutput, type ReadOutput } from './read-outputs.js'
 
-export interface ReadRequest extends PassedOnRequest {
+interface Read {
   readonly stores: StoreRequests
   readonly node: StoreNode
+  readonly method: 'GET' | 'HEAD'
+  readonly path: string
+}
+
+export interface HttpRead extends Read {
+  readonly headers: Readonly<Record<string, string>>
   /** If absent, the client gets the node's response unchanged. */
   readonly shape?: ResponseShape
   /** The node is paused while this much is buffered for the client. */
   readonly bufferBytesMax: number
   readonly lifetime: PhotoLifetime
+}
+
+export interface RawRead extends Read {
+  readonly lifetime: Pick<PhotoLifetime, 'maxAgeSeconds'>
+  /** The heads of earlier responses. */
+  readonly heads: KnownHeads
 }
 
 /**
@@ -70,7 +84,9 @@ export type ReadEnd =
     }
 
 /** How much of a failing node's error body is read. */
-export const explanationBytesMax = 4_096
+const explanationBytesMax = 4_096
+const noHeaders = {}
+const nothing = Buffer.alloc(0)
 
 const passedOn: ReadonlySet<string> = new Set([
   'content-type',
@@ -84,192 +100,174 @@ const passedOn: ReadonlySet<string> = new Set([
   'x-backpack-expires-at',
 ])
 
-/** Resolves when the attempt is over. Never rejects. */
+/** For a client of node:http. Resolves when the attempt is over. Never rejects. */
 export function proxyRead(
-  { stores, node, method, path, headers, shape, bufferBytesMax, lifetime }: ReadRequest,
+  { stores, node, method, path, headers, shape, bufferBytesMax, lifetime }: HttpRead,
   response: ServerResponse,
 ): Promise<ReadEnd> {
   return new Promise((resolve) => {
-    const attempt = new ReadAttempt({ response, bufferBytesMax, shape, lifetime, resolve })
-    stores.passOn(node, { method, path, headers }, attempt)
+    const onClose = () => attempt.abort({ outcome: 'gone' })
+    const attempt = new ReadAttempt(new HttpOutput(response, bufferBytesMax, lifetime), shape, (end) => {
+      response.off('close', onClose)
+      // An HttpOutput accepts every head.
+      resolve(end as ReadEnd)
+    })
+    response.on('close', onClose)
+    attempt.start(stores, node, { method, path, headers, mayQueue: true })
   })
 }
 
-interface AttemptParts {
-  readonly response: ServerResponse
-  readonly bufferBytesMax: number
-  readonly shape: ResponseShape | undefined
-  readonly lifetime: PhotoLifetime
-  readonly resolve: (end: ReadEnd) => void
+/**
+ * For a client of a fast path. Resolves with undefined if the response has no length, so that only proxyRead() can forward it. The
+ * client has then received nothing. Never rejects.
+ */
+export function readPlainly(
+  { stores, node, method, path, lifetime, heads }: RawRead,
+  client: PlainClient,
+): Promise<ReadEnd | undefined> {
+  return new Promise((resolve) => {
+    const attempt = new ReadAttempt(new RawOutput(client, heads, lifetime), undefined, resolve)
+    attempt.start(stores, node, { method, path, headers: noHeaders, mayQueue: true, mayRepeat: 'freely' })
+  })
 }
 
-class ReadAttempt implements Dispatcher.DispatchHandler {
-  readonly #response: ServerResponse
-  readonly #bufferBytesMax: number
+class ReadAttempt implements ResponseHandler {
+  readonly #output: ReadOutput
   readonly #shape: ResponseShape | undefined
-  readonly #lifetime: PhotoLifetime
-  readonly #resolve: (end: ReadEnd) => void
-  readonly #onClose = () => this.#clientIsGone()
-  /** Reached only if responding itself fails. */
-  readonly #onFault = () => this.#response.destroy()
-  #controller: Dispatcher.DispatchController | undefined
+  readonly #resolve: (end: ReadEnd | undefined) => void
+  #controller: RequestController | undefined
+  #status: number | undefined
   /** The result of the attempt if the node's response is not passed on to the client. */
   #unwanted: ReadEnd | undefined
-  #status = 0
-  #headers: Record<string, string> = {}
-  #caching: PhotoCaching = {}
-  #undecided: UndecidedHeaders | undefined
+  /** While headers are undecided: how much of the body they need, and what sets the head from it. */
+  #undecided: { readonly sampleBytes: number; setHead(): Promise<unknown> } | undefined
   /** The beginning of a body whose headers are undecided, or of a failing node's error body. */
-  #held: Buffer = Buffer.alloc(0)
-  #over = false
+  #held: Buffer = nothing
+  #isOver = false
 
-  constructor({ response, bufferBytesMax, shape, lifetime, resolve }: AttemptParts) {
-    this.#response = response
-    this.#bufferBytesMax = bufferBytesMax
+  constructor(
+    output: ReadOutput,
+    shape: ResponseShape | undefined,
+    resolve: (end: ReadEnd | undefined) => void,
+  ) {
+    this.#output = output
     this.#shape = shape
-    this.#lifetime = lifetime
     this.#resolve = resolve
-    response.on('close', this.#onClose)
   }
 
-  onRequestStart(controller: Dispatcher.DispatchController): void {
-    this.#controller = controller
-    if (this.#over || this.#response.destroyed) controller.abort(new Error('The client is gone'))
+  start(stores: StoreRequests, node: StoreNode, request: StoreRequest): void {
+    if (this.#output.isGone()) this.#end({ outcome: 'gone' })
+    else this.#controller = stores.dispatch(node, request, this)
   }
 
-  onResponseStart(
-    controller: Dispatcher.DispatchController,
-    status: number,
-    headers: IncomingHttpHeaders,
-  ): void {
-    if (status < 200) return
-    this.#unwanted = unwantedResponse(status)
+  onKnownHead(chunk: ResponseChunk): RecognizedHead | undefined {
+    const known = this.#output.setKnownHead?.(chunk)
+    if (known !== undefined) this.#status = 200
+    return known
+  }
+
+  onHead(head: ResponseHead): undefined {
+    const { status } = head
     this.#status = status
-    this.#headers = headersToPassOn(headers)
-    this.#caching = photoCachingOf(headers)
-    if (this.#shape !== undefined && this.#unwanted === undefined) this.#reshape(this.#shape, controller)
+    this.#unwanted = unwantedResponse(status)
+    if (this.#unwanted !== undefined) return
+    const headers = headersToPassOn(head.headers)
+    const shaped = this.#shape?.(status, headers)
+    if (shaped !== undefined && 'outcome' in shaped) {
+      this.#unwanted = shaped
+      // An error response is short, so it may finish. An unwanted blob must not be transferred.
+      if (status < 300) this.abort(shaped)
+    } else if (shaped?.undecided !== undefined) this.#awaitSample(head, shaped.headers, shaped.undecided)
+    else if (!this.#output.setHead(head, shaped?.headers ?? headers)) this.abort(undefined)
   }
 
-  #reshape(shape: ResponseShape, controller: Dispatcher.DispatchController): void {
-    const shaped = shape(this.#status, this.#headers)
-    if (!('outcome' in shaped)) {
-      this.#headers = shaped.headers
-      this.#undecided = shaped.undecided
-      return
-    }
-    this.#unwanted = shaped
-    // An error response is short, so it may finish. An unwanted blob must not be transferred.
-    if (this.#status >= 300) return
-    this.#end(shaped)
-    controller.abort(new Error('The answer is not wanted'))
+  #awaitSample(
+    head: ResponseHead,
+    headers: Record<string, string>,
+    { sampleBytes, decide }: UndecidedHeaders,
+  ): void {
+    const setHead = async () => this.#output.setHead(head, { ...headers, ...(await decide(this.#held)) })
+    this.#undecided = { sampleBytes, setHead }
   }
 
-  onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    if (this.#over) return
+  onData(chunk: ResponseChunk): boolean {
     if (this.#unwanted !== undefined) {
-      if (this.#held.length < explanationBytesMax) this.#held = Buffer.concat([this.#held, chunk])
-      return
+      if (this.#held.length < explanationBytesMax) this.#hold(chunk)
+      return true
     }
     if (this.#undecided !== undefined) {
-      this.#hold(controller, this.#undecided, chunk)
-      return
+      this.#hold(chunk)
+      if (this.#held.length < this.#undecided.sampleBytes) return true
+      void this.#decideThen(this.#resume)
+      return false
     }
-    const response = this.#response
-    if (!response.headersSent) this.#writeHead(this.#headers)
-    // write() returns false even for a small photo whose headers are not sent yet. Only a full buffer pauses the node.
-    if (!response.write(chunk) && response.writableLength >= this.#bufferBytesMax) {
-      controller.pause()
-      response.once('drain', () => controller.resume())
-    } else if (endsTurn(chunk.length, () => controller.resume())) controller.pause()
+    if (!this.#output.isGone())
+      return this.#output.write(chunk, this.#resume) && !endsTurn(chunk.end - chunk.start, this.#resume)
+    this.abort({ outcome: 'gone' })
+    return true
   }
 
-  #hold(controller: Dispatcher.DispatchController, undecided: UndecidedHeaders, chunk: Buffer): void {
-    this.#held = this.#held.length === 0 ? chunk : Buffer.concat([this.#held, chunk])
-    if (this.#held.length < undecided.sampleBytes) return
-    controller.pause()
-    void this.#decide(undecided).then(() => controller.resume(), this.#onFault)
+  #hold(chunk: ResponseChunk): void {
+    this.#held = this.#held.length === 0 ? ownBytesOf(chunk) : Buffer.concat([this.#held, ownBytesOf(chunk)])
   }
 
-  async #decide({ decide }: UndecidedHeaders): Promise<void> {
-    const decided = await decide(this.#held)
-    if (this.#over) return
-    this.#undecided = undefined
-    this.#writeHead({ ...this.#headers, ...decided })
-    if (this.#held.length > 0) this.#response.write(this.#held)
+  readonly #resume = (): void => {
+    if (this.#output.isGone()) this.abort({ outcome: 'gone' })
+    else this.#controller?.resume()
   }
 
-  onResponseEnd(): void {
-    if (this.#unwanted !== undefined) {
-      this.#end(this.#explained(this.#unwanted))
-      return
+  /** Never rejects. */
+  async #decideThen(next: () => void): Promise<void> {
+    try {
+      await this.#undecided?.setHead()
+      if (this.#isOver) return
+      this.#undecided = undefined
+      const memory = this.#held
+      const sample = { memory, start: 0, end: memory.length, isReused: false }
+      if (memory.length === 0 || this.#output.write(sample, next)) next()
+    } catch {
+      // Responding itself has failed.
+      this.#output.breakOff()
+      this.abort({ outcome: 'gone' })
     }
-    if (this.#undecided === undefined) this.#finish()
-    else void this.#decide(this.#undecided).then(() => this.#finish(), this.#onFault)
   }
 
-  #writeHead(headers: Record<string, string>): void {
-    const response = this.#response
-    // Caches replace headers by those of a 304. The policy that came with the blob must stay.
-    if (this.#status === 304) response.removeHeader(documentPolicyHeader)
-    else addDocumentPolicy(response, headers)
-    addCacheHeaders(response, headers, {
-      status: this.#status,
-      lifetime: this.#lifetime,
-      caching: this.#caching,
-    })
-    response.writeHead(this.#status, headers)
-  }
-
-  #explained(end: ReadEnd): ReadEnd {
-    return end.outcome === 'failed' && end.status === 500 && saysDamaged(this.#held)
-      ? { ...end, damaged: true }
-      : end
-  }
-
-  #finish(): void {
-    if (this.#over) return
-    const response = this.#response
-    if (!response.headersSent) this.#writeHead(this.#headers)
-    if (!response.writableEnded) response.end()
-    this.#end({ outcome: 'sent', whole: true })
-  }
-
-  onResponseError(_controller: Dispatcher.DispatchController | undefined, cause: Error): void {
-    if (this.#over) return
-    if (!this.#response.headersSent) {
-      this.#end({ outcome: 'failed', status: this.#status === 0 ? undefined : this.#status, cause })
-      return
+  onEnd(): void {
+    if (this.#isOver) return
+    const unwanted = this.#unwanted
+    if (unwanted !== undefined) {
+      const isDamaged = unwanted.outcome === 'failed' && unwanted.status === 500 && saysDamaged(this.#held)
+      this.#end(isDamaged ? { ...unwanted, damaged: true } : unwanted)
+    } else if (this.#undecided !== undefined) void this.#decideThen(() => this.onEnd())
+    else {
+      this.#output.end()
+      this.#end(this.#output.isGone() ? { outcome: 'gone' } : { outcome: 'sent', whole: true })
     }
-    if (!this.#response.writableFinished) this.#response.destroy()
-    this.#end({ outcome: 'sent', whole: false })
   }
 
-  #clientIsGone(): void {
-    if (this.#over) return
-    this.#end({ outcome: 'gone' })
-    this.#controller?.abort(new Error('The client is gone'))
+  onError(cause: unknown): void {
+    if (this.#isOver) return
+    if (this.#output.isGone()) this.#end({ outcome: 'gone' })
+    else if (this.#output.hasBegun) {
+      this.#output.breakOff()
+      this.#end({ outcome: 'sent', whole: false })
+    } else this.#end({ outcome: 'failed', status: this.#status, cause })
   }
 
-  #end(end: ReadEnd): void {
-    if (this.#over) return
-    this.#over = true
-    this.#response.off('close', this.#onClose)
+  abort(end: ReadEnd | undefined): void {
+    this.#end(end)
+    this.#controller?.abort(new Error('The response is not wanted'))
+  }
+
+  #end(end: ReadEnd | undefined): void {
+    if (this.#isOver) return
+    this.#isOver = true
     this.#resolve(end)
   }
 }
 
-/** Not the store's own policy: a gateway may send another type than the stored one. */
-export function addDocumentPolicy(response: SetHeaders, headers: Record<string, string>): void {
-  const type = headers['content-type']
-  const policy = type === undefined ? undefined : documentPolicyFor(type)
-  if (policy === undefined) return
-  // A browser applies each policy in the header, so a configured one still holds.
-  const configured = response.getHeader(documentPolicyHeader)
-  headers[documentPolicyHeader] = configured === undefined ? policy : `${String(configured)}, ${policy}`
-}
-
 /** The headers of a node that clients may see, without those about caches. */
-export function headersToPassOn(headers: IncomingHttpHeaders): Record<string, string> {
+export function headersToPassOn(headers: ResponseHeaders): Record<string, string> {
   const chosen = hasMetadata(headers) ? storedHeadersIn(headers) : {}
   for (const name in headers) if (passedOn.has(name)) chosen[name] = headers[name] as string
   return chosen
@@ -286,7 +284,7 @@ export function unwantedResponse(status: number): ReadEnd | undefined {
 }
 
 /** Stores describe their errors in JSON. */
-export function saysDamaged(explanation: Buffer): boolean {
+function saysDamaged(explanation: Buffer): boolean {
   try {
     return (JSON.parse(explanation.toString()) as { code?: unknown } | null)?.code === 'BLOB_DAMAGED'
   } catch {

@@ -1,6 +1,6 @@
 // Most response heads of a store equal an earlier one, except for a few values of the same length. The client then gets the cached
 // head, with the new values. Parsing a head and building another one would cost more than sending the photo.
-import type { ResponseHead } from '../transports/response-head.js'
+import type { RecognizedHead, ResponseHead } from '../transports/transport.js'
 
 /** Nothing else in the head for the client depends on these. Names in lower case. */
 const valueNames = ['etag', 'last-modified', 'content-length']
@@ -26,11 +26,9 @@ interface HeadLayout {
   readonly dateAt: number
 }
 
-export interface KnownHead {
-  readonly headBytes: number
-  readonly sizeBytes: number
+export interface KnownHead extends RecognizedHead {
   /** The head for the client. The next call changes it. */
-  readonly answer: Buffer
+  readonly clientHead: Buffer
 }
 
 export class KnownHeads {
@@ -63,11 +61,12 @@ export class KnownHeads {
 
   /** `clientHead` is the head that a client gets for this head of a store. */
   note({ bytes, headers }: ResponseHead, clientHead: Buffer, maxAgeSeconds: number | undefined): void {
+    if (bytes === undefined) return
     const storeHead = bytes.toString('latin1').toLowerCase()
     const given = clientHead.toString('latin1').toLowerCase()
     const values: Value[] = []
     for (const name of [dateName, ...valueNames]) {
-      const value = headers[name]?.toLowerCase()
+      const value = headers[name]?.toString().toLowerCase()
       if (value === undefined) continue
       const line = `\r\n${name}: `
       const from = storeHead.indexOf(`${line}${value}\r\n`)
@@ -87,7 +86,7 @@ export class KnownHeads {
 class RepeatedHead implements KnownHead {
   readonly maxAgeSeconds: number | undefined
   readonly headBytes: number
-  readonly answer: Buffer
+  readonly clientHead: Buffer
   sizeBytes = 0
   readonly #storeHead: Buffer
   /** By position in the head of the store: 1 if it is a part of a value. */
@@ -105,7 +104,7 @@ class RepeatedHead implements KnownHead {
     this.#size = layout.size
     this.#dateAt = layout.dateAt
     this.headBytes = storeHead.length
-    this.answer = clientHead
+    this.clientHead = clientHead
     this.maxAgeSeconds = layout.maxAgeSeconds
   }
 
@@ -121,12 +120,12 @@ class RepeatedHead implements KnownHead {
   }
 
   take(memory: Buffer, start: number, date: string): KnownHead | undefined {
-    const { answer } = this
+    const { clientHead } = this
     for (const { from, length, to } of this.#values) {
       if (to === undefined) continue
-      for (let at = 0; at < length; at++) answer[to + at] = memory[start + from + at] as number
+      for (let at = 0; at < length; at++) clientHead[to + at] = memory[start + from + at] as number
     }
-    if (date !== this.#date) answer.write(date, this.#dateAt, 'latin1')
+    if (date !== this.#date) clientHead.write(date, this.#dateAt, 'latin1')
     this.#date = date
     return this.#readSize(memory, start) ? this : undefined
   }

@@ -1,163 +1,187 @@
-// Does the same as proxyRead() for a simple client request, without undici and node:http. The store's data is sent to the client
-// directly from the read buffer, after a response head that is written into the buffer in front of it.
-import { type PhotoCaching, photoCachingOf, type PhotoLifetime } from '@backpack/protocol'
-import { endsTurn } from './fair-scheduling.js'
-import { addCacheHeaders } from './cache-headers.js'
-import type { StoreNode } from '../node-client.js'
-import type { ResponseHead } from '../transports/response-head.js'
-import type { KnownHead, KnownHeads } from './known-heads.js'
-import type { ResponseChunk, ResponseHandler, NodeConnection } from '../transports/socket-connection.js'
+// Where a forwarded read goes: to a response of node:http, or directly to the connection of a fast path.
 import {
-  addDocumentPolicy,
-  explanationBytesMax,
-  headersToPassOn,
-  type ReadEnd,
-  saysDamaged,
-  unwantedResponse,
-} from './forward-read.js'
-import type { StoreRequests } from '../dispatch/store-requests.js'
+  documentPolicyFor,
+  documentPolicyHeader,
+  photoCachingOf,
+  type PhotoLifetime,
+} from '@backpack/protocol'
+import type { ServerResponse } from 'node:http'
+import {
+  ownBytesOf,
+  type RecognizedHead,
+  type ResponseChunk,
+  type ResponseHead,
+} from '../transports/transport.js'
+import { addCacheHeaders, type SetHeaders } from './cache-headers.js'
+import type { KnownHeads } from './known-heads.js'
+
+const noHeaders = { getHeader: () => undefined }
+
+export interface ReadOutput {
+  /** Whether the client has received anything. */
+  readonly hasBegun: boolean
+  isGone(): boolean
+  /** Instead of setHead(), if `chunk` begins with a head like an earlier one. */
+  setKnownHead?(chunk: ResponseChunk): RecognizedHead | undefined
+  /** The head is sent with the first chunk, or at the end. Returns false if this output cannot send such a response. */
+  setHead(head: ResponseHead, headers: Record<string, string>): boolean
+  /** Returns false if the node must pause. `resume` is then called later. */
+  write(chunk: ResponseChunk, resume: () => void): boolean
+  end(): void
+  /** Aborts the response: the rest of it will not arrive. */
+  breakOff(): void
+}
 
 export interface PlainClient {
   isGone(): boolean
   /** The head of a response, including its final line break. */
   headOf(status: number, headers: Readonly<Record<string, string>>): string
-  /** Returns whether the bytes were flushed from the buffer. `onTaken` is called later in any case. */
-  write(bytes: Buffer, onTaken: () => void): boolean
+  /** Returns whether the bytes were flushed from the buffer. `onFlushed` is called later in any case. */
+  write(bytes: Buffer, onFlushed: () => void): boolean
   /** Aborts the response: the rest of it will not arrive. */
   breakOff(): void
 }
 
-export interface PlainRead {
-  readonly stores: StoreRequests
-  readonly node: StoreNode
-  readonly method: 'GET' | 'HEAD'
-  readonly path: string
-  readonly lifetime: Pick<PhotoLifetime, 'maxAgeSeconds'>
-  /** The heads of earlier responses. */
-  readonly heads: KnownHeads
-}
+export class HttpOutput implements ReadOutput {
+  readonly #response: ServerResponse
+  readonly #bufferBytesMax: number
+  readonly #lifetime: PhotoLifetime
+  #head: ResponseHead | undefined
+  #headers: Record<string, string> | undefined
 
-const noHeaders = { getHeader: () => undefined }
-
-/** Resolves with undefined if only proxyRead() can handle the read. The client has then received nothing. Never rejects. */
-export function readPlainly(
-  { stores, node, method, path, lifetime, heads }: PlainRead,
-  client: PlainClient,
-): Promise<ReadEnd | undefined> {
-  return new Promise((resolve) => {
-    const attempt = new PlainAttempt(client, { maxAgeSeconds: lifetime.maxAgeSeconds, heads, resolve })
-    if (!stores.askPlainly(node, { method, path }, attempt)) resolve(undefined)
-  })
-}
-
-interface AttemptContext {
-  readonly maxAgeSeconds: number | undefined
-  readonly heads: KnownHeads
-  readonly resolve: (end: ReadEnd | undefined) => void
-}
-
-class PlainAttempt implements ResponseHandler {
-  readonly #client: PlainClient
-  readonly #maxAgeSeconds: number | undefined
-  readonly #heads: KnownHeads
-  readonly #resolve: (end: ReadEnd | undefined) => void
-  #status = 0
-  /** Sent to the client before the next chunk. */
-  #head: Buffer | undefined
-  #hasBegun = false
-  /** The result of the attempt if the response is not passed on to the client. */
-  #unwanted: ReadEnd | undefined
-  #explanation: Buffer = Buffer.alloc(0)
-  #connection: NodeConnection | undefined
-  /** Why reading from the store is paused. */
-  #awaited: 'client' | 'turn' | undefined
-
-  constructor(client: PlainClient, { maxAgeSeconds, heads, resolve }: AttemptContext) {
-    this.#client = client
-    this.#maxAgeSeconds = maxAgeSeconds
-    this.#heads = heads
-    this.#resolve = resolve
+  constructor(response: ServerResponse, bufferBytesMax: number, lifetime: PhotoLifetime) {
+    this.#response = response
+    this.#bufferBytesMax = bufferBytesMax
+    this.#lifetime = lifetime
   }
 
-  onKnownHead({ memory, start, end }: ResponseChunk): KnownHead | undefined {
-    const known = this.#heads.find(memory, { start, end }, this.#maxAgeSeconds)
-    if (known === undefined) return undefined
-    this.#status = 200
+  get hasBegun(): boolean {
+    return this.#response.headersSent
+  }
+
+  isGone(): boolean {
+    return this.#response.destroyed
+  }
+
+  setHead(head: ResponseHead, headers: Record<string, string>): boolean {
+    this.#head = head
+    this.#headers = headers
+    return true
+  }
+
+  write(chunk: ResponseChunk, resume: () => void): boolean {
+    const response = this.#response
+    this.#writeHead()
+    // write() returns false even for a small photo whose headers are not sent yet. Only a full buffer pauses the node.
+    if (response.write(ownBytesOf(chunk)) || response.writableLength < this.#bufferBytesMax) return true
+    response.once('drain', resume)
+    return false
+  }
+
+  end(): void {
+    this.#writeHead()
+    if (!this.#response.writableEnded) this.#response.end()
+  }
+
+  breakOff(): void {
+    if (!this.#response.writableFinished) this.#response.destroy()
+  }
+
+  #writeHead(): void {
+    const response = this.#response
+    if (response.headersSent || this.#head === undefined || this.#headers === undefined) return
+    const { status, headers: given } = this.#head
+    // Caches replace headers by those of a 304. The policy that came with the blob must stay.
+    if (status === 304) response.removeHeader(documentPolicyHeader)
+    else addDocumentPolicy(response, this.#headers)
+    addCacheHeaders(response, this.#headers, {
+      status,
+      lifetime: this.#lifetime,
+      caching: photoCachingOf(given),
+    })
+    response.writeHead(status, this.#headers)
+  }
+}
+
+/** Sends the store's data directly from the transport's buffer, after a head that is written into the buffer in front of it. */
+export class RawOutput implements ReadOutput {
+  hasBegun = false
+  readonly #client: PlainClient
+  readonly #heads: KnownHeads
+  readonly #maxAgeSeconds: number | undefined
+  /** Sent to the client before the next chunk. */
+  #head: Buffer | undefined
+  /** Set while the client has not taken the last chunk. */
+  #resume: (() => void) | undefined
+
+  constructor(client: PlainClient, heads: KnownHeads, { maxAgeSeconds }: PhotoLifetime) {
+    this.#client = client
+    this.#heads = heads
+    this.#maxAgeSeconds = maxAgeSeconds
+  }
+
+  isGone(): boolean {
+    return this.#client.isGone()
+  }
+
+  setKnownHead(chunk: ResponseChunk): RecognizedHead | undefined {
+    const known = this.#heads.find(chunk.memory, chunk, this.#maxAgeSeconds)
     // A chunk follows immediately, so no other response can change the head in between.
-    this.#head = known.answer
+    this.#head = known?.clientHead
     return known
   }
 
-  onHead(head: ResponseHead): undefined {
-    const { status, headers: given } = head
-    this.#status = status
-    this.#unwanted = unwantedResponse(status)
-    if (this.#unwanted !== undefined) return
-    const headers = headersToPassOn(given)
-    const caching: PhotoCaching = photoCachingOf(given)
+  setHead(head: ResponseHead, headers: Record<string, string>): boolean {
+    if (head.bodyBytes === undefined) return false
+    const { status } = head
+    const maxAgeSeconds = this.#maxAgeSeconds
+    const caching = photoCachingOf(head.headers)
     addDocumentPolicy(noHeaders, headers)
-    addCacheHeaders(noHeaders, headers, {
-      status,
-      lifetime: { maxAgeSeconds: this.#maxAgeSeconds },
-      caching,
-    })
+    addCacheHeaders(noHeaders, headers, { status, lifetime: { maxAgeSeconds }, caching })
     this.#head = Buffer.from(this.#client.headOf(status, headers), 'latin1')
     // How long a response may be cached can depend on the current time.
-    const { expiresAtMs, ownExpires } = caching
-    if (status === 200 && !head.closes && expiresAtMs === undefined && ownExpires === undefined)
-      this.#heads.note(head, Buffer.from(this.#head), this.#maxAgeSeconds)
+    if (status === 200 && caching.expiresAtMs === undefined && caching.ownExpires === undefined)
+      this.#heads.note(head, Buffer.from(this.#head), maxAgeSeconds)
+    return true
   }
 
-  onPart({ memory, start, end }: ResponseChunk, connection: NodeConnection): boolean {
-    if (this.#unwanted !== undefined) {
-      if (this.#explanation.length < explanationBytesMax)
-        this.#explanation = Buffer.concat([this.#explanation, memory.subarray(start, end)])
-      return true
-    }
-    if (this.#client.isGone()) {
-      connection.fail(new Error('The client is gone'))
-      return true
-    }
-    const headAt = start - (this.#head?.length ?? 0)
-    if (this.#head !== undefined) memory.set(this.#head, headAt)
+  write(chunk: ResponseChunk, resume: () => void): boolean {
+    this.hasBegun = true
+    if (this.#client.write(this.#withHead(chunk), this.#onFlushed)) return true
+    this.#resume = resume
+    return false
+  }
+
+  #withHead({ memory, start, end }: ResponseChunk): Buffer {
+    const head = this.#head
+    if (head === undefined) return memory.subarray(start, end)
     this.#head = undefined
-    this.#hasBegun = true
-    this.#connection = connection
-    if (!this.#client.write(memory.subarray(headAt, end), this.#onTaken)) this.#awaited = 'client'
-    else if (endsTurn(end - start, this.#resume)) this.#awaited = 'turn'
-    return this.#awaited === undefined
+    if (head.length > start) return Buffer.concat([head, memory.subarray(start, end)])
+    memory.set(head, start - head.length)
+    return memory.subarray(start - head.length, end)
   }
 
-  readonly #onTaken = (): void => {
-    if (this.#awaited === 'client') this.#resume()
+  readonly #onFlushed = (): void => {
+    const resume = this.#resume
+    this.#resume = undefined
+    resume?.()
   }
 
-  readonly #resume = (): void => {
-    this.#awaited = undefined
-    if (this.#client.isGone()) this.#connection?.fail(new Error('The client is gone'))
-    else this.#connection?.goOn()
+  end(): void {
+    if (this.#head !== undefined) this.#client.write(this.#head, this.#onFlushed)
   }
 
-  onEnd(): void {
-    if (this.#unwanted !== undefined) {
-      this.#resolve(this.#explained(this.#unwanted))
-      return
-    }
-    if (this.#head !== undefined) this.#client.write(this.#head, this.#onTaken)
-    this.#resolve(this.#client.isGone() ? { outcome: 'gone' } : { outcome: 'sent', whole: true })
+  breakOff(): void {
+    this.#client.breakOff()
   }
+}
 
-  #explained(end: ReadEnd): ReadEnd {
-    const isDamaged = end.outcome === 'failed' && end.status === 500 && saysDamaged(this.#explanation)
-    return isDamaged ? { ...end, damaged: true } : end
-  }
-
-  onFailure(cause: Error | undefined): void {
-    if (this.#client.isGone()) this.#resolve({ outcome: 'gone' })
-    else if (cause === undefined) this.#resolve(undefined)
-    else if (this.#hasBegun) {
-      this.#client.breakOff()
-      this.#resolve({ outcome: 'sent', whole: false })
-    } else this.#resolve({ outcome: 'failed', status: this.#status === 0 ? undefined : this.#status, cause })
-  }
+/** Not the store's own policy: a gateway may send another type than the stored one. */
+function addDocumentPolicy(response: SetHeaders, headers: Record<string, string>): void {
+  const type = headers['content-type']
+  const policy = type === undefined ? undefined : documentPolicyFor(type)
+  if (policy === undefined) return
+  // A browser applies each policy in the header, so a configured one still holds.
+  const configured = response.getHeader(documentPolicyHeader)
+  headers[documentPolicyHeader] = configured === undefined ? policy : `${String(configured)}, ${policy}`
 }

@@ -1,8 +1,7 @@
 // Stores the variants of a photo on a node that has the original, and fetches them again. A node may drop a variant at any time.
 import { crc32, formatChecksum, storedVariantBytesMax, pathOfName, variantsTarget } from '@backpack/protocol'
 import { blobOf, checksumOfEtag, drain, readBytes, errorResponseOf } from '../node-responses.js'
-import type { StoreNode } from '../node-client.js'
-import type { NodeResponse } from '../dispatch/exchange.js'
+import type { NodeResponse, StoreNode } from '../node-client.js'
 import { SentBody } from '../dispatch/sent-body.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 

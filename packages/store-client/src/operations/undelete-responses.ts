@@ -3,8 +3,7 @@ import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { ofEarlierRelease } from './store-features.js'
 import { notAStore, parseErrorResponse, presentVersion, readLate, errorIn } from '../node-responses.js'
-import type { NodeVersions, StoreNode, UndeleteNodeResult } from '../node-client.js'
-import type { NodeResponse } from '../dispatch/exchange.js'
+import type { NodeResponse, NodeVersions, StoreNode, UndeleteNodeResult } from '../node-client.js'
 
 /** The error codes of stores that do not support the request. */
 const unknownCodes: ReadonlySet<unknown> = new Set(['NAME_RESERVED', 'NOT_FOUND'])

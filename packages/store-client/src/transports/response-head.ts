@@ -1,5 +1,6 @@
 // Parses the head of a store's response. Anything unusual is left to a full HTTP client. Pure.
 import { trimHeaderValue } from '@backpack/protocol'
+import type { ResponseHead } from './transport.js'
 
 const headEnd = Buffer.from('\r\n\r\n')
 const statusLine = /^HTTP\/1\.1 ([2-5]\d\d)(?: [\t -~]*)?$/
@@ -9,14 +10,9 @@ const length = /^\d{1,15}$/
 /** The head for the client is only slightly larger, so it fits in front of the body, in the same buffer. */
 const headBytesMax = 3072
 
-export interface ResponseHead {
-  /** The whole head, including the empty line. The next read overwrites it. */
-  readonly bytes: Buffer
-  readonly status: number
-  /** Names in lower case. */
+export interface ParsedHead extends ResponseHead {
   readonly headers: Readonly<Record<string, string>>
-  /** The value of Content-Length. */
-  readonly sizeBytes: number
+  readonly bodyBytes: number
   /** Whether the store closes the connection after this response. */
   readonly closes: boolean
 }
@@ -29,7 +25,7 @@ export function endOfHead(bytes: Buffer): number | undefined {
 }
 
 /** `bytes` are a complete head. Returns undefined if only a full HTTP client can parse the response. */
-export function readResponseHead(bytes: Buffer): ResponseHead | undefined {
+export function readResponseHead(bytes: Buffer, isHead = false): ParsedHead | undefined {
   const lines = bytes.toString('latin1', 0, bytes.length - headEnd.length).split('\r\n')
   const status = Number(statusLine.exec(lines[0] ?? '')?.[1] ?? 0)
   if (status === 0 || status === 304) return undefined
@@ -41,8 +37,14 @@ export function readResponseHead(bytes: Buffer): ResponseHead | undefined {
   }
   const sizeText = headers['content-length'] ?? (status === 204 ? '0' : '')
   if (!length.test(sizeText) || headers['transfer-encoding'] !== undefined) return undefined
-  const connection = headers['connection']?.toLowerCase() ?? 'keep-alive'
-  return { bytes, status, headers, sizeBytes: Number(sizeText), closes: connection !== 'keep-alive' }
+  const closes = (headers['connection']?.toLowerCase() ?? 'keep-alive') !== 'keep-alive'
+  return {
+    status,
+    headers,
+    bodyBytes: isHead ? 0 : Number(sizeText),
+    bytes: closes ? undefined : bytes,
+    closes,
+  }
 }
 
 interface HeaderLine {

@@ -1,82 +1,80 @@
-// Pools connections to the stores for simple requests. undici would spend more time on such a request than the store itself.
-import { type ResponseHandler, NodeConnection, type PlainRequest } from './socket-connection.js'
+// The transport for simple requests, on sockets of its own. undici would spend more time on such a request than the store itself.
+import { SocketConnection, SocketRequest } from './socket-connection.js'
+import type {
+  ConnectionLimits,
+  RequestController,
+  Transport,
+  TransportHandler,
+  TransportRequest,
+} from './transport.js'
 
 const checkEveryMs = 250
 /** Shorter than any server's keep-alive timeout. */
 const freeMs = 4_000
-
-export interface NodeConnectionsOptions {
-  readonly connectMs: number
-  /** How long a store may be silent while the client is waiting for it. */
-  readonly silenceMsMax: number
-}
+/** For any other header, undici reports what is wrong. */
+const headerPattern = /^[\w!#$%&'*+.^`|~-]+: [\t\u0020-\u007e\u0080-\u00ff]*$/
 
 interface Endpoint {
+  readonly url: string
   readonly host: string
   readonly port: number
   readonly header: string
   /** The most recently used connection is reused first. */
-  readonly free: NodeConnection[]
-  lines: number
+  readonly free: SocketConnection[]
+  connections: number
 }
 
-export class NodeConnections {
-  readonly #options: NodeConnectionsOptions
+export class SocketTransport implements Transport {
+  readonly #options: ConnectionLimits
   /** By address. Undefined: the store requires a full HTTP client. */
   readonly #endpoints = new Map<string, Endpoint | undefined>()
-  readonly #connections = new Set<NodeConnection>()
+  readonly #connections = new Set<SocketConnection>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(options: NodeConnectionsOptions) {
+  constructor(options: ConnectionLimits) {
     this.#options = options
   }
 
   /**
-   * Sends a request line with single-line headers. Returns false if a full HTTP client is required, as for TLS, or if it would need over
-   * `connectionsMax` connections to the store. A request on a reused connection is resent once if the store has not begun to respond.
+   * Carries no TLS and no streams, and has no queue. Only requests with a body are limited to `connectionsPerNodeMax`: a read holds its
+   * connection for as long as its client takes. A request on a reused connection is resent once if the store has not begun to respond.
    */
-  ask(
-    url: string,
-    lines: string,
-    { isHead, taker: handler, body }: Omit<PlainRequest, 'request'>,
-    connectionsMax = Number.POSITIVE_INFINITY,
-  ): boolean {
+  send(url: string, request: TransportRequest, handler: TransportHandler): RequestController | undefined {
     const endpoint = this.#endpointOf(url)
-    if (endpoint === undefined || (endpoint.free.length === 0 && endpoint.lines >= connectionsMax))
-      return false
+    if (endpoint === undefined) return undefined
+    if (request.body !== undefined) {
+      const isFull = endpoint.free.length === 0 && endpoint.connections >= this.#options.connectionsPerNodeMax
+      if (isFull || request.body.pieces === undefined) return undefined
+    }
+    const lines = linesOf(request)
+    if (lines === undefined) return undefined
+    const sent = new SocketRequest(`${lines}${endpoint.header}`, request, handler)
     const connection = endpoint.free.pop() ?? this.#open(endpoint)
-    // Field by field: V8 makes a slow object of a spread.
-    connection.send({ request: `${lines}${endpoint.header}`, isHead, taker: handler, body })
-    return true
+    connection.send(sent)
+    return sent
   }
 
-  /** Aborts the request of this handler. */
-  giveUp(handler: ResponseHandler): void {
-    for (const connection of this.#connections)
-      if (connection.isFor(handler)) connection.fail(new Error('The request was given up'))
-  }
-
-  /** From now on a full HTTP client is used for this store. */
-  leave(url: string): void {
-    this.#endpoints.set(url, undefined)
-  }
-
-  #open(endpoint: Endpoint): NodeConnection {
+  #open(endpoint: Endpoint): SocketConnection {
     this.#timer ??= setInterval(() => this.#checkTimeouts(), checkEveryMs).unref()
     const { host, port, free } = endpoint
-    const connection = new NodeConnection({
+    const connection = new SocketConnection({
       ...{ host, port },
       onFree: (it) => free.push(it),
+      onUnsupported: ({ body, handler }) => {
+        // Otherwise every further body would be sent twice.
+        if (body !== undefined) this.#endpoints.set(endpoint.url, undefined)
+        handler.onUnsupported(new Error('The response needs a full HTTP client'))
+      },
       onClose: (it, unanswered) => {
         if (!this.#connections.delete(it)) return
-        endpoint.lines--
+        endpoint.connections--
         const at = free.indexOf(it)
         if (at >= 0) free.splice(at, 1)
         // The store had already closed the connection when the request arrived. Other idle connections may be just as old.
         if (unanswered !== undefined) this.#open(endpoint).send(unanswered)
       },
     })
-    endpoint.lines++
+    endpoint.connections++
     this.#connections.add(connection)
     return connection
   }
@@ -88,11 +86,12 @@ export class NodeConnections {
     const isPlain = protocol === 'http:' && pathname === '/'
     const endpoint = isPlain
       ? {
+          url,
           host: hostname.replace(/^\[|\]$/g, ''),
           port: Number(port || 80),
           header: `host: ${host}\r\nconnection: keep-alive\r\n\r\n`,
           free: [],
-          lines: 0,
+          connections: 0,
         }
       : undefined
     this.#endpoints.set(url, endpoint)
@@ -101,7 +100,7 @@ export class NodeConnections {
 
   #checkTimeouts(): void {
     const overdue = [...this.#connections].filter((connection) => this.#isOverdue(connection))
-    // If this process was busy for that long, the response may still be waiting to be read. It is read first.
+    // If this process was busy for that long, a connection may be established without its event having been handled yet.
     if (overdue.length > 0) setImmediate(() => this.#endOverdue(overdue))
     if (this.#connections.size > 0) return
     clearInterval(this.#timer)
@@ -109,26 +108,34 @@ export class NodeConnections {
     for (const [url, endpoint] of this.#endpoints) if (endpoint !== undefined) this.#endpoints.delete(url)
   }
 
-  #isOverdue(connection: NodeConnection): boolean {
+  #isOverdue(connection: SocketConnection): boolean {
     return performance.now() - connection.sinceMs >= this.#timeoutOf(connection)
   }
 
-  #timeoutOf(connection: NodeConnection): number {
-    const { connectMs, silenceMsMax } = this.#options
+  #timeoutOf(connection: SocketConnection): number {
     if (connection.isFree) return freeMs
-    if (!connection.isWaiting) return Number.POSITIVE_INFINITY
-    return connection.isConnected ? silenceMsMax : Math.min(connectMs, silenceMsMax)
+    return connection.isConnected ? Number.POSITIVE_INFINITY : this.#options.connectMs
   }
 
-  #endOverdue(connections: readonly NodeConnection[]): void {
+  #endOverdue(connections: readonly SocketConnection[]): void {
     for (const connection of connections)
       if (this.#isOverdue(connection))
         connection.fail(new Error(`it said nothing for ${this.#timeoutOf(connection)} ms`))
   }
 
-  /** Closes every connection. Requests in flight fail. */
   close(): void {
     clearInterval(this.#timer)
     for (const connection of this.#connections) connection.fail(new Error('The client is closed'))
   }
+}
+
+/** Undefined if a header cannot be sent. */
+function linesOf({ method, path, headers }: TransportRequest): string | undefined {
+  let lines = `${method} ${path} HTTP/1.1\r\n`
+  for (const name in headers) {
+    const line = `${name}: ${headers[name]}`
+    if (!headerPattern.test(line)) return undefined
+    lines += `${line}\r\n`
+  }
+  return lines
 }

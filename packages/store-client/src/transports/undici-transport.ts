@@ -1,26 +1,28 @@
-// Keeps one connection pool per store node. Pools that were unused for a while are closed.
-/// <reference path="./undici-pool.d.ts" />
+// The transport for any request and any HTTP server. It keeps one undici pool per store, and closes pools that were unused for a while.
 import type { Dispatcher } from 'undici'
 import Pool from 'undici/lib/dispatcher/pool.js'
+import type { ResponseHeaders } from '../node-client.js'
+import type {
+  ConnectionLimits,
+  RequestController,
+  Transport,
+  TransportHandler,
+  TransportRequest,
+} from './transport.js'
 
 const unusedMs = 60_000
-
-export interface NodePoolsOptions {
-  readonly connectionsPerNodeMax: number
-  readonly connectMs: number
-}
 
 interface UsedPool {
   readonly pool: Pool
   usedAtMs: number
 }
 
-export class NodePools {
-  readonly #options: NodePoolsOptions
+export class UndiciTransport implements Transport {
+  readonly #options: ConnectionLimits
   readonly #pools = new Map<string, UsedPool>()
   #checkedAtMs = performance.now()
 
-  constructor(options: NodePoolsOptions) {
+  constructor(options: ConnectionLimits) {
     this.#options = options
   }
 
@@ -29,8 +31,24 @@ export class NodePools {
     return this.#pools.size
   }
 
-  /** The pool of a node. `url` has no trailing slash. */
-  get(url: string, nowMs = performance.now()): Dispatcher {
+  /** Requests beyond `connectionsPerNodeMax` wait for a connection. */
+  send(
+    url: string,
+    { method, path, headers, body }: TransportRequest,
+    handler: TransportHandler,
+  ): RequestController {
+    const request = new UndiciRequest(handler, method === 'HEAD')
+    const outgoing = body?.outgoing((isWaiting) => request.onBodyProgress(isWaiting)) ?? null
+    // Without `reset: false`, undici closes the connection after every HEAD.
+    this.#poolOf(url).dispatch(
+      { method, path, headers, body: outgoing as Buffer | null, reset: false },
+      request,
+    )
+    return request
+  }
+
+  #poolOf(url: string): Dispatcher {
+    const nowMs = performance.now()
     if (nowMs - this.#checkedAtMs > unusedMs) this.#closeUnused(nowMs)
     const used = this.#pools.get(url) ?? { pool: this.#open(url), usedAtMs: nowMs }
     used.usedAtMs = nowMs
@@ -40,7 +58,7 @@ export class NodePools {
 
   #open(url: string): Pool {
     const { connectionsPerNodeMax, connectMs } = this.#options
-    // node-exchange.ts enforces the response deadlines, to the millisecond. undici is only accurate to a second.
+    // An Exchange enforces the response deadlines, to the millisecond. undici is only accurate to a second.
     return new Pool(url, {
       connections: connectionsPerNodeMax,
       connect: { timeout: connectMs },
@@ -64,5 +82,78 @@ export class NodePools {
     const pools = [...this.#pools.values()]
     this.#pools.clear()
     await Promise.all(pools.map(({ pool }) => pool.destroy()))
+  }
+}
+
+class UndiciRequest implements Dispatcher.DispatchHandler, RequestController {
+  readonly #isHead: boolean
+  /** Undefined once the request is over. */
+  #handler: TransportHandler | undefined
+  /** Undefined while the request waits for a connection. */
+  #controller: Dispatcher.DispatchController | undefined
+  #hasHead = false
+  /** The part of the handler's buffer that is not filled yet. */
+  #unfilled: Buffer | undefined
+
+  constructor(handler: TransportHandler, isHead: boolean) {
+    this.#handler = handler
+    this.#isHead = isHead
+  }
+
+  resume(): void {
+    if (this.#handler !== undefined) this.#controller?.resume()
+  }
+
+  abort(reason: Error): void {
+    const handler = this.#end()
+    if (handler === undefined) return
+    this.#controller?.abort(reason)
+    handler.onError(reason)
+  }
+
+  onBodyProgress(isWaiting: boolean): void {
+    if (!this.#hasHead) this.#handler?.onProgress(isWaiting)
+  }
+
+  onRequestStart(controller: Dispatcher.DispatchController): void {
+    this.#controller = controller
+    if (this.#handler === undefined) controller.abort(new Error('Nobody waits for this any more'))
+    else this.#handler.onStart()
+  }
+
+  onResponseStart(
+    _controller: Dispatcher.DispatchController,
+    status: number,
+    headers: ResponseHeaders,
+  ): void {
+    if (status < 200) return
+    this.#hasHead = true
+    const length = this.#isHead || status === 204 || status === 304 ? 0 : headers['content-length']
+    const bodyBytes = Number.isSafeInteger(Number(length)) ? Number(length) : undefined
+    this.#handler?.onProgress(true)
+    this.#unfilled = this.#handler?.onHead({ status, headers, bodyBytes, bytes: undefined }, this)
+  }
+
+  onResponseData(controller: Dispatcher.DispatchController, memory: Buffer): void {
+    const handler = this.#handler
+    if (handler === undefined) return
+    handler.onProgress(true)
+    if (this.#unfilled !== undefined) this.#unfilled = this.#unfilled.subarray(memory.copy(this.#unfilled))
+    else if (!handler.onData({ memory, start: 0, end: memory.length, isReused: false })) controller.pause()
+  }
+
+  onResponseEnd(): void {
+    this.#end()?.onEnd()
+  }
+
+  onResponseError(_controller: Dispatcher.DispatchController, cause: NodeJS.ErrnoException): void {
+    if (cause.code === 'UND_ERR_INVALID_ARG') this.#end()?.onUnsupported(cause)
+    else this.#end()?.onError(cause)
+  }
+
+  #end(): TransportHandler | undefined {
+    const handler = this.#handler
+    this.#handler = undefined
+    return handler
   }
 }

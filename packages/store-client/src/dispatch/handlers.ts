@@ -1,0 +1,169 @@
+// The handlers for callers that want the body of a response as a stream, or all of it in memory.
+import { ReusedBuffers } from '@backpack/protocol'
+import { Readable } from 'node:stream'
+import type { NodeResponse, ResponseHeaders } from '../node-client.js'
+import {
+  ownBytesOf,
+  type RequestController,
+  type ResponseChunk,
+  type ResponseHandler,
+  type ResponseHead,
+} from '../transports/transport.js'
+
+const readAheadBytes = 64 * 1024
+/** A larger body is passed on as it arrives. A stream buffers about as much anyway. */
+const wholeBodyBytesMax = 128 * 1024
+const bodyBuffers = new ReusedBuffers({ freeBytesMax: 2 * 1024 * 1024, freeMax: 16 })
+export const batchBuffers = new ReusedBuffers()
+const noHeaders = {}
+const nothing = Buffer.alloc(0)
+
+export interface WholeResponse {
+  readonly status: number
+  readonly headers: ResponseHeaders
+  readonly body: Buffer
+  /** Call it when the body is no longer needed. */
+  release(): void
+}
+
+interface Settle<Response> {
+  resolve(response: Response): void
+  reject(error: unknown): void
+}
+
+/** Resolves with the head. If it `buffersSmall`, it resolves after a small body instead, which is then a WholeBody. */
+export class StreamHandler implements ResponseHandler {
+  readonly #settle: Settle<NodeResponse>
+  readonly #buffersSmall: boolean
+  #whole: NodeResponse | undefined
+  #stream: Readable | undefined
+  #hasEnded = false
+
+  constructor(settle: Settle<NodeResponse>, buffersSmall = false) {
+    this.#settle = settle
+    this.#buffersSmall = buffersSmall
+  }
+
+  onHead({ status, headers, bodyBytes }: ResponseHead, controller: RequestController): Buffer | undefined {
+    if (this.#buffersSmall && bodyBytes !== undefined && bodyBytes <= wholeBodyBytesMax) {
+      const bytes = bodyBuffers.take(bodyBytes)
+      this.#whole = { status, headers, body: new WholeBody(bytes) }
+      return bytes
+    }
+    const body = new Readable({
+      highWaterMark: this.#buffersSmall ? wholeBodyBytesMax : readAheadBytes,
+      read: () => controller.resume(),
+      destroy: (error, done) => {
+        if (!this.#hasEnded) controller.abort(error ?? new Error('The response was not read to its end'))
+        done(error)
+      },
+    })
+    // A reader gets the error anyway. Without this listener, an error without a reader would end the process.
+    this.#stream = body.on('error', () => undefined)
+    this.#settle.resolve({ status, headers, body })
+    return undefined
+  }
+
+  onData(chunk: ResponseChunk): boolean {
+    return this.#stream?.push(ownBytesOf(chunk)) ?? true
+  }
+
+  onEnd(): void {
+    this.#hasEnded = true
+    if (this.#whole === undefined) this.#stream?.push(null)
+    else this.#settle.resolve(this.#whole)
+  }
+
+  onError(error: unknown): void {
+    if (this.#stream === undefined) this.#settle.reject(error)
+    else this.#stream.destroy(error instanceof Error ? error : new Error(String(error), { cause: error }))
+  }
+}
+
+/** A body that is already in memory. Calling moveTo() saves the cost of the stream, which then need not be ended. */
+export class WholeBody extends Readable {
+  readonly #bytes: Buffer
+
+  constructor(bytes: Buffer) {
+    super()
+    this.#bytes = bytes
+  }
+
+  get length(): number {
+    return this.#bytes.length
+  }
+
+  /** Call it once, instead of reading. */
+  moveTo(target: Buffer, at: number): void {
+    target.set(this.#bytes, at)
+    bodyBuffers.giveBack(this.#bytes)
+  }
+
+  /** The same for a caller that keeps the bytes. The underlying memory must not expose other photos to it. */
+  copyOut(): Buffer {
+    const own = Buffer.allocUnsafeSlow(this.length)
+    this.moveTo(own, 0)
+    return own
+  }
+
+  override _read(): void {
+    this.push(this.copyOut())
+    this.push(null)
+  }
+}
+
+/**
+ * Reads the body into a reused buffer: allocating memory for every chunk costs more than everything else that happens to the bytes. A
+ * body of more than `bytesMax` is truncated.
+ */
+export class WholeHandler implements ResponseHandler, WholeResponse {
+  status = 0
+  headers: ResponseHeaders = noHeaders
+  body: Buffer = nothing
+  readonly #settle: Settle<WholeResponse>
+  readonly #bytesMax: number
+  #controller: RequestController | undefined
+  #reused: Buffer | undefined
+  /** Of a body whose size is unknown or too large. */
+  #chunks: Buffer[] | undefined
+  #receivedBytes = 0
+
+  constructor(settle: Settle<WholeResponse>, bytesMax: number) {
+    this.#settle = settle
+    this.#bytesMax = bytesMax
+  }
+
+  onHead({ status, headers, bodyBytes }: ResponseHead, controller: RequestController): Buffer | undefined {
+    this.status = status
+    this.headers = headers
+    this.#controller = controller
+    if (bodyBytes === undefined || bodyBytes > this.#bytesMax) this.#chunks = []
+    else if (bodyBytes > 0) this.body = this.#reused = batchBuffers.take(bodyBytes)
+    return this.#reused
+  }
+
+  onData(chunk: ResponseChunk): boolean {
+    this.#chunks?.push(ownBytesOf(chunk))
+    this.#receivedBytes += chunk.end - chunk.start
+    if (this.#receivedBytes <= this.#bytesMax) return true
+    this.onEnd()
+    this.#controller?.abort(new Error('The response is too long'))
+    return true
+  }
+
+  onEnd(): void {
+    if (this.#chunks !== undefined)
+      this.body = Buffer.concat(this.#chunks, Math.min(this.#receivedBytes, this.#bytesMax))
+    this.#settle.resolve(this)
+  }
+
+  onError(error: unknown): void {
+    this.release()
+    this.#settle.reject(error)
+  }
+
+  release(): void {
+    if (this.#reused !== undefined) batchBuffers.giveBack(this.#reused)
+    this.#reused = undefined
+  }
+}
