@@ -159,4 +159,4 @@ export {
   resolveRange,
   resolveRanges,
   type Validators,
-} from './ranges-and-conditions.js'
+} from './headers/ranges-and-conditions.js'

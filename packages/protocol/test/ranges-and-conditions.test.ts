@@ -22,7 +22,7 @@ import {
   type RequestedRange,
   resolveRange,
   resolveRanges,
-} from '../src/ranges-and-conditions.js'
+} from '../src/headers/ranges-and-conditions.js'
 
 const seed = 9_110
 

@@ -1,6 +1,6 @@
 // The byte ranges and the conditions of a read (RFC 9110, sections 13 and 14), for every API. Pure.
-import { ClusterError } from './errors.js'
-import { parseHttpDate, trimHeaderValue } from './headers/header-values.js'
+import { ClusterError } from '../errors.js'
+import { parseHttpDate, trimHeaderValue } from './header-values.js'
 
 /** Both ends are included. */
 export interface ByteRange {
