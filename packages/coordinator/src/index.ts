@@ -75,3 +75,4 @@ export {
   type WriteConditions,
   type WriteMeasurement,
 } from './core/index.js'
+export type { JobStatus } from '@backpack/system'

@@ -61,7 +61,7 @@ export class CircuitBreakers {
     this.#addressOf = addressOf
     this.#areInSameShard = areTogether
     this.#job = jobs.start({
-      name: 'node-probes',
+      name: 'circuit-breakers',
       failure: 'unreachable nodes are not probed',
       everyMs: Math.min(limits.probeEveryMs, limits.pauseMsMin),
       run: () => this.#checkAll(),

@@ -1,4 +1,5 @@
 // What this replicator has done since it was opened.
+import type { JobStatus } from '@backpack/system'
 import type { QueueFigures } from '@backpack/cluster-model'
 
 export class ReplicatorCounters {
@@ -43,4 +44,5 @@ export interface ReplicatorStats {
   readonly queueAnswers: boolean
   /** Undefined while the queue is unreachable. */
   readonly queue: QueueFigures | undefined
+  readonly jobs: readonly JobStatus[]
 }

@@ -1,5 +1,5 @@
 // A replicator from open to close. A task goes through work/work-loop.ts, copy/run-task.ts and work/settle-task.ts.
-import { Jobs, Throttle } from '@backpack/system'
+import { Jobs, Throttle, type JobStatus } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -77,6 +77,11 @@ export class Replicator implements AsyncDisposable {
   /** The current model, frozen. */
   get snapshot(): ClusterSnapshot {
     return this.#context.copy.model.snapshot
+  }
+
+  /** The background jobs, such as the scheduling of repairs. */
+  get jobs(): readonly JobStatus[] {
+    return this.#context.jobs.status()
   }
 
   /** Never throws. */
@@ -180,6 +185,7 @@ async function statsOf({
   counters,
   loop,
   repairs,
+  jobs,
 }: ReplicatorContext): Promise<ReplicatorStats> {
   const { onDone: _, ...counts } = counters
   return {
@@ -190,6 +196,7 @@ async function statsOf({
     tombstonesStay: repairs?.tombstonesStay ?? {},
     queueAnswers: loop.queueAnswers,
     queue: await queue.figures().catch(() => undefined),
+    jobs: jobs.status(),
   }
 }
 
@@ -207,6 +214,7 @@ async function listen(
   const source = {
     metricsType: metrics.contentType,
     metrics: async () => metrics.render(await statsOf(context)),
+    jobs: () => context.jobs.status(),
     ready: () => context.loop.queueAnswers,
   }
   const server = await startStatusServer(source, { host, port, log: context.copy.log })

@@ -1,6 +1,6 @@
 // Counts what a store did since it was opened. The daemon shows this in /stats and in its Prometheus metrics.
 
-import type { SpaceGuard } from '@backpack/system'
+import type { SpaceGuard, JobStatus } from '@backpack/system'
 import type { LastCompaction } from './maintenance/compact/counted-compactor.js'
 import type { KeyMapStats } from './engine/key-map/key-map.js'
 import type { NameIndexStats } from './names/name-index.js'
@@ -87,6 +87,8 @@ export interface StoreStats {
   readonly nameIndex: NameIndexStats
   /** The variants that image servers have made of the blobs. They are not in `usedBytes`, and their space counts as available. */
   readonly sizes: SizesStats
+  /** The background jobs, such as compaction and the scrub. */
+  readonly jobs: readonly JobStatus[]
 }
 
 export interface StatsOfWriters {
@@ -109,7 +111,7 @@ interface StatsOfStore {
 }
 
 export async function collectStats(
-  { options, storeId, uuid, volumes, keyMap, tombstones }: StoreContext,
+  { options, storeId, uuid, volumes, keyMap, tombstones, jobs }: StoreContext,
   counted: {
     store: StatsOfStore
     space: SpaceGuard
@@ -144,6 +146,7 @@ export async function collectStats(
     standalone: options.standalone,
     nameIndex,
     sizes: store.sizes.stats(space.totalBytes),
+    jobs: jobs.status(),
   }
 }
 

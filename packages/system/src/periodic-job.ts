@@ -42,10 +42,13 @@ export interface JobStatus {
 /** The jobs of one daemon. Whoever starts a job closes it. */
 export class Jobs {
   readonly #log: JobLog
+  readonly #others: (() => readonly JobStatus[]) | undefined
   readonly #open = new Set<PeriodicJob>()
 
-  constructor(log: JobLog) {
+  /** `others` adds the jobs of other parts of the process to the status. */
+  constructor(log: JobLog, others?: () => readonly JobStatus[]) {
     this.#log = log
+    this.#others = others
   }
 
   start(options: JobOptions): PeriodicJob {
@@ -55,7 +58,7 @@ export class Jobs {
   }
 
   status(): JobStatus[] {
-    return [...this.#open].map((job) => job.status)
+    return [...this.#open].map((job) => job.status).concat(this.#others?.() ?? [])
   }
 }
 

@@ -44,7 +44,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     silenceMsMax: limits.readSilenceMsMax,
     clusterSecret,
   })
-  const jobs = new Jobs(log)
+  const jobs = new Jobs(log, options.otherJobs)
   const health = new NodeHealth()
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)

@@ -1,6 +1,6 @@
 // Options of a coordinator: parsed once, frozen, passed down. Units are in the names.
 import { ClusterError } from '@backpack/protocol'
-import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
+import { type DaemonLog, problemsOf, silentLog, type JobStatus } from '@backpack/system'
 import {
   clusterPlaceShape,
   clusterSecretSchema,
@@ -56,6 +56,8 @@ export interface CoordinatorOptions {
   freeSpaceLimits?: (() => FreeSpaceLimits) | undefined
   /** The time between two rounds that poll the nodes for statistics, in ms. Called before each round. */
   statsEveryMs?: (() => number) | undefined
+  /** The jobs of other parts of this process. The status shows them after those of the coordinator. */
+  otherJobs?: (() => readonly JobStatus[]) | undefined
   /** For listenImages(), and for what is done with uploaded pictures. */
   images?: ImageOptions | undefined
   limits?: Partial<CoordinatorLimits> | undefined
@@ -77,6 +79,7 @@ const optionsSchema = z.strictObject({
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),
   statsEveryMs: z.custom<() => number>(isFunction).optional(),
+  otherJobs: z.custom<() => readonly JobStatus[]>(isFunction).optional(),
   images: z.custom<ImageOptions>(isObject).optional(),
   limits: z
     .custom<Partial<CoordinatorLimits>>(isObject)

@@ -125,7 +125,8 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     closers.push(() => replicator.close())
     const { images, limits } = options
     const spoolDirectory = join(directory, dataFiles.spool)
-    const coordinator = await Coordinator.open({ ...daemon, spoolDirectory, images, limits })
+    const otherJobs = () => [...jobs.status(), ...replicator.jobs]
+    const coordinator = await Coordinator.open({ ...daemon, spoolDirectory, images, limits, otherJobs })
     closers.push(() => coordinator.close())
     stores.follow()
 

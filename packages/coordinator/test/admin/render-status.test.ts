@@ -19,6 +19,7 @@ function shard(
 const status: ClusterStatus = {
   cluster: 'one:2181/backpack',
   atMs,
+  jobs: [],
   shards: [
     shard('1', { writable: true, capacityBytes: 100 * gb, currentBytes: 50 * gb }, ['1', '4'], 12_000),
     shard('2', { writable: false, capacityBytes: 100 * gb, currentBytes: 120 * gb }, ['2', '5'], 0),
@@ -128,6 +129,7 @@ test('an empty cluster is one screen too', () => {
     servers: [],
     queue: { error: 'QUEUE is away' },
     daemons: [],
+    jobs: [],
     problems: [],
     alarms: [],
     underReplicated: 0,

@@ -34,6 +34,7 @@ test('the page lists problems, and reports an unreachable coordinator', async ()
     .waitFor()
   await page.getByRole('status').filter({ hasText: '2 problems, 1 photo with too few copies' }).waitFor()
   await page.getByRole('list', { name: 'Nodes of shard 1' }).getByText('Node 12: down').waitFor()
+  await page.getByRole('row', { name: /^node-statistics ok \d+ s ago/ }).waitFor()
   for (const width of [390, 1_280]) {
     await page.setViewportSize({ width, height: 800 })
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)

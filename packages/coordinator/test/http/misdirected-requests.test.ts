@@ -12,7 +12,12 @@ const address = { host: '127.0.0.1', port: 0 }
 
 const sharedListeners = sharedFixture(async () => {
   const cluster = await smallGateway({ nodesPerShard: [1] })
-  const source = { metricsType: 'text/plain', metrics: () => Promise.resolve(''), ready: () => true }
+  const source = {
+    metricsType: 'text/plain',
+    metrics: () => Promise.resolve(''),
+    jobs: () => [],
+    ready: () => true,
+  }
   const status = await startStatusServer(source, { ...address, log: silentLog })
   onTestFinished(() => status.close())
   const { store, url } = cluster.node('11')

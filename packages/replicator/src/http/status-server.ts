@@ -1,7 +1,7 @@
-// Serves the metrics and the health of a replicator over HTTP.
+// Serves the metrics, the jobs and the health of a replicator over HTTP.
 import { listen, type ServerLimits } from '@backpack/http-server'
 import { messageOf } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
+import type { DaemonLog, JobStatus } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 
 const limits: ServerLimits = {
@@ -27,6 +27,7 @@ const limits: ServerLimits = {
 export interface StatusSource {
   readonly metricsType: string
   metrics(): Promise<string>
+  jobs(): readonly JobStatus[]
   /** Whether the replicator works on tasks. */
   ready(): boolean
 }
@@ -77,6 +78,8 @@ async function handle(source: StatusSource, { method, url = '/' }: IncomingMessa
       return json(200, { live: true })
     case '/-/ready':
       return json(source.ready() ? 200 : 503, { ready: source.ready() })
+    case '/-/jobs':
+      return json(200, { jobs: source.jobs() })
     case '/-/metrics':
       try {
         return { status: 200, type: source.metricsType, text: await source.metrics() }
@@ -84,7 +87,7 @@ async function handle(source: StatusSource, { method, url = '/' }: IncomingMessa
         return json(500, { error: messageOf(error) })
       }
     default:
-      return json(404, { error: 'Here are /-/metrics, /-/live and /-/ready' })
+      return json(404, { error: 'Here are /-/metrics, /-/jobs, /-/live and /-/ready' })
   }
 }
 

@@ -14,6 +14,7 @@ test('the requests of a connection are served one after the other', async () => 
   const source = {
     metricsType: 'text/plain',
     metrics: () => new Promise<string>((resolve) => waiting.push(resolve)),
+    jobs: () => [],
     ready: () => true,
   }
   const server = await startStatusServer(source, { host: '127.0.0.1', port: 0, log: silentLog })
@@ -35,7 +36,12 @@ const greedy = '127.0.0.2'
 const other = '127.0.0.3'
 
 test('health checks always get a response, and other clients are fully served', async () => {
-  const source = { metricsType: 'text/plain', metrics: () => Promise.resolve('up 1\n'), ready: () => true }
+  const source = {
+    metricsType: 'text/plain',
+    metrics: () => Promise.resolve('up 1\n'),
+    jobs: () => [],
+    ready: () => true,
+  }
   const server = await startStatusServer(source, { host: '127.0.0.1', port: 0, log: silentLog })
   onTestFinished(() => server.close())
   const port = Number(new URL(server.url).port)

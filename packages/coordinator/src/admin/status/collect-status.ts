@@ -3,6 +3,7 @@ import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@back
 import { type ShownRepair, countByTarget } from '../../core/index.js'
 import type { QueueAccess } from '../queue-access.js'
 import { queryCondition, type ShownAlarm } from './query-condition.js'
+import { queryJobs, type ShownJob } from './query-jobs.js'
 import type { NodeState } from './query-nodes.js'
 
 const parkedListedMax = 1_000
@@ -14,6 +15,8 @@ export interface ClusterStatus {
   readonly servers: readonly ServerStatus[]
   readonly queue: QueueStatus
   readonly daemons: readonly DaemonEntry[]
+  /** The background jobs of all daemons that respond. */
+  readonly jobs: readonly ShownJob[]
   /** Problems of the model. They are among the alarms, too. */
   readonly problems: readonly string[]
   /** Everything that is wrong, the worst first. */
@@ -67,10 +70,11 @@ export async function collectStatus({
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
   const { queryNodes } = await import('./query-nodes.js')
-  const [states, { status: queue, parked }, reported] = await Promise.all([
+  const [states, { status: queue, parked }, reported, jobs] = await Promise.all([
     queryNodes(servers.values(), signal),
     readQueue(openQueue),
     queryCondition(snapshot, signal),
+    queryJobs(snapshot, signal),
   ])
   signal.throwIfAborted()
   const figures = 'error' in queue ? undefined : queue.figures
@@ -99,6 +103,7 @@ export async function collectStatus({
     })),
     queue,
     daemons,
+    jobs,
     problems: [...treeProblems, ...problems],
     alarms: condition.alarms,
     underReplicated: condition.underReplicated,

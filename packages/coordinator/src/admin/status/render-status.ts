@@ -12,7 +12,10 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
   const { cluster, atMs, shards, servers, queue, daemons } = status
   const time = new Date(atMs).toISOString().slice(0, 19)
   const figures = 'error' in queue ? [queue.error] : [queue.where, ...describeFigures(queue.figures)]
-  const problems = section('Problems', renderProblems(status))
+  const problems = [
+    ...section('Problems', renderProblems(status)),
+    ...section('Failing jobs', renderFailingJobs(status)),
+  ]
   return [
     `Cluster ${cluster} at ${time}Z`,
     ...(problemsFirst ? problems : []),
@@ -55,6 +58,15 @@ function showCount(count: number | null): string {
 function renderProblems({ problems, alarms, atMs }: ClusterStatus): string[] {
   const others = alarms.filter(({ message }) => !problems.includes(message))
   return [...problems, ...others.flatMap((alarm) => renderAlarm(alarm, atMs))]
+}
+
+function renderFailingJobs({ jobs, atMs }: ClusterStatus): string[] {
+  return jobs.flatMap(({ daemon, url, name, failing, lastError }) => {
+    if (!failing || lastError === undefined) return []
+    const ago = `${describeAge(Math.max(0, atMs - lastError.atMs))} ago`
+    const details = lastError.code === undefined ? ago : `${lastError.code}, ${ago}`
+    return `${name} of the ${daemon} at ${url}: ${lastError.message} (${details})`
+  })
 }
 
 function renderAlarm({ severity, message, sinceMs, remedy }: ShownAlarm, atMs: number): string[] {
