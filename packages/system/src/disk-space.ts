@@ -1,4 +1,4 @@
-// The free and total space of a disk.
+// The free and total space of a disk, and the guard of its reserve.
 import { execFile } from 'node:child_process'
 import { statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
@@ -6,10 +6,19 @@ import { promisify } from 'node:util'
 const fuseType = 0x65735546
 const commandMsMax = 5_000
 const blockBytes = new Map<string, Promise<number>>()
+const refreshMs = 1_000
 
 export interface DiskSpace {
   readonly freeBytes: number
   readonly totalBytes: number
+}
+
+export interface GuardedDisk {
+  look(): Promise<{ freeBytes: number; totalBytes: number }>
+  /** How much always stays free on a disk of this size. */
+  reserveBytes(totalBytes: number): number
+  /** Makes the error for bytes that would use the reserve. */
+  full(details: { availableBytes: number; neededBytes: number }): Error
 }
 
 export async function spaceOf(path: string): Promise<DiskSpace> {
@@ -32,4 +41,67 @@ export function unitBytesOf(path: string, preferredBytes: number): Promise<numbe
     blockBytes.set(path, cached)
   }
   return cached
+}
+
+/** Keeps a reserve of free disk space, for whoever else needs the disk: recovery and index logs of a store, other programs. */
+export class SpaceGuard {
+  readonly #disk: GuardedDisk
+  #availableBytes = Number.POSITIVE_INFINITY
+  #totalBytes = 0
+  /** Bytes that were released, but that the disk still counts as used. */
+  #removedBytes = 0
+  #checkedAtMs = 0
+  #checking: Promise<void> | undefined
+
+  constructor(disk: GuardedDisk) {
+    this.#disk = disk
+  }
+
+  /** How many bytes may still be written before the reserve is reached. After refresh(), this is at most 1 s old. */
+  get availableBytes(): number {
+    return this.#availableBytes
+  }
+
+  get totalBytes(): number {
+    return this.#totalBytes
+  }
+
+  /** Measures the disk if the last measurement is older than a second. Returns undefined if there is nothing to wait for. */
+  refresh(): Promise<void> | undefined {
+    if (Date.now() - this.#checkedAtMs < refreshMs) return undefined
+    this.#checking ??= this.#measure().finally(() => {
+      this.#checking = undefined
+    })
+    return this.#checking
+  }
+
+  async #measure(): Promise<void> {
+    const { freeBytes, totalBytes } = await this.#disk.look()
+    this.#totalBytes = totalBytes
+    this.#availableBytes = freeBytes + this.#removedBytes - this.#disk.reserveBytes(totalBytes)
+    this.#checkedAtMs = Date.now()
+  }
+
+  /** Counts bytes that are about to be written. Throws the error from `full()` if they would use the reserve. */
+  claim(bytes: number): void {
+    this.check(bytes)
+    this.#availableBytes -= bytes
+  }
+
+  /** Throws the error from `full()` if this many bytes would use the reserve. */
+  check(bytes: number): void {
+    if (bytes <= this.#availableBytes) return
+    throw this.#disk.full({ availableBytes: Math.floor(this.#availableBytes), neededBytes: bytes })
+  }
+
+  /** Counts the bytes of a file as free, although it is still there. removed() must follow. */
+  giveBack(bytes: number): void {
+    this.#availableBytes += bytes
+    this.#removedBytes += bytes
+  }
+
+  /** The file is gone. */
+  removed(bytes: number): void {
+    this.#removedBytes -= bytes
+  }
 }

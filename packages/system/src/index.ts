@@ -1,7 +1,18 @@
-export { findBuiltFile, forkWorker } from './built-file.js'
+export { findBuiltFile, forkWorker, versionOf } from './package-files.js'
 export { decodeText, TextError } from './decode-text.js'
+export { type DiskSpace, spaceOf, type GuardedDisk, SpaceGuard } from './disk-space.js'
+export { importPackage } from './import-package.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
-export { closedMode, closeToOthers, privateDirectoryMode, privateFileMode } from './private-files.js'
+export { makeDirectory } from './make-directory.js'
+export { type JobOptions, Jobs, type JobStatus, type PeriodicJob } from './periodic-job.js'
+export {
+  closedMode,
+  closeToOthers,
+  privateDirectoryMode,
+  privateFileMode,
+  replacePrivateFile,
+} from './private-files.js'
+export { problemsOf } from './problems-of.js'
 export {
   bootId,
   findProcessFiles,
@@ -12,12 +23,10 @@ export {
   ProcessFile,
   type FoundProcessFile,
   type ProcessFilePlace,
+  ProcessLock,
+  type ProcessLockOptions,
 } from './process-file.js'
-export { ProcessLock, type ProcessLockOptions } from './process-lock.js'
-export { importPackage } from './import-package.js'
-export { replacePrivateFile } from './replace-private-file.js'
-export { makeDirectory } from './make-directory.js'
-export { problemsOf } from './problems-of.js'
+export { readRegularFile, reasonOfUnread } from './read-regular-file.js'
 export {
   parseSecret,
   readSecret,
@@ -29,18 +38,13 @@ export {
   type SecretSource,
   whyNoSecret,
 } from './read-secret.js'
-export { type DiskSpace, spaceOf } from './disk-space.js'
 export {
   explainRedisError,
   type NoWrites,
   type RedisAccess,
   type RedisFailure,
   redisLogin,
+  evictionPolicyOf,
 } from './redis-access.js'
-export { evictionPolicyOf } from './redis-eviction.js'
-export { readRegularFile, reasonOfUnread } from './read-regular-file.js'
-export { type GuardedDisk, SpaceGuard } from './space-guard.js'
-export { versionOf } from './version-of.js'
 export { alignTick, shareTick } from './share-tick.js'
-export { type JobOptions, Jobs, type JobStatus, type PeriodicJob } from './periodic-job.js'
 export { Throttle } from './throttle.js'

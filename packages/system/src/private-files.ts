@@ -1,5 +1,6 @@
 // Data directories are for the user that runs the daemon: they hold photos, names and tokens.
-import { chmod, stat } from 'node:fs/promises'
+import { chmod, stat, open, rename } from 'node:fs/promises'
+import { dirname } from 'node:path'
 
 export const privateFileMode = 0o600
 export const privateDirectoryMode = 0o700
@@ -21,4 +22,21 @@ export async function closeToOthers(path: string): Promise<void> {
 /** The mode that closeToOthers() gives to a file with this one. */
 export function closedMode(mode: number): number {
   return (mode & 0o007) === 0 ? mode : mode & ~0o077
+}
+
+/** For a small file with one writer. After a power cut it has the old content or the new. The new one is durable on return. */
+export async function replacePrivateFile(path: string, text: string): Promise<void> {
+  await withSync(`${path}.tmp`, 'w', text)
+  await rename(`${path}.tmp`, path)
+  await withSync(dirname(path), 'r')
+}
+
+async function withSync(path: string, flags: string, text?: string): Promise<void> {
+  const file = await open(path, flags, privateFileMode)
+  try {
+    if (text !== undefined) await file.writeFile(text)
+    await file.sync()
+  } finally {
+    await file.close()
+  }
 }

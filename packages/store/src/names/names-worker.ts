@@ -2,8 +2,9 @@
 import { forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
 import type { NamesStatus } from './name-keeper.js'
+import type { FollowedVolume } from './log-follower.js'
+import type { PageQuery } from './name-page.js'
 
 const closeMsMax = 10_000
 /** A worker that takes longer is stuck, and is killed. */
@@ -15,6 +16,36 @@ export interface WorkerEvents {
   onNote(note: NamesNote): void
   /** The worker has exited by itself, and no longer responds. */
   onEnd(reason: string, isDamaged: boolean): void
+}
+
+export interface WorkerOrders {
+  /** `DIR/names` */
+  readonly path: string
+  /** `DIR/volumes` */
+  readonly volumesPath: string
+  readonly uuid: string
+}
+
+export type NamesRequest =
+  | { readonly kind: 'follow'; readonly volumes: readonly FollowedVolume[]; readonly isShort: boolean }
+  | { readonly kind: 'list'; readonly query: PageQuery }
+  | { readonly kind: 'release'; readonly volumeId: number }
+  | { readonly kind: 'startAgain'; readonly volumeId: number }
+  | { readonly kind: 'close' }
+
+export interface NamesResponse {
+  /** Of the request. */
+  readonly id: number
+  /** Lines of JSON, if it was a listing that succeeded. */
+  readonly lines?: string | undefined
+  readonly error?: string | undefined
+  readonly status: NamesStatus
+}
+
+/** Without an `id`: a message for the log. `missing`: there is no LevelDB for this platform. */
+export interface NamesNote {
+  readonly reason: string
+  readonly missing: boolean
 }
 
 export class NamesWorker {

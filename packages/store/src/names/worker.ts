@@ -1,7 +1,7 @@
 // The process of the name index. LevelDB sometimes takes a second for one write, and ends its process when a table is damaged. Neither
 // may hold up the store.
 import { messageOf } from '@backpack/protocol'
-import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './messages.js'
+import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './names-worker.js'
 import { NameKeeper } from './name-keeper.js'
 
 const orders = JSON.parse(process.argv[2] as string) as WorkerOrders

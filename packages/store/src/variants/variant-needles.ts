@@ -1,7 +1,7 @@
 // Operations on the needle of a single variant: describing, copying and overwriting it.
 import { formatChecksum } from '@backpack/protocol'
 import type { NeedleDraft } from '../engine/blob/write-needles.js'
-import { dataAsFile } from '../maintenance/compact/source-data.js'
+import { dataAsFile } from '../maintenance/compact/move-needle.js'
 import { readFully, writeFully } from '../engine/disk/whole-io.js'
 import { StoreError } from '../errors.js'
 import { encodeErasedPrefix } from '../engine/volume/erased-needle.js'

@@ -2,7 +2,6 @@
 // Every variant can be regenerated, so a volume that causes any error is removed.
 import { privateDirectoryMode, silentLog, makeDirectory } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
-import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { type NeedleDraft, NeedleWriter } from '../engine/blob/write-needles.js'
 import { hashKeyBytes, NameHash } from '../engine/key-map/name-hash.js'
@@ -14,15 +13,29 @@ import type { NeedleLocation } from '../engine/volume/needle-location.js'
 import { Volume } from '../engine/volume/volume.js'
 import { indexFileName, volumeFileName } from '../engine/volume/volume-file.js'
 import { marks } from './originals.js'
-import { variantLimits } from './variant-limits.js'
 import { chargedBytesMin, hashVariant, type VariantIdentity, VariantVolume } from './variant-volume.js'
+import { reserveOf } from '../engine/disk/space-guard.js'
+import type { ResolvedOptions } from '../engine/options.js'
+import fs from 'node:fs/promises'
 
 /** The name of a file has eight digits. */
 const idMax = 99_999_999
 /** More than a variant takes beside its needle and its name: its record, and the headers of a new volume, log and block. */
 const overheadBytes = 256
+const gibibyte = 1024 ** 3
+/** When the variants reach their limit, one part in this many is evicted. */
+const volumesPerRing = 32
 
 type RingContext = Pick<StoreContext, 'options' | 'storeId'>
+
+export interface VariantLimits {
+  readonly bytesMax: number
+  readonly volumeBytesMax: number
+  /** Compaction makes volumes smaller, so there can be more than it takes to reach the limit. Each has two open files. */
+  readonly volumesMax: number
+  /** Variants are evicted when less than this is free. */
+  readonly freeBytesMin: number
+}
 
 /** Ids come in pairs. The compacted copy of a volume gets the other one, and so keeps its place in the order. */
 export function twinOf(volumeId: number): number {
@@ -245,5 +258,21 @@ export class VariantRing {
       await (opened === undefined ? this.#removeFiles(volumeId) : this.discard(opened))
       return undefined
     }
+  }
+}
+
+/** Decides how much of a disk the variants get. Pure. */
+export function variantLimits(
+  totalBytes: number,
+  options: Pick<ResolvedOptions, 'sizesBytesMax' | 'reserveBytes' | 'volumeBytesMax'>,
+): VariantLimits {
+  const bytesMax = options.sizesBytesMax ?? Math.floor(Math.min(0.05 * totalBytes, 32 * gibibyte))
+  const volumeBytesMax = Math.max(1, Math.min(bytesMax / volumesPerRing, 3 * gibibyte))
+  return {
+    bytesMax,
+    volumeBytesMax,
+    volumesMax: 4 * Math.ceil(bytesMax / volumeBytesMax),
+    // The store checks the disk once a second. The margin above the reserve is for the photos that arrive in between.
+    freeBytesMin: reserveOf(totalBytes, options) + Math.min(0.02 * totalBytes, gibibyte),
   }
 }

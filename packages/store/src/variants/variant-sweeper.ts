@@ -8,9 +8,8 @@ import { StoreError } from '../errors.js'
 import type { StoreContext } from '../open-context.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { markAnew, marks } from './originals.js'
-import { variantLimits } from './variant-limits.js'
+import { variantLimits, type VariantRing, twinOf } from './variant-ring.js'
 import { draftOfCopy, overwriteVariant, whileOpen } from './variant-needles.js'
-import { type VariantRing, twinOf } from './variant-ring.js'
 import type { VariantVolume } from './variant-volume.js'
 
 /** So that reads and writes keep most of the disk. */

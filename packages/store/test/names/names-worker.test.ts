@@ -3,8 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import type { NamesNote } from '../../src/names/messages.js'
-import { NamesWorker } from '../../src/names/names-worker.js'
+import { type NamesNote, NamesWorker } from '../../src/names/names-worker.js'
 
 function startWorker(code: string) {
   const file = join(temporaryDirectory(), 'worker.mjs')

@@ -17,7 +17,7 @@ import type { CompactedVolume, CompactOptions, CompactResult } from '../../maint
 import { compactThrough } from '../remote-store.js'
 import { keyMapArguments, keyMapOf, storeUrlArgument } from '../key-map-arguments.js'
 import { openStopped } from '../open-store.js'
-import { garbageOf } from '../../maintenance/compact/plan-compaction.js'
+import { garbageOf } from '../../maintenance/compact/measure-volume.js'
 import * as z from 'zod'
 
 const schema = z.object({

@@ -2,8 +2,7 @@
 // segment with a damaged one.
 import { StoreError } from '../../errors.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
-import type { Segment } from './backup-records.js'
-import type { SegmentFiles } from './segment-files.js'
+import type { Segment, SegmentFiles } from './segment-files.js'
 import { inspect, inspectCopy, type Inspection, type SourceVolume } from './source-volume.js'
 
 /** Erasing one photo makes the next run copy about this much. */

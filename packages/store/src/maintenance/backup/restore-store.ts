@@ -8,8 +8,7 @@ import { readIdentity, volumesDirectory } from '../../engine/recovery/open-direc
 import { rebuildIndex } from '../../engine/recovery/rebuild-index.js'
 import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../engine/volume/superblock.js'
 import { volumeFileName } from '../../engine/volume/volume-file.js'
-import type { VolumeBackup } from './backup-records.js'
-import type { SegmentFiles } from './segment-files.js'
+import type { VolumeBackup, SegmentFiles } from './segment-files.js'
 
 export interface RestoreStoreOptions {
   readonly segments: SegmentFiles

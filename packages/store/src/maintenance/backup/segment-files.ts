@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path'
 import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { readFully, writeFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
-import type { Segment } from './backup-records.js'
 
 const bufferBytes = 1024 * 1024
 
@@ -18,6 +17,27 @@ export interface FileRange {
 
 type OnChunk = (chunk: Buffer, offsetInRange: number) => Promise<void>
 type SegmentFile = Pick<Segment, 'sha256' | 'sizeBytes'>
+
+/** A range of a volume that begins and ends at a needle boundary. The first one follows the superblock, and there are no gaps. */
+export interface Segment {
+  readonly sizeBytes: number
+  /** Of its bytes, in hex. Also the name of its file. */
+  readonly sha256: string
+  /** CRC-32 of the versions and lengths of its needles. Erasure does not change it. */
+  readonly needlesChecksum: number
+  /** Bytes that were already damaged in the source. */
+  readonly damagedBytes: number
+}
+
+/** What the manifest of a backup records about a volume. docs/formats/backup.md is the specification. */
+export interface VolumeBackup {
+  readonly id: number
+  /** In hex. */
+  readonly superblock: string
+  /** The source file is unchanged while it has this stamp. Undefined: it must be compared. */
+  readonly stamp?: string | undefined
+  readonly segments: readonly Segment[]
+}
 
 /** Only one process may write, one segment at a time. */
 export class SegmentFiles {
@@ -156,4 +176,8 @@ export class SegmentFiles {
         ),
       )
   }
+}
+
+export function segmentBytesOf({ segments }: VolumeBackup): number {
+  return segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
 }

@@ -4,9 +4,8 @@
 import { type DiskFiles, nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { StoreError } from '../../errors.js'
 import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../engine/volume/superblock.js'
-import { type Segment, segmentBytesOf, type VolumeBackup } from './backup-records.js'
+import { type Segment, segmentBytesOf, type VolumeBackup, type SegmentFiles } from './segment-files.js'
 import { copyVolume, type SourceProblem } from './copy-volume.js'
-import type { SegmentFiles } from './segment-files.js'
 import type { VolumeSnapshot } from './snapshot-volumes.js'
 import { openSourceVolume, type SourceVolume } from './source-volume.js'
 

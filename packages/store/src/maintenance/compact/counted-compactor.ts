@@ -2,7 +2,7 @@
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import { Compactor, type CompactorContext, type CompactResult } from './compactor.js'
-import { garbageOf } from './plan-compaction.js'
+import { garbageOf } from './measure-volume.js'
 
 const figuresSchema = z.object({
   endedAtMs: z.number(),

@@ -1,4 +1,4 @@
-// Finds out how much of a volume is still needed.
+// Finds out how much of a volume is still needed, and from that which volumes are worth moving.
 import {
   type CurrentNeedlesContext,
   indexedNeedles,
@@ -37,6 +37,13 @@ export interface Needs {
 
 const allCurrent: Needs = { isNeeded: () => true, isKept: () => false, belongsInBin: () => false }
 
+export interface PlanOptions {
+  /** A volume is moved if at least this fraction of it is due. */
+  readonly garbageRatioMin: number
+  /** Such a volume is always moved. While it is there, all tombstones stay, because it may hide what they deleted. */
+  readonly isDamaged: (volumeId: number) => boolean
+}
+
 /** Reads the index log, some records at a time. Throws the errors of the key map. */
 export async function measureVolume(
   context: CurrentNeedlesContext,
@@ -66,4 +73,27 @@ export async function measureVolume(
   const dueBytes = Math.max(0, usedBytes - liveBytes - (needs.belongsInBin(volume) ? 0 : keptBytes))
   volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
   return { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
+}
+
+/** The space that is reclaimed. */
+export function garbageOf({ usedBytes, liveBytes, keptBytes }: VolumeUse): number {
+  return usedBytes - liveBytes - keptBytes
+}
+
+/** The volume that reclaims the most for each byte that has to be moved comes first. */
+export function planCompaction(
+  uses: readonly VolumeUse[],
+  { garbageRatioMin, isDamaged }: PlanOptions,
+): VolumeUse[] {
+  return uses
+    .filter(
+      ({ dueBytes, usedBytes, volumeId }) =>
+        dueBytes > 0 && (isDamaged(volumeId) || dueBytes >= garbageRatioMin * usedBytes),
+    )
+    .sort((one, other) => costOf(one) - costOf(other) || one.volumeId - other.volumeId)
+}
+
+/** Bytes to move for each byte that is regained. */
+function costOf(use: VolumeUse): number {
+  return (use.liveBytes + use.keptBytes) / Math.max(1, garbageOf(use))
 }

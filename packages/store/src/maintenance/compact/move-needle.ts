@@ -15,7 +15,7 @@ import {
 import { isSamePlace, type Place } from '../../engine/volume/needle-location.js'
 import { isReadWhole, nameOf } from '../../engine/volume/needle-reader.js'
 import { findToMove, type HeldNeedle, type MoveSource } from './find-to-move.js'
-import { dataAsFile } from './source-data.js'
+import type { DiskFile } from '../../engine/disk/disk-files.js'
 
 const nothing = Buffer.alloc(0)
 
@@ -140,5 +140,24 @@ export function draftOf({ entry, volume, needle }: FoundNeedle) {
     data: dataVerified
       ? [bytes.subarray(prefixBytes, prefixBytes + dataLength)]
       : dataAsFile(volume.file.file, entry.offsetBytes + prefixBytes, dataLength),
+  }
+}
+
+/**
+ * The data of a large needle, as a file of its own. So it can be written to another volume like an upload that waits in a file. `atBytes`
+ * is where the data begins in its volume.
+ */
+export function dataAsFile(volume: DiskFile, atBytes: number, lengthBytes: number): DiskFile {
+  const inside = (buffer: Buffer, position: number) =>
+    buffer.subarray(0, Math.max(0, Math.min(buffer.length, lengthBytes - position)))
+  const readOnly = () => Promise.reject(new Error('A needle that is moved is not written to'))
+  return {
+    read: (buffer, position) => volume.read(inside(buffer, position), atBytes + position),
+    readSync: (buffer, position) => volume.readSync(inside(buffer, position), atBytes + position),
+    size: () => Promise.resolve(lengthBytes),
+    write: readOnly,
+    truncate: readOnly,
+    dataSync: () => Promise.resolve(),
+    close: () => Promise.resolve(),
   }
 }

@@ -1,9 +1,17 @@
-// The progress of the scrub, persisted across restarts. The file is optional: without it, a new pass begins.
+// The progress of the scrub, and how fast it may read so that a pass takes its allotted time and nobody else waits for the disk. The
+// progress is persisted across restarts. The file is optional: without it, a new pass begins.
 import * as z from 'zod'
 import { StateFile } from '../../engine/disk/state-file.js'
 import type { ResolvedOptions } from '../../engine/options.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
+
+/** The maximum read rate, regardless of the configured days per pass. */
+const bytesPerSecondMax = 32 * 1024 * 1024
+/** What a read costs at least. Many small blobs cost time rather than bytes. */
+const readCostBytes = 16 * 1024
+/** After this cost, the scrub yields to other work. */
+const sliceCostBytes = 1024 * 1024
 
 /** One pass over all volumes, in order of their ids. */
 export interface ScrubPass {
@@ -27,6 +35,13 @@ const passSchema = z.object({
   damagedNeedles: z.number().min(0),
 }) satisfies z.ZodType<ScrubPass>
 
+/** What was read since the last pause. */
+export interface Slice {
+  readonly startedAtMs: number
+  readBytes: number
+  costBytes: number
+}
+
 export function newPass(lastEndedAtMs?: number): ScrubPass {
   const position = { volumeId: 0, offsetBytes: superblockBytes }
   return { startedAtMs: Date.now(), lastEndedAtMs, ...position, readBytes: 0, damagedNeedles: 0 }
@@ -40,4 +55,23 @@ export function leftIn({ id, file, usedBytes }: Volume, { volumeId, offsetBytes 
 
 export function passFile(options: ResolvedOptions): StateFile<ScrubPass> {
   return new StateFile(options, 'scrub.json', passSchema)
+}
+
+export function newSlice(startedAtMs: number): Slice {
+  return { startedAtMs, readBytes: 0, costBytes: 0 }
+}
+
+/** Returns whether it is time for a pause. */
+export function addRead(slice: Slice, bytes: number): boolean {
+  slice.readBytes += bytes
+  slice.costBytes += Math.max(bytes, readCostBytes)
+  return slice.costBytes >= sliceCostBytes
+}
+
+/** Returns how long to wait before the next slice. `left` is what remains of the pass now. */
+export function pauseMs(slice: Slice, nowMs: number, left: { bytes: number; ms: number }): number {
+  const { startedAtMs, readBytes, costBytes } = slice
+  const tookMs = nowMs - startedAtMs
+  const evenlyMs = (readBytes / Math.max(1, readBytes + left.bytes)) * (left.ms + tookMs)
+  return Math.max(evenlyMs, (costBytes / bytesPerSecondMax) * 1000) - tookMs
 }

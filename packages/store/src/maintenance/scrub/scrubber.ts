@@ -9,8 +9,7 @@ import type { MaintenanceContext } from '../maintenance-context.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
-import { addRead, newSlice, pauseMs } from './plan-pause.js'
-import { leftIn, newPass, passFile, type ScrubPass } from './scrub-pass.js'
+import { addRead, newSlice, pauseMs, leftIn, newPass, passFile, type ScrubPass } from './scrub-pass.js'
 import { type ScrubContext, scrubVolume } from './scrub-volume.js'
 
 const dayMs = 86_400_000

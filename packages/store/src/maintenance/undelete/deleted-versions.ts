@@ -1,9 +1,11 @@
-// Describes the blobs that the store can restore.
+// Chooses among the needles of a name those that the store can restore, and describes them.
 import { type BlobInfo, infoOfNeedle } from '../../engine/blob/blob-info.js'
-import { formatVersion } from '../../engine/volume/blob-version.js'
+import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import type { EarlierVersion } from './earlier-versions.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
+import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { isErased, needsNewerRelease } from '../../engine/volume/index-format.js'
+import type { FoundRecord } from './version-search.js'
 
 export interface DeletedVersion extends BlobInfo {
   /** When it was deleted or overwritten, in ms since 1970. Undefined: it is the present blob. */
@@ -22,6 +24,14 @@ export interface DeletedVersions {
   readonly versions: readonly DeletedVersion[]
   /** For how long the store keeps them. Undefined: only until their space is needed. */
   readonly keepDeletedMs: number | undefined
+}
+
+export interface EarlierVersion {
+  readonly record: FoundRecord
+  /** When something newer took its place, in ms since 1970. Undefined: nothing newer was found. */
+  readonly replacedAtMs: number | undefined
+  /** Whether it was deleted then. Otherwise it was overwritten. */
+  readonly deleted: boolean
 }
 
 /** Its JSON formats versions as everywhere else: sixteen hex digits. */
@@ -59,4 +69,25 @@ export async function describeEarlier(
     versions.push(Object.assign(infoOfNeedle(name, needle, entry), { replacedAtMs, deleted }))
   }
   return versions
+}
+
+/**
+ * `records` are those of one name, the newest first. Of equal needles all are returned, because only one may be intact. Leaves out
+ * tombstones, expired blobs, and what this release cannot serve.
+ */
+export function earlierVersions(records: readonly FoundRecord[]): EarlierVersion[] {
+  const earlier: EarlierVersion[] = []
+  let newer: FoundRecord | undefined
+  for (const [at, record] of records.entries()) {
+    const before = records[at - 1]
+    if (before !== undefined && before.version !== record.version) newer = before
+    if (record.tombstone || isErased(record) || hasEnded(record.endSeconds) || needsNewerRelease(record))
+      continue
+    earlier.push({
+      record,
+      replacedAtMs: newer === undefined ? undefined : versionMs(newer.version),
+      deleted: newer?.tombstone === true,
+    })
+  }
+  return earlier
 }

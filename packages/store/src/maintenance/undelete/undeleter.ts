@@ -17,8 +17,13 @@ import { StoreError } from '../../errors.js'
 import { encodeName, encodeNewName } from '../../engine/volume/blob-name.js'
 import { compareRank, versionMs } from '../../engine/volume/blob-version.js'
 import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
-import { type DeletedVersions, describeEarlier, ListedVersions } from './deleted-versions.js'
-import { type EarlierVersion, earlierVersions } from './earlier-versions.js'
+import {
+  type DeletedVersions,
+  describeEarlier,
+  ListedVersions,
+  type EarlierVersion,
+  earlierVersions,
+} from './deleted-versions.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import { VersionSearch, type VersionSearchContext } from './version-search.js'
 

@@ -5,14 +5,13 @@
 import type { LineageReport } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import * as z from 'zod'
 import { writeError } from '../../engine/disk/disk-errors.js'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import { StoreError } from '../../errors.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import { FirstVerdict } from './first-verdict.js'
 import { copiedVolumes, lastChangeMs, type VolumeFiles } from './volume-files.js'
+import * as z from 'zod'
 
 /** A node that was restarted more often than this between two checks by a replicator is compared again. */
 const epochsMax = 16
@@ -206,5 +205,32 @@ export class Lineage {
       throw writeError(cause, `${this.#file.path} cannot be written`)
     }
     this.#written = state
+  }
+}
+
+/**
+ * A store cannot detect that its disk was rolled back to a snapshot; only a replicator can. So after a start, reads wait for the
+ * replicator's verdict.
+ */
+class FirstVerdict {
+  /** Undefined if reads need not wait. Never rejects. */
+  awaited: Promise<void> | undefined
+  #endWait: (() => void) | undefined
+
+  /** Without a replicator, the store serves after `waitMs`. */
+  expect(waitMs: number): void {
+    this.end()
+    this.awaited = new Promise((resolve) => {
+      const timer = setTimeout(() => this.end(), waitMs).unref()
+      this.#endWait = () => {
+        clearTimeout(timer)
+        resolve()
+      }
+    })
+  }
+
+  end(): void {
+    this.awaited = undefined
+    this.#endWait?.()
   }
 }

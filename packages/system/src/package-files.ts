@@ -1,8 +1,9 @@
-// The programs that a package runs in child processes.
+// The files of an installed package: its manifest, and the programs that it runs in child processes.
 import { type ChildProcess, fork } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { createRequire } from 'node:module'
 
 /**
  * Finds the code of a child process, which is in `dist` of its package. The calling module may be anywhere in there, or beside it when
@@ -28,4 +29,17 @@ export function forkWorker(file: string, args: readonly string[] = []): ChildPro
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   })
+}
+
+/**
+ * The version of a package, also inside of a bundle. `moduleUrl` is `import.meta.url` of one of its modules. 'unknown' if that was
+ * bundled into another package.
+ */
+export function versionOf(packageName: string, moduleUrl: string): string {
+  try {
+    const manifest = createRequire(moduleUrl)(`${packageName}/package.json`) as { version: string }
+    return manifest.version
+  } catch {
+    return 'unknown'
+  }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { addRead, newSlice, pauseMs } from '../../src/maintenance/scrub/plan-pause.js'
+import { addRead, newSlice, pauseMs } from '../../src/maintenance/scrub/scrub-pass.js'
 
 const mebibyte = 1024 * 1024
 const dayMs = 86_400_000
