@@ -1,7 +1,7 @@
 // Counts what a store did since it was opened. The daemon shows this in /stats and in its Prometheus metrics.
 
 import type { SpaceGuard, JobStatus } from '@backpack/system'
-import type { LastCompaction } from './maintenance/compact/counted-compactor.js'
+import type { LastCompaction } from './maintenance/compact/compactor.js'
 import type { KeyMapStats } from './engine/key-map/key-map.js'
 import type { NameIndexStats } from './names/name-index.js'
 import type { StoreContext } from './open-context.js'

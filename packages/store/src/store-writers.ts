@@ -8,8 +8,7 @@ import { VolumeTails, volumeTailsMax } from './engine/blob/volume-tails.js'
 import { VolumeSyncer } from './engine/blob/volume-syncer.js'
 import { VolumeWriter } from './engine/blob/volume-writer.js'
 import type { MemoryBudget } from './engine/blob/incoming/memory-budget.js'
-import type { CompactOptions, CompactResult } from './maintenance/compact/compactor.js'
-import { CountedCompactor } from './maintenance/compact/counted-compactor.js'
+import { type CompactOptions, Compactor, type CompactResult } from './maintenance/compact/compactor.js'
 import { RetiredVolumes } from './maintenance/compact/retired-volumes.js'
 import { Bin } from './maintenance/compact/trash.js'
 import { Census } from './maintenance/compact/liveness-scan.js'
@@ -49,7 +48,7 @@ export class StoreWriters {
   readonly blobs: BlobWriter
   readonly tails: VolumeTails
   readonly batches: StoreBatches
-  readonly compactor: CountedCompactor
+  readonly compactor: Compactor
   readonly undeleter: Undeleter
   readonly names: NameIndex
   readonly all: readonly VolumeWriter[]
@@ -103,7 +102,7 @@ export class StoreWriters {
       isShort: () => isShortOf(space, options.volumeBytesMax),
       remove: (volume) => remover.remove(volume),
     })
-    this.compactor = new CountedCompactor({
+    this.compactor = new Compactor({
       ...{ files, path, volumes, keyMap, finder, remover, census },
       retired: this.#retired,
       bin: new Bin({ volumes, writer: trashed, finder, holding, deaths, keepDeletedMs }),

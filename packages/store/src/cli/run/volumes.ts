@@ -11,7 +11,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import type { LastCompaction } from '../../maintenance/compact/counted-compactor.js'
+import type { LastCompaction } from '../../maintenance/compact/compactor.js'
 import type { DamagedBlobs } from '../../maintenance/scrub/damage-report.js'
 import type { VolumeStats } from '../../stats.js'
 import { openReadOnly } from '../open-store.js'

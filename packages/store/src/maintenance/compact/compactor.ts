@@ -1,6 +1,8 @@
 // Reclaims the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
 // removed. Reads and writes continue. One volume is moved at a time, so the disk needs room for the surviving needles of one.
-import { type DaemonLog, Throttle } from '@backpack/system'
+import { Throttle } from '@backpack/system'
+import * as z from 'zod'
+import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { currentNeedles, replacedNeedles } from '../../replication/digest/current-needles.js'
 import { StoreError } from '../../errors.js'
@@ -62,7 +64,23 @@ export interface CompactResult {
   readonly sizesBytes?: number | undefined
 }
 
-export interface CompactorContext extends Omit<NeedleMover, 'writer'> {
+/** The last compaction that moved or removed anything, even if it was interrupted. */
+export interface LastCompaction {
+  /** ms since 1970 */
+  readonly endedAtMs: number
+  readonly movedBytes: number
+  readonly regainedBytes: number
+  readonly removedVolumes: number
+}
+
+const figuresSchema = z.object({
+  endedAtMs: z.number(),
+  movedBytes: z.number(),
+  regainedBytes: z.number(),
+  removedVolumes: z.number(),
+}) satisfies z.ZodType<LastCompaction>
+
+export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFileContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   /** It must sync each needle before it is acknowledged, whatever the store does with new blobs. */
@@ -75,7 +93,6 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'> {
   readonly bin: Bin
   readonly dropSizes: (bytes: number) => Promise<void>
   readonly freeBytes: () => Promise<number>
-  readonly log: DaemonLog
 }
 
 /** Measuring a volume reads its index log. Without a selection, all are measured, and the tombstones that may be dropped are found. */
@@ -83,13 +100,25 @@ interface Selection {
   readonly mayBeWorthIt?: ((volume: Volume) => boolean) | undefined
 }
 
+/** Reports the progress, and waits for the throttle. */
+type OnMoved = (volumeId: number, bytes: number) => Promise<void>
+
 export class Compactor {
   readonly #context: CompactorContext
   #running: Promise<CompactResult> | undefined
   readonly #closing = new AbortController()
+  /** So that statistics can show the last compaction after a restart, without reading a volume. */
+  readonly #file: StateFile<LastCompaction>
+  #last: LastCompaction | undefined
 
   constructor(context: CompactorContext) {
     this.#context = context
+    this.#file = new StateFile(context, 'compaction.json', figuresSchema)
+    this.#last = this.#file.read()
+  }
+
+  get last(): LastCompaction | undefined {
+    return this.#last
   }
 
   /** Throws STORE_BUSY if another compaction is running, the reason of the signal, and the errors of put(). */
@@ -136,23 +165,41 @@ export class Compactor {
       garbageRatioMin,
       isDamaged: (id) => (all.get(id)?.damagedRegions ?? 0) > 0,
     })
-    const onMoved = progressCounter(
-      options,
-      plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0),
-    )
-    const volumes: CompactedVolume[] = []
-    for (const use of plan) {
-      const volume = this.#context.volumes.get(use.volumeId)
-      if (volume === undefined) continue
-      const done = dryRun
-        ? { ...unmoved(use, 'planned'), lackingBytes: await this.#lackingBytes(use) }
-        : await this.#compact(volume, use, onMoved, options.signal)
-      if (done === undefined) continue
-      volumes.push(done)
-      options.onVolume?.(done)
+    const totalBytes = plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0)
+    // The limit applies to the average since the start.
+    const throttle = new Throttle(options.bytesPerSecondMax, { burstMs: Number.POSITIVE_INFINITY })
+    const figures = { movedBytes: 0, regainedBytes: 0, removedVolumes: 0 }
+    const onMoved: OnMoved = (volumeId, bytes) => {
+      figures.movedBytes += bytes
+      options.onProgress?.({ volumeId, movedBytes: figures.movedBytes, totalBytes })
+      return throttle.take(bytes, options.signal)
     }
-    const removed = volumes.filter(({ outcome }) => outcome === 'removed')
-    return { volumes, regainedBytes: removed.reduce((sum, use) => sum + garbageOf(use), 0) }
+    const volumes: CompactedVolume[] = []
+    try {
+      for (const use of plan) {
+        const volume = all.get(use.volumeId)
+        if (volume === undefined) continue
+        const done = dryRun
+          ? { ...unmoved(use, 'planned'), lackingBytes: await this.#lackingBytes(use) }
+          : await this.#compact(volume, use, onMoved, options.signal)
+        if (done === undefined) continue
+        volumes.push(done)
+        if (done.outcome === 'removed') {
+          figures.removedVolumes++
+          figures.regainedBytes += garbageOf(done)
+        }
+        options.onVolume?.(done)
+      }
+    } finally {
+      if (figures.movedBytes > 0 || figures.removedVolumes > 0) {
+        this.#last = { endedAtMs: Date.now(), ...figures }
+        await this.#file.tryWrite(
+          this.#last,
+          'the figures of this compaction are not remembered over a restart',
+        )
+      }
+    }
+    return { volumes, regainedBytes: figures.regainedBytes }
   }
 
   /** Returns undefined if the volume has to wait for a body that is arriving there, however long that takes. */
@@ -255,20 +302,4 @@ function unmoved(use: VolumeUse, outcome: CompactedVolume['outcome']): Compacted
 async function allSettled<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   await Promise.allSettled(promises)
   return Promise.all(promises)
-}
-
-type OnMoved = (volumeId: number, bytes: number) => Promise<void>
-
-/** The returned function reports the progress, and waits while the average rate is above the limit. */
-function progressCounter(
-  { bytesPerSecondMax, onProgress, signal }: CompactOptions,
-  totalBytes: number,
-): OnMoved {
-  const throttle = new Throttle(bytesPerSecondMax, { burstMs: Number.POSITIVE_INFINITY })
-  let movedBytes = 0
-  return (volumeId, bytes) => {
-    movedBytes += bytes
-    onProgress?.({ volumeId, movedBytes, totalBytes })
-    return throttle.take(bytes, signal)
-  }
 }
