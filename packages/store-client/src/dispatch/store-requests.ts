@@ -28,6 +28,7 @@ import { StoreIdentities, type StoreIdentity } from './store-identities.js'
 const targetPattern = /^\/[\u0021-\u007e]*$/
 
 const noHeaders = {}
+const noop = () => undefined
 const unbound: StoreIdentity = {}
 
 export interface StoreRequestsOptions extends ConnectionLimits {
@@ -46,6 +47,8 @@ export class StoreRequests {
   readonly #announcesLength = new Set<string>()
   readonly #silenceMsMax: number
   readonly #clusterSecret: Secret | undefined
+  /** Node keeps a list for each length of timer. Without this entry it would build and drop that of the deadlines for every request. */
+  readonly #timerListKeeper: NodeJS.Timeout
   #closed = false
 
   constructor({ silenceMsMax, clusterSecret, ...limits }: StoreRequestsOptions) {
@@ -54,6 +57,7 @@ export class StoreRequests {
     this.#identities = new StoreIdentities({ connectMs: limits.connectMs, silenceMsMax })
     this.#silenceMsMax = silenceMsMax
     this.#clusterSecret = clusterSecret
+    this.#timerListKeeper = setInterval(noop, silenceMsMax).unref()
   }
 
   /** Never throws. The handler gets the errors of an Exchange, possibly before this returns. */
@@ -156,6 +160,7 @@ export class StoreRequests {
   /** Closes every connection. Requests in flight fail with NODE_AWAY. Idempotent. */
   async close(): Promise<void> {
     this.#closed = true
+    clearInterval(this.#timerListKeeper)
     await Promise.all([...this.#allTransports, this.#identities].map(async (each) => each.close()))
   }
 }
