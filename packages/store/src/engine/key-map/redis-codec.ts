@@ -4,7 +4,8 @@
 //   "\0backpack"                           hash: store id → prefix, of every store in this database
 //   prefix + "\0backpack:" + store id      hash, the marker: volume id → how far it is applied; codec → a sample
 //   … + ":token"                           what the process that owns the map last set
-// Names contain no control characters, so the last three keys cannot belong to a blob.
+// No name begins with a zero byte, so the last three keys cannot belong to a blob. Only names in buckets may contain control
+// characters, and those begin with `-/`.
 import type { RedisOptions } from '../options.js'
 import { superblockBytes } from '../volume/superblock.js'
 import { volumeIdMax } from '../volume/volume-file.js'

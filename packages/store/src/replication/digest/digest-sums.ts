@@ -34,7 +34,10 @@ const sumKey = Buffer.from('BPDIGEST', 'latin1')
 const versionAt = 0
 const checksumAt = 8
 const nameAt = 12
-/** A zero byte and the checksum, only for needles that have metadata. No name contains a zero byte. */
+/**
+ * A zero byte and the checksum, only for needles that have metadata. A name in a bucket may end in the same five bytes. But such a needle
+ * hashes like the other only if it also has the same version and the same data checksum.
+ */
 const metadataBytes = 5
 /** A slot has the count, the high sum and the low sum of its live needles, then the same fields of its tombstones. */
 const fieldsPerSum = 3
