@@ -37,8 +37,7 @@ export type { ReplicaState } from './read/locate-blob.js'
 export type { Original, OriginalAddress } from './variants.js'
 export type { ReceivedBody, UploadSender } from './receive/receive-upload.js'
 export type { UndeleteReceipt } from './delete/handle-undelete.js'
-export type { ShardLook } from './delete/deleted-versions.js'
-export type { ShardVersion, ShardVersions } from './delete/deleted-versions.js'
+export type { ShardLook, ShardVersion, ShardVersions } from './delete/deleted-versions.js'
 export type { PutReceipt, PutRequest } from './upload/handle-put.js'
 
 // Pure functions and errors
@@ -48,13 +47,10 @@ export { UploadMoved } from './receive/upload-counters.js'
 export { parseBucketAddress } from './bucket/bucket.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
-export type { Alarm } from './alarms/alarm.js'
-export { type AlarmCode, severities, type Severity } from './alarms/alarm.js'
+export { type Alarm, type AlarmCode, severities, type Severity } from './alarms/alarm.js'
 export type { AlarmNews } from './alarms/alarm-watch.js'
-export type { NodeFacts } from './alarms/cluster-facts.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
-export { countByTarget } from './alarms/cluster-facts.js'
-export { ReplicatorNotes } from './alarms/cluster-facts.js'
+export { countByTarget, type NodeFacts, ReplicatorNotes } from './alarms/cluster-facts.js'
 export { figuresOf } from './nodes/node-figures.js'
 
 // The pure rules of placement, which the package exports

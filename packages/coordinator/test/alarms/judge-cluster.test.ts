@@ -31,15 +31,15 @@ const cases: [string, string, string, ClusterFacts][] = [
   ['DISK_NEARLY_FULL', 'shard 1 node 2', '1 GB', someFacts({ nodes: { 2: { availableBytes: 2 ** 30 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s behind', someFacts({ nodes: { 2: { clockAheadMs: 6_000 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s ahead', someFacts({ nodes: { 2: { clockAheadMs: -6_000 } } })],
-  ['NODE_NEW', 'shard 1 node 2', 'never compared', someFacts({ pasts: past('new') })],
-  ['NODE_PUT_BACK', 'shard 1 node 2', 'from a backup', someFacts({ pasts: past('put back') })],
-  ['NODE_MISPLACED', 'shard 1 node 2', 'of another shard', someFacts({ pasts: past('misplaced') })],
+  ['NODE_NEW', 'shard 1 node 2', 'never compared', someFacts({ epochs: past('new') })],
+  ['NODE_PUT_BACK', 'shard 1 node 2', 'from a backup', someFacts({ epochs: past('put back') })],
+  ['NODE_MISPLACED', 'shard 1 node 2', 'of another shard', someFacts({ epochs: past('misplaced') })],
   [
     'NODE_EMPTIED',
     'shard 1 node 2',
     'was emptied: it lacks about 400 of 1,000 photos, for about 3 more minutes',
     someFacts({
-      pasts: past('emptied'),
+      epochs: past('emptied'),
       nodes: { 2: { blobs: 600 } },
       repairs: new Map([['1', copying]]),
     }),
@@ -71,7 +71,7 @@ const cases: [string, string, string, ClusterFacts][] = [
     'oldest of 7',
     someFacts({ queue: { ...idle, total: 7, byTarget: { 2: 7 }, oldestAgeMs: 180_000 } }),
   ],
-  ['ZOOKEEPER_AWAY', '', 'ZooKeeper', someFacts({ isTreeAway: true })],
+  ['ZOOKEEPER_AWAY', '', 'ZooKeeper', someFacts({ isTreeUnreachable: true })],
   ['MODEL_PROBLEM', '', 'is no /x', someFacts({ model: { ...model, problems: ['There is no /x'] } })],
   ['NO_WRITABLE_SHARD', '', 'takes uploads', withShards({ readOnly: true })],
   ['ROOM_LOW', '', 'room for 2 GB more', withShards({ currentBytes: 99 * 2 ** 30 })],
@@ -152,7 +152,7 @@ test('a one-process server gets its own remedies, except for a replica, and its 
     someFacts({
       model: { ...model, servers, shards: new Map([['1', shardOf('1', nodes)]]) },
       nodes: { 1: { availableBytes: 0 }, 2: 'down', 3: 'down' },
-      isTreeAway: true,
+      isTreeUnreachable: true,
       queue: undefined,
     }),
   )

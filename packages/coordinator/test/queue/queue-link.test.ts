@@ -37,16 +37,16 @@ test('all callers of a batch learn that no queue server accepted it, and the nex
   const { pushes, queue } = heldQueue()
   const link = new QueueLink(queue, { limits: coordinatorLimits, log })
   const taken = ['a', 'b', 'c'].map((path) => link.push([task(path)]))
-  expect(link.away).toBe(false)
+  expect(link.isUnreachable).toBe(false)
   pushes[0]!.take()
   await taken[0]
   pushes[1]!.refuse(new ClusterError('QUEUE_AWAY', 'No queue server answers'))
   expect(await Promise.all(taken.slice(1))).toEqual([false, false])
-  expect(link.away).toBe(true)
+  expect(link.isUnreachable).toBe(true)
   const next = link.push([task('d')])
   pushes[2]!.take()
   expect(await next).toBe(true)
-  expect(link.away).toBe(false)
+  expect(link.isUnreachable).toBe(false)
 })
 
 test('any other error is thrown to all callers of the batch', async () => {

@@ -23,6 +23,15 @@ async function tasksAfterReads(cluster: Awaited<ReturnType<typeof smallCluster>>
   return (await dueTasks(cluster.queue)).map(({ task: { op, path, from, to } }) => ({ op, path, from, to }))
 }
 
+async function damagePhotos(storePath: string) {
+  const folder = join(storePath, 'volumes')
+  for (const file of (await readdir(folder)).filter((each) => each.endsWith('.volume'))) {
+    const bytes = await readFile(join(folder, file))
+    const damaged = Buffer.from(bytes.toString('latin1').replaceAll('photo ', 'Photo '), 'latin1')
+    await writeFile(join(folder, file), damaged, { flag: 'r+' })
+  }
+}
+
 test('a copy that a node lacks is queued once, however often the photo is read', async () => {
   const cluster = await smallCluster({ limits })
   const names = Array.from({ length: 12 }, (_, at) => `${at}`)
@@ -67,12 +76,7 @@ test.each(['HTTP', 'the library'])(
         await cluster.node(id).store.put(name, Buffer.from(`photo ${name}`), { version: 7n << 16n })
       }
     }
-    const folder = join(cluster.node('12').path, 'volumes')
-    for (const file of (await readdir(folder)).filter((each) => each.endsWith('.volume'))) {
-      const bytes = await readFile(join(folder, file))
-      const damaged = Buffer.from(bytes.toString('latin1').replaceAll('photo ', 'Photo '), 'latin1')
-      await writeFile(join(folder, file), damaged, { flag: 'r+' })
-    }
+    await damagePhotos(cluster.node('12').path)
     for (const name of reader === 'HTTP' ? [] : names)
       await text((await cluster.coordinator.get('1', name))!.body)
     const tasks = await tasksAfterReads(cluster, reader === 'HTTP' ? names : [])
@@ -82,6 +86,16 @@ test.each(['HTTP', 'the library'])(
     }
   },
 )
+
+test('reads of the library report that every copy is damaged', async () => {
+  const { coordinator, photos, node } = await smallImages({}, { limits })
+  await coordinator.put('a', Buffer.from('photo a'), { shardId: '1' })
+  await photos.put('b', Buffer.from('photo b'))
+  for (const id of ['11', '12']) await damagePhotos(node(id).path)
+  const damaged = { code: 'NODES_AWAY', details: { damaged: true } }
+  await expect(coordinator.get('1', 'a')).rejects.toMatchObject(damaged)
+  await expect(photos.get('b')).rejects.toMatchObject(damaged)
+})
 
 test.each([
   ['lookup', 200],

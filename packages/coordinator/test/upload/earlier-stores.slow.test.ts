@@ -63,7 +63,7 @@ it('a shard of such stores is left as it was when another one takes the upload',
   expect((await send(earlier.node.port, 'GET', '/a')).status).toBe(404)
 })
 
-it('without any other store the answer says what to do, and nothing is stored', async () => {
+it('without any other store the response states the remedy, and nothing is stored', async () => {
   const earlier = await EarlierStore.start()
   const cluster = await smallCluster({ nodesPerShard: [1], otherNodes: { 11: earlier.url } })
   const answer = await send(cluster.port, 'PUT', '/a', { body: 'x', headers })

@@ -70,7 +70,7 @@ it.each(doors)('metadata that cannot be stored gives 400 and stores nothing thro
   expect(await keptBy(gateway, 'a')).toEqual([undefined, undefined])
 })
 
-it('a program says the same by options', async () => {
+it('a program sets the same headers by options', async () => {
   const { coordinator, ...cluster } = await smallGateway(twoCopies)
   const expiresAtMs = Date.now() + hourMs
   await coordinator.put('a', Buffer.from('x'), { headers: said, expiresAtMs })
@@ -100,7 +100,7 @@ it('so does a program that uses the client of the gateway, and a lookup shows it
   expect(lookup.info).toMatchObject([{ headers: said, expires: new Date(expiresAtMs).toISOString() }])
 })
 
-it('of a form only what is about the file is kept', async () => {
+it('of a form, only the headers of the file are stored', async () => {
   const gateway = await smallGateway({ nodesPerShard: [1] })
   const form = new FormData()
   form.set('photo', new File(['meow'], 'cat.jpg', { type: 'image/jpeg' }))

@@ -35,7 +35,7 @@ export async function judgeHere(
   const { alarms, underReplicated, copies, repairs } = judgeCluster({
     atMs: Date.now(),
     model,
-    isTreeAway: tree.state !== 'connected',
+    isTreeUnreachable: tree.state !== 'connected',
     queue,
     parked,
     node: (id): NodeFacts => {

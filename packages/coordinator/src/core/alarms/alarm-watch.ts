@@ -24,7 +24,7 @@ export class AlarmWatch {
   readonly #context: AlarmWatchContext
   readonly #notes: ReplicatorNotes
   readonly #listeners = new Set<(news: AlarmNews) => void>()
-  readonly #news = new NewsFinder()
+  readonly #news = new AlarmChanges()
   /** By the key of the alarm. */
   #sinceMs = new Map<string, number>()
   #codes: readonly Alarm['code'][] = []
@@ -55,7 +55,7 @@ export class AlarmWatch {
 
   /** Whether a replicator has found that the node was wiped, restored or replaced, and has not finished repairing it. */
   async isIncomplete(nodeId: string): Promise<boolean> {
-    return (await this.#notes.read()).pasts.get(nodeId)?.problem !== undefined
+    return (await this.#notes.read()).epochs.get(nodeId)?.problem !== undefined
   }
 
   /** Evaluates the alarms and notifies the listeners of changes. Call it every few seconds. */
@@ -77,7 +77,7 @@ export class AlarmWatch {
   }
 
   async #evaluateAndNotify(): Promise<void> {
-    const { alarms } = await this.#judge(await this.#context.queue.askFigures())
+    const { alarms } = await this.#judge(await this.#context.queue.queryFigures())
     // So the first listener hears of everything that is wrong already.
     if (this.#listeners.size === 0) return
     const news = this.#news.next(alarms)
@@ -102,7 +102,7 @@ export class AlarmWatch {
     return {
       atMs: Date.now(),
       model: watch.snapshot,
-      isTreeAway: tree.state !== 'connected',
+      isTreeUnreachable: tree.state !== 'connected',
       queue: figures,
       parked,
       node: (id) => {
@@ -149,7 +149,7 @@ export interface AlarmNews {
 }
 
 /** Finds the alarms that are new. An alarm counts only if two consecutive rounds have it, so that a restart raises none. */
-export class NewsFinder {
+export class AlarmChanges {
   #last = new Map<string, Alarm>()
   readonly #reported = new Map<string, Alarm>()
 

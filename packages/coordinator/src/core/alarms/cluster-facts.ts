@@ -25,14 +25,14 @@ export interface NodeFacts {
 export interface ClusterFacts {
   readonly atMs: number
   readonly model: Pick<ClusterSnapshot, 'servers' | 'shards' | 'daemons' | 'problems'>
-  readonly isTreeAway: boolean
+  readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */
   readonly queue: QueueFigures | undefined
   /** How many parked copies each node waits for, by its id. */
   readonly parked: ReadonlyMap<string, number>
   readonly node: (id: string) => NodeFacts
   /** What replicators know of the nodes, by node id. */
-  readonly pasts: ReadonlyMap<string, EpochRecord>
+  readonly epochs: ReadonlyMap<string, EpochRecord>
   /** How many photos the shards had when a node of theirs last responded, by shard id. */
   readonly photosBefore: ReadonlyMap<string, number>
   /** The progress of repairs, by shard id. */
@@ -59,9 +59,9 @@ export class ReplicatorNotes {
     this.#repairs = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
   }
 
-  async read(): Promise<Pick<ClusterFacts, 'pasts' | 'repairs'>> {
-    const [pasts, repairs] = await Promise.all([this.#epochRecords.read(), this.#repairs.read()])
-    return { pasts, repairs }
+  async read(): Promise<Pick<ClusterFacts, 'epochs' | 'repairs'>> {
+    const [epochs, repairs] = await Promise.all([this.#epochRecords.read(), this.#repairs.read()])
+    return { epochs, repairs }
   }
 
   close(): void {

@@ -117,9 +117,9 @@ const kinds = ['store', 'replicator', 'coordinator'] as const
 
 /** What is wrong with the model, and with the daemons that it names. */
 function alarmsOfModel(facts: ClusterFacts): Alarm[] {
-  const { isTreeAway, model } = facts
+  const { isTreeUnreachable, model } = facts
   return [
-    ...(isTreeAway ? [raise('ZOOKEEPER_AWAY', 'ZooKeeper does not answer')] : []),
+    ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', 'ZooKeeper does not answer')] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
     ...alarmsOfRoom(facts),
     ...alarmsOfReplicators(facts),

@@ -36,9 +36,9 @@ function lackOf(
     facts,
   }: { photos: number | undefined; repair: RepairState | undefined; facts: ClusterFacts },
 ): number | undefined {
-  const { queue, parked, pasts, node } = facts
+  const { queue, parked, epochs, node } = facts
   const { isUp, figures } = node(nodeId)
-  const problem = pasts.get(nodeId)?.problem
+  const problem = epochs.get(nodeId)?.problem
   if (!isUp || problem === 'misplaced') return photos
   if (queue === undefined) return undefined
   const queued = (queue.byTarget?.[nodeId] ?? 0) + (parked.get(nodeId) ?? 0)

@@ -99,7 +99,7 @@ const sentences: Readonly<Record<NonNullable<EpochRecord['problem']>, string>> =
 }
 
 function alarmOfEpochHistory({ name, ...about }: About, shard: ShardOfNode, facts: ClusterFacts): Alarm[] {
-  const epochRecord = facts.pasts.get(about.node)
+  const epochRecord = facts.epochs.get(about.node)
   const lacks = describeLack(shard, about.node, facts)
   if (epochRecord?.problem !== undefined) {
     const { problem, sinceMs } = epochRecord

@@ -41,16 +41,16 @@ export function storedNameOf({ bucketName }: BucketScope, name: string): string 
   return namespaceOf(bucketName, 'photo') + name
 }
 
-export interface NodeSaid<Result> {
+export interface NodeResponse<Result> {
   readonly shard: Shard
   readonly node: ServerNode
-  readonly said: Result
+  readonly result: Result
 }
 
 export interface ShardResponses<Result> {
-  readonly answers: readonly NodeSaid<Result>[]
+  readonly responses: readonly NodeResponse<Result>[]
   /** Shards for which no node that should be complete has responded. */
-  readonly away: readonly Shard[]
+  readonly unreachable: readonly Shard[]
   /** Whether every single node has responded. */
   readonly isComplete: boolean
   /** Why a node has not responded. */
@@ -63,7 +63,7 @@ export async function queryShards<Result>(
   shards: readonly Shard[],
   request: (node: ServerNode) => Promise<Result>,
 ): Promise<ShardResponses<Result>> {
-  const answers: NodeSaid<Result>[] = []
+  const responses: NodeResponse<Result>[] = []
   const requests: Promise<unknown>[] = []
   let cause: unknown
   let nodeCount = 0
@@ -74,13 +74,13 @@ export async function queryShards<Result>(
   for (const shard of shards) {
     nodeCount += Math.max(1, shard.nodes.length)
     for (const node of shard.nodes.filter(context.isUp))
-      requests.push(request(node).then((said) => answers.push({ shard, node, said }), onFailure))
+      requests.push(request(node).then((result) => responses.push({ shard, node, result }), onFailure))
   }
   await Promise.all(requests)
-  const isComplete = answers.length === nodeCount
+  const isComplete = responses.length === nodeCount
   return {
-    answers,
-    away: isComplete ? [] : await findUnreachable(context, shards, answers),
+    responses,
+    unreachable: isComplete ? [] : await findUnreachable(context, shards, responses),
     isComplete,
     cause,
   }
@@ -89,25 +89,28 @@ export async function queryShards<Result>(
 async function findUnreachable(
   { alarms, health, limits }: LookupContext,
   shards: readonly Shard[],
-  answers: readonly NodeSaid<unknown>[],
+  responses: readonly NodeResponse<unknown>[],
 ): Promise<Shard[]> {
-  const responded = new Set(answers.map(({ node }) => node.id))
-  const away: Shard[] = []
+  const responded = new Set(responses.map(({ node }) => node.id))
+  const unreachable: Shard[] = []
   for (const shard of shards) {
     const nodes = shard.nodes.filter(({ id }) => responded.has(id))
     if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
     // A node that has just recovered may still be waiting for its copies.
     const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.knownPlaceMs))
     const incomplete = await Promise.all(steady.map(({ id }) => alarms.isIncomplete(id)))
-    if (incomplete.every(Boolean)) away.push(shard)
+    if (incomplete.every(Boolean)) unreachable.push(shard)
   }
-  return away
+  return unreachable
 }
 
 /** Throws NODES_AWAY if a shard is unreachable. */
-export function requireEveryShard({ away, cause }: Pick<ShardResponses<unknown>, 'away' | 'cause'>): void {
-  if (away.length === 0) return
-  const ids = away.map(({ id }) => id).join(',')
+export function requireEveryShard({
+  unreachable,
+  cause,
+}: Pick<ShardResponses<unknown>, 'unreachable' | 'cause'>): void {
+  if (unreachable.length === 0) return
+  const ids = unreachable.map(({ id }) => id).join(',')
   throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket does not answer`, { cause })
 }
 

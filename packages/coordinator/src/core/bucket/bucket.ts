@@ -1,4 +1,4 @@
-// What programs can do with a bucket: photos that have a name, and no shard id. open-bucket.ts leads to the code of each call.
+// What programs can do with a bucket: photos that have a name, and no shard id. core.ts leads to the code of each call.
 import type { BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from '../image-options.js'

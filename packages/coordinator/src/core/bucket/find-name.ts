@@ -47,26 +47,30 @@ export async function findIn(
   name: string,
   purpose: Purpose = 'read',
 ): Promise<Finding> {
-  const { answers, away, isComplete, cause } = await queryShards(context, shards, (node) =>
+  const { responses, unreachable, isComplete, cause } = await queryShards(context, shards, (node) =>
     lookUp(context, node, name),
   )
   let newest: Needle | undefined
-  for (const { shard, said } of answers) {
-    if (said.outcome === 'missing') continue
-    const needle = { shard, version: versionIn(said), blob: said.outcome === 'found' ? said.blob : undefined }
+  for (const { shard, result } of responses) {
+    if (result.outcome === 'missing') continue
+    const needle = {
+      shard,
+      version: versionIn(result),
+      blob: result.outcome === 'found' ? result.blob : undefined,
+    }
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
-  if (purpose === 'read' && isLive(newest)) queueReadRepair(context, { name, newest, answers })
-  return { answers, away, isComplete, cause, newest }
+  if (purpose === 'read' && isLive(newest)) queueReadRepair(context, { name, newest, responses })
+  return { responses, unreachable, isComplete, cause, newest }
 }
 
 function queueReadRepair(
   { readRepair }: BucketReadContext,
-  { name, newest, answers }: { name: string; newest: LiveNeedle; answers: Finding['answers'] },
+  { name, newest, responses }: { name: string; newest: LiveNeedle; responses: Finding['responses'] },
 ): void {
-  const own = answers.filter(({ shard }) => shard === newest.shard)
-  const lacking = own.filter(({ said }) => versionIn(said) < newest.version).map(({ node }) => node)
-  const from = own.find(({ said }) => versionIn(said) === newest.version)?.node
+  const own = responses.filter(({ shard }) => shard === newest.shard)
+  const lacking = own.filter(({ result }) => versionIn(result) < newest.version).map(({ node }) => node)
+  const from = own.find(({ result }) => versionIn(result) === newest.version)?.node
   if (from !== undefined && lacking.length > 0)
     readRepair.note({ shardId: newest.shard.id, name, lacking, from })
 }
@@ -99,9 +103,9 @@ export function isLive(needle: Needle | undefined): needle is LiveNeedle {
 }
 
 /** Empty, and so below all others, if there is none. */
-export function versionIn(said: HeadResult): string {
-  if (said.outcome === 'missing') return ''
-  return said.outcome === 'found' ? said.blob.version : (said.version ?? '')
+export function versionIn(result: HeadResult): string {
+  if (result.outcome === 'missing') return ''
+  return result.outcome === 'found' ? result.blob.version : (result.version ?? '')
 }
 
 function outranks(one: Needle, other: Needle): boolean {

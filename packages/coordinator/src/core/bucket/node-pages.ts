@@ -7,7 +7,7 @@ import {
   queryShards,
   bucketOf,
   type BucketScope,
-  type NodeSaid,
+  type NodeResponse,
   requireEveryShard,
   requireEveryNode,
 } from './bucket-scope.js'
@@ -55,14 +55,14 @@ export async function readMergedPage(
   const first = await queryPages(scope, query, limit)
   // A photo that moves to another shard can be in none of the pages of one moment. But then it is in those of the next.
   const second = bucketOf(scope).shards.length === 1 ? [] : await queryPages(scope, query, limit)
-  const texts = new Map(first.map(({ node, said }) => [node.id, said]))
+  const texts = new Map(first.map(({ node, result }) => [node.id, result]))
   const byName = new Map<string, MergedLine>()
   let next: string | undefined
-  for (const { shard, node, said } of [
+  for (const { shard, node, result } of [
     ...first,
-    ...second.filter((page) => texts.get(page.node.id) !== page.said),
+    ...second.filter((page) => texts.get(page.node.id) !== page.result),
   ]) {
-    const lines = said.split('\n').slice(0, -1).map(parseLine)
+    const lines = result.split('\n').slice(0, -1).map(parseLine)
     const last = lines[limit - 1]?.name
     if (last !== undefined && (next === undefined || compareNames(last, next) < 0)) next = last
     for (const { name, blob } of lines) {
@@ -82,7 +82,7 @@ async function queryPages(
   scope: BucketScope,
   { prefix, delimiter, after = '', needs = 'every shard' }: NameQuery,
   limit: number,
-): Promise<readonly NodeSaid<string>[]> {
+): Promise<readonly NodeResponse<string>[]> {
   const { nodes, limits } = scope.context
   const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
   const request = async (node: ServerNode) =>
@@ -91,20 +91,21 @@ async function queryPages(
   let wasSilent = false
   while (true) {
     const queriedAtMs = performance.now()
-    const responses = await queryShards(scope.context, bucketOf(scope).shards, request)
-    const { cause, away, answers } = responses
-    const code = away.length === 0 ? undefined : detailOf(cause, 'code')
+    const round = await queryShards(scope.context, bucketOf(scope).shards, request)
+    const { cause, unreachable, responses } = round
+    const code = unreachable.length === 0 ? undefined : detailOf(cause, 'code')
     if (code === 'NAME_INDEX_OFF') {
-      const message = `Shard ${away[0]?.id} cannot list names. ${String(detailOf(cause, 'said'))}`
+      const message = `Shard ${unreachable[0]?.id} cannot list names. ${String(detailOf(cause, 'said'))}`
       throw new ClusterError('NOT_CONFIGURED', message, { cause })
     }
     // A busy store can be unresponsive for a while when it starts its index. Then it counts as down until the next probe.
     wasSilent =
-      away.length > 0 && ((wasSilent && needs !== 'nobody') || performance.now() - queriedAtMs > silentMs)
+      unreachable.length > 0 &&
+      ((wasSilent && needs !== 'nobody') || performance.now() - queriedAtMs > silentMs)
     if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent) || performance.now() > deadlineMs) {
-      if (needs === 'every shard') requireEveryShard(responses)
-      if (needs === 'every node') requireEveryNode(responses)
-      return answers
+      if (needs === 'every shard') requireEveryShard(round)
+      if (needs === 'every node') requireEveryNode(round)
+      return responses
     }
     await setTimeout(retryDelayMs)
   }

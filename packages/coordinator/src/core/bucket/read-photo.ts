@@ -59,10 +59,10 @@ export async function findLive(scope: BucketScope, name: string): Promise<LiveNe
   }
   const versionMin = scope.context.places.get(name)?.version ?? ''
   const finding = await findName(scope, name)
-  const { newest, away } = finding
+  const { newest, unreachable } = finding
   // Its replacement is on a node that does not respond.
   if (isLive(newest) && newest.version < versionMin) requireEveryNode(finding)
-  if (newest !== undefined && away.length === 0)
+  if (newest !== undefined && unreachable.length === 0)
     scope.context.places.note(name, newest.shard.id, newest.version)
   return liveIn(finding)
 }

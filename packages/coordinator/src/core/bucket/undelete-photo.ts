@@ -33,7 +33,7 @@ export async function undeletePhoto(
   let lock: TreeLock | undefined
   const prepare = async (chosen: ShardVersion, { away, versions, present }: ShardLook) => {
     const silent = place.shards.filter(({ nodes }) => nodes.every((node) => away.includes(node)))
-    requireEveryShard({ away: silent, cause: undefined })
+    requireEveryShard({ unreachable: silent, cause: undefined })
     if (!isOwn(scope, chosen))
       throw gone(`Bucket ${scope.bucketName} has had no such photo since it was made`)
     touched.push(chosen, ...versions.filter((each) => each.version === present))

@@ -98,9 +98,9 @@ export async function deletePhoto(
   try {
     const finding = await findName(scope, name, 'write')
     checkConditions(finding, conditions)
-    const { newest, answers, isComplete } = finding
+    const { newest, responses, isComplete } = finding
     // A delete that failed half-way may have left the photo on some nodes.
-    const isLeft = !isComplete || answers.some(({ said }) => said.outcome === 'found')
+    const isLeft = !isComplete || responses.some(({ result }) => result.outcome === 'found')
     const place = newest ?? unreachablePlace(scope, finding)
     if (place === undefined || !isLeft) return false
     const version = await deleteNeedle(scope, name, place)
@@ -115,9 +115,9 @@ export async function deletePhoto(
 /** A node that has not responded may have the only copy. A tombstone in its shard outranks that. */
 function unreachablePlace(
   scope: BucketWriteScope,
-  { answers }: Finding,
+  { responses }: Finding,
 ): Pick<Needle, 'shard' | 'version'> | undefined {
-  const responded = new Set(answers.map(({ node }) => node.id))
+  const responded = new Set(responses.map(({ node }) => node.id))
   const shard = bucketOf(scope).shards.find(({ nodes }) => nodes.some(({ id }) => !responded.has(id)))
   return shard && { shard, version: formatVersion(0n) }
 }
@@ -146,7 +146,11 @@ export async function lockName(
 export function checkConditions(finding: Finding, { ifMatch, ifNoneMatch }: WriteConditions): void {
   const live = liveIn(finding)
   // The node that has responded for this shard may have missed a change.
-  if (live !== undefined && hasConditions({ ifMatch, ifNoneMatch }) && finding.away.includes(live.shard))
+  if (
+    live !== undefined &&
+    hasConditions({ ifMatch, ifNoneMatch }) &&
+    finding.unreachable.includes(live.shard)
+  )
     requireEveryShard(finding)
   const etag = live && listedPhotoOf('', live.shard.id, live.blob).etag
   const exists = etag !== undefined
@@ -214,13 +218,13 @@ export async function dropOlder(
   const own = shards.find(({ id }) => id === written.shardId)
   if (shards.length === 1 || own === undefined) return
   const others = shards.filter((shard) => shard !== own)
-  const { newest, answers, away } = await findIn(context, others, name, 'write')
-  if (newest === undefined && away.length === 0) return
+  const { newest, responses, unreachable } = await findIn(context, others, name, 'write')
+  if (newest === undefined && unreachable.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
   const winner = isBeaten ? newest : { shard: own, version: written.version }
   context.places.note(name, winner.shard.id, winner.version)
-  const holders = answers.flatMap(({ shard, said }) => (said.outcome === 'found' ? shard : []))
-  const losers = new Set([own, ...holders, ...away])
+  const holders = responses.flatMap(({ shard, result }) => (result.outcome === 'found' ? shard : []))
+  const losers = new Set([own, ...holders, ...unreachable])
   losers.delete(winner.shard)
   const [path, version] = [pathOfName(name), versionBefore(winner.version)]
   const drop = async (shard: Shard) => {

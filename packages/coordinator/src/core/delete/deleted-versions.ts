@@ -19,9 +19,9 @@ export interface ShardVersions {
   readonly keepDeletedMs: readonly (number | undefined)[]
 }
 
-interface NodeSaid {
+interface NodeResponse {
   readonly node: ServerNode
-  readonly said: NodeVersions
+  readonly result: NodeVersions
 }
 
 export interface ShardLook extends ShardVersions {
@@ -41,13 +41,16 @@ export interface PhotoPlace {
 }
 
 /** Never throws because of a node. */
-export async function lookAtNodes(context: DeleteContext, { shards, path }: PhotoPlace): Promise<ShardLook> {
-  const responses: NodeSaid[] = []
+export async function queryVersions(
+  context: DeleteContext,
+  { shards, path }: PhotoPlace,
+): Promise<ShardLook> {
+  const responses: NodeResponse[] = []
   const earlier: ServerNode[] = []
   const request = async (node: ServerNode) => {
     try {
-      const said = await queryNode(context.health, node, () => context.nodes.deletedVersions(node, path))
-      responses.push({ node, said })
+      const result = await queryNode(context.health, node, () => context.nodes.deletedVersions(node, path))
+      responses.push({ node, result })
     } catch (error) {
       if (codeOf(error) === undefined) throw error
       if (needsUpgrade(error)) earlier.push(node)
@@ -93,15 +96,17 @@ export function gone(message: string): ClusterError {
  * Merges the versions of a photo that the nodes of a shard report. They may differ: one was unreachable during an overwrite, another
  * has reclaimed the space of what was deleted. Pure.
  */
-function mergeVersions(responses: readonly NodeSaid[]): ShardVersions {
+function mergeVersions(responses: readonly NodeResponse[]): ShardVersions {
   const present = responses
-    .flatMap(({ said }) => said.present ?? [])
+    .flatMap(({ result }) => result.present ?? [])
     .sort()
     .at(-1)
-  const isDeleted = responses.every(({ said }) => said.versions.every(({ version }) => version !== present))
+  const isDeleted = responses.every(({ result }) =>
+    result.versions.every(({ version }) => version !== present),
+  )
   const merged = new Map<string, ShardVersion>()
-  for (const { node, said } of responses) {
-    for (const version of said.versions) {
+  for (const { node, result } of responses) {
+    for (const version of result.versions) {
       const key = keyOf(version)
       const known = merged.get(key)
       const nodes = [...(known?.nodes ?? []), node]
@@ -116,7 +121,7 @@ function mergeVersions(responses: readonly NodeSaid[]): ShardVersions {
   return {
     present,
     versions: versions.sort((one, other) => (keyOf(one) < keyOf(other) ? 1 : -1)),
-    keepDeletedMs: responses.map(({ said }) => said.keepDeletedMs),
+    keepDeletedMs: responses.map(({ result }) => result.keepDeletedMs),
   }
 }
 

@@ -8,7 +8,7 @@ import type { DeleteContext } from './handle-delete.js'
 import { shardToRead } from '../read/read-replicas.js'
 import {
   gone,
-  lookAtNodes,
+  queryVersions,
   nothingThere,
   type PhotoPlace,
   type ShardLook,
@@ -59,7 +59,7 @@ export async function restoreVersion(
 ): Promise<UndeleteReceipt> {
   const { shards, path, where } = place
   for (let round = 0; round < roundsMax; round++) {
-    const look = await lookAtNodes(context, place)
+    const look = await queryVersions(context, place)
     const { present = '', versions } = look
     const chosen = versions.find((each) =>
       version === undefined ? each.version < present : each.version === version,
@@ -102,7 +102,7 @@ export async function handleDeletedVersions(
 
 /** Like handleDeletedVersions(). */
 export async function versionsAt(context: DeleteContext, place: PhotoPlace): Promise<ShardLook> {
-  const look = await lookAtNodes(context, place)
+  const look = await queryVersions(context, place)
   if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
     throw nothingThere(place, look)
   return look

@@ -18,7 +18,7 @@ export class NodeHealth {
   }
 
   /** The nodes that responded since the last call. */
-  takeAnswered(): ReadonlySet<string> {
+  takeResponded(): ReadonlySet<string> {
     const responded = new Set(this.#responded)
     this.#responded.clear()
     return responded

@@ -45,7 +45,7 @@ export class NodeProbe {
     const round = this.#rounds++
     const isDue = round % probeAllRounds === 0
     const all = isDue && (health.takeChosen() || round % (probeAllRounds * restFactor) === 0)
-    const responded = all ? health.takeAnswered() : undefined
+    const responded = all ? health.takeResponded() : undefined
     for (const node of watch.snapshot.servers.values()) {
       if (health.downSinceMs(node.id) === undefined && (responded?.has(node.id) ?? true)) continue
       // Each node gets only one request at a time.

@@ -52,7 +52,7 @@ export class NodeStats {
   }
 
   /** When the last round ended, in ms since 1970. Before that, when this object was made. */
-  get askedAtMs(): number {
+  get polledAtMs(): number {
     return this.#queriedAtMs
   }
 

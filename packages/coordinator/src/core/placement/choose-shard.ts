@@ -67,7 +67,7 @@ export function chooseShard(context: PlacementContext, request: PlacementRequest
   const pick = drawShard(choice.candidates, context.random)
   onChoice?.(explainChoice(choice, { sizeBytes, pick: pick?.id }))
   // If not all copies can be made now, and nobody would make them later, nothing is stored.
-  const wouldLackCopies = choice.among === 'any' && context.queue.away
+  const wouldLackCopies = choice.among === 'any' && context.queue.isUnreachable
   if (pick !== undefined && !wouldLackCopies) {
     if (isShared && choice.among === 'whole') context.sharedDraw.note(pick.id)
     return pick
@@ -159,7 +159,7 @@ function candidatesOf(
   // A shard with all nodes up can make every copy at once. With a node down, blobs have one copy less until it is back.
   const whole = withUp(({ nodes }) => nodes.length)
   if (whole.length > 0) return { among: 'whole', candidates: whole }
-  const enough = queue.away ? [] : withUp(() => copies)
+  const enough = queue.isUnreachable ? [] : withUp(() => copies)
   if (enough.length > 0) return { among: 'enough', candidates: enough }
   return { among: rated.length > 0 ? 'any' : 'none', candidates: rated }
 }

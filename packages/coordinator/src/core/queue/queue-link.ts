@@ -23,7 +23,7 @@ export class QueueLink {
   }
 
   /** Whether the queue accepted nothing a moment ago. An upload should then go where all nodes are up. */
-  get away(): boolean {
+  get isUnreachable(): boolean {
     return performance.now() < this.#unreachableUntilMs
   }
 
@@ -40,7 +40,8 @@ export class QueueLink {
       return true
     } catch (error) {
       if (codeOf(error) !== 'QUEUE_AWAY') throw error
-      if (!this.away) this.#log.warn({ err: error }, 'no queue server takes tasks; copies are made directly')
+      if (!this.isUnreachable)
+        this.#log.warn({ err: error }, 'no queue server takes tasks; copies are made directly')
       this.#unreachableUntilMs = performance.now() + this.#limits.queueAwayMs
       return false
     }
@@ -56,7 +57,7 @@ export class QueueLink {
   }
 
   /** Uncached figures, for the coordinator itself. Undefined if no server responds. Never throws. */
-  async askFigures(): Promise<QueueFigures | undefined> {
+  async queryFigures(): Promise<QueueFigures | undefined> {
     try {
       return await this.queue.figures()
     } catch {

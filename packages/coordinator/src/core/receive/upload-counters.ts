@@ -3,7 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import { FairShares } from '@backpack/http-server'
 import type { CoordinatorLimits } from '../limits.js'
 
-export type UploadEnd = 'uploaded' | 'failed' | 'refused' | 'moved'
+export type UploadOutcome = 'uploaded' | 'failed' | 'refused' | 'moved'
 
 /** The upload continues as another upload, which is counted instead. */
 export class UploadMoved extends Error {}
@@ -29,7 +29,7 @@ export class UploadCounters {
     this.#inFlight = new FairShares({ max: uploadsMax, spareRatio })
   }
 
-  get underWay(): number {
+  get inFlight(): number {
     return this.#inFlight.total
   }
 
@@ -39,7 +39,11 @@ export class UploadCounters {
     throw new ClusterError('COORDINATOR_BUSY', `${this.#uploadsMax} uploads are under way`)
   }
 
-  end(client: string, end: UploadEnd, { sizeBytes, tookMs }: { sizeBytes: number; tookMs: number }): void {
+  end(
+    client: string,
+    end: UploadOutcome,
+    { sizeBytes, tookMs }: { sizeBytes: number; tookMs: number },
+  ): void {
     this.#inFlight.give(client)
     if (end === 'moved') return
     this[end]++

@@ -45,7 +45,7 @@ export class ClusterStatus {
 
   /** When all nodes were last polled for their statistics. */
   get nodesPolledAtMs(): number {
-    return this.#context.nodeStats.askedAtMs
+    return this.#context.nodeStats.polledAtMs
   }
 
   /** Cached for a moment. Undefined if no server of the queue responds. Never throws. */
@@ -73,9 +73,17 @@ export class ClusterStatus {
     const { watch, uploads, receiver, inFlight, writes, isUp } = this.#context
     const { snapshot } = watch
     const measurements = measurementsOf(this.#context)
-    const { underWay, uploaded, uploadedBytes, failed, refused, directCopies, queuedCopies } = uploads
+    const { uploaded, uploadedBytes, failed, refused, directCopies, queuedCopies } = uploads
     return {
-      uploads: { inFlight: underWay, uploaded, uploadedBytes, failed, refused, directCopies, queuedCopies },
+      uploads: {
+        inFlight: uploads.inFlight,
+        uploaded,
+        uploadedBytes,
+        failed,
+        refused,
+        directCopies,
+        queuedCopies,
+      },
       bodyMemoryBytes: receiver.memoryBytes,
       spoolFiles: receiver.spoolFiles,
       sizes: sizesOf(snapshot),

@@ -90,7 +90,7 @@ export class Readiness {
         if (!isFull || (code !== 'NAME_INDEX_OFF' && code !== 'NAME_INDEX_BEHIND')) throw error
       }
     }
-    const { away: unreachable, cause } = await queryShards(this.#context, [...shards.values()], list)
+    const { unreachable, cause } = await queryShards(this.#context, [...shards.values()], list)
     if (unreachable.length === 0) return undefined
     // Listings skip a node until it has responded again, and the next regular probe may be a second away.
     const down = unreachable.flatMap((shard) => shard.nodes).filter((node) => !isUp(node))

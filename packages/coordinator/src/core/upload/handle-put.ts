@@ -20,7 +20,7 @@ import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { ImageFacts } from '../image-options.js'
 import type { CoreContext } from '../core-context.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
-import { type UploadEnd, UploadMoved } from '../receive/upload-counters.js'
+import { type UploadOutcome, UploadMoved } from '../receive/upload-counters.js'
 import {
   isInShard,
   secureCopies,
@@ -122,7 +122,7 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
   }
 }
 
-function outcomeOf(error: unknown): UploadEnd {
+function outcomeOf(error: unknown): UploadOutcome {
   if (error instanceof UploadMoved) return 'moved'
   return meaningOf(error).status < 500 ? 'refused' : 'failed'
 }
