@@ -23,7 +23,7 @@ import { areInOneShard } from './copy/place-task.js'
 import { PresentModel } from './present-model.js'
 import { learnUuids } from './repair/learn-uuids.js'
 import { RepairLoop } from './repair/repair-loop.js'
-import { Acknowledger } from './work/acknowledger.js'
+import { Acknowledger } from './work/settle-task.js'
 import { TargetNotes } from './work/target-notes.js'
 import { WorkLoop } from './work/work-loop.js'
 

@@ -1,9 +1,10 @@
-// The command line of `backpack-replicator`: the arguments of 2013, and options for newer features.
+// The command lines of `backpack-replicator` and `backpack-replicator-push`: the arguments of 2013, and options for newer features.
 import {
   clusterSecretOption,
   logLevelOption,
   type ProgramOfArguments,
   redisAccessOptions,
+  type CommandOf2013,
 } from '@backpack/command-line'
 
 export const backpackReplicator: ProgramOfArguments = {
@@ -46,4 +47,31 @@ export const backpackReplicator: ProgramOfArguments = {
   ],
   epilogue: 'Exit codes: 0 stopped by a signal; 1 failed, standard error says why; 2 a wrong option.',
   load: async () => (await import('./serve.js')).runServe,
+}
+
+/** The command `backpack-replicator-push`. */
+export const pushCommand: CommandOf2013 = {
+  arguments: [
+    '<zk_servers>',
+    '</zk/root>',
+    '<redis servers>',
+    '<redis key>',
+    '<from,from>',
+    '<to>',
+    '</path>',
+  ],
+  about: [
+    'Queues one copy by hand: the photo at </path>, percent-encoded as in a URL, from',
+    'one of the servers <from> to the server <to>.',
+  ].join('\n'),
+  firstSteps: [
+    {
+      say: 'To try it, with ZooKeeper and Redis on this machine:',
+      lines: [
+        'backpack-cluster init 127.0.0.1:6379 --zookeeper 127.0.0.1:2181',
+        'backpack-replicator-push 127.0.0.1:2181 /backpack 127.0.0.1:6379 backpack-queue 1 2 /cat.jpg',
+      ],
+    },
+  ],
+  load: async () => (await import('./push.js')).runPush,
 }

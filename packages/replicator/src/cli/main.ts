@@ -1,7 +1,6 @@
 // The files in bin/ call these functions.
 import { runCommandOf2013, runProgram } from '@backpack/command-line'
-import { backpackReplicator } from './backpack-replicator.js'
-import { pushCommand } from './push-command.js'
+import { backpackReplicator, pushCommand } from './backpack-replicator.js'
 
 /** Runs the daemon, `backpack-replicator`, with `argv` (as process.argv) and sets the exit code. */
 export function runDaemon(argv: readonly string[], version: string): Promise<void> {

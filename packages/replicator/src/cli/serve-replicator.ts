@@ -46,30 +46,19 @@ export async function serveReplicator(settings: DaemonSettings, signal: AbortSig
 }
 
 async function open(settings: DaemonSettings, log: DaemonLog): Promise<Replicator> {
-  const {
-    zkServers,
-    zkRoot,
-    concurrency,
-    bandwidth,
-    host,
-    port,
-    repairEvery,
-    keepTombstones,
-    clusterSecret,
-    redis,
-  } = settings
+  const { zkServers, zkRoot, concurrency, host, port, redis } = settings
   try {
     return await Replicator.open({
       cluster: { zookeeper: zkServers, root: zkRoot },
       log,
       host,
+      port,
+      concurrency,
       redis: { ...redis, password: redis.password?.reveal() },
-      ...(concurrency === undefined ? {} : { concurrency }),
-      ...(bandwidth === undefined ? {} : { bandwidthBytesPerSecond: bandwidth }),
-      ...(port === undefined ? {} : { port }),
-      ...(clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.revealAll() }),
-      ...(repairEvery === undefined ? {} : { repairEveryMs: repairEvery }),
-      ...(keepTombstones === undefined ? {} : { keepTombstonesMs: keepTombstones }),
+      clusterSecret: settings.clusterSecret?.revealAll(),
+      bandwidthBytesPerSecond: settings.bandwidth,
+      repairEveryMs: settings.repairEvery,
+      keepTombstonesMs: settings.keepTombstones,
     })
   } catch (cause) {
     throw listenError(clusterError(cause), { host, port: port ?? 0, areOptions: true })

@@ -1,5 +1,5 @@
 // Copies one blob. The steps are in reading order: probe the replicas, request it from a source, forward the bytes, compare the ETags.
-import { type ServerNode, type Task } from '@backpack/cluster-model'
+import type { ServerNode, Task, Shard } from '@backpack/cluster-model'
 import {
   checksumOfEtag,
   type GetResult,
@@ -8,18 +8,15 @@ import {
   type PutNodeResult,
 } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, codeOf, msOfVersion } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
 import { PassingBody, readWhole } from './checked-body.js'
-import { chooseSources } from './choose-sources.js'
 import { deleteBlob } from './delete-blob.js'
 import { isAsGood, probeReplicas, newestOf } from './probe-replicas.js'
-import { isSettled } from './is-settled.js'
-import { failedAtAll, type Miss, sourceFailure } from './source-failure.js'
+import { failedAtAll, type Miss, sourceFailure, targetFailure } from './source-failure.js'
 import type { TaskPlace } from './place-task.js'
-import { targetFailure } from './target-failure.js'
-import { done, type TaskResult } from './task-result.js'
-import { waitForUpgrade } from './wait-for-upgrade.js'
+import { done, type TaskResult, failed } from './task-result.js'
+import { queryTombstoneTime } from '../tombstone-time.js'
 
 interface CopyRequest {
   readonly task: Task
@@ -31,6 +28,13 @@ interface CopyRequest {
   readonly atLeast: string | undefined
   /** The checksum of the metadata that a copy of this version must have. */
   readonly details?: string | undefined
+}
+
+interface UpgradeQuestion {
+  readonly path: string
+  readonly source: ServerNode
+  readonly target: ServerNode
+  readonly signal: AbortSignal
 }
 
 /**
@@ -173,4 +177,64 @@ async function forward(
 /** Versions are hex digits of equal length, so they compare as text. */
 function isOlder(version: string, wanted: string | undefined): boolean {
   return wanted !== undefined && version < wanted
+}
+
+/**
+ * Chooses which nodes to request a blob from, and in which order. Pure. The nodes of the shard, those that the task names first.
+ * Unreachable nodes come last. The target is never among them, and neither is a node of another shard, whatever the task names.
+ */
+export function chooseSources(
+  { from, to }: Pick<Task, 'from' | 'to'>,
+  { nodes }: Pick<Shard, 'nodes'>,
+  isUnreachable: (nodeId: string) => boolean,
+): ServerNode[] {
+  const named = from.flatMap((id) => nodes.find((node) => node.id === id) ?? [])
+  const sources = [...new Set([...named, ...nodes])].filter(({ id }) => id !== to)
+  return [...sources.filter(({ id }) => !isUnreachable(id)), ...sources.filter(({ id }) => isUnreachable(id))]
+}
+
+/**
+ * Recognises a task that outlived its photo. All nodes knew the photo and its deletion, and have dropped the tombstone since. Such a
+ * task reappears when a queue server returns after being unreachable for weeks. Call this when no node has anything under the name.
+ * Rejects with the signal's reason.
+ */
+async function isSettled(
+  { nodes }: CopyContext,
+  { target, version, signal }: { target: ServerNode; version: string | undefined; signal: AbortSignal },
+): Promise<boolean> {
+  if (version === undefined) return false
+  try {
+    const { safeBeforeMs } = await queryTombstoneTime(nodes, target, signal)
+    return msOfVersion(version) < safeBeforeMs
+  } catch (error) {
+    signal.throwIfAborted()
+    if (codeOf(error) === undefined) throw error
+    return false
+  }
+}
+
+/**
+ * A store of an earlier release would lose a photo's headers or expiry. Such tasks wait until it is upgraded; all others proceed.
+ * Undefined if the copy can be tried. Sends no request as long as no store has refused a photo for this reason.
+ */
+async function waitForUpgrade(
+  { nodes }: Pick<CopyContext, 'nodes'>,
+  { path, source, target, signal }: UpgradeQuestion,
+): Promise<TaskResult | undefined> {
+  if (!nodes.dropsDetails(target)) return undefined
+  let head: HeadResult
+  try {
+    head = await nodes.head(source, path, signal)
+    if (head.outcome !== 'found' || head.blob.detailsChecksum === undefined) return undefined
+    if (await nodes.keepsDetails(target)) return undefined
+  } catch (error) {
+    signal.throwIfAborted()
+    // The copy itself will meet the same error.
+    if (codeOf(error) !== undefined) return undefined
+    throw error
+  }
+  return failed(
+    `${target.id} is of an earlier release, which keeps no headers: upgrade it`,
+    Number.POSITIVE_INFINITY,
+  )
 }

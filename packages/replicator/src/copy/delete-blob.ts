@@ -1,8 +1,11 @@
 // Repeats a delete that its target missed. The tombstone gets the version that the first node gave it.
-import type { ServerNode, Task } from '@backpack/cluster-model'
+import type { ServerNode, Task, ClusterSnapshot } from '@backpack/cluster-model'
 import type { CopyContext } from './copy-context.js'
-import { targetFailure } from './target-failure.js'
-import { done, type TaskResult } from './task-result.js'
+import { targetFailure } from './source-failure.js'
+import { done, type TaskResult, failed } from './task-result.js'
+import { bucketOfPath, versionBefore } from '@backpack/protocol'
+import { probeReplicas } from './probe-replicas.js'
+import type { TaskPlace } from './place-task.js'
 
 /** After 'done' the target has the tombstone, or a newer blob. Rejects with the signal's reason. */
 export async function deleteBlob(
@@ -20,4 +23,41 @@ export async function deleteBlob(
     signal.throwIfAborted()
     return targetFailure(context, target, error)
   }
+}
+
+/** The nodes of the other shard of its bucket that a delete names as its source. Undefined for all other tasks. */
+export function successorsOf(
+  { op, path, from }: Task,
+  { shard }: TaskPlace,
+  { buckets }: ClusterSnapshot,
+): readonly ServerNode[] | undefined {
+  const shards = op === 'delete' ? buckets.get(bucketOfPath(path) ?? '')?.shards : undefined
+  return shards?.find(({ id, nodes }) => id !== shard.id && nodes.some((node) => from.includes(node.id)))
+    ?.nodes
+}
+
+/**
+ * Deletes a photo of a bucket that was replaced or deleted in another shard while the target was unreachable. Like every task, this
+ * is a hint: the photo is deleted only if a node of the same bucket has a higher version. Rejects with the signal's reason.
+ */
+export async function dropReplaced(
+  context: CopyContext,
+  { task, target, successors }: { task: Task; target: ServerNode; successors: readonly ServerNode[] },
+  signal: AbortSignal,
+): Promise<TaskResult> {
+  const probed = await probeReplicas(context, {
+    path: task.path,
+    version: undefined,
+    target,
+    others: successors,
+    signal,
+  })
+  if ('result' in probed) return probed.result
+  const { there, newest } = probed
+  if (there !== undefined && there.outcome !== 'found') return done('present')
+  const present = there?.blob.version ?? ''
+  if (newest !== undefined && newest > present)
+    return deleteBlob(context, { ...task, version: versionBefore(newest) }, target, signal)
+  if (present > (task.version ?? '')) return done('present')
+  return failed('No node has the tombstone, and no other shard a newer photo', context.limits.attemptsMax)
 }

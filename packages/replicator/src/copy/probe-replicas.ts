@@ -3,8 +3,7 @@ import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
 import type { CopyContext } from './copy-context.js'
-import { sourceFailure } from './source-failure.js'
-import { targetFailure } from './target-failure.js'
+import { sourceFailure, targetFailure } from './source-failure.js'
 import { done, type TaskResult } from './task-result.js'
 
 export interface Around {

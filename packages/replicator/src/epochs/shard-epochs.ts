@@ -5,9 +5,8 @@ import { type LineageReport, lineageTarget, type LineageVerdict } from '@backpac
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
-import { judgeEpochs, type EpochProblem } from './judge-epochs.js'
+import { judgeEpochs, type EpochProblem, type EpochRecords } from './judge-epochs.js'
 import { answers, queryNodeState, isBack, isReport, type NodeNews, watchNode } from './node-watch.js'
-import type { EpochRecords } from './epoch-records.js'
 
 /** The last change of a healthy node is recorded only this often, because each write stays in ZooKeeper's log permanently. */
 const recordEveryMs = 10 * 60_000

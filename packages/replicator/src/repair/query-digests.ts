@@ -1,5 +1,5 @@
 // Reads digests and listings from a node, line by line. The request is retried if the node is busy with another digest.
-import { type ServerNode } from '@backpack/cluster-model'
+import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
@@ -164,4 +164,19 @@ function parse<Schema extends z.ZodType>(schema: Schema, line: string, node: Ser
 
 function damaged({ id, url }: ServerNode, what: string): ClusterError {
   return new ClusterError('COPY_DAMAGED', `The digest of store ${id} (${url}) has ${what}`, { nodeId: id })
+}
+
+/**
+ * Most comparisons find no difference. Then one line of totals from each node is enough. Returns how many buckets the nodes have if
+ * all are equal. Otherwise undefined, also if a node is unreachable, or is of an earlier release. Never rejects.
+ */
+export async function compareTotals(
+  query: DigestQuery,
+  nodes: readonly ServerNode[],
+): Promise<number | undefined> {
+  const totals = await Promise.all(nodes.map((node) => readTotal(query, node).catch(() => undefined)))
+  const [first] = totals
+  if (nodes.length < 2 || first === undefined) return undefined
+  const text = JSON.stringify(first)
+  return totals.every((total) => JSON.stringify(total) === text) ? first.buckets : undefined
 }

@@ -1,11 +1,19 @@
 // After a comparison that found the nodes of a shard equal, they may drop old tombstones.
-import type { ClusterWatch, Shard } from '@backpack/cluster-model'
+import type { ClusterWatch, Shard, ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
-import { compareAcross } from './compare-across.js'
 import { differenceIn, type RepairReport } from './repair-report.js'
 import type { ShardLeadership } from './shard-leadership.js'
 import { type ShardTombstones, tellTombstones } from './shard-tombstones.js'
+import { bucketOfName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
+import { type DigestQuery, readDigest, readListing } from './query-digests.js'
+import type { ComparedBucket } from './compare-digests.js'
+import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
+import { planSlices } from './plan-slices.js'
+
+const sliceNamesMax = 50_000
+/** For each node, this many names are looked up at once. */
+const lookupsAtOnce = 250
 
 export interface Compared {
   readonly report: RepairReport
@@ -18,6 +26,13 @@ interface ReleaseParts {
   readonly keepTombstonesMs: number
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
   readonly leadership: ShardLeadership
+}
+
+interface AcrossOptions extends DigestQuery {
+  readonly nodes: Pick<NodeClient, 'getStream' | 'lookUp' | 'delete'>
+  readonly snapshot: ClusterSnapshot
+  /** The time ranges of the versions to compare: from and to, in ms since 1970. */
+  readonly spans: readonly (readonly [number, number])[]
 }
 
 /** Tells all nodes which tombstones they may drop. Returns why they may not. */
@@ -51,4 +66,69 @@ export async function releaseTombstones(
     log[level]({ shard: shard.id, reason }, 'the stores of a shard may drop no further tombstones for now')
   }
   return reason
+}
+
+/**
+ * Compares a shard with the other shards of its buckets: for each name that it received recently, they must not have an older photo.
+ * Until that is verified, only its tombstones keep such a photo from reappearing. Call it when the nodes of the shard are equal.
+ * Returns why it could not be done. Throws the signal's reason.
+ */
+async function compareAcross(shard: Shard, options: AcrossOptions): Promise<string | undefined> {
+  const others = new Map<string, ServerNode[]>()
+  for (const { name, shards } of options.snapshot.buckets.values()) {
+    const rest = shards.filter(({ id }) => id !== shard.id)
+    if (rest.length > 0 && rest.length < shards.length)
+      others.set(
+        name,
+        rest.flatMap(({ nodes, leaving = [] }) => [...nodes, ...leaving]),
+      )
+  }
+  const [node] = shard.nodes
+  if (others.size === 0 || node === undefined) return undefined
+  try {
+    for await (const needles of needlesOf(node, options)) {
+      const requests = needles.flatMap((needle) => {
+        const nodes = others.get(bucketOfName(needle.name) ?? '') ?? []
+        return nodes.map((other) => dropIfOlder(other, needle, options))
+      })
+      await Promise.all(requests)
+    }
+    return undefined
+  } catch (error) {
+    if (codeOf(error) === undefined) throw error
+    return `it was not compared with the other shards of its buckets: ${messageOf(error)}`
+  }
+}
+
+async function* needlesOf(
+  node: ServerNode,
+  options: AcrossOptions,
+): AsyncGenerator<ListedNeedle[], void, undefined> {
+  const groups: ComparedBucket[] = []
+  await readDigest(options, node, ({ bucket, live, tombstones }) => {
+    const differs = options.spans.some(
+      ([from, to]) => bucket >= bucketAfter(from) - slotsPerHour && bucket < bucketAfter(to),
+    )
+    groups.push({ bucket, names: live.count + tombstones.count, differs })
+  })
+  groups.sort((one, other) => one.bucket - other.bucket)
+  for (const slice of planSlices(groups, sliceNamesMax)) {
+    const limits = { needlesMax: 4 * sliceNamesMax, bytesMax: Number.POSITIVE_INFINITY }
+    const listing = await readListing(options, node, { ...slice, ...limits })
+    const needles = listing === 'long' ? [] : [...listing.values()]
+    for (let at = 0; at < needles.length; at += lookupsAtOnce) {
+      options.signal.throwIfAborted()
+      yield needles.slice(at, at + lookupsAtOnce)
+    }
+  }
+}
+
+async function dropIfOlder(
+  node: ServerNode,
+  { name, version }: ListedNeedle,
+  { nodes, signal }: AcrossOptions,
+): Promise<void> {
+  const there = await nodes.lookUp(node, name)
+  if (there.outcome === 'found' && there.blob.version < version)
+    await nodes.delete(node, pathOfName(name), versionBefore(version), signal)
 }

@@ -10,11 +10,11 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import { EpochRecords } from '../epochs/epoch-records.js'
+import { EpochRecords } from '../epochs/judge-epochs.js'
 import { ShardEpochs } from '../epochs/shard-epochs.js'
 import { EndedCoordinators } from './ended-coordinators.js'
 import { RepairRequests, type WaitingRepair } from './repair-requests.js'
-import type { RepairLimits } from './repair-options.js'
+import type { RepairLimits } from './repair-shard.js'
 import { RepairStates, thisProcess } from './repair-states.js'
 import { ShardLeadership } from './shard-leadership.js'
 import { ShardRepairs, type ShardRepairsOptions } from './shard-repairs.js'

@@ -7,6 +7,7 @@ import {
   repairStateCodec,
   treePaths,
   writeNode,
+  readIfValid,
 } from '@backpack/cluster-model'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import { hostname } from 'node:os'
@@ -56,15 +57,8 @@ export class RepairStates {
   }
 
   /** Undefined if there was no repair yet. Throws TREE_AWAY and TREE_CLOSED. */
-  async read(shardId: string): Promise<RepairState | undefined> {
-    const path = treePaths.repairState(shardId)
-    const node = await this.#context.tree.get(path)
-    if (node === undefined) return undefined
-    try {
-      return repairStateCodec.decode(path, node.data)
-    } catch {
-      return undefined
-    }
+  read(shardId: string): Promise<RepairState | undefined> {
+    return readIfValid(this.#context.tree, treePaths.repairState(shardId), repairStateCodec)
   }
 
   /** From now on the progress is written when it is its turn. */

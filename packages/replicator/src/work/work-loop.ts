@@ -7,9 +7,8 @@ import { messageOf } from '@backpack/protocol'
 import { runTask } from '../copy/run-task.js'
 import { failed, type TaskResult } from '../copy/task-result.js'
 import type { CopyContext } from '../copy/copy-context.js'
-import { Claimer } from './claimer.js'
+import { Claimer, roomFor } from './claimer.js'
 import { giveBack, settleTask, type SettleContext } from './settle-task.js'
-import { roomFor } from './task-room.js'
 
 /** How often a lease is renewed within its duration. */
 const renewalsPerLease = 3

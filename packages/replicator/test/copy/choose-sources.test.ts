@@ -1,6 +1,6 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import { chooseSources } from '../../src/copy/choose-sources.js'
+import { chooseSources } from '../../src/copy/copy-blob.js'
 
 const nodes = ['1', '2', '3', '4', '5'].map(
   (id): ServerNode => ({ id, host: 'h', port: 1, url: `http://h:${id}` }),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { RepairProgress } from '../../src/repair/repair-progress.js'
-import { resultOf } from '../../src/repair/repair-result.js'
+import { resultOf } from '../../src/repair/repair-report.js'
 
 const damagedAt2 = (count: number) => new Map([['2', { count, names: new Set<string>() }]])
 const report = {

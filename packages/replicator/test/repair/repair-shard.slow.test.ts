@@ -7,11 +7,10 @@ import { createServer, type RequestListener } from 'node:http'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { type ServerNode } from '@backpack/cluster-model'
+import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError } from '@backpack/protocol'
-import type { RepairOptions } from '../../src/repair/repair-options.js'
-import { repairShard } from '../../src/repair/repair-shard.js'
+import { type RepairOptions, repairShard } from '../../src/repair/repair-shard.js'
 import { contentsOf, hourMs, hoursAgo, openClient, plainCopies, startNodes } from './store-nodes.js'
 
 const oddNames = [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Acknowledger } from '../../src/work/acknowledger.js'
+import { Acknowledger } from '../../src/work/settle-task.js'
 
 test('tasks that finish while a batch is in flight form the next batch, and each gets its own result', async () => {
   const batches: (readonly string[])[] = []

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { roomFor } from '../../src/work/task-room.js'
+import { roomFor } from '../../src/work/claimer.js'
 
 const room = (concurrency: number, underWay: string[], away: string[] = []) =>
   roomFor({ concurrency, underWay, away })
