@@ -13,7 +13,7 @@ import {
 import * as z from 'zod'
 import { type ReplicatorLimits, replicatorLimits } from './limits.js'
 import type { RepairLoopLimits } from './repair/repair-loop.js'
-import type { RepairLimits } from './repair/repair-shard.js'
+import type { RepairLimits } from './repair/sync-replicas.js'
 
 const concurrencyMax = 256
 const hourMs = 60 * 60 * 1_000

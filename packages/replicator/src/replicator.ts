@@ -20,11 +20,11 @@ import { type ReplicatorOptions, resolveOptions, type ResolvedOptions } from './
 import { packageVersion } from './package-version.js'
 import type { CopyContext } from './copy/copy-context.js'
 import { areInOneShard } from './copy/place-task.js'
-import { PresentModel } from './present-model.js'
+import { PresentModel } from './current-model.js'
 import { learnUuids } from './repair/learn-uuids.js'
 import { RepairLoop } from './repair/repair-loop.js'
 import { Acknowledger } from './work/settle-task.js'
-import { TargetNotes } from './work/target-notes.js'
+import { TargetNotes } from './work/target-reporter.js'
 import { WorkLoop } from './work/work-loop.js'
 
 /** Connections to one node for repairs, in addition to those for tasks of the queue. */

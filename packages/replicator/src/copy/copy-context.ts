@@ -3,7 +3,7 @@ import type { NodeClient, PhotoBatches } from '@backpack/store-client'
 import type { CircuitBreakers } from '../circuit-breakers.js'
 import type { ReplicatorLimits } from '../limits.js'
 import type { DaemonLog, Throttle } from '@backpack/system'
-import type { PresentModel } from '../present-model.js'
+import type { PresentModel } from '../current-model.js'
 
 export interface CopyContext {
   readonly model: PresentModel

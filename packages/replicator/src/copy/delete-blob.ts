@@ -1,7 +1,7 @@
 // Repeats a delete that its target missed. The tombstone gets the version that the first node gave it.
 import type { ServerNode, Task, ClusterSnapshot } from '@backpack/cluster-model'
 import type { CopyContext } from './copy-context.js'
-import { targetFailure } from './source-failure.js'
+import { targetFailure } from './node-failures.js'
 import { done, type TaskResult, failed } from './task-result.js'
 import { bucketOfPath, versionBefore } from '@backpack/protocol'
 import { probeReplicas } from './probe-replicas.js'

@@ -3,7 +3,7 @@ import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
 import type { CopyContext } from './copy-context.js'
-import { sourceFailure, targetFailure } from './source-failure.js'
+import { sourceFailure, targetFailure } from './node-failures.js'
 import { done, type TaskResult } from './task-result.js'
 
 export interface Around {

@@ -2,14 +2,14 @@
 import type { ClusterWatch, Shard, ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
-import { differenceIn, type RepairReport } from './repair-report.js'
-import type { ShardLeadership } from './shard-leadership.js'
+import { differenceIn, type RepairReport } from './report/outcome.js'
+import type { ShardLeadership } from './schedule/shard-leadership.js'
 import { type ShardTombstones, tellTombstones } from './shard-tombstones.js'
 import { bucketOfName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
-import { type DigestQuery, readDigest, readListing } from './query-digests.js'
-import type { ComparedBucket } from './compare-digests.js'
-import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
-import { planSlices } from './plan-slices.js'
+import { type DigestQuery, readDigest, readListing } from './compare/query-digests.js'
+import type { ComparedBucket } from './compare/compare-digests.js'
+import { bucketAfter, type ListedNeedle, slotsPerHour } from './compare/digest-lines.js'
+import { planSlices } from './compare/plan-slices.js'
 
 const sliceNamesMax = 50_000
 /** For each node, this many names are looked up at once. */

@@ -12,13 +12,13 @@ import {
 import { codeOf } from '@backpack/protocol'
 import { EpochRecords } from '../epochs/judge-epochs.js'
 import { ShardEpochs } from '../epochs/shard-epochs.js'
-import { EndedCoordinators } from './ended-coordinators.js'
-import { RepairRequests, type WaitingRepair } from './repair-requests.js'
-import type { RepairLimits } from './repair-shard.js'
-import { RepairStates, thisProcess } from './repair-states.js'
-import { ShardLeadership } from './shard-leadership.js'
-import { ShardRepairs, type ShardRepairsOptions } from './shard-repairs.js'
-import { SharedWork } from './shared-work.js'
+import { EndedCoordinators } from './schedule/exited-coordinators.js'
+import { RepairRequests, type WaitingRepair } from './schedule/admin-requests.js'
+import type { RepairLimits } from './sync-replicas.js'
+import { RepairStates, thisProcess } from './report/state-publisher.js'
+import { ShardLeadership } from './schedule/shard-leadership.js'
+import { ShardRepairs, type ShardRepairsOptions } from './repair-runner.js'
+import { SharedWork } from './schedule/shard-balancer.js'
 
 const secondMs = 1_000
 

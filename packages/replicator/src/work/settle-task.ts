@@ -3,7 +3,7 @@ import type { Claim, ReplicationQueue } from '@backpack/cluster-model'
 import type { TaskResult } from '../copy/task-result.js'
 import type { ReplicatorCounters } from '../counters.js'
 import type { DaemonLog } from '@backpack/system'
-import type { TargetNotes } from './target-notes.js'
+import type { TargetNotes } from './target-reporter.js'
 
 export interface SettleContext {
   readonly queue: ReplicationQueue

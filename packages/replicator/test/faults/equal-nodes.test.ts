@@ -2,7 +2,7 @@
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { expect, test } from 'vitest'
-import { repairShard } from '../../src/repair/repair-shard.js'
+import { repairShard } from '../../src/repair/sync-replicas.js'
 import { hoursAgo, openClient, startNodes } from '../repair/store-nodes.js'
 
 /** A digest has lines for each hour, so photos of many years are the worst case. */

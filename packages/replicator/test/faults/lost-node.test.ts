@@ -2,7 +2,7 @@
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
-import { repairShard } from '../../src/repair/repair-shard.js'
+import { repairShard } from '../../src/repair/sync-replicas.js'
 import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from '../repair/store-nodes.js'
 
 const blobs = fullFaults ? 20_000 : 100

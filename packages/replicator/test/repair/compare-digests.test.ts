@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { DigestComparison } from '../../src/repair/compare-digests.js'
-import { type BucketDigest, formatBucket } from '../../src/repair/digest-lines.js'
+import { DigestComparison } from '../../src/repair/compare/compare-digests.js'
+import { type BucketDigest, formatBucket } from '../../src/repair/compare/digest-lines.js'
 
 const hour = 485_000
 const none = { count: 0, sum: '0000000000000000' }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { compareNames, compareNeedles, type Listing } from '../../src/repair/compare-names.js'
-import type { ListedNeedle } from '../../src/repair/digest-lines.js'
+import { compareNames, compareNeedles, type Listing } from '../../src/repair/compare/compare-names.js'
+import type { ListedNeedle } from '../../src/repair/compare/digest-lines.js'
 
 const hex = (digits: number, value: number) => value.toString(16).padStart(digits, '0')
 

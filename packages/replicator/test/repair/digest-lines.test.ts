@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { entryLineSchema, readPlainEntry } from '../../src/repair/digest-lines.js'
+import { entryLineSchema, readPlainEntry } from '../../src/repair/compare/digest-lines.js'
 
 const needle = { name: 'a/b', version: '0196f0a1b2c30001', checksum: '0a1b2c3d', tombstone: false }
 

@@ -6,7 +6,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { RepairLoop, type RepairLoopOptions } from '../../src/repair/repair-loop.js'
-import type { RepairReport } from '../../src/repair/repair-report.js'
+import type { RepairReport } from '../../src/repair/report/outcome.js'
 import { openClient, plainCopies } from './store-nodes.js'
 
 export const neverMs = 24 * 3_600_000

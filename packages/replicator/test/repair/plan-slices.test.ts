@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { ComparedBucket } from '../../src/repair/compare-digests.js'
-import { planSlices } from '../../src/repair/plan-slices.js'
+import type { ComparedBucket } from '../../src/repair/compare/compare-digests.js'
+import { planSlices } from '../../src/repair/compare/plan-slices.js'
 
 /** `=` and a number is an equal bucket with that many names; a bare number is a bucket that differs. */
 function plan(buckets: string, namesMax = 10): string[] {

@@ -6,7 +6,7 @@ import type { Store, StoreOptions } from '@backpack/store'
 import { StoreNode, type StoreNodeOptions } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { onTestFinished } from 'vitest'
-import type { CopyTask } from '../../src/repair/repair-tasks.js'
+import type { CopyTask } from '../../src/repair/apply-tasks.js'
 
 export const hourMs = 3_600_000
 

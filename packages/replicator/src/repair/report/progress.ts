@@ -1,8 +1,8 @@
 // Counts what a repair finds at each node, and estimates how much is left.
 import type { NodeDifferences, Task } from '@backpack/cluster-model'
 import { nameOfPath } from '@backpack/protocol'
-import type { Listing } from './compare-names.js'
-import type { Slice } from './plan-slices.js'
+import type { Listing } from '../compare/compare-names.js'
+import type { Slice } from '../compare/plan-slices.js'
 
 /** The speed is computed from the most recent samples: large photos are copied more slowly than small ones. */
 const speedSamplesMax = 12

@@ -1,7 +1,7 @@
 // One shard in the repair loop: whether this process leads it, and when its next repair is due.
 import type { KeptNode, RepairState } from '@backpack/cluster-model'
-import type { ShardEpochs } from '../epochs/shard-epochs.js'
-import type { EndedCoordinators } from './ended-coordinators.js'
+import type { ShardEpochs } from '../../epochs/shard-epochs.js'
+import type { EndedCoordinators } from './exited-coordinators.js'
 
 export interface ShardTimes {
   readonly repairEveryMs: number

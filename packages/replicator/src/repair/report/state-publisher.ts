@@ -11,7 +11,7 @@ import {
 } from '@backpack/cluster-model'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import { hostname } from 'node:os'
-import type { RepairProgress } from './repair-progress.js'
+import type { RepairProgress } from './progress.js'
 
 export interface RepairStatesContext {
   readonly tree: ClusterTree

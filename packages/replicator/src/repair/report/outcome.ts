@@ -1,7 +1,7 @@
 // What a repair did, and whether the nodes are equal after it: as a report for the log, and as a result for people and the tree.
 // Pure.
 import type { RepairResult } from '@backpack/cluster-model'
-import type { KnownDamage, RepairProgress } from './repair-progress.js'
+import type { KnownDamage, RepairProgress } from './progress.js'
 
 export interface RepairReport {
   readonly shard: string

@@ -9,15 +9,21 @@ import {
   readListing,
   readPages,
   compareTotals,
-} from './query-digests.js'
-import { DigestComparison } from './compare-digests.js'
-import { compareNames, type Listing } from './compare-names.js'
-import { bucketAfter, type BucketNumber, versionMsEnd } from './digest-lines.js'
-import { type MissingHour, MissingHours, withoutHours, planSlices, type Slice } from './plan-slices.js'
-import type { RepairReport } from './repair-report.js'
-import { type CopyTask, RepairTasks, type CopyBatch } from './repair-tasks.js'
+} from './compare/query-digests.js'
+import { DigestComparison } from './compare/compare-digests.js'
+import { compareNames, type Listing } from './compare/compare-names.js'
+import { bucketAfter, type BucketNumber, versionMsEnd } from './compare/digest-lines.js'
+import {
+  type MissingHour,
+  MissingHours,
+  withoutHours,
+  planSlices,
+  type Slice,
+} from './compare/plan-slices.js'
+import type { RepairReport } from './report/outcome.js'
+import { type CopyTask, RepairTasks, type CopyBatch } from './apply-tasks.js'
 import type { NodeClient } from '@backpack/store-client'
-import type { RepairProgress } from './repair-progress.js'
+import type { RepairProgress } from './report/progress.js'
 import type { ShardTombstones } from './shard-tombstones.js'
 
 /** A node may list this many times more names than expected, because copies arrive meanwhile. */

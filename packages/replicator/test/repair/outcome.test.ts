@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { RepairProgress } from '../../src/repair/repair-progress.js'
-import { resultOf } from '../../src/repair/repair-report.js'
+import { RepairProgress } from '../../src/repair/report/progress.js'
+import { resultOf } from '../../src/repair/report/outcome.js'
 
 const damagedAt2 = (count: number) => new Map([['2', { count, names: new Set<string>() }]])
 const report = {

@@ -10,7 +10,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError } from '@backpack/protocol'
-import { type RepairOptions, repairShard } from '../../src/repair/repair-shard.js'
+import { type RepairOptions, repairShard } from '../../src/repair/sync-replicas.js'
 import { contentsOf, hourMs, hoursAgo, openClient, plainCopies, startNodes } from './store-nodes.js'
 
 const oddNames = [

@@ -1,7 +1,7 @@
 import type { Task } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import type { ListedNeedle } from '../../src/repair/digest-lines.js'
-import { RepairProgress } from '../../src/repair/repair-progress.js'
+import type { ListedNeedle } from '../../src/repair/compare/digest-lines.js'
+import { RepairProgress } from '../../src/repair/report/progress.js'
 
 const taskTo = (to: string, name: string, op: Task['op'] = 'copy'): Task => {
   return { op, shard: '1', path: `/${name}`, version: undefined, from: ['1'], to }

@@ -2,7 +2,7 @@
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
-import { EndedCoordinators } from '../../src/repair/ended-coordinators.js'
+import { EndedCoordinators } from '../../src/repair/schedule/exited-coordinators.js'
 import { begin } from './loop-of-stores.js'
 import { contentsOf, startNodes } from './store-nodes.js'
 
