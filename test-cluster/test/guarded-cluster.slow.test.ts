@@ -47,10 +47,10 @@ async function withPage<Result>(use: (page: Page) => Promise<Result>): Promise<R
 /** What a page with this image shows: its width in pixels, 0 for none, and the status it came with. */
 function show(link: string): Promise<{ status: number; width: number }> {
   return withPage(async (page) => {
-    const answer = page.waitForResponse(link)
+    const response = page.waitForResponse(link)
     await page.setContent(`<img src="${link.replaceAll('&', '&amp;')}">`)
     const width = Number(await page.evaluate("document.querySelector('img').naturalWidth"))
-    return { status: (await answer).status(), width }
+    return { status: (await response).status(), width }
   })
 }
 
@@ -70,7 +70,7 @@ describe('daemons with a secret', () => {
     await cluster.untilCopied(shard, name)
     expect((await cluster.read(shard, name, { through: 2 })).body).toHaveLength(1_500_000)
     const path = `/${shard}:pets/cat%20%C3%BC.jpg`
-    expect(await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).toMatchObject({
+    expect(await cluster.request(cluster.coordinator(1), { method: 'DELETE', path })).toMatchObject({
       status: 204,
     })
     for (const id of cluster.nodesOf(shard)) {
@@ -80,10 +80,10 @@ describe('daemons with a secret', () => {
 
   it('take nothing from anybody else, and the admin sees all nodes up', async () => {
     const { cluster } = guarded
-    const refused = await cluster.ask(cluster.store(1), { method: 'PUT', path: '/a', body: 'x' })
+    const refused = await cluster.request(cluster.store(1), { method: 'PUT', path: '/a', body: 'x' })
     expect(refused.status).toBe(403)
     expect(JSON.parse(refused.body.toString())).toMatchObject({ code: 'SIGNATURE_REQUIRED' })
-    expect((await cluster.ask(cluster.store(1), { path: '/a' })).status).toBe(404)
+    expect((await cluster.request(cluster.store(1), { path: '/a' })).status).toBe(404)
     await expect.poll(() => cluster.admin('status')).not.toMatch(/no answer/)
   })
 
@@ -100,8 +100,8 @@ describe('a browser', () => {
   it('shows an image by a signed link until that expires', async () => {
     const name = 'fish & chips/loach.jpg'
     const put = new URL(await guarded.link({ upload: true, name }))
-    const question = { method: 'PUT', path: put.pathname + put.search, body: photo } as const
-    expect((await guarded.cluster.ask(guarded.cluster.gateway(1), question)).status).toBe(200)
+    const httpRequest = { method: 'PUT', path: put.pathname + put.search, body: photo } as const
+    expect((await guarded.cluster.request(guarded.cluster.gateway(1), httpRequest)).status).toBe(200)
 
     const shown = await show(await guarded.link({ name }))
     expect(shown.status).toBe(200)
@@ -110,7 +110,7 @@ describe('a browser', () => {
     const link = await guarded.link({ name, expires: '1s' })
     const { pathname, search } = new URL(link)
     const status = async () =>
-      (await guarded.cluster.ask(guarded.cluster.gateway(1), { path: pathname + search })).status
+      (await guarded.cluster.request(guarded.cluster.gateway(1), { path: pathname + search })).status
     await pollUntil(async () => (await status()) !== 200, 'the link has expired')
     expect(await show(link)).toEqual({ status: 403, width: 0 })
   })
@@ -169,7 +169,7 @@ describe('an uploaded page', () => {
     })
   })
 
-  it('is still a picture in other pages, if it is an SVG', async () => {
+  it('is still an image in other pages, if it is an SVG', async () => {
     const link = `${guarded.cluster.coordinator(1).url}/${shard}:page.svg`
     expect(await show(link)).toEqual({ status: 200, width: 40 })
   })

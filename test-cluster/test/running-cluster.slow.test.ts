@@ -53,7 +53,7 @@ describe('a cluster of two servers under uploads', () => {
     const knownAtMs = performance.now()
     await uploads.untilMore(30)
     await uploads.stop()
-    const later = uploads.acknowledged.filter(({ askedAtMs }) => askedAtMs > knownAtMs)
+    const later = uploads.acknowledged.filter(({ sentAtMs }) => sentAtMs > knownAtMs)
     expect(new Set(later.map(({ shardId }) => shardId))).toEqual(new Set(['2']))
     expect(uploads.refused).toEqual([])
     expect((await cluster.read('1', name)).body.toString()).toBe(name)

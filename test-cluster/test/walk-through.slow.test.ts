@@ -64,9 +64,9 @@ describe('the walk-through of the 2013 README', () => {
     }
 
     // echo 'hello, backpack!' > hello.txt; curl -X PUT -T hello.txt http://two:12002/hi.txt; curl http://one:10001/hi.txt
-    const question = { method: 'PUT', path: '/hi.txt', body: 'hello, backpack!\n' } as const
-    const answer = await cluster.ask(cluster.coordinator(2), question)
-    expect([answer.status, answer.body.toString().trim()]).toEqual([200, '{"shard_id":"1"}'])
+    const httpRequest = { method: 'PUT', path: '/hi.txt', body: 'hello, backpack!\n' } as const
+    const response = await cluster.request(cluster.coordinator(2), httpRequest)
+    expect([response.status, response.body.toString().trim()]).toEqual([200, '{"shard_id":"1"}'])
     await cluster.untilCopied('1', 'hi.txt')
     for (const id of [1, 4]) {
       expect((await cluster.getFrom(id, 'hi.txt')).body.toString()).toBe('hello, backpack!\n')

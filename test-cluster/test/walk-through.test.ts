@@ -39,7 +39,7 @@ test('a photo is uploaded, copied, read without a store, repaired and deleted', 
   await expect.poll(() => read(2)).toEqual(stored)
 
   const path = `/${shardId}:pets/cat%201%3F.jpg`
-  expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
+  expect((await cluster.request(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
   const statuses = async () => (await Promise.all([read(1), read(2), read()])).map(({ status }) => status)
   await expect.poll(statuses).toEqual([410, 410, 410])
 })

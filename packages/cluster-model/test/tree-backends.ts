@@ -13,7 +13,7 @@ export type TreeKind = (typeof treeKinds)[number]
 /** The maximum that the servers allow, so that no session expires on a busy machine. */
 const sessionTimeoutMs = 10_000
 
-export interface TreeHome {
+export interface TreeBackend {
   readonly kind: TreeKind
   /** A separate location for each test. */
   readonly address: TreeAddress
@@ -23,7 +23,7 @@ export interface TreeHome {
 }
 
 /** To be called once within the describe() of a kind. */
-export function useTreeHome(kind: TreeKind): TreeHome {
+export function useTreeBackend(kind: TreeKind): TreeBackend {
   let ensemble: ZooKeeperEnsemble | undefined
   const directory = kind === 'file' ? commonTemporaryDirectory() : ''
   let places = 0
@@ -38,7 +38,7 @@ export function useTreeHome(kind: TreeKind): TreeHome {
   afterEach(async () => {
     await Promise.all(opened.splice(0).map((tree) => tree.close()))
   })
-  const home = {
+  const backend = {
     kind,
     get address(): TreeAddress {
       return kind === 'file'
@@ -50,12 +50,12 @@ export function useTreeHome(kind: TreeKind): TreeHome {
       return ensemble
     },
     async open() {
-      const tree = await openTree(home.address, { sessionTimeoutMs })
+      const tree = await openTree(backend.address, { sessionTimeoutMs })
       opened.push(tree)
       return tree
     },
   }
-  return home
+  return backend
 }
 
 /** The contents of the tree as text, without ephemeral nodes. */

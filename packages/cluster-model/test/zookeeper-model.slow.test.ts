@@ -7,18 +7,18 @@ import { describeRegistrations } from './watch/register-daemon-contract.js'
 import { describeAclWatches } from './watch/watch-acls-contract.js'
 import { describeClusterWatches } from './watch/watch-cluster-contract.js'
 import { describeWatchedFolders } from './watch/watched-folder-contract.js'
-import { useTreeHome } from './tree-backends.js'
+import { useTreeBackend } from './tree-backends.js'
 import { describeKilledProcess } from './tree/lifetime-contract.js'
 import { describeEachClient } from './tree/zookeeper-clients.js'
 
 describeEachClient('in a ZooKeeper tree', () => {
-  const home = useTreeHome('zookeeper')
-  describeEdits(home)
-  describeBucketImports(home)
-  describeRegistrations(home)
-  describeConfirmations(home)
-  describeAclWatches(home)
-  describeClusterWatches(home)
-  describeWatchedFolders(home)
-  describeKilledProcess(home)
+  const backend = useTreeBackend('zookeeper')
+  describeEdits(backend)
+  describeBucketImports(backend)
+  describeRegistrations(backend)
+  describeConfirmations(backend)
+  describeAclWatches(backend)
+  describeClusterWatches(backend)
+  describeWatchedFolders(backend)
+  describeKilledProcess(backend)
 })

@@ -23,13 +23,13 @@ test('close finishes the tasks in flight and claims no more', async () => {
 
 test('close releases tasks that do not finish in time without counting an attempt, and another replicator does them', async () => {
   const cluster = await LocalCluster.start({ proxied: ['2'] })
-  cluster.proxy('2').weather = { silent: true }
+  cluster.proxy('2').faults = { silent: true }
   await cluster.upload('blob', patternBytes(100))
   const replicator = await cluster.replicate({ leaseMs: 3_600_000, limits: { closeMs: 50 } })
   await until(async () => (await replicator.stats()).underWay === 1, 'it hangs')
   await replicator.close()
   expect(await cluster.queue.figures()).toMatchObject({ leased: 0, total: 1 })
-  cluster.proxy('2').weather = {}
+  cluster.proxy('2').faults = {}
   cluster.proxy('2').cut()
   // One counted failure would park it.
   const other = await cluster.replicate({ limits: { attemptsMax: 1 } })
@@ -108,10 +108,10 @@ test('metrics and health are served on the port', async () => {
   ]
   // A task's duration is recorded after the queue has closed it.
   await expect.poll(metrics).toEqual(expect.arrayContaining(lines))
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ['/-/live', '/-/ready', '/elsewhere'].map((path) => fetch(replicator.url + path)),
   )
-  expect(answers.map(({ status }) => status)).toEqual([200, 200, 404])
+  expect(responses.map(({ status }) => status)).toEqual([200, 200, 404])
   expect((await fetch(`${replicator.url}/-/live`, { method: 'POST' })).status).toBe(405)
 })
 

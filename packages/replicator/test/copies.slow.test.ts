@@ -143,17 +143,17 @@ test.each([
 ])('in a shard of %i nodes a copy takes %i requests', async (nodes, requests) => {
   const ids = ['1', '2', '3'].slice(0, nodes)
   const cluster = await LocalCluster.start({ shards: { '1': ids }, proxied: ids })
-  let answers = 0
-  const onAnswer = (chunk: Buffer) => {
-    answers += chunk.toString('latin1').split('HTTP/1.1 ').length - 1
+  let responses = 0
+  const onResponse = (chunk: Buffer) => {
+    responses += chunk.toString('latin1').split('HTTP/1.1 ').length - 1
     return chunk
   }
-  for (const id of ids) cluster.proxy(id).weather = { onAnswer }
+  for (const id of ids) cluster.proxy(id).faults = { onResponse }
   await cluster.replicate()
   await cluster.upload('counted.jpg', patternBytes(100))
   await cluster.drained()
   expect(await cluster.read('2', 'counted.jpg')).toBeDefined()
-  expect(answers).toBe(requests)
+  expect(responses).toBe(requests)
 })
 
 test('a copy is made soon after it was queued to an idle replicator', async () => {

@@ -86,7 +86,7 @@ test.each([30_000, 3_000_000])(
     const data = Buffer.concat([patternBytes(sizeBytes - marker.length), marker])
     const version = await cluster.put('1', 'damaged', data)
     await cluster.put('3', 'damaged', data, { version })
-    cluster.proxy('1').weather = { onAnswer: damaged }
+    cluster.proxy('1').faults = { onResponse: damaged }
     const usedBytes = await cluster.usedBytes('2')
     await cluster.replicate()
     await cluster.queue.push([cluster.copyTask('damaged', { from: ['1'], to: '2', version })])
@@ -100,7 +100,7 @@ test('when the newest version is damaged, the one that the task names is copied'
   const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['3'] })
   const version = await cluster.put('1', 'blob', patternBytes(100), { version: versionOf(2_000) })
   await cluster.put('3', 'blob', Buffer.concat([patternBytes(1_000), marker]))
-  cluster.proxy('3').weather = { onAnswer: damaged }
+  cluster.proxy('3').faults = { onResponse: damaged }
   await cluster.replicate()
   await cluster.queue.push([cluster.copyTask('blob', { version })])
   await cluster.drained()
@@ -110,7 +110,7 @@ test('when the newest version is damaged, the one that the task names is copied'
 test('a blob that is damaged at its only source is not copied, and its task is parked', async () => {
   const cluster = await LocalCluster.start({ proxied: ['1'] })
   const data = Buffer.concat([patternBytes(30_000), marker])
-  cluster.proxy('1').weather = { onAnswer: damaged }
+  cluster.proxy('1').faults = { onResponse: damaged }
   await cluster.replicate({ limits: { attemptsMax: 1 } })
   await cluster.upload('damaged', data)
   await until(async () => (await cluster.queue.figures()).parked === 1, 'it is parked')

@@ -62,7 +62,7 @@ test('a target that comes back with the disk of another shard gets its copies wh
 
 test('a target that accepts connections and never responds does not block the others', async () => {
   const cluster = await LocalCluster.start({ ...threeNodes, proxied: ['2'] })
-  cluster.proxy('2').weather = { silent: true }
+  cluster.proxy('2').faults = { silent: true }
   const replicator = await cluster.replicate({ concurrency: 4, limits: { ...quickLooks, compareMs: 20 } })
   for (let at = 0; at < 12; at++) await cluster.upload(`blob-${at}`, patternBytes(500), { to: ['2'] })
   await until(async () => (await replicator.stats()).underWay > 0, 'tasks hang at it')
@@ -70,7 +70,7 @@ test('a target that accepts connections and never responds does not block the ot
     await cluster.upload(`other-${at}`, patternBytes(500), { to: ['3'] })
     await until(async () => (await cluster.read('3', `other-${at}`)) !== undefined, 'it is copied')
   }
-  cluster.proxy('2').weather = {}
+  cluster.proxy('2').faults = {}
   cluster.proxy('2').cut()
   await cluster.drained()
   expect(await replicator.stats()).toMatchObject({ copied: 18, parked: 0 })
@@ -79,7 +79,7 @@ test('a target that accepts connections and never responds does not block the ot
 test('a target that drops a single connection is not considered unreachable', async () => {
   const cluster = await LocalCluster.start({ proxied: ['2'] })
   let cuts = 1
-  cluster.proxy('2').weather = { cutAfterBytes: () => (cuts-- > 0 ? 10 : undefined) }
+  cluster.proxy('2').faults = { cutAfterBytes: () => (cuts-- > 0 ? 10 : undefined) }
   const replicator = await cluster.replicate()
   await cluster.upload('blob', patternBytes(500))
   await cluster.drained()

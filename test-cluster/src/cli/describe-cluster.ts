@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterMember } from '../cluster/cluster-member.js'
-import type { Uploaded } from '../cluster/coordinator-answers.js'
+import type { Uploaded } from '../cluster/coordinator-responses.js'
 import type { TestCluster } from '../cluster/test-cluster.js'
 import { workspaceFolder } from '../cluster/workspace-programs.js'
 
@@ -61,7 +61,7 @@ export async function showPhoto(cluster: TestCluster, say: (line: string) => voi
 }
 
 /** Commands to paste into another terminal, in the folder of the workspace. */
-export function describeTrials(cluster: TestCluster, { shardId }: Uploaded): string[] {
+export function describeSampleCommands(cluster: TestCluster, { shardId }: Uploaded): string[] {
   const [first, last] = [cluster.coordinator(1).url, cluster.coordinator(cluster.coordinators.size).url]
   const store = cluster.store(cluster.nodesOf(shardId)[0] ?? 1).url
   return [

@@ -3,9 +3,9 @@
 import { once } from 'node:events'
 import { TestCluster } from '../cluster/test-cluster.js'
 import { type ClusterArguments, parseClusterArguments, usage } from './cluster-arguments.js'
-import { describeAddresses, describeTrials, showPhoto } from './describe-cluster.js'
-import { describeGatewayTrials, guardShard } from './gateway-trials.js'
-import { prepareS3Trials } from './s3-trials.js'
+import { describeAddresses, describeSampleCommands, showPhoto } from './describe-cluster.js'
+import { describeGatewayCommands, guardShard } from './gateway-commands.js'
+import { prepareS3Commands } from './s3-commands.js'
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const exitCodes = { failed: 1, usage: 2 }
@@ -66,9 +66,9 @@ async function serve(options: ClusterArguments, signal: AbortSignal): Promise<vo
   const uploaded = await showPhoto(cluster, (line) => photo.push(line))
   sayBlock(photo)
   const trials = [
-    ...describeTrials(cluster, uploaded),
-    ...describeGatewayTrials(cluster),
-    ...(await prepareS3Trials(cluster)),
+    ...describeSampleCommands(cluster, uploaded),
+    ...describeGatewayCommands(cluster),
+    ...(await prepareS3Commands(cluster)),
   ]
   sayBlock(['Try in another terminal:', ...trials.map((line) => `  ${line}`)])
   sayBlock(['Ctrl-C stops it.'])

@@ -4,13 +4,13 @@ import { Agent } from 'undici'
 const connectMs = 2_000
 const answerMs = 30_000
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   readonly body: Buffer
 }
 
-export interface HttpQuestion {
+export interface HttpRequest {
   readonly method?: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE' | 'OPTIONS'
   /** Sent unchanged. It must begin with a slash and be percent-encoded. */
   readonly path: string
@@ -28,8 +28,11 @@ export class ClusterClient {
   })
 
   /** Rejects when there is no response. */
-  async ask(url: string, { method = 'GET', path, body, headers = {} }: HttpQuestion): Promise<HttpAnswer> {
-    const answer = await this.#agent.request({
+  async request(
+    url: string,
+    { method = 'GET', path, body, headers = {} }: HttpRequest,
+  ): Promise<HttpResponse> {
+    const response = await this.#agent.request({
       origin: url,
       method,
       path,
@@ -37,9 +40,9 @@ export class ClusterClient {
       headers: { ...headers },
     })
     return {
-      status: answer.statusCode,
-      headers: answer.headers,
-      body: Buffer.from(await answer.body.arrayBuffer()),
+      status: response.statusCode,
+      headers: response.headers,
+      body: Buffer.from(await response.body.arrayBuffer()),
     }
   }
 

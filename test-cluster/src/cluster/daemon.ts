@@ -74,7 +74,7 @@ export class Daemon implements ClusterMember {
     await this.kill()
     const { name, args, env, logPath, readyUrls } = this.#settings
     this.#process = new ServerProcess(process.execPath, [this.#program, ...args], { env, logPath })
-    await this.#process.serves(name, async () => (await Promise.all(readyUrls.map(answers))).every(Boolean))
+    await this.#process.serves(name, async () => (await Promise.all(readyUrls.map(isReady))).every(Boolean))
   }
 
   /** Stops the program of the former workspace, and starts this workspace's. */
@@ -110,7 +110,7 @@ export class Daemon implements ClusterMember {
   }
 }
 
-function answers(url: string): Promise<boolean> {
+function isReady(url: string): Promise<boolean> {
   return new Promise((resolve) => {
     const request = get(url, { agent: false, timeout: answerMs }, (response) => {
       response.resume()

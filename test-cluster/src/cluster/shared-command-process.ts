@@ -45,7 +45,7 @@ export class SharedCommandProcess {
     const timer = setTimeout(() => host.signal('SIGKILL'), commandMsMax)
     try {
       const request = { path, args, env: this.#env, cwd: process.cwd(), input: '' }
-      const { code, stdout, stderr } = await host.ask<HostResponse>(request)
+      const { code, stdout, stderr } = await host.call<HostResponse>(request)
       return { exitCode: code, stdout, stderr }
     } catch (cause) {
       await host.end()

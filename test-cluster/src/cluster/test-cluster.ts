@@ -2,13 +2,13 @@
 // 2013 describe it. This process itself never talks to ZooKeeper.
 import type { RedisProcess } from '../servers/redis-process.js'
 import { allSettled } from './all-settled.js'
-import { ClusterClient, type HttpAnswer, type HttpQuestion, pathOf } from './cluster-client.js'
+import { ClusterClient, type HttpResponse, type HttpRequest, pathOf } from './cluster-client.js'
 import { ClusterCommands } from './cluster-commands.js'
 import { layOut, range, serverOf } from './cluster-layout.js'
 import type { ClusterMember, LosingMember } from './cluster-member.js'
 import { type ResolvedOptions, resolveOptions, type TestClusterOptions } from './cluster-options.js'
-import { ClusterParts, found } from './cluster-parts.js'
-import type { CoordinatorStats, Uploaded } from './coordinator-answers.js'
+import { ClusterProcesses, found } from './cluster-processes.js'
+import type { CoordinatorStats, Uploaded } from './coordinator-responses.js'
 import type { Daemon } from './daemon.js'
 import type { Gateway } from './gateway.js'
 import { pollUntil } from './poll-until.js'
@@ -23,14 +23,14 @@ export class TestCluster implements AsyncDisposable {
   readonly root = '/backpack'
   readonly queueKey = 'backpack-queue'
   readonly #options: ResolvedOptions
-  readonly #parts: ClusterParts
+  readonly #processes: ClusterProcesses
   readonly #commands: ClusterCommands
   readonly #client = new ClusterClient()
   readonly #shards = new Map<string, readonly number[]>()
 
   private constructor(options: ResolvedOptions) {
     this.#options = options
-    this.#parts = new ClusterParts(options)
+    this.#processes = new ClusterProcesses(options)
     this.#commands = new ClusterCommands(() => this.zookeeperServers, this.root, options)
   }
 
@@ -59,19 +59,19 @@ export class TestCluster implements AsyncDisposable {
 
   /** `host:port,host:port`, as all commands take it. */
   get zookeeperServers(): string {
-    return this.#parts.ensemble.connectString
+    return this.#processes.ensemble.connectString
   }
 
   /** `host:port,host:port`. */
   get redisServers(): string {
-    return range(this.#parts.redises.size)
+    return range(this.#processes.redises.size)
       .map((id) => this.redis(id).address)
       .join(',')
   }
 
   /** In order, beginning with server 1. */
   get servers(): readonly ServerGroup[] {
-    return this.#parts.servers
+    return this.#processes.servers
   }
 
   /** Every process. */
@@ -80,20 +80,20 @@ export class TestCluster implements AsyncDisposable {
   }
 
   get stores(): ReadonlyMap<number, Daemon> {
-    return this.#parts.stores
+    return this.#processes.stores
   }
 
   get coordinators(): ReadonlyMap<number, Daemon> {
-    return this.#parts.coordinators
+    return this.#processes.coordinators
   }
 
   /** By the number of their coordinator. Empty unless they were requested. */
   get gateways(): ReadonlyMap<number, Gateway> {
-    return this.#parts.gateways
+    return this.#processes.gateways
   }
 
   get s3Urls(): ReadonlyMap<number, string> {
-    return this.#parts.s3Urls
+    return this.#processes.s3Urls
   }
 
   /** Ids of the stores of each shard that this object has made. */
@@ -103,7 +103,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** The current ZooKeeper leader. Undefined if there is none. */
   zookeeperLeader(): Promise<number | undefined> {
-    return this.#parts.ensemble.leader()
+    return this.#processes.ensemble.leader()
   }
 
   server(id: number): ServerGroup {
@@ -111,28 +111,28 @@ export class TestCluster implements AsyncDisposable {
   }
 
   store(id: number): Daemon {
-    return found(this.#parts.stores.get(id), `store ${id}`)
+    return found(this.#processes.stores.get(id), `store ${id}`)
   }
 
   coordinator(id: number): Daemon {
-    return found(this.#parts.coordinators.get(id), `coordinator ${id}`)
+    return found(this.#processes.coordinators.get(id), `coordinator ${id}`)
   }
 
   /** The gateway of coordinator `id`. */
   gateway(id: number): Gateway {
-    return found(this.#parts.gateways.get(id), `gateway ${id}`)
+    return found(this.#processes.gateways.get(id), `gateway ${id}`)
   }
 
   replicator(id: number): Daemon {
-    return found(this.#parts.replicators.get(id), `replicator ${id}`)
+    return found(this.#processes.replicators.get(id), `replicator ${id}`)
   }
 
   redis(id: number): RedisProcess {
-    return found(this.#parts.redises.get(id), `Redis ${id}`)
+    return found(this.#processes.redises.get(id), `Redis ${id}`)
   }
 
   zookeeper(id: number): LosingMember {
-    return found(this.#parts.zookeepers.get(id), `ZooKeeper ${id}`)
+    return found(this.#processes.zookeepers.get(id), `ZooKeeper ${id}`)
   }
 
   nodesOf(shardId: string): readonly number[] {
@@ -145,43 +145,46 @@ export class TestCluster implements AsyncDisposable {
     body: Buffer | string,
     { through = 1, headers = {} }: { through?: number; headers?: Readonly<Record<string, string>> } = {},
   ): Promise<Uploaded> {
-    const question = { method: 'PUT', path: pathOf(name), body, headers } as const
-    const answer = await this.ask(this.coordinator(through), question)
-    if (answer.status !== 200) throw new Error(`PUT ${name}: ${answer.status} ${answer.body.toString()}`)
-    const { shard_id: shardId } = JSON.parse(answer.body.toString()) as { shard_id: string }
-    const { 'x-backpack-version': version = '', etag = '', 'x-backpack-copies': copies } = answer.headers
+    const httpRequest = { method: 'PUT', path: pathOf(name), body, headers } as const
+    const response = await this.request(this.coordinator(through), httpRequest)
+    if (response.status !== 200)
+      throw new Error(`PUT ${name}: ${response.status} ${response.body.toString()}`)
+    const { shard_id: shardId } = JSON.parse(response.body.toString()) as { shard_id: string }
+    const { 'x-backpack-version': version = '', etag = '', 'x-backpack-copies': copies } = response.headers
     return { shardId, version: String(version), etag: String(etag), copies: Number(copies) }
   }
 
   /** A store's response for this name. */
-  getFrom(storeId: number, name: string): Promise<HttpAnswer> {
-    return this.ask(this.store(storeId), { path: pathOf(name) })
+  getFrom(storeId: number, name: string): Promise<HttpResponse> {
+    return this.request(this.store(storeId), { path: pathOf(name) })
   }
 
   /** The response of a coordinator (default: the first) to `/<shard>:<name>`. */
-  read(shardId: string, name: string, { through = 1 }: { through?: number } = {}): Promise<HttpAnswer> {
-    return this.ask(this.coordinator(through), { path: `/${shardId}:${pathOf(name).slice(1)}` })
+  read(shardId: string, name: string, { through = 1 }: { through?: number } = {}): Promise<HttpResponse> {
+    return this.request(this.coordinator(through), { path: `/${shardId}:${pathOf(name).slice(1)}` })
   }
 
   /** Sends any request, with its path exactly as given. Rejects when there is no response. */
-  ask({ url }: { readonly url: string }, question: HttpQuestion): Promise<HttpAnswer> {
-    return this.#client.ask(url, question)
+  request({ url }: { readonly url: string }, httpRequest: HttpRequest): Promise<HttpResponse> {
+    return this.#client.request(url, httpRequest)
   }
 
   /** Resolves when every store of the shard has the blob with the same ETag. Rejects after `limitMs`. */
   async untilCopied(shardId: string, name: string, limitMs = copiedMs): Promise<void> {
     const copied = async () => {
-      const question = { method: 'HEAD', path: pathOf(name) } as const
-      const answers = await Promise.all(this.nodesOf(shardId).map((id) => this.ask(this.store(id), question)))
-      const etags = new Set(answers.map(({ headers }) => headers['etag']))
-      return etags.size === 1 && answers.every(({ status }) => status === 200)
+      const httpRequest = { method: 'HEAD', path: pathOf(name) } as const
+      const responses = await Promise.all(
+        this.nodesOf(shardId).map((id) => this.request(this.store(id), httpRequest)),
+      )
+      const etags = new Set(responses.map(({ headers }) => headers['etag']))
+      return etags.size === 1 && responses.every(({ status }) => status === 200)
     }
     await pollUntil(copied, `${name} is on each node of shard ${shardId}`, limitMs)
   }
 
   /** The `/stats` of a coordinator. */
   async statsOf(coordinatorId: number): Promise<CoordinatorStats> {
-    const { status, body } = await this.ask(this.coordinator(coordinatorId), { path: '/stats' })
+    const { status, body } = await this.request(this.coordinator(coordinatorId), { path: '/stats' })
     if (status !== 200) throw new Error(`GET /stats: ${status} ${body.toString()}`)
     return JSON.parse(body.toString()) as CoordinatorStats
   }
@@ -207,26 +210,26 @@ export class TestCluster implements AsyncDisposable {
 
   /** Starts another store on a server and returns its id. The cluster does not know it yet. */
   async addStore(serverId: number): Promise<number> {
-    const id = this.#parts.stores.size + 1
-    await this.#parts.startStore(id, serverId)
+    const id = this.#processes.stores.size + 1
+    await this.#processes.startStore(id, serverId)
     return id
   }
 
   /** Starts another coordinator on a server and returns its id. */
   async addCoordinator(serverId: number): Promise<number> {
-    const id = this.#parts.coordinators.size + 1
-    await this.#parts.startCoordinator(id, serverId, this.root)
+    const id = this.#processes.coordinators.size + 1
+    await this.#processes.startCoordinator(id, serverId, this.root)
     return id
   }
 
   addImageServer(): Promise<Daemon> {
-    return this.#parts.startImageServer(this.root)
+    return this.#processes.startImageServer(this.root)
   }
 
   /** Starts another replicator on a server and returns its id. */
   async addReplicator(serverId: number): Promise<number> {
-    const id = this.#parts.replicators.size + 1
-    await this.#parts.startReplicator(id, serverId, this.root)
+    const id = this.#processes.replicators.size + 1
+    await this.#processes.startReplicator(id, serverId, this.root)
     return id
   }
 
@@ -254,21 +257,21 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async #stop(): Promise<void> {
-    await allSettled([this.#commands.close(), this.#parts.close()])
+    await allSettled([this.#commands.close(), this.#processes.close()])
   }
 
   async #startAll(): Promise<void> {
     const { servers, shards, coordinators, onStep } = this.#options
     const layout = layOut(this.#options)
     onStep('ZooKeeper, Redis and stores')
-    await this.#parts.startBase(layout.storesOfServers)
+    await this.#processes.startBase(layout.storesOfServers)
     for (const [id, nodes] of Object.entries(layout.shards)) this.#shards.set(id, nodes)
     if (shards === 'none') return
     onStep('backpack-coordinator-init')
     await this.#commands.init(this.queueKey, this.redisServers)
     onStep('coordinators')
     const starts = range(coordinators).map((id) =>
-      this.#parts.startCoordinator(id, serverOf(id, servers), this.root),
+      this.#processes.startCoordinator(id, serverOf(id, servers), this.root),
     )
     // Coordinators follow the model at once. Replicators would notice a new shard only after some seconds.
     const described = this.#commands.describe(this.stores, this.#shards)
@@ -280,7 +283,7 @@ export class TestCluster implements AsyncDisposable {
     const { servers, replicators, onStep } = this.#options
     onStep('replicators')
     await allSettled(
-      range(replicators).map((id) => this.#parts.startReplicator(id, serverOf(id, servers), this.root)),
+      range(replicators).map((id) => this.#processes.startReplicator(id, serverOf(id, servers), this.root)),
     )
   }
 

@@ -21,7 +21,7 @@ import { Readable, Writable } from 'node:stream'
 const { stdin, stdout } = process
 
 const requireFile = createRequire(import.meta.url)
-const lookAgainMs = 1
+const pollMs = 1
 
 /** @param {Order} order */
 async function run({ path, args, env, cwd, input }) {
@@ -41,7 +41,7 @@ async function run({ path, args, env, cwd, input }) {
   await launch(path)
   // A separate process would end when nothing is left that it waits for.
   while (process.getActiveResourcesInfo().length > before) {
-    await new Promise((resolve) => setTimeout(resolve, lookAgainMs))
+    await new Promise((resolve) => setTimeout(resolve, pollMs))
   }
   return { code: process.exitCode ?? 0, stdout: out.text, stderr: err.text }
 }
@@ -84,6 +84,6 @@ class Text extends Writable {
 }
 
 for await (const line of createInterface({ input: stdin })) {
-  const answer = await run(/** @type {Order} */ (JSON.parse(line)))
-  stdout.write(`${JSON.stringify(answer)}\n`)
+  const response = await run(/** @type {Order} */ (JSON.parse(line)))
+  stdout.write(`${JSON.stringify(response)}\n`)
 }

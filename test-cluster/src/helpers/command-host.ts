@@ -26,7 +26,7 @@ export async function runHosted(
   isBusy = true
   try {
     host ??= new LineProcess(process.execPath, [join(import.meta.dirname, 'command-host-process.mjs')])
-    const { stderr, ...result } = await host.ask<CommandResult>({
+    const { stderr, ...result } = await host.call<CommandResult>({
       path: builtCommand(command),
       args,
       env: environmentOf(options),

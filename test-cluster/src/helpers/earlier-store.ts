@@ -71,32 +71,32 @@ export class EarlierStore {
       response.writeHead(400).end('{"error":"This name is reserved","code":"NAME_RESERVED"}')
       return
     }
-    const answer = await this.#ask(incoming)
-    const headers = this.#isUpgraded ? answer.headers : without(answer.headers, /^x-backpack-details$/)
+    const reply = await this.#request(incoming)
+    const headers = this.#isUpgraded ? reply.headers : without(reply.headers, /^x-backpack-details$/)
     if (url === '/-/stats' && !this.#isUpgraded) {
       const {
         keepsDetails: _,
         takesBatches: _takes,
         tombstonesSafeBeforeMs: _safe,
         ...stats
-      } = JSON.parse(await text(answer)) as Record<string, unknown>
+      } = JSON.parse(await text(reply)) as Record<string, unknown>
       response.end(JSON.stringify(this.#says ? { ...stats, keepsDetails: true } : stats))
       return
     }
-    response.writeHead(answer.statusCode ?? 0, headers)
-    answer.pipe(response)
+    response.writeHead(reply.statusCode ?? 0, headers)
+    reply.pipe(response)
   }
 
-  #ask(incoming: IncomingMessage): Promise<IncomingMessage> {
+  #request(incoming: IncomingMessage): Promise<IncomingMessage> {
     const { method, url: path } = incoming
     const headers = this.#isUpgraded ? incoming.headers : without(incoming.headers, dropped)
     return new Promise((resolve, reject) => {
-      const asked = request(
+      const forwarded = request(
         { host: '127.0.0.1', port: this.node.port, agent: false, method, path, headers },
         resolve,
       )
-      asked.on('error', reject)
-      incoming.pipe(asked)
+      forwarded.on('error', reject)
+      incoming.pipe(forwarded)
     })
   }
 }

@@ -9,7 +9,7 @@ export class LineProcess {
   readonly lines: string[] = []
   readonly #child: ChildProcess
   readonly #closed: Promise<unknown[]>
-  readonly #news = new EventEmitter()
+  readonly #events = new EventEmitter()
   #isOver = false
 
   constructor(program: string, args: readonly string[]) {
@@ -17,12 +17,12 @@ export class LineProcess {
     if (this.#child.stdout === null) throw new TypeError('The child has no output')
     createInterface({ input: this.#child.stdout }).on('line', (line) => {
       this.lines.push(line)
-      this.#news.emit('news')
+      this.#events.emit('change')
     })
     this.#closed = once(this.#child, 'close')
     this.#child.once('close', () => {
       this.#isOver = true
-      this.#news.emit('news')
+      this.#events.emit('change')
     })
     this.#child.stdin?.on('error', () => undefined)
   }
@@ -31,13 +31,13 @@ export class LineProcess {
     return this.#child.pid ?? 0
   }
 
-  tell(order: object): void {
+  send(order: object): void {
     this.#child.stdin?.write(`${JSON.stringify(order)}\n`)
   }
 
   /** Sends a command and returns the response, which is also a line of JSON. */
-  async ask<Answer>(order: object): Promise<Answer> {
-    this.tell(order)
+  async call<Answer>(order: object): Promise<Answer> {
+    this.send(order)
     return JSON.parse(await this.next('{')) as Answer
   }
 
@@ -47,7 +47,7 @@ export class LineProcess {
       const at = this.lines.findIndex((line) => line.startsWith(beginning))
       if (at !== -1) return this.lines.splice(at, 1)[0] ?? ''
       if (this.#isOver) throw new Error(`The child ended and has not printed a line with ${beginning}`)
-      await once(this.#news, 'news')
+      await once(this.#events, 'change')
     }
   }
 

@@ -15,7 +15,7 @@ import { type RunningCommand, startCommand } from './run-command.js'
 import { StoreNode, type StoreNodeOptions } from './store-node.js'
 import { temporaryDirectory } from './temporary-directory.js'
 import { until } from './until.js'
-import { WeatherProxy } from './weather-proxy.js'
+import { FaultProxy } from './fault-proxy.js'
 
 /** For timeouts that are not under test: a busy machine must not reach them. */
 const patientMs = 30_000
@@ -49,7 +49,7 @@ export class LocalCluster {
   readonly queueKey = `queue-${randomUUID()}`
   readonly root = `/${this.queueKey}`
   readonly stores = new Map<string, StoreNode>()
-  readonly proxies = new Map<string, WeatherProxy>()
+  readonly proxies = new Map<string, FaultProxy>()
   readonly earlierStores = new Map<string, EarlierStore>()
   readonly nodes: HttpNodeClient
   tree!: model.ClusterTree
@@ -87,7 +87,7 @@ export class LocalCluster {
     return required(this.stores.get(id), `store ${id}`)
   }
 
-  proxy(id: string): WeatherProxy {
+  proxy(id: string): FaultProxy {
     return required(this.proxies.get(id), `proxy for ${id}`)
   }
 
@@ -167,7 +167,7 @@ export class LocalCluster {
   async #startStore(id: string): Promise<string> {
     const node = await StoreNode.start({ ...this.#options, id })
     this.stores.set(id, node)
-    if (this.#options.proxied?.includes(id)) this.proxies.set(id, await WeatherProxy.start(() => node.port))
+    if (this.#options.proxied?.includes(id)) this.proxies.set(id, await FaultProxy.start(() => node.port))
     if (this.#options.earlier?.includes(id)) this.earlierStores.set(id, await EarlierStore.start({ node }))
     return this.earlierStores.get(id)?.url ?? `http://127.0.0.1:${(this.proxies.get(id) ?? node).port}`
   }

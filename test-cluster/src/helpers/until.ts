@@ -1,4 +1,4 @@
-const lookAgainMs = 5
+const pollMs = 5
 
 /**
  * Resolves when `holds` is true. Rejects after `limitMs`, with the last error of `holds` as its cause. The limit only guards
@@ -19,6 +19,6 @@ export async function until(
       cause = error
     }
     if (process.uptime() > deadlineS) throw new Error(`Waited ${limitMs} ms in vain until ${what}`, { cause })
-    await new Promise((resolve) => setTimeout(resolve, lookAgainMs))
+    await new Promise((resolve) => setTimeout(resolve, pollMs))
   }
 }

@@ -69,7 +69,7 @@ export class RedisProcess {
     const args = ['--port', String(this.port), ...settings, ...durable, ...this.#args]
     const server = new ServerProcess('redis-server', args, { logPath: this.#logPath })
     this.#process = server
-    await server.serves(this.name, () => isAnsweredBy(server.pid, this.port))
+    await server.serves(this.name, () => isServedBy(server.pid, this.port))
   }
 
   /** Sends SIGKILL. What was acknowledged is in its file. */
@@ -120,15 +120,15 @@ export class RedisProcess {
 }
 
 /** Compares the pid, because another server may have taken the port and respond. */
-function isAnsweredBy(pid: number, port: number): Promise<boolean> {
+function isServedBy(pid: number, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write('INFO server\r\n'))
-    let answer = ''
+    let response = ''
     socket.setTimeout(1_000, () => socket.destroy())
     socket.on('data', (data) => {
-      answer += data.toString()
-      if (!answer.includes('\r\nprocess_id:')) return
-      resolve(answer.includes(`\r\nprocess_id:${pid}\r\n`))
+      response += data.toString()
+      if (!response.includes('\r\nprocess_id:')) return
+      resolve(response.includes(`\r\nprocess_id:${pid}\r\n`))
       socket.destroy()
     })
     socket.on('error', () => resolve(false))

@@ -11,7 +11,7 @@ import { spawnGuarded } from './spawn-clean.js'
 const startMs = 60_000
 const stopMs = 15_000
 /** Polling more often takes CPU time from the starting server. */
-const askAgainMs = 20
+const pollMs = 20
 
 export interface ServerProcessOptions {
   readonly cwd?: string | undefined
@@ -69,9 +69,9 @@ export class ServerProcess {
     return this.#output.printed(pattern, limitMs)
   }
 
-  /** Resolves when `answers` is true. Rejects with the output when the server ends before that, or after `limitMs`. */
-  async serves(what: string, answers: () => Promise<boolean>, limitMs = startMs): Promise<void> {
-    const hasStarted = async () => !this.running || (await answers()) || delay(askAgainMs, false)
+  /** Resolves when `isReady` is true. Rejects with the output when the server ends before that, or after `limitMs`. */
+  async serves(what: string, isReady: () => Promise<boolean>, limitMs = startMs): Promise<void> {
+    const hasStarted = async () => !this.running || (await isReady()) || delay(pollMs, false)
     try {
       await until(hasStarted, `${what} serves`, limitMs)
     } catch (cause) {

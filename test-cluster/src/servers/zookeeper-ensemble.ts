@@ -83,7 +83,7 @@ export class ZooKeeperEnsemble {
   /** The id of the current leader. Undefined if there is none. A single server is its own leader. */
   async leader(): Promise<number | undefined> {
     for (const { id, port } of this.#members) {
-      const mode = await askMode(port)
+      const mode = await queryMode(port)
       if (mode === 'leader' || mode === 'standalone') return id
     }
     return undefined
@@ -169,8 +169,8 @@ export class ZooKeeperEnsemble {
 
   async #serving(id: number): Promise<void> {
     const { port } = this.#memberOf(id)
-    const answers = async () => (await askMode(port)) !== undefined
-    await this.#processes.get(id)?.serves(`ZooKeeper ${id}`, answers)
+    const responses = async () => (await queryMode(port)) !== undefined
+    await this.#processes.get(id)?.serves(`ZooKeeper ${id}`, responses)
   }
 
   #memberOf(id: number): Member {
@@ -181,7 +181,7 @@ export class ZooKeeperEnsemble {
 }
 
 /** The mode that `srvr` reports: leader, follower or standalone. Undefined while the server does not serve. */
-function askMode(port: number): Promise<string | undefined> {
+function queryMode(port: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     let text = ''
     const socket = connect(port, '127.0.0.1', () => socket.write('srvr'))

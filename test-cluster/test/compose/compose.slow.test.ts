@@ -15,7 +15,7 @@ const compose = mapOf(parse(readFileSync(join(packageFolder, 'compose.yaml'), 'u
 const services = mapOf(compose['services'])
 
 describe('compose.yaml', () => {
-  it('has the parts of the 2013 README', () => {
+  it('has the services of the 2013 README', () => {
     expect(Object.keys(services).sort()).toEqual([
       'coordinator-1',
       'coordinator-2',

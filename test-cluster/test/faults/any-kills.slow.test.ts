@@ -90,8 +90,8 @@ async function repeatDuring<T>(work: Promise<T>, count: number, step: () => Prom
 async function compact(cluster: TestCluster, store: Daemon): Promise<'done' | 'killed' | 'idle'> {
   const body = JSON.stringify({ garbageRatioMin: 0.05 })
   const headers = { 'Content-Type': 'application/json' }
-  return cluster.ask(store, { method: 'POST', path: '/-/compact', body, headers }).then(
-    (answer) => (answer.body.includes('"outcome":"removed"') ? 'done' : 'idle'),
+  return cluster.request(store, { method: 'POST', path: '/-/compact', body, headers }).then(
+    (response) => (response.body.includes('"outcome":"removed"') ? 'done' : 'idle'),
     () => 'killed',
   )
 }

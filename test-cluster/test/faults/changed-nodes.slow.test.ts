@@ -36,7 +36,7 @@ describe('a store of a cluster in use', () => {
   })
 
   async function usedBytes(): Promise<number> {
-    const { body } = await cluster.ask(cluster.store(2), { path: '/-/stats' })
+    const { body } = await cluster.request(cluster.store(2), { path: '/-/stats' })
     return (JSON.parse(body.toString()) as { usedBytes: number }).usedBytes
   }
 
@@ -46,12 +46,12 @@ describe('a store of a cluster in use', () => {
       // Some kills come right after photos have arrived.
       const bytesMin = kill % 5 === 2 ? (await usedBytes()) + 50 * missedPhotoBytes : 0
       let leader: Daemon | undefined
-      const isUnderWay = async () => {
+      const isInFlight = async () => {
         await delay(100)
         leader = await findRepairing()
         return (await usedBytes()) >= Math.min(wholeBytes, leader === undefined ? wholeBytes : bytesMin)
       }
-      await until(isUnderWay, 'the refill is under way', limitMs)
+      await until(isInFlight, 'the refill is under way', limitMs)
       if (leader === undefined || (await usedBytes()) >= wholeBytes) return kill
       await (kill % 2 === 0 ? leader : cluster.store(2)).restart()
     }
@@ -60,13 +60,13 @@ describe('a store of a cluster in use', () => {
 
   async function findRepairing(): Promise<Daemon | undefined> {
     for (const replicator of [cluster.replicator(1), cluster.replicator(2)]) {
-      const { body } = await cluster.ask(replicator, { path: '/-/metrics' })
+      const { body } = await cluster.request(replicator, { path: '/-/metrics' })
       if (/^backpack_replicator_repairing [1-9]/m.test(body.toString())) return replicator
     }
     return undefined
   }
 
-  it.each(['is emptied', 'is put back from a backup'])(
+  it.each(['is emptied', 'is restored from a backup'])(
     'that %s is equal again, and no reader notices',
     async (what) => {
       const store = cluster.store(2)
@@ -74,7 +74,8 @@ describe('a store of a cluster in use', () => {
       const uploads = new AcknowledgedUploads(cluster, what, { headers })
       const count = faultCount(`photos before a store ${what}`, { short: 40, full: 5_000 })
       await uploads.several(deletedCount + keptCount)
-      const isKnown = async () => (await cluster.ask(store, { path: '/-/lineage' })).body.includes('"node"')
+      const isKnown = async () =>
+        (await cluster.request(store, { path: '/-/lineage' })).body.includes('"node"')
       await pollUntil(isKnown, 'a replicator knows the store')
       const backup = temporaryDirectory()
       await delay(copyAgeMs)
@@ -85,7 +86,7 @@ describe('a store of a cluster in use', () => {
       ]
       for (const { shardId, name } of deleted) {
         const path = `/${shardId}:${pathOf(name).slice(1)}`
-        expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
+        expect((await cluster.request(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
       }
       uploads.acknowledged.splice(0, deleted.length)
       const missed = new AcknowledgedUploads(cluster, `${what}, missed`, {
@@ -125,12 +126,12 @@ describe('a store of a cluster in use', () => {
       console.log(`${killed} kills came before the refill had ended`)
       await expect.poll(usedBytes, { timeout: limitMs, interval: 200 }).toBeGreaterThan(wholeBytes)
       const answersForAll = async () => {
-        const answers = await Promise.all(
+        const responses = await Promise.all(
           deleted.map(({ shardId, name }) =>
             Promise.all(cluster.nodesOf(shardId).map((id) => cluster.getFrom(id, name))),
           ),
         )
-        return answers.flat().every(({ status }) => status === 410)
+        return responses.flat().every(({ status }) => status === 410)
       }
       await untilQueueDelivers(cluster, answersForAll, 'all nodes know the deletes', limitMs)
       isOver = true

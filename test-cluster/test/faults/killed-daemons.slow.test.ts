@@ -15,7 +15,7 @@ const copiedMs = 120_000
 /** Until the model has the sizes. When run with other tests, it only guards against hangs. */
 const sizesMs = fullFaults ? 10_000 : 60_000
 
-interface ClusterAnswer {
+interface ClusterResponse {
   readonly shards: readonly { readonly id: string; readonly currentBytes: number }[]
 }
 
@@ -53,7 +53,7 @@ describe('a cluster whose daemons are killed', () => {
     await uploads.untilEverywhere(copiedMs)
   })
 
-  it('has every blob on all nodes whose coordinator is killed right after the answer, while a node is away', {
+  it('has every blob on all nodes whose coordinator is killed right after the response, while a node is down', {
     timeout: limitMs,
   }, async () => {
     const uploads = new AcknowledgedUploads(cluster, 'killed after the answer', { through: [1] })
@@ -88,8 +88,8 @@ describe('a cluster whose daemons are killed', () => {
 
   it('publishes the sizes that its nodes have', { timeout: limitMs }, async () => {
     const agree = async () => {
-      const { body } = await cluster.ask(cluster.coordinator(1), { path: '/-/cluster' })
-      const { shards } = JSON.parse(body.toString()) as ClusterAnswer
+      const { body } = await cluster.request(cluster.coordinator(1), { path: '/-/cluster' })
+      const { shards } = JSON.parse(body.toString()) as ClusterResponse
       for (const { id, currentBytes } of shards) {
         const used = await Promise.all(cluster.nodesOf(id).map((node) => usedBytes(node)))
         if (Math.max(...used) !== currentBytes) return false
@@ -97,7 +97,7 @@ describe('a cluster whose daemons are killed', () => {
       return true
     }
     const usedBytes = async (node: number) => {
-      const { body } = await cluster.ask(cluster.store(node), { path: '/-/stats' })
+      const { body } = await cluster.request(cluster.store(node), { path: '/-/stats' })
       return (JSON.parse(body.toString()) as { usedBytes: number }).usedBytes
     }
     await new AcknowledgedUploads(cluster, 'sized').several(5)

@@ -37,20 +37,20 @@ test('no partial image is ever served or stored', { timeout: 1_800_000 }, async 
   let right: Awaited<ReturnType<typeof ask>>[] = []
   const rightStatuses = async () => {
     right = await Promise.all(sizes.map((size) => ask('first', size)))
-    return right.map((answer) => answer?.status)
+    return right.map((response) => response?.status)
   }
   await expect.poll(rightStatuses).toEqual([200, 200, 200])
   const [names, wrong]: [string[], string[]] = [[], []]
   let served = 0
   const look = async (name: string) => {
-    const answers = await Promise.all(sizes.map((size) => ask(name, size)))
-    for (const [at, answer] of answers.entries()) {
-      if (answer === undefined || answer.status === 503) continue
-      if (answer.status === 200 && answer.body.equals(right[at]!.body)) served++
+    const responses = await Promise.all(sizes.map((size) => ask(name, size)))
+    for (const [at, response] of responses.entries()) {
+      if (response === undefined || response.status === 503) continue
+      if (response.status === 200 && response.body.equals(right[at]!.body)) served++
       // A node that has just come back may be the only one that is known to be up, and still lack the photo.
-      else if (answer.status !== 404) wrong.push(`${name}?${sizes[at]}: ${answer.status}`)
+      else if (response.status !== 404) wrong.push(`${name}?${sizes[at]}: ${response.status}`)
     }
-    return answers.every((answer) => answer?.status === 200)
+    return responses.every((response) => response?.status === 200)
   }
   let isOver = false
   let isRestarting = false

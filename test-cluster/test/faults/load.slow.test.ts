@@ -97,23 +97,23 @@ describe('a coordinator under load', () => {
     }
   })
 
-  it('answers more connections than it has places for, if only with 503 and Retry-After, and recovers', {
+  it('responds to more connections than it has room for, if only with 503 and Retry-After, and recovers', {
     timeout: limitMs,
   }, async () => {
-    const answers: string[] = []
+    const responses: string[] = []
     for (let client = 0; client < connections; client++) {
       const socket = open('GET /stats HTTP/1.1\r\nHost: x\r\n\r\n')
-      socket.on('data', (data) => answers.push(data.toString()))
+      socket.on('data', (data) => responses.push(data.toString()))
       // A connection that is silent for a second is evicted without a response. So the first ones must not wait until all are open.
       if (client % 50 === 49) await once(socket, 'connect')
     }
-    await until(() => answers.length >= connections, 'every connection was answered', limitMs)
-    const refused = answers.filter((answer) => answer.startsWith('HTTP/1.1 503'))
+    await until(() => responses.length >= connections, 'every connection was answered', limitMs)
+    const refused = responses.filter((reply) => reply.startsWith('HTTP/1.1 503'))
     console.log(
-      `${connections} connections: ${answers.length - refused.length} served, ${refused.length} refused`,
+      `${connections} connections: ${responses.length - refused.length} served, ${refused.length} refused`,
     )
-    expect(answers.length - refused.length).toBeGreaterThan(500)
-    expect(refused.every((answer) => /Retry-After: \d+/.test(answer))).toBe(true)
+    expect(responses.length - refused.length).toBeGreaterThan(500)
+    expect(refused.every((reply) => /Retry-After: \d+/.test(reply))).toBe(true)
     for (const socket of sockets) socket.destroy()
     await pollUntil(async () => (await cluster.put('recovered', 'x')).copies > 0, 'it serves again')
   })

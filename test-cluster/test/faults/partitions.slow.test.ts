@@ -120,7 +120,9 @@ describe('a cluster with a network partition', () => {
     'serves while ZooKeeper cannot be reached, says so, and follows it again afterwards',
     async () => {
       const saysAway = async () =>
-        (await cluster.ask(cluster.coordinator(1), { path: '/-/cluster' })).body.includes('ZOOKEEPER_AWAY')
+        (await cluster.request(cluster.coordinator(1), { path: '/-/cluster' })).body.includes(
+          'ZOOKEEPER_AWAY',
+        )
       const tear = async (partition: Partition) => {
         zookeeper.set(partition)
         await expect.poll(saysAway, { interval: 200 }).toBe(partition !== 'none')

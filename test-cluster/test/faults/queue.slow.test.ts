@@ -42,12 +42,12 @@ describe('with all Redis servers unreachable', () => {
         await uploads.untilMore(10, boundMs)
         if (how === 'killed') await Promise.all(ids.map((id) => cluster.redis(id).kill()))
         else for (const id of ids) cluster.redis(id).freeze()
-        const awayFromMs = performance.now()
+        const downFromMs = performance.now()
         await uploads.untilMore(least, boundMs)
-        const awayToMs = performance.now()
+        const downToMs = performance.now()
         if (how === 'killed') await Promise.all(ids.map((id) => cluster.redis(id).restart()))
         else for (const id of ids) cluster.redis(id).thaw()
-        const direct = await uploads.expectCopiedDirectly(awayFromMs, awayToMs)
+        const direct = await uploads.expectCopiedDirectly(downFromMs, downToMs)
         expect(direct).toBeGreaterThan(0)
         console.log(
           `${direct} uploads without a queue, all copied directly; ${uploads.refused.length} refused`,
@@ -61,7 +61,7 @@ describe('with all Redis servers unreachable', () => {
     },
   )
 
-  it('an upload to a shard with a node away is refused, one to any shard goes where all copies can be made', async () => {
+  it('an upload to a shard with an unreachable node is refused, one to any shard goes where all copies can be made', async () => {
     const uploads = new AcknowledgedUploads(cluster, 'a node away too')
     await Promise.all([cluster.store(3).kill(), ...ids.map((id) => cluster.redis(id).kill())])
     const fromMs = performance.now()
@@ -143,7 +143,7 @@ describe.runIf(fullFaults)('one Redis of two', () => {
   }
 
   async function untilAllCopied(uploads: AcknowledgedUploads, mishap: string): Promise<void> {
-    const lastMs = Math.max(...uploads.acknowledged.map(({ answeredAtMs }) => answeredAtMs))
+    const lastMs = Math.max(...uploads.acknowledged.map(({ respondedAtMs }) => respondedAtMs))
     await uploads.untilEverywhere(boundMs)
     const seconds = Math.round((performance.now() - lastMs) / 1_000)
     console.log(

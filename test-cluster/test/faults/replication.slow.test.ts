@@ -4,7 +4,7 @@
 // @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
-import type { Uploaded } from '../../src/cluster/coordinator-answers.js'
+import type { Uploaded } from '../../src/cluster/coordinator-responses.js'
 import { atOnce, passed } from '../helpers/at-once.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { oneCopy } from '../helpers/acknowledged-uploads.js'
@@ -58,7 +58,7 @@ describe('a healthy cluster of two servers', () => {
       if (queued) lagsMs.push(performance.now() - acknowledgedAtMs)
       await expectEverywhere(name, uploaded, body)
       const spare = `/${uploaded.shardId}:${sparePathOf(name).slice(1)}`
-      const read = await cluster.ask(cluster.coordinator(through), { path: spare })
+      const read = await cluster.request(cluster.coordinator(through), { path: spare })
       expectSame(read, uploaded, body, `${name} through the coordinator as ${spare}`)
     })
     lagsMs.sort((one, other) => one - other)
@@ -134,7 +134,7 @@ describe('a healthy cluster of two servers', () => {
     },
   )
 
-  it('keeps blobs deleted that were deleted while a node was away that has them', {
+  it('keeps blobs deleted that were deleted while a node that has them was down', {
     timeout: limitMs,
   }, async () => {
     const random = printedRandom('a node away')
@@ -169,7 +169,7 @@ describe('a healthy cluster of two servers', () => {
 
   async function deleteBlob(name: string, shard: string, through: number): Promise<void> {
     const path = `/${shard}:${sparePathOf(name).slice(1)}`
-    const { status, body } = await cluster.ask(cluster.coordinator(through), { method: 'DELETE', path })
+    const { status, body } = await cluster.request(cluster.coordinator(through), { method: 'DELETE', path })
     expect(status, `DELETE ${name}: ${body.toString()}`).toBe(204)
   }
 
@@ -211,10 +211,14 @@ function namesOf(kind: string, count: number): string[] {
 }
 
 function expectSame(
-  answer: { status: number; headers: Readonly<Record<string, unknown>>; body: Buffer },
+  response: { status: number; headers: Readonly<Record<string, unknown>>; body: Buffer },
   { etag }: Uploaded,
   body: Buffer,
   where: string,
 ): void {
-  expect([answer.status, answer.headers['etag'], answer.body.equals(body)], where).toEqual([200, etag, true])
+  expect([response.status, response.headers['etag'], response.body.equals(body)], where).toEqual([
+    200,
+    etag,
+    true,
+  ])
 }

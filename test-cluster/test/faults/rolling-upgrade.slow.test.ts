@@ -69,8 +69,8 @@ describe.runIf(fullFaults)('a cluster of the first release', () => {
         await cluster.untilCopied(shardId, name)
         const deleted = `${name}, deleted`
         const { shardId: of } = await cluster.put(deleted, 'x', { through })
-        const question = { method: 'DELETE', path: `/${of}:${encodeURIComponent(deleted)}` } as const
-        expect((await cluster.ask(cluster.coordinator(through), question)).status).toBe(204)
+        const httpRequest = { method: 'DELETE', path: `/${of}:${encodeURIComponent(deleted)}` } as const
+        expect((await cluster.request(cluster.coordinator(through), httpRequest)).status).toBe(204)
       }
       for (const [name, shardId] of shardOf) {
         for (const through of [1, 2]) {

@@ -10,7 +10,7 @@ import { fullFaults } from '../../src/helpers/fault-count.js'
 
 const limitMs = fullFaults ? 900_000 : 180_000
 /** Longer than the session of a daemon. */
-const awayMs = fullFaults ? 60_000 : 6_000
+const downMs = fullFaults ? 60_000 : 6_000
 const backMs = 60_000
 
 interface Status {
@@ -52,22 +52,22 @@ describe('a cluster with three ZooKeeper servers', () => {
     await uploads.untilEverywhere(backMs)
   })
 
-  it('serves with the last model while ZooKeeper is away, and refuses edits', {
+  it('serves with the last model while ZooKeeper is unreachable, and refuses edits', {
     timeout: limitMs,
   }, async () => {
     const before = await cluster.command('backpack-coordinator-dump-shards')
     await using uploads = new AcknowledgedUploads(cluster, 'ZooKeeper away')
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).kill()))
-    const awaySinceMs = performance.now()
+    const downSinceMs = performance.now()
     uploads.start(2)
     const refusal = await cluster.command('backpack-coordinator-disable-shard', '1').catch(String)
     expect(refusal).toMatch(/ZooKeeper/)
-    await passed(Math.max(0, awaySinceMs + awayMs - performance.now()))
+    await passed(Math.max(0, downSinceMs + downMs - performance.now()))
     await uploads.untilMore(10)
     await uploads.stop()
     const [last] = uploads.acknowledged.slice(-1)
     expect((await cluster.read(last?.shardId ?? '', last?.name ?? '')).status).toBe(200)
-    console.log(`ZooKeeper away for ${awayMs} ms: ${uploads.acknowledged.length} uploads`)
+    console.log(`ZooKeeper away for ${downMs} ms: ${uploads.acknowledged.length} uploads`)
     expect(uploads.refused).toEqual([])
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).restart()))
     expect(await cluster.command('backpack-coordinator-dump-shards')).toBe(before)

@@ -10,7 +10,7 @@ import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { GuardedCluster, guardedShard } from '../helpers/guarded-cluster.js'
 import { makeCertificate } from '../../src/helpers/make-certificate.js'
-import { startProxy } from '../helpers/nginx-before.js'
+import { startProxy } from '../helpers/reverse-proxy.js'
 import { curl, runClient } from '../helpers/run-client.js'
 import { SeededRandom } from '../../src/helpers/seeded-random.js'
 
@@ -33,12 +33,12 @@ afterAll(async () => {
 })
 
 async function upload(name: string, path = guarded.path('bytes')): Promise<void> {
-  const answer = await curl(await guarded.link({ upload: true, name }), '-T', path)
-  expect(answer.status, answer.printed).toBe(200)
+  const response = await curl(await guarded.link({ upload: true, name }), '-T', path)
+  expect(response.status, response.printed).toBe(200)
 }
 
 describe('curl', () => {
-  it('uploads, reads whole and in parts, and asks for the headers by signed links', async () => {
+  it('uploads, reads whole and in ranges, and requests the headers by signed links', async () => {
     const put = await guarded.link({ upload: true, name: oddName })
     const uploaded = await curl(put, '-T', guarded.path('bytes'))
     expect([uploaded.status, JSON.parse(uploaded.printed)]).toMatchObject([
@@ -63,7 +63,7 @@ describe('curl', () => {
     expect((await curl(link, '-r', `${sizeBytes}-`)).status).toBe(416)
   })
 
-  it('gets several ranges as parts of one answer', async () => {
+  it('gets several ranges as parts of one response', async () => {
     await upload('several.bin')
     const out = guarded.path('several')
     const link = await guarded.link({ name: 'several.bin' })

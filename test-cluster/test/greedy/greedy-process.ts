@@ -21,20 +21,20 @@ export class GreedyProcess {
 
   /** Resolves when the client of this name misbehaves. Only one does at a time. */
   async begin(name: string, at: ListenerPlace): Promise<void> {
-    await this.#ask({ begin: name, at })
+    await this.#request({ begin: name, at })
   }
 
   /** Resolves when all connections of the greedy client are closed. */
   async stop(): Promise<void> {
-    await this.#ask({})
+    await this.#request({})
   }
 
   async close(): Promise<void> {
     await this.#process.end()
   }
 
-  async #ask(order: GreedyOrder): Promise<void> {
-    const { error } = await this.#process.ask<GreedyReply>(order)
+  async #request(order: GreedyOrder): Promise<void> {
+    const { error } = await this.#process.call<GreedyReply>(order)
     if (error !== undefined) throw new Error(error)
   }
 }

@@ -1,5 +1,5 @@
 // The listeners that clients can reach, and the requests for each.
-import { ClusterClient, type HttpAnswer, type HttpQuestion } from '../../src/cluster/cluster-client.js'
+import { ClusterClient, type HttpResponse, type HttpRequest } from '../../src/cluster/cluster-client.js'
 
 export const listenerNames = ['store', 'coordinator', 'gateway'] as const
 
@@ -16,16 +16,16 @@ interface Kind {
   /** Uploads go to this address with the name appended. */
   readonly uploads: string
   /** The target of a photo, from the response to its upload. */
-  readonly photo: (name: string, answer: HttpAnswer) => string
+  readonly photo: (name: string, response: HttpResponse) => string
   /** Deletes the photo at a target. */
-  readonly removal: (target: string) => HttpQuestion
+  readonly removal: (target: string) => HttpRequest
   /** The longest response that the daemon generates itself. */
   readonly list: string
   /** How many connections one client may have. */
   readonly connectionsMax: number
 }
 
-const plainRemoval = (path: string): HttpQuestion => ({ method: 'DELETE', path })
+const plainRemoval = (path: string): HttpRequest => ({ method: 'DELETE', path })
 
 const kinds: Readonly<Record<ListenerName, Kind>> = {
   store: {
@@ -89,8 +89,8 @@ export class Listener {
 
   /** Stores a photo and returns the target at which it can be read. */
   async upload(name: string, body: Buffer): Promise<string> {
-    const answer = await this.ask({ method: 'PUT', path: this.uploadTarget(name), body })
-    return kinds[this.#place.name].photo(name, answer)
+    const response = await this.ask({ method: 'PUT', path: this.uploadTarget(name), body })
+    return kinds[this.#place.name].photo(name, response)
   }
 
   async delete(target: string): Promise<void> {
@@ -98,13 +98,13 @@ export class Listener {
   }
 
   /** Each request has its own connection. Rejects unless the response is a success. */
-  async ask(question: HttpQuestion): Promise<HttpAnswer> {
-    const answer = await this.#client.ask(this.#place.url, question)
-    if (answer.status >= 300) {
+  async ask(httpRequest: HttpRequest): Promise<HttpResponse> {
+    const response = await this.#client.request(this.#place.url, httpRequest)
+    if (response.status >= 300) {
       throw new Error(
-        `${question.method ?? 'GET'} ${question.path}: ${answer.status} ${answer.body.toString()}`,
+        `${httpRequest.method ?? 'GET'} ${httpRequest.path}: ${response.status} ${response.body.toString()}`,
       )
     }
-    return answer
+    return response
   }
 }

@@ -1,7 +1,7 @@
 // Uploads that continue while faults hit a cluster. Acknowledged ones are recorded, to be verified afterwards.
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect } from 'vitest'
-import { pathOf, type HttpAnswer } from '../../src/cluster/cluster-client.js'
+import { pathOf, type HttpResponse } from '../../src/cluster/cluster-client.js'
 import type { TestCluster } from '../../src/cluster/test-cluster.js'
 import { fullFaults } from '../../src/helpers/fault-count.js'
 import { until } from '../../src/helpers/until.js'
@@ -19,8 +19,8 @@ export interface Acknowledged {
   /** Undefined: its content is its name. */
   readonly bytes: number | undefined
   /** The times of the request and of the response, by performance.now(). */
-  readonly askedAtMs: number
-  readonly answeredAtMs: number
+  readonly sentAtMs: number
+  readonly respondedAtMs: number
 }
 
 /** The other nodes get their copies through the queue. */
@@ -100,19 +100,19 @@ export class AcknowledgedUploads implements AsyncDisposable {
     const { through = [...this.#cluster.coordinators.keys()], sizeBytes, mayBreak = false } = this.#options
     const bytes = sizeBytes?.()
     const name = `${this.#prefix} ${number}.txt`
-    const askedAtMs = performance.now()
+    const sentAtMs = performance.now()
     const coordinator = this.#cluster.coordinator(through[number % through.length] ?? 1)
-    const question = { method: 'PUT', path: pathOf(name), body: contentOf(name, bytes), headers } as const
-    let answer: HttpAnswer
+    const httpRequest = { method: 'PUT', path: pathOf(name), body: contentOf(name, bytes), headers } as const
+    let response: HttpResponse
     try {
-      answer = await this.#cluster.ask(coordinator, question)
+      response = await this.#cluster.request(coordinator, httpRequest)
     } catch (error) {
       if (!mayBreak) throw error
       this.broken++
       return
     }
-    const { status, headers: given, body } = answer
-    const answeredAtMs = performance.now()
+    const { status, headers: given, body } = response
+    const respondedAtMs = performance.now()
     if (status !== 200) {
       this.refused.push({ status, text: body.toString() })
       return
@@ -120,14 +120,14 @@ export class AcknowledgedUploads implements AsyncDisposable {
     const etag = String(given['etag'])
     const copies = Number(given['x-backpack-copies'])
     const shardId = String(given['x-backpack-shard'])
-    this.acknowledged.push({ name, shardId, etag, copies, bytes, askedAtMs, answeredAtMs })
+    this.acknowledged.push({ name, shardId, etag, copies, bytes, sentAtMs, respondedAtMs })
   }
 
   /** Nodes of its shard that have a blob as it was acknowledged. */
   async nodesWith({ name, shardId, etag, bytes }: Acknowledged): Promise<number> {
     const nodes = this.#cluster.nodesOf(shardId)
-    const answers = await Promise.all(nodes.map((id) => this.#cluster.getFrom(id, name)))
-    return answers.filter((answer) => isSame(answer, contentOf(name, bytes), etag)).length
+    const responses = await Promise.all(nodes.map((id) => this.#cluster.getFrom(id, name)))
+    return responses.filter((response) => isSame(response, contentOf(name, bytes), etag)).length
   }
 
   /** Resolves once every node of its shard has each of them. Rejects with those that lack a copy after `limitMs`. */
@@ -151,7 +151,7 @@ export class AcknowledgedUploads implements AsyncDisposable {
 
   /** Checks that uploads sent and acknowledged in this period had all their copies before the response, and are stored. */
   async expectCopiedDirectly(fromMs: number, toMs: number): Promise<number> {
-    const direct = this.acknowledged.filter((each) => each.askedAtMs > fromMs && each.answeredAtMs < toMs)
+    const direct = this.acknowledged.filter((each) => each.sentAtMs > fromMs && each.respondedAtMs < toMs)
     for (const each of direct) {
       const nodes = this.#cluster.nodesOf(each.shardId).length
       expect([each.copies, await this.nodesWith(each)], each.name).toEqual([nodes, nodes])
@@ -164,6 +164,6 @@ function contentOf(name: string, bytes: number | undefined): Buffer {
   return bytes === undefined ? Buffer.from(name) : Buffer.alloc(bytes, name)
 }
 
-function isSame({ status, headers, body }: HttpAnswer, content: Buffer, etag: string): boolean {
+function isSame({ status, headers, body }: HttpResponse, content: Buffer, etag: string): boolean {
   return status === 200 && headers['etag'] === etag && body.equals(content)
 }

@@ -1,5 +1,5 @@
 // Clients that upload, overwrite, delete and read while faults hit a cluster, and a model of each photo's allowed states.
-import type { HttpAnswer, HttpQuestion } from '../../src/cluster/cluster-client.js'
+import type { HttpResponse, HttpRequest } from '../../src/cluster/cluster-client.js'
 import type { TestCluster } from '../../src/cluster/test-cluster.js'
 import type { SeededRandom } from '../../src/helpers/seeded-random.js'
 import { oneCopy } from './acknowledged-uploads.js'
@@ -56,8 +56,8 @@ export class ChangingPhotos {
   async checkNodes(): Promise<void> {
     await atOnce(4, this.#photos, async (photo) => {
       for (const id of this.#cluster.nodesOf(photo.shardId)) {
-        const answer = await this.#cluster.getFrom(id, photo.name)
-        this.#check(photo, photo.acknowledgedAt, answer, `store ${id}`)
+        const response = await this.#cluster.getFrom(id, photo.name)
+        this.#check(photo, photo.acknowledgedAt, response, `store ${id}`)
       }
     })
   }
@@ -65,9 +65,9 @@ export class ChangingPhotos {
   async #upload(): Promise<void> {
     const content = this.#newContent()
     const name = `photo-${this.#number}`
-    const answer = await this.#put(name, content, {})
-    if (answer?.status !== 200) return
-    const shardId = String(answer.headers['x-backpack-shard'])
+    const response = await this.#put(name, content, {})
+    if (response?.status !== 200) return
+    const shardId = String(response.headers['x-backpack-shard'])
     this.#photos.push({ name, shardId, contents: [content], acknowledgedAt: 0 })
     this.counts.uploads++
   }
@@ -75,12 +75,12 @@ export class ChangingPhotos {
   async #change(photo: Photo, content: Content): Promise<void> {
     const { name, shardId, contents } = photo
     contents.push(content)
-    const answer = await (content === 'deleted'
-      ? this.#ask({ method: 'DELETE', path: `/${shardId}:${name}` })
+    const response = await (content === 'deleted'
+      ? this.#request({ method: 'DELETE', path: `/${shardId}:${name}` })
       : this.#put(name, content, { 'X-Backpack-Shard': shardId }))
-    if (answer === undefined) return
-    if (answer.status >= 300) {
-      this.problems.push(`${name}: a change got ${answer.status} ${answer.body.toString()}`)
+    if (response === undefined) return
+    if (response.status >= 300) {
+      this.problems.push(`${name}: a change got ${response.status} ${response.body.toString()}`)
       return
     }
     photo.acknowledgedAt = contents.length - 1
@@ -89,13 +89,13 @@ export class ChangingPhotos {
 
   /** A node that was unreachable may still have an earlier version, so all versions are accepted here. */
   async #read(photo: Photo): Promise<void> {
-    const answer = await this.#ask({ path: `/${photo.shardId}:${photo.name}` })
-    if (answer === undefined) return
-    this.#check(photo, 0, answer, 'a coordinator')
+    const response = await this.#request({ path: `/${photo.shardId}:${photo.name}` })
+    if (response === undefined) return
+    this.#check(photo, 0, response, 'a coordinator')
     this.counts.reads++
   }
 
-  #check({ name, contents }: Photo, from: number, { status, body }: HttpAnswer, who: string): void {
+  #check({ name, contents }: Photo, from: number, { status, body }: HttpResponse, who: string): void {
     const allowed = contents.slice(from)
     const fits = (content: Content) =>
       content === 'deleted' ? status === 410 : status === 200 && body.equals(bytesOf(content))
@@ -109,17 +109,17 @@ export class ChangingPhotos {
     return { text: `${++this.#number} `, sizeBytes }
   }
 
-  #put(name: string, content: Content, given: Record<string, string>): Promise<HttpAnswer | undefined> {
+  #put(name: string, content: Content, given: Record<string, string>): Promise<HttpResponse | undefined> {
     const headers = { ...given, ...(this.#random.chance(0.2) ? oneCopy : {}) }
-    return this.#ask({ method: 'PUT', path: `/${name}`, body: bytesOf(content), headers })
+    return this.#request({ method: 'PUT', path: `/${name}`, body: bytesOf(content), headers })
   }
 
   /** Undefined if the client must try again. */
-  async #ask(question: HttpQuestion): Promise<HttpAnswer | undefined> {
+  async #request(httpRequest: HttpRequest): Promise<HttpResponse | undefined> {
     const running = [...this.#cluster.coordinators.values()].filter((each) => each.running)
-    const answer = await this.#cluster.ask(this.#random.pick(running), question).catch(() => undefined)
-    if (answer !== undefined && answer.status < 500) return answer
-    this.counts[answer === undefined ? 'broken' : 'refused']++
+    const response = await this.#cluster.request(this.#random.pick(running), httpRequest).catch(() => undefined)
+    if (response !== undefined && response.status < 500) return response
+    this.counts[response === undefined ? 'broken' : 'refused']++
     return undefined
   }
 }

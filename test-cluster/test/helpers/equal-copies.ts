@@ -4,19 +4,19 @@ import { untilQueueDelivers } from './redis-tasks.js'
 
 const totalPath = `/-/digest?before=${2 ** 48}&total=1`
 /** A store computes one digest at a time, and replicators request some, too. */
-const askEveryMs = 250
+const pollEveryMs = 250
 
 /** Resolves when the nodes of each shard have the same photos and tombstones, acknowledged or not. Returns how many ms that took. */
 export async function untilEqual(cluster: TestCluster, limitMs: number): Promise<number> {
   const startedAtMs = performance.now()
   for (const [shardId, nodes] of cluster.shards) {
     const areEqual = async () => {
-      const answers = await Promise.all(
-        nodes.map((id) => cluster.ask(cluster.store(id), { path: totalPath })),
+      const responses = await Promise.all(
+        nodes.map((id) => cluster.request(cluster.store(id), { path: totalPath })),
       )
-      const totals = new Set(answers.map(({ body }) => body.toString().trim()))
-      if (totals.size === 1 && answers.every(({ status }) => status === 200)) return true
-      await delay(askEveryMs)
+      const totals = new Set(responses.map(({ body }) => body.toString().trim()))
+      if (totals.size === 1 && responses.every(({ status }) => status === 200)) return true
+      await delay(pollEveryMs)
       throw new Error([...totals].join('\n'))
     }
     await untilQueueDelivers(cluster, areEqual, `the nodes of shard ${shardId} are equal`, limitMs)

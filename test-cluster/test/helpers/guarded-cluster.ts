@@ -53,7 +53,7 @@ export class GuardedCluster implements AsyncDisposable {
       await guarded.importUsers(reader, writer)
       for (const gateway of cluster.gateways.values()) {
         const refuses = async () =>
-          (await cluster.ask(gateway, { path: `/get/${guardedShard}/any` })).status === 403
+          (await cluster.request(gateway, { path: `/get/${guardedShard}/any` })).status === 403
         await pollUntil(refuses, `${gateway.name} applies the ACL`)
       }
     } catch (error) {

@@ -2,5 +2,5 @@ import type { AcknowledgedUploads } from './acknowledged-uploads.js'
 
 /** The latency of the slowest acknowledged upload. */
 export function slowestMs({ acknowledged }: AcknowledgedUploads): number {
-  return acknowledged.reduce((most, each) => Math.max(most, each.answeredAtMs - each.askedAtMs), 0)
+  return acknowledged.reduce((most, each) => Math.max(most, each.respondedAtMs - each.sentAtMs), 0)
 }

@@ -4,7 +4,7 @@ import type { TestCluster } from '../../src/cluster/test-cluster.js'
 export async function volumeBytes(cluster: TestCluster): Promise<Map<number, number>> {
   const sizes = new Map<number, number>()
   for (const [id, store] of cluster.stores) {
-    const { body } = await cluster.ask(store, { path: '/-/stats' })
+    const { body } = await cluster.request(store, { path: '/-/stats' })
     const { volumes } = JSON.parse(body.toString()) as { volumes: { sizeBytes: number }[] }
     sizes.set(
       id,

@@ -143,7 +143,7 @@ export class OperatedCluster {
     const missing: string[] = []
     for (const { name, shardId } of this.photos) {
       for (const { url } of servers.filter(({ shard }) => shard === shardId)) {
-        const { status, body } = await this.cluster.ask({ url }, { path: `/${name}` })
+        const { status, body } = await this.cluster.request({ url }, { path: `/${name}` })
         if (body.toString() !== name) missing.push(`${name} at ${url}: ${status}`)
       }
     }

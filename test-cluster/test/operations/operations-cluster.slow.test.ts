@@ -165,7 +165,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await backUp([10_001])
     for (const { shardId, name } of gone) {
       const path = `/${shardId}:${name}`
-      expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
+      expect((await cluster.request(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
     }
     operated.photos.splice(-gone.length)
     await operated.uploadEverywhere('after-the-backup')
@@ -180,7 +180,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await backUp([10_001, 10_002, 10_003])
     for (const { shardId, name } of gone) {
       const path = `/${shardId}:${name}`
-      expect((await cluster.ask(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
+      expect((await cluster.request(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
     }
     const newer = await operated.upload('newer-than-the-backup')
     operated.photos.splice(-newer.length)

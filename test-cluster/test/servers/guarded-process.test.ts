@@ -59,7 +59,7 @@ describe('a server process', () => {
     await until(() => !isAlive(Number(worker)), 'its worker has ended')
   })
 
-  it('that ends before it serves is reported at once, with what it said', async () => {
+  it('that ends before it serves is reported at once, with its output', async () => {
     const server = start('bash', ['-c', 'echo "no such luck"; exit 1'])
     await expect(server.serves('It', () => Promise.resolve(false), 60_000)).rejects.toThrow(
       /It ended:\nno such luck/,

@@ -10,18 +10,18 @@ import {
 } from '../../src/edit/edit-cluster.js'
 import { readCluster } from '../../src/watch/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { dumpTree, type TreeHome } from '../tree-backends.js'
+import { dumpTree, type TreeBackend } from '../tree-backends.js'
 import { interceptTree } from './intercept-tree.js'
 
 const gb = 2 ** 30
 const refuse = { ifExists: 'refuse' } as const
 
-export function describeEdits(home: TreeHome): void {
+export function describeEdits(backend: TreeBackend): void {
   describe('edits', () => {
     let tree: ClusterTree
 
     beforeEach(async () => {
-      tree = await home.open()
+      tree = await backend.open()
       await initCluster(tree, { queueKey: 'q', queueServers: [{ host: 'one', port: 13_001 }] })
       await addServer(tree, { id: '1', url: 'http://one:10001', ...refuse })
       await addServer(tree, { id: '4', url: 'http://two:10004', ...refuse })
@@ -138,7 +138,7 @@ export function describeEdits(home: TreeHome): void {
     )
 
     test('wait for the previous edit', async () => {
-      const other = await home.open()
+      const other = await backend.open()
       await other.create('/edit-lock', Buffer.from('{}'), { ephemeral: true })
       let done = false
       const waiting = resizeShard(tree, { id: '1', capacityBytes: gb }).then(() => {
@@ -152,7 +152,7 @@ export function describeEdits(home: TreeHome): void {
     })
 
     test('proceed when the previous process exits without releasing its lock', async () => {
-      const other = await home.open()
+      const other = await backend.open()
       await other.create('/edit-lock', Buffer.from('{}'), { ephemeral: true })
       const waiting = resizeShard(tree, { id: '1', capacityBytes: gb })
       await other.close()
@@ -162,7 +162,7 @@ export function describeEdits(home: TreeHome): void {
     test('name the lock holder on timeout, and change nothing', async () => {
       const before = await dumpTree(tree)
       const holder = { user: 'mary', hostname: 'two', pid: 77, sinceMs: Date.UTC(2026, 0, 2) }
-      const other = await home.open()
+      const other = await backend.open()
       await other.create('/edit-lock', Buffer.from(JSON.stringify(holder)), { ephemeral: true })
       await expect(resizeShard(tree, { id: '1', capacityBytes: gb }, { waitMs: 1 })).rejects.toMatchObject({
         code: 'EDIT_LOCKED',
@@ -172,7 +172,7 @@ export function describeEdits(home: TreeHome): void {
     })
 
     test('stop waiting for the lock when they are aborted', async () => {
-      const other = await home.open()
+      const other = await backend.open()
       await other.create('/edit-lock', Buffer.from('no JSON'), { ephemeral: true })
       const controller = new AbortController()
       const options = { signal: controller.signal, waitMs: 600_000 }
@@ -188,18 +188,18 @@ export function describeEdits(home: TreeHome): void {
       })
     })
 
-    if (home.kind === 'zookeeper') {
+    if (backend.kind === 'zookeeper') {
       test('are refused while ZooKeeper is unreachable, and report that nothing was changed', async () => {
-        await home.zooKeeper.killAll()
+        await backend.zooKeeper.killAll()
         try {
           await expect(resizeShard(tree, { id: '1', capacityBytes: gb })).rejects.toMatchObject({
             code: 'TREE_AWAY',
             message: expect.stringMatching(/nothing was changed$/) as string,
           })
         } finally {
-          await home.zooKeeper.restartAll()
+          await backend.zooKeeper.restartAll()
         }
-        const { shards } = await readCluster(await home.open())
+        const { shards } = await readCluster(await backend.open())
         expect(shards.get('1')?.capacityBytes).toBe(100 * gb)
       })
     }

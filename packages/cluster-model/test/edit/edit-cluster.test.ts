@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { useTreeHome } from '../tree-backends.js'
+import { useTreeBackend } from '../tree-backends.js'
 import { describeEdits } from './edit-cluster-contract.js'
 
-describe('in a file tree', () => describeEdits(useTreeHome('file')))
+describe('in a file tree', () => describeEdits(useTreeBackend('file')))

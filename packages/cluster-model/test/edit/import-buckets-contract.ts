@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from 'vitest'
 import { addShard, importBuckets, initCluster } from '../../src/edit/edit-cluster.js'
 import { readCluster } from '../../src/watch/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { dumpTree, type TreeHome } from '../tree-backends.js'
+import { dumpTree, type TreeBackend } from '../tree-backends.js'
 import { manualAcl, manualFile, manualServers, readerToken, writerToken } from './bucket-files.js'
 import { interceptTree } from './intercept-tree.js'
 
@@ -10,12 +10,12 @@ const gb = 2 ** 30
 const refuse = { ifExists: 'refuse' } as const
 const mary = { user: 'mary', token: 'token of mary', flags: 2 }
 
-export function describeBucketImports(home: TreeHome): void {
+export function describeBucketImports(backend: TreeBackend): void {
   describe('importing buckets', () => {
     let tree: ClusterTree
 
     beforeEach(async () => {
-      tree = await home.open()
+      tree = await backend.open()
       await initCluster(tree, { queueKey: 'q', queueServers: [] })
       const servers = Object.fromEntries(manualServers.map((id) => [id, { host: `host-${id}`, port: '1' }]))
       await tree.set('/servers-map', Buffer.from(JSON.stringify(servers)), 0)

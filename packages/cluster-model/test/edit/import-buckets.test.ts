@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { useTreeHome } from '../tree-backends.js'
+import { useTreeBackend } from '../tree-backends.js'
 import { describeBucketImports } from './import-buckets-contract.js'
 
-describe('in a file tree', () => describeBucketImports(useTreeHome('file')))
+describe('in a file tree', () => describeBucketImports(useTreeBackend('file')))

@@ -2,14 +2,14 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { addServer, addShard, importBuckets, initCluster } from '../../src/edit/edit-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { dumpTree, useTreeHome } from '../tree-backends.js'
+import { dumpTree, useTreeBackend } from '../tree-backends.js'
 
 describe('a bucket file with mistakes', () => {
-  const home = useTreeHome('file')
+  const backend = useTreeBackend('file')
   let tree: ClusterTree
 
   beforeEach(async () => {
-    tree = await home.open()
+    tree = await backend.open()
     await initCluster(tree, { queueKey: 'q', queueServers: [] })
     for (const id of ['1', '2', '3'])
       await addServer(tree, { id, url: `http://h${id}:1`, ifExists: 'refuse' })

@@ -22,10 +22,10 @@ import { readCluster } from '../../src/watch/watch-cluster.js'
 import { setStoreUuid } from '../../src/store-uuid.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { writeNode } from '../../src/tree/write-node.js'
-import { dumpTree, useTreeHome } from '../tree-backends.js'
+import { dumpTree, useTreeBackend } from '../tree-backends.js'
 import { interceptTree } from './intercept-tree.js'
 
-const home = useTreeHome('file')
+const backend = useTreeBackend('file')
 const storeUuid = '6f1c2a52-58a5-4a3e-9a0e-0d6f4b1c2a52'
 const own = 'backpack-cluster'
 let tree: ClusterTree
@@ -72,7 +72,7 @@ async function killRepeatedly(edit: (tree: ClusterTree) => Promise<unknown>, che
 }
 
 beforeEach(async () => {
-  tree = await home.open()
+  tree = await backend.open()
   await initCluster(tree, { queueKey: 'q', queueServers: [] })
   await setLocalStores(
     tree,

@@ -15,11 +15,11 @@ const linesPerLife = { least: 1, most: 6_000 }
 test('a local queue retains acknowledged tasks after each SIGKILL', async () => {
   const kills = faultCount('SIGKILLs of a local queue', { short: 3, full: 100 })
   const random = printedRandom('killed local queue')
-  const home = temporaryDirectory()
+  const backend = temporaryDirectory()
   const queued = new Set<number>()
   let from = 0
   for (let kill = 0; kill < kills; kill++) {
-    const child = await QueueProcess.start(home)
+    const child = await QueueProcess.start(backend)
     const lines = random.between(linesPerLife.least, linesPerLife.most)
     child.tell({ what: 'work', from, seed: random.between(0, 2 ** 30) })
     await until(() => child.lines.length >= lines, `${lines} lines are printed`)
@@ -37,7 +37,7 @@ test('a local queue retains acknowledged tasks after each SIGKILL', async () => 
     // While it is being processed it may or may not be present; processing may start before its push resolves.
     for (const number of touched) queued.delete(number)
 
-    const queue = await LocalQueue.open({ directory: home })
+    const queue = await LocalQueue.open({ directory: backend })
     const claims = await queue.claim({ limit: 1_000_000, leaseMs: 1_000 })
     const found = new Set(claims.map(({ task }) => Number(task.path.slice(1))))
     expect(found.size).toBe(claims.length)

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { addServer, addShard, initCluster, setShardWritable } from '../../src/edit/edit-cluster.js'
 import { readCluster } from '../../src/watch/watch-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { treeKinds, useTreeHome } from '../tree-backends.js'
+import { treeKinds, useTreeBackend } from '../tree-backends.js'
 
 const edits = fullFaults ? 1_000 : 60
 const admins = 4
@@ -14,10 +14,10 @@ const rounds = edits / admins / editsPerRound
 const options = { waitMs: 600_000 }
 
 describe.each(treeKinds)('in a %s tree', (kind) => {
-  const home = useTreeHome(kind)
+  const backend = useTreeBackend(kind)
 
   test(`${edits} racing edits by ${admins} admins are all applied`, async () => {
-    const trees = await Promise.all(Array.from({ length: admins }, () => home.open()))
+    const trees = await Promise.all(Array.from({ length: admins }, () => backend.open()))
     await initCluster(trees[0] as ClusterTree, { queueKey: 'q', queueServers: [] })
     await Promise.all(trees.map((tree, admin) => editInRounds(tree, admin)))
     const { servers, shards, problems } = await readCluster(trees[0] as ClusterTree)

@@ -6,9 +6,9 @@ const members = Array.from({ length: 9_000 }, (_, number) => `{"path":"/photos/$
 
 test('every server has one position in a member’s order, the same for every caller', () => {
   for (const member of members.slice(0, 100)) {
-    const turns = fairOrderOf(member, servers)
-    expect([...turns].sort()).toEqual([0, 1, 2])
-    expect(fairOrderOf(member, [...servers].reverse())).toEqual([...turns].reverse())
+    const ranks = fairOrderOf(member, servers)
+    expect([...ranks].sort()).toEqual([0, 1, 2])
+    expect(fairOrderOf(member, [...servers].reverse())).toEqual([...ranks].reverse())
   }
 })
 

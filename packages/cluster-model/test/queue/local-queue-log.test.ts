@@ -14,11 +14,11 @@ import { logHeading } from '../../src/queue/local/task-log-format.js'
 import { claimAll, pathsOf } from './queue-contract.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 
-let home = ''
+let backend = ''
 let opened: ReplicationQueue[]
 
 beforeEach(() => {
-  home = temporaryDirectory()
+  backend = temporaryDirectory()
   opened = []
   // A real lock spawns flock(1), and these tests open a queue hundreds of times. local-queue-process.slow.test.ts covers the lock.
   vi.spyOn(DirectoryLock, 'take').mockReturnValue({ release() {} } as DirectoryLock)
@@ -29,10 +29,10 @@ afterEach(async () => {
   await Promise.all(opened.splice(0).map((queue) => queue.close()))
 })
 
-const logPath = () => join(home, 'tasks.log')
+const logPath = () => join(backend, 'tasks.log')
 
 async function open(options: { log?: QueueLog; limits?: object } = {}): Promise<LocalQueue> {
-  const queue = await LocalQueue.open({ directory: home, ...options })
+  const queue = await LocalQueue.open({ directory: backend, ...options })
   opened.push(queue)
   return queue
 }

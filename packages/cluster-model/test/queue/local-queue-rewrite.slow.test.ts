@@ -8,16 +8,16 @@ import { encodeTask } from '../../src/queue/task-codec.js'
 import { claimAll } from './queue-contract.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 
-let home = ''
+let backend = ''
 
 beforeEach(() => {
-  home = temporaryDirectory()
+  backend = temporaryDirectory()
 })
 
-const logPath = () => join(home, 'tasks.log')
+const logPath = () => join(backend, 'tasks.log')
 
 async function open(): Promise<LocalQueue> {
-  const queue = await LocalQueue.open({ directory: home })
+  const queue = await LocalQueue.open({ directory: backend })
   onTestFinished(() => queue.close())
   return queue
 }
@@ -38,7 +38,7 @@ test('a log of mostly closed tasks is rewritten without losing anything else', a
   expect(largestBytes).toBeLessThan(4 * 1024 * 1024)
   const figures = await queue.figures()
   await queue.close()
-  expect(readdirSync(home)).toEqual(['tasks.log'])
+  expect(readdirSync(backend)).toEqual(['tasks.log'])
   const after = await open()
   expect(figures).toMatchObject({ total: 99, parked: 1 })
   expect(await after.figures()).toMatchObject({ total: 99, parked: 1 })

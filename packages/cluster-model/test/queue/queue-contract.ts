@@ -9,7 +9,7 @@ import type { Claim, ClaimOptions, ReplicationQueue, Task } from '../../src/queu
 import { encodeTask } from '../../src/queue/task-codec.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 
-export interface QueueHome {
+export interface QueueBackend {
   /** An empty queue, as seen by two processes that share it; closed by the contract. */
   open(limits: QueueLimitOptions): Promise<readonly [ReplicationQueue, ReplicationQueue]>
 }
@@ -22,13 +22,13 @@ const shortMs = 40
 /** All three servers have had their turn within 2 * shortMs. */
 const quickTurns = { laterServerMs: shortMs / 4 }
 
-export function testQueueContract(name: string, home: QueueHome): void {
+export function testQueueContract(name: string, backend: QueueBackend): void {
   const opened: ReplicationQueue[] = []
 
   async function open(
     limits: QueueLimitOptions = {},
   ): Promise<readonly [ReplicationQueue, ReplicationQueue]> {
-    const queues = await home.open({ ...defaultLimits, ...limits })
+    const queues = await backend.open({ ...defaultLimits, ...limits })
     opened.push(...queues)
     return queues
   }
@@ -314,11 +314,11 @@ export function testQueueContract(name: string, home: QueueHome): void {
     test.each([
       ['is said to answer', (queue: ReplicationQueue) => queue.markTarget('2', 'answering')],
       ['has had a task done', (queue: ReplicationQueue) => queue.complete([encodeTask(copyTask(7))])],
-    ])('a node that failed and %s needs no repair', async (_, answer) => {
+    ])('a node that failed and %s needs no repair', async (_, response) => {
       const [queue, other] = await open({ failingMsMax: shortMs })
       await queue.markTarget('2', 'failing')
       await queue.push([copyTask(1, '3')])
-      await answer(other)
+      await response(other)
       await waitForAge(queue, 2 * shortMs)
       await queue.push([copyTask(2)])
       const { needsRepair, total } = await queue.figures()

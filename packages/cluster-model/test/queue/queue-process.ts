@@ -41,11 +41,11 @@ export class QueueProcess {
 
   /** The code it failed with. */
   async ask(order: Order): Promise<string | undefined> {
-    return (await this.#process.ask<Reply>(order)).error
+    return (await this.#process.call<Reply>(order)).error
   }
 
   tell(order: Order): void {
-    this.#process.tell(order)
+    this.#process.send(order)
   }
 
   /** Resolves once all its output has been read. */

@@ -8,12 +8,12 @@ import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { LocalQueue } from '../../src/queue/local/local-queue.js'
 import { copyTask } from './some-tasks.js'
 
-let home = ''
+let backend = ''
 let queue: LocalQueue
 
 beforeEach(async () => {
-  home = temporaryDirectory()
-  queue = await LocalQueue.open({ directory: home })
+  backend = temporaryDirectory()
+  queue = await LocalQueue.open({ directory: backend })
 })
 
 afterEach(async () => {
@@ -22,7 +22,7 @@ afterEach(async () => {
 })
 
 async function spyOnSync() {
-  const file = await open(home)
+  const file = await open(backend)
   const fileHandle = Object.getPrototypeOf(file) as FileHandle
   await file.close()
   return vi.spyOn(fileHandle, 'datasync')
@@ -64,6 +64,6 @@ test('after a failed sync the log is rewritten, including the unsynced records',
   expect((await thrownBy(queue.push([copyTask(2)]))).code).toBe('QUEUE_AWAY')
   await queue.push([copyTask(3)])
   await queue.close()
-  queue = await LocalQueue.open({ directory: home })
+  queue = await LocalQueue.open({ directory: backend })
   expect((await queue.figures()).total).toBe(3)
 })

@@ -3,14 +3,14 @@ import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { keepNode } from '../../src/tree/keep-node.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 import { TreeProcess } from './tree-process.js'
 
-export function describeEphemerals(home: TreeHome): void {
+export function describeEphemerals(backend: TreeBackend): void {
   describe('ephemeral nodes', () => {
     test('an ephemeral node is owned by its tree and foreign to others, until that tree is closed', async () => {
-      const [one, other] = [await home.open(), await home.open()]
+      const [one, other] = [await backend.open(), await backend.open()]
       await one.create('/lasting', bytes('x'))
       await one.create('/fleeting', bytes('y'), { ephemeral: true })
       expect(await one.get('/fleeting')).toEqual({ data: bytes('y'), version: 0, ephemeral: 'own' })
@@ -23,7 +23,7 @@ export function describeEphemerals(home: TreeHome): void {
     })
 
     test('an ephemeral node has no children', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/fleeting', bytes(''), { ephemeral: true })
       await expect(tree.create('/fleeting/child', bytes(''))).rejects.toThrow(TypeError)
     })
@@ -31,10 +31,10 @@ export function describeEphemerals(home: TreeHome): void {
 }
 
 /** Separate from the rest, because ZooKeeper needs a whole session timeout to notice. */
-export function describeKilledProcess(home: TreeHome): void {
+export function describeKilledProcess(backend: TreeBackend): void {
   test('a killed process loses its ephemeral nodes: watchers are notified, and its lock passes to the next', async () => {
-    const tree = await home.open()
-    const child = await TreeProcess.start(home.address)
+    const tree = await backend.open()
+    const child = await TreeProcess.start(backend.address)
     await child.create('/lasting', 'x')
     await child.create('/fleeting', 'y', { ephemeral: true })
     await child.takeTurn('/turn')
@@ -56,10 +56,10 @@ export function describeKilledProcess(home: TreeHome): void {
   })
 }
 
-export function describeClosing(home: TreeHome): void {
+export function describeClosing(backend: TreeBackend): void {
   describe('close', () => {
     test('any call on a closed tree throws TREE_CLOSED, and it can be closed again', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/queue', bytes('one'))
       const states: string[] = []
       tree.onState((state) => states.push(state))
@@ -81,14 +81,14 @@ export function describeClosing(home: TreeHome): void {
     test('await using closes the tree at the end of its scope', async () => {
       let left: ClusterTree
       {
-        await using tree = await home.open()
+        await using tree = await backend.open()
         left = tree
       }
       expect(left.state).toBe('closed')
     })
 
     test('changes in flight at close() succeed or fail with a code', async () => {
-      const [tree, other] = [await home.open(), await home.open()]
+      const [tree, other] = [await backend.open(), await backend.open()]
       const creations = Array.from({ length: 20 }, (_, index) => tree.create(`/node-${index}`, bytes('')))
       const settled = Promise.allSettled(creations)
       await tree.close()
@@ -100,7 +100,7 @@ export function describeClosing(home: TreeHome): void {
     })
 
     test('listeners of a closed tree are not called any more', async () => {
-      const [tree, other] = [await home.open(), await home.open()]
+      const [tree, other] = [await backend.open(), await backend.open()]
       const closed = counter()
       const open = counter()
       tree.watchNode('/queue', closed.tell)

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { nodeBytesMax } from '../../src/tree/tree-rules.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 
 export const bytes = (text: string): Buffer => Buffer.from(text, 'utf8')
 
@@ -17,10 +17,10 @@ export function counter(): { told: number; readonly tell: () => void } {
   return count
 }
 
-export function describeNodes(home: TreeHome): void {
+export function describeNodes(backend: TreeBackend): void {
   describe('nodes', () => {
     test('a fresh tree has only a root without children', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       expect(tree.state).toBe('connected')
       expect(await tree.children('/')).toEqual([])
       expect(await tree.get('/')).toMatchObject({ data: bytes(''), version: 0 })
@@ -29,7 +29,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('a node, created and set, has its data and a version that grows by one', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/queue', bytes('one'))
       expect(await tree.get('/queue')).toEqual({ data: bytes('one'), version: 0 })
       expect(await tree.set('/queue', bytes('two'), 0)).toBe(1)
@@ -38,7 +38,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('a change by one tree is immediately visible to another', async () => {
-      const [one, other] = [await home.open(), await home.open()]
+      const [one, other] = [await backend.open(), await backend.open()]
       for (let round = 0; round < 5; round++) {
         await one.create(`/node-${round}`, bytes('x'))
         expect(await textOf(other, `/node-${round}`)).toBe('x')
@@ -48,7 +48,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('a set with a version other than the current one throws VERSION_MISMATCH and changes nothing', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/queue', bytes('one'))
       await tree.set('/queue', bytes('two'), 0)
       await expect(tree.set('/queue', bytes('three'), 0)).rejects.toMatchObject({ code: 'VERSION_MISMATCH' })
@@ -57,14 +57,14 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('setting, removing or creating below a missing node throws NODE_MISSING', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await expect(tree.set('/queue', bytes(''), 0)).rejects.toMatchObject({ code: 'NODE_MISSING' })
       await expect(tree.remove('/queue')).rejects.toMatchObject({ code: 'NODE_MISSING' })
       await expect(tree.create('/one/two', bytes(''))).rejects.toMatchObject({ code: 'NODE_MISSING' })
     })
 
     test('creating an existing node throws NODE_EXISTS and leaves it unchanged', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/queue', bytes('one'))
       await expect(tree.create('/queue', bytes('one'))).rejects.toMatchObject({ code: 'NODE_EXISTS' })
       await expect(tree.create('/queue', bytes('two'))).rejects.toMatchObject({ code: 'NODE_EXISTS' })
@@ -72,7 +72,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('a remove throws NODE_NOT_EMPTY and VERSION_MISMATCH, and removes otherwise', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/one', bytes(''))
       await tree.create('/one/two', bytes(''))
       await expect(tree.remove('/one')).rejects.toMatchObject({ code: 'NODE_NOT_EMPTY' })
@@ -83,7 +83,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('a node, removed and created again, begins at version 0', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/queue', bytes('one'))
       await tree.set('/queue', bytes('two'), 0)
       await tree.remove('/queue')
@@ -92,7 +92,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('children are the names of the next level only, sorted', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       for (const path of ['/b', '/a', '/a/z', '/a/Фото', '/a/y', '/a/y/deep', '/ab']) {
         await tree.create(path, bytes(''))
       }
@@ -102,7 +102,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('any data round-trips, including empty and Unicode data', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       const everyByte = Buffer.from(Array.from({ length: 256 }, (_, index) => index))
       for (const data of [
         bytes(''),
@@ -117,7 +117,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('data of the maximum size is stored, and one more byte throws NODE_TOO_LARGE', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       const largest = Buffer.alloc(nodeBytesMax, 'x')
       const tooLarge = Buffer.alloc(nodeBytesMax + 1, 'x')
       await tree.create('/large', largest)
@@ -129,7 +129,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('an invalid path throws TypeError in every method', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       for (const path of ['', 'a', '/a/', '//', '/a//b', '/..', '/a/./b', '/a\u0000', '/\ud83c\udf92']) {
         await expect(tree.get(path)).rejects.toThrow(TypeError)
         await expect(tree.create(path, bytes(''))).rejects.toThrow(TypeError)
@@ -143,7 +143,7 @@ export function describeNodes(home: TreeHome): void {
     })
 
     test('mutating a passed or returned buffer does not change the tree', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       const given = bytes('one')
       const created = tree.create('/queue', given)
       given.write('!!!')
@@ -155,17 +155,17 @@ export function describeNodes(home: TreeHome): void {
   })
 }
 
-export function describeRaces(home: TreeHome): void {
+export function describeRaces(backend: TreeBackend): void {
   describe('races', () => {
     test('none of 40 concurrent compare-and-set increments by four trees is lost', async () => {
-      const trees = await Promise.all(Array.from({ length: 4 }, () => home.open()))
+      const trees = await Promise.all(Array.from({ length: 4 }, () => backend.open()))
       await trees[0]?.create('/count', bytes('0'))
       await Promise.all(trees.map((tree) => incrementTimes(tree, '/count', 10)))
       expect(await trees[0]?.get('/count')).toEqual({ data: bytes('40'), version: 40 })
     })
 
     test('one path created by eight callers of four trees at once has one winner', async () => {
-      const trees = await Promise.all(Array.from({ length: 4 }, () => home.open()))
+      const trees = await Promise.all(Array.from({ length: 4 }, () => backend.open()))
       for (let round = 0; round < 3; round++) {
         const path = `/winner-${round}`
         const creations = [...trees, ...trees].map((tree, index) => tree.create(path, bytes(`${index}`)))

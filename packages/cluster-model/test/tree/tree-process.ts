@@ -39,7 +39,7 @@ export class TreeProcess {
 
   /** One command at a time. */
   async ask(order: Order): Promise<Reply> {
-    const reply = await this.#process.ask<Reply>(order)
+    const reply = await this.#process.call<Reply>(order)
     if (reply.error !== undefined) throw new Error(`The child: ${reply.error}`)
     return reply
   }

@@ -4,13 +4,13 @@ import { describe, expect, test } from 'vitest'
 import { ClusterError } from '@backpack/protocol'
 import { keepNode } from '../../src/tree/keep-node.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 import { bytes, counter, textOf } from './tree-contract.js'
 
-export function describeWatches(home: TreeHome): void {
+export function describeWatches(backend: TreeBackend): void {
   describe('watches', () => {
     test('a watch fires each time another tree creates, sets, removes or recreates the node', async () => {
-      const [tree, other] = [await home.open(), await home.open()]
+      const [tree, other] = [await backend.open(), await backend.open()]
       const count = counter()
       tree.watchNode('/queue', count.tell)
       const told = async (change: Promise<unknown>) => {
@@ -27,7 +27,7 @@ export function describeWatches(home: TreeHome): void {
     })
 
     test('a node watch does not fire for changes of other nodes or of children', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       await tree.create('/parent', bytes(''))
       const node = counter()
       const later = counter()
@@ -42,7 +42,7 @@ export function describeWatches(home: TreeHome): void {
     })
 
     test('a children watch fires on creation and removal, but not on data changes', async () => {
-      const [tree, other] = [await home.open(), await home.open()]
+      const [tree, other] = [await backend.open(), await backend.open()]
       await tree.create('/parent', bytes(''))
       const count = counter()
       tree.watchChildren('/parent', count.tell)
@@ -60,7 +60,7 @@ export function describeWatches(home: TreeHome): void {
     })
 
     test('a children watch on a missing node fires once it has children, and after it is recreated', async () => {
-      const [tree, other] = [await home.open(), await home.open()]
+      const [tree, other] = [await backend.open(), await backend.open()]
       const seen: (string[] | undefined)[] = []
       tree.watchChildren('/parent', () => {
         tree.children('/parent').then(
@@ -80,7 +80,7 @@ export function describeWatches(home: TreeHome): void {
     })
 
     test('reading on each notification sees the last of many consecutive changes', async () => {
-      const [tree, other] = [await home.open(), await home.open()]
+      const [tree, other] = [await backend.open(), await backend.open()]
       await other.create('/queue', bytes('start'))
       let seen: string | undefined
       tree.watchNode('/queue', () => {
@@ -99,28 +99,28 @@ export function describeWatches(home: TreeHome): void {
     })
 
     test('a change after a read began is notified before another read returns it', async () => {
-      const [tree, other] = [await home.open(), await home.open()]
+      const [tree, other] = [await backend.open(), await backend.open()]
       await other.create('/queue', bytes(''))
       const count = counter()
       tree.watchNode('/queue', count.tell)
       await tree.get('/queue')
       // The notification count when the read that returned the version began.
-      let [versionSeen, toldBefore] = [0, count.told]
+      let [versionSeen, callsBefore] = [0, count.told]
       const writing = (async () => {
         for (let version = 0; version < 20; version++) await other.set('/queue', bytes(''), version)
       })()
       while (versionSeen < 20) {
-        const toldAtStart = count.told
+        const callsAtStart = count.told
         const version = (await tree.get('/queue'))?.version ?? 0
-        if (version > versionSeen) expect(count.told).toBeGreaterThan(toldBefore)
+        if (version > versionSeen) expect(count.told).toBeGreaterThan(callsBefore)
         versionSeen = version
-        toldBefore = toldAtStart
+        callsBefore = callsAtStart
       }
       await writing
     })
 
     test('all listeners of a node are notified, except a stopped one', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       const [first, second, stopped] = [counter(), counter(), counter()]
       tree.watchNode('/queue', first.tell)
       const stop = tree.watchNode('/queue', stopped.tell)
@@ -135,7 +135,7 @@ export function describeWatches(home: TreeHome): void {
     })
 
     test('a stopped and restarted watch fires on changes', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       tree.watchNode('/queue', () => undefined)()
       await tree.create('/queue', bytes(''))
       const count = counter()
@@ -147,10 +147,10 @@ export function describeWatches(home: TreeHome): void {
   })
 }
 
-export function describeTurns(home: TreeHome): void {
+export function describeTurns(backend: TreeBackend): void {
   describe('keepNode', () => {
     test('a free lock is acquired, and a held one is waited for until it is released', async () => {
-      const [one, other] = [await home.open(), await home.open()]
+      const [one, other] = [await backend.open(), await backend.open()]
       const first = keepNode(one, '/turn', bytes('first'))
       await until(() => first.held(), 'the first holds it')
       const second = keepNode(other, '/turn', bytes('second'))
@@ -167,7 +167,7 @@ export function describeTurns(home: TreeHome): void {
     })
 
     test('a lock is released when its signal aborts, and never acquired if already aborted', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       const stop = new AbortController()
       const turn = keepNode(tree, '/turn', bytes(''), { signal: stop.signal })
       await until(() => turn.held(), 'it is held')
@@ -180,7 +180,7 @@ export function describeTurns(home: TreeHome): void {
     })
 
     test('a lock whose node is removed is not held until it is reacquired', async () => {
-      const [one, other] = [await home.open(), await home.open()]
+      const [one, other] = [await backend.open(), await backend.open()]
       const turn = keepNode(one, '/turn', bytes('again'))
       await until(() => turn.held(), 'it is held')
       await other.remove('/turn')
@@ -191,7 +191,7 @@ export function describeTurns(home: TreeHome): void {
     })
 
     test('releasing a lock that is still waiting leaves the holder’s node alone', async () => {
-      const [one, other] = [await home.open(), await home.open()]
+      const [one, other] = [await backend.open(), await backend.open()]
       const first = keepNode(one, '/turn', bytes('first'))
       await until(() => first.held(), 'the first holds it')
       const second = keepNode(other, '/turn', bytes('second'))
@@ -201,7 +201,7 @@ export function describeTurns(home: TreeHome): void {
     })
 
     test('the lock of a closed tree is not held, and passes to the next', async () => {
-      const [one, other] = [await home.open(), await home.open()]
+      const [one, other] = [await backend.open(), await backend.open()]
       const first = keepNode(one, '/turn', bytes('first'))
       await until(() => first.held(), 'the first holds it')
       const second = keepNode(other, '/turn', bytes('second'))
@@ -213,7 +213,7 @@ export function describeTurns(home: TreeHome): void {
     })
 
     test('a lock released while the tree does not respond passes to the next once it does', async () => {
-      const [one, other] = [await home.open(), await home.open()]
+      const [one, other] = [await backend.open(), await backend.open()]
       let failures = 0
       const beforeRemove = async () => {
         if (failures++ === 0) throw new ClusterError('TREE_AWAY', 'No answer this time')
@@ -227,7 +227,7 @@ export function describeTurns(home: TreeHome): void {
     })
 
     test('a lock that somebody else acquired and released between two checks is acquired', async () => {
-      const tree = await home.open()
+      const tree = await backend.open()
       let attempts = 0
       const beforeWrite = async () => {
         if (attempts++ === 0) throw new ClusterError('NODE_EXISTS', 'Somebody was quicker, and is gone again')
@@ -239,7 +239,7 @@ export function describeTurns(home: TreeHome): void {
     })
 
     test('of six contenders that release the lock immediately, at most one holds it at any time', async () => {
-      const trees = await Promise.all(Array.from({ length: 3 }, () => home.open()))
+      const trees = await Promise.all(Array.from({ length: 3 }, () => backend.open()))
       let holders = 0
       let rounds = 0
       const work = async (tree: (typeof trees)[number], index: number) => {

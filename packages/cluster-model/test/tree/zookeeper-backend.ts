@@ -16,7 +16,7 @@ export const lastingSessionMs = 5_000
 /** The maximum that the server allows, so that no session expires on a busy machine. */
 const longestSessionMs = 10_000
 
-export interface ZooKeeperHome {
+export interface ZooKeeperBackend {
   readonly ensemble: ZooKeeperEnsemble
   /** Per test, like the root. */
   readonly proxy: ZooKeeperProxy
@@ -32,12 +32,12 @@ export interface ZooKeeperHome {
 }
 
 /** To be called once in a test file. */
-export function useZooKeeper(): ZooKeeperHome {
+export function useZooKeeper(): ZooKeeperBackend {
   let ensemble: ZooKeeperEnsemble | undefined
   let proxy: ZooKeeperProxy | undefined
   let tests = 0
   const opened: ClusterTree[] = []
-  const serverPort = () => Number(home.ensemble.connectString.split(':')[1])
+  const serverPort = () => Number(backend.ensemble.connectString.split(':')[1])
   beforeAll(async () => {
     ensemble = await ZooKeeperEnsemble.start()
   })
@@ -51,7 +51,7 @@ export function useZooKeeper(): ZooKeeperHome {
     proxy?.cut({ refuse: true })
     await Promise.all(opened.splice(0).map((tree) => tree.close()))
   })
-  const home: ZooKeeperHome = {
+  const backend: ZooKeeperBackend = {
     get ensemble() {
       if (ensemble === undefined) throw new TypeError('There is no server yet')
       return ensemble
@@ -65,8 +65,8 @@ export function useZooKeeper(): ZooKeeperHome {
     },
     async open(options = {}) {
       const tree = await ZooKeeperTree.open({
-        servers: home.ensemble.connectString,
-        root: home.root,
+        servers: backend.ensemble.connectString,
+        root: backend.root,
         sessionTimeoutMs: longestSessionMs,
         ...options,
       })
@@ -74,16 +74,16 @@ export function useZooKeeper(): ZooKeeperHome {
       return tree
     },
     openThroughProxy(options = {}) {
-      return home.open({ servers: home.proxy.address, sessionTimeoutMs: proxySessionMs, ...options })
+      return backend.open({ servers: backend.proxy.address, sessionTimeoutMs: proxySessionMs, ...options })
     },
     async expireBehindProxy(tree) {
-      const session = home.proxy.session
-      home.proxy.cut({ refuse: true })
+      const session = backend.proxy.session
+      backend.proxy.cut({ refuse: true })
       await until(() => tree.state === 'away', 'the loss is noticed')
       await takeOverAndClose(serverPort(), session)
     },
   }
-  return home
+  return backend
 }
 
 /** A session that has expired meanwhile cannot be taken over. */

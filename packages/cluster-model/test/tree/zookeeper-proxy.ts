@@ -87,8 +87,8 @@ export class ZooKeeperProxy {
   #passOn(client: Socket, server: Socket): void {
     const connection = ++this.#connections
     const end = () => void client.destroy()
-    let lostAnswer: { number: number; then: () => Promise<void> | void } | undefined
-    let shaken = { request: false, answer: false }
+    let lostResponse: { number: number; then: () => Promise<void> | void } | undefined
+    let shaken = { request: false, response: false }
     let requests: Promise<void> = Promise.resolve()
     let writes: Promise<void> = Promise.resolve()
     readFrames(client, (frame) => {
@@ -101,7 +101,7 @@ export class ZooKeeperProxy {
           void Promise.resolve(wanted.then()).then(end)
           return
         }
-        if (wanted.lose === 'answer') lostAnswer = { number: frame.readInt32BE(4), then: wanted.then }
+        if (wanted.lose === 'answer') lostResponse = { number: frame.readInt32BE(4), then: wanted.then }
         else requests = requests.then(wanted.then)
       }
       shaken = { ...shaken, request: true }
@@ -114,12 +114,12 @@ export class ZooKeeperProxy {
         client.end(frame.subarray(0, frame.length / 2))
         return
       }
-      if (!shaken.answer) this.#remember(frame)
-      else if (frame.readInt32BE(4) === lostAnswer?.number) {
-        void Promise.resolve(lostAnswer.then()).then(end)
+      if (!shaken.response) this.#remember(frame)
+      else if (frame.readInt32BE(4) === lostResponse?.number) {
+        void Promise.resolve(lostResponse.then()).then(end)
         return
       }
-      shaken = { ...shaken, answer: true }
+      shaken = { ...shaken, response: true }
       writes = writes.then(() => this.#write(client, frame))
     })
   }

@@ -5,9 +5,9 @@ import { addServer, initCluster } from '../../src/edit/edit-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { watchCluster } from '../../src/watch/watch-cluster.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 
-export function describeConfirmations(home: TreeHome): void {
+export function describeConfirmations(backend: TreeBackend): void {
   describe('confirmations', () => {
     let admin: ClusterTree
     /** What a daemon waits for before it reads the servers. */
@@ -15,13 +15,13 @@ export function describeConfirmations(home: TreeHome): void {
 
     beforeEach(async () => {
       stall = () => Promise.resolve()
-      admin = await home.open()
+      admin = await backend.open()
       await initCluster(admin, { queueKey: 'q', queueServers: [] })
     })
 
     async function startDaemon() {
       const beforeRead = (path: string) => (path === '/servers-map' ? stall() : Promise.resolve())
-      const tree = interceptTree(await home.open(), { beforeRead })
+      const tree = interceptTree(await backend.open(), { beforeRead })
       const watch = await watchCluster(tree)
       onTestFinished(() => watch.close())
       return { watch, stop: await serveConfirmations(tree, watch) }

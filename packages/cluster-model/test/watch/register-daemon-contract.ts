@@ -6,18 +6,18 @@ import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { makeEphemeral } from '../../src/tree/write-node.js'
 import { keepNode } from '../../src/tree/keep-node.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 
 const options = { kind: 'replicator', packageVersion: '1.2.3' } as const
 
-export function describeRegistrations(home: TreeHome): void {
+export function describeRegistrations(backend: TreeBackend): void {
   describe('a registration', () => {
     let tree: ClusterTree
     let other: ClusterTree
 
     beforeEach(async () => {
-      tree = await home.open()
-      other = await home.open()
+      tree = await backend.open()
+      other = await backend.open()
     })
 
     test('is one child of /daemons that identifies the daemon', async () => {
@@ -57,29 +57,29 @@ export function describeRegistrations(home: TreeHome): void {
     })
 
     test('in a briefly unreachable tree resolves, and is created when the tree is back', async () => {
-      let isAway = true
+      let isUnreachable = true
       const away = interceptTree(tree, {
         beforeRead: () => {
-          if (!isAway) return Promise.resolve()
+          if (!isUnreachable) return Promise.resolve()
           return Promise.reject(new ClusterError('TREE_AWAY', 'There is no connection at present'))
         },
       })
       await registerDaemon(away, options)
       expect(await other.children('/daemons')).toBeUndefined()
-      isAway = false
+      isUnreachable = false
       await until(async () => (await other.children('/daemons'))?.length === 1, 'it is made')
     })
 
     test('whose create response was lost is recognised as ours, and gone once it is closed', async () => {
       const path = '/daemons/one'
       await tree.create('/daemons', Buffer.alloc(0))
-      let answers = 0
+      let responses = 0
       const lossy: ClusterTree = {
         ...interceptTree(tree, {}),
         state: 'connected',
         create: async (...given) => {
           await tree.create(...given)
-          if (answers++ === 0) throw new ClusterError('TREE_AWAY', 'The answer was lost')
+          if (responses++ === 0) throw new ClusterError('TREE_AWAY', 'The answer was lost')
         },
       }
       const kept = keepNode(lossy, path, Buffer.from('one'))

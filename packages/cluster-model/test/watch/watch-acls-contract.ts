@@ -4,7 +4,7 @@ import type { ClusterSnapshot, ShardAccess } from '../../src/cluster-snapshot.js
 import { addServer, addShard, initCluster } from '../../src/edit/edit-cluster.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { type ClusterWatch, watchCluster } from '../../src/watch/watch-cluster.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 
 const refuse = { ifExists: 'refuse' } as const
 /** After its default timeout a watch publishes what it has read so far, and a busy machine may need longer. */
@@ -23,15 +23,15 @@ function aclOf(token: string, flags = 2): string {
   return JSON.stringify({ acl: [{ user: 'mary', token, flags }] })
 }
 
-export function describeAclWatches(home: TreeHome): void {
+export function describeAclWatches(backend: TreeBackend): void {
   describe('access lists', () => {
     let tree: ClusterTree
     let admin: ClusterTree
     let watch: ClusterWatch
 
     beforeEach(async () => {
-      tree = await home.open()
-      admin = await home.open()
+      tree = await backend.open()
+      admin = await backend.open()
       await initCluster(admin, { queueKey: 'q', queueServers: [] })
       for (const id of ['1', '2', '3']) await addServer(admin, { id, url: `http://host-${id}:1`, ...refuse })
       await addShard(admin, { id: '1', nodes: ['1', '2'], capacityBytes: 1, ...refuse })

@@ -12,22 +12,22 @@ import { registerDaemon } from '../../src/register-daemon.js'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
 import { type ClusterWatch, watchCluster } from '../../src/watch/watch-cluster.js'
 import { interceptTree } from '../edit/intercept-tree.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 
 const gb = 2 ** 30
 const refuse = { ifExists: 'refuse' } as const
 /** After its default timeout a watch publishes what it has read so far, and a busy machine may need longer. */
 const patient = { readingMsMax: 600_000 }
 
-export function describeClusterWatches(home: TreeHome): void {
+export function describeClusterWatches(backend: TreeBackend): void {
   describe('watchCluster', () => {
     let tree: ClusterTree
     let admin: ClusterTree
     let watch: ClusterWatch | undefined
 
     beforeEach(async () => {
-      tree = await home.open()
-      admin = await home.open()
+      tree = await backend.open()
+      admin = await backend.open()
     })
     afterEach(() => watch?.close())
 
@@ -177,13 +177,13 @@ export function describeClusterWatches(home: TreeHome): void {
       await expect(watchCluster(tree)).rejects.toMatchObject({ code: 'TREE_CLOSED' })
     })
 
-    if (home.kind === 'zookeeper') {
+    if (backend.kind === 'zookeeper') {
       test('keeps its snapshot while ZooKeeper is unreachable and catches up when it is back', async () => {
         await setUp()
-        await home.zooKeeper.killAll()
+        await backend.zooKeeper.killAll()
         await until(() => tree.state === 'away' && admin.state === 'away', 'both have noticed')
         expect(watch?.snapshot.shards.size).toBe(1)
-        await home.zooKeeper.restartAll()
+        await backend.zooKeeper.restartAll()
         await until(() => admin.state === 'connected', 'the admin is back')
         await resizeShard(admin, { id: '1', capacityBytes: 7 })
         await until(() => watch?.snapshot.shards.get('1')?.capacityBytes === 7, 'the change is seen')

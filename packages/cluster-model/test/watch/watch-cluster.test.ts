@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { useTreeHome } from '../tree-backends.js'
+import { useTreeBackend } from '../tree-backends.js'
 import { describeClusterWatches } from './watch-cluster-contract.js'
 
-describe('in a file tree', () => describeClusterWatches(useTreeHome('file')))
+describe('in a file tree', () => describeClusterWatches(useTreeBackend('file')))

@@ -2,13 +2,13 @@ import { until } from '@backpack/test-cluster/until'
 import { describe, expect, test } from 'vitest'
 import { WatchedFolder } from '../../src/watch/watched-folder.js'
 import { epochRecordCodec } from '../../src/znode-codec.js'
-import type { TreeHome } from '../tree-backends.js'
+import type { TreeBackend } from '../tree-backends.js'
 
-export function describeWatchedFolders(home: TreeHome): void {
+export function describeWatchedFolders(backend: TreeBackend): void {
   describe('a watched folder', () => {
     test('follows added, changed and removed children, and omits unreadable ones', async () => {
-      const tree = await home.open()
-      const other = await home.open()
+      const tree = await backend.open()
+      const other = await backend.open()
       const folder = new WatchedFolder(tree, '/lineage', epochRecordCodec)
       const runs = async () => [...(await folder.read())].map(([name, { run }]) => `${name}=${run}`).join(' ')
       expect(await runs()).toBe('')

@@ -37,7 +37,7 @@ const undeletedSchema = z.looseObject({
 export type ListedPhoto = z.output<typeof listedSchema>
 export type UndeletedPhoto = z.output<typeof undeletedSchema>
 
-export interface UndeleteQuestion {
+export interface UndeleteRequest {
   /** `<shard>:<name>` or `<bucket>/<name>`. */
   readonly photo: string
   readonly access: ShardAccess
@@ -47,22 +47,22 @@ export interface UndeleteQuestion {
 }
 
 /** Throws CliError if no coordinator can be reached, or if it refuses. */
-export function listVersions(question: UndeleteQuestion): Promise<ListedPhoto> {
-  return send(listedSchema, 'GET', question)
+export function listVersions(undelete: UndeleteRequest): Promise<ListedPhoto> {
+  return send(listedSchema, 'GET', undelete)
 }
 
 /** Like listVersions(). */
 export function undeletePhoto(
-  question: UndeleteQuestion,
+  undelete: UndeleteRequest,
   version: string | undefined,
 ): Promise<UndeletedPhoto> {
-  return send(undeletedSchema, 'POST', question, JSON.stringify({ version }))
+  return send(undeletedSchema, 'POST', undelete, JSON.stringify({ version }))
 }
 
 async function send<Schema extends z.ZodType>(
   schema: Schema,
   method: 'GET' | 'POST',
-  { photo, access, urls, signal }: UndeleteQuestion,
+  { photo, access, urls, signal }: UndeleteRequest,
   body?: string,
 ): Promise<z.output<Schema>> {
   const address = `-/undelete/${photo}`

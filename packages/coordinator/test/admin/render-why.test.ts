@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { CoordinatorResponse, ShardExplanation } from '../../src/admin/why/query-coordinators.js'
 import { renderShard } from '../../src/admin/why/render-why.js'
 
-function answerWith(blobsOfNodes: Readonly<Record<string, number | null>>): CoordinatorResponse {
+function responseWith(blobsOfNodes: Readonly<Record<string, number | null>>): CoordinatorResponse {
   const nodes = Object.entries(blobsOfNodes).map(([node, blobs]) => {
     return { node, up: true, usPerByte: null, confidence: 0, usedBytes: 1, availableBytes: null, blobs }
   })
@@ -18,7 +18,7 @@ function answerWith(blobsOfNodes: Readonly<Record<string, number | null>>): Coor
 const warning = 'Warning: max-key-num, 1000, cannot be held on'
 
 test('a max-key-num gets a warning where nodes do not report their blob count', () => {
-  const lines = renderShard({ id: '1', blobsMax: 1_000 }, [answerWith({ 11: 5, 12: null, 13: null })])
+  const lines = renderShard({ id: '1', blobsMax: 1_000 }, [responseWith({ 11: 5, 12: null, 13: null })])
   expect(lines.at(-1)).toContain(`${warning} 12, 13: `)
 })
 
@@ -26,5 +26,5 @@ test.each([
   ['all say it', { id: '1', blobsMax: 1_000 }, { 11: 5, 12: 0 }],
   ['there is no limit', { id: '1', blobsMax: undefined }, { 11: null }],
 ])('there is no warning where %s', (_, shard, blobs) => {
-  expect(renderShard(shard, [answerWith(blobs)]).join('\n')).not.toContain('Warning')
+  expect(renderShard(shard, [responseWith(blobs)]).join('\n')).not.toContain('Warning')
 })

@@ -70,7 +70,7 @@ afterAll(async () => {
   await tree.close()
 })
 
-interface AnsweredNode {
+interface RespondedNode {
   readonly node: string
   readonly state: string
   readonly status?: number
@@ -91,8 +91,8 @@ describe('why', () => {
     )
     expect([code, stderr]).toEqual([0, ''])
     expect(stdout).not.toContain(clusterSecret)
-    const { holders } = JSON.parse(stdout) as { holders: { nodes: readonly AnsweredNode[] }[] }
-    const words = ({ node, state, status, code: said }: AnsweredNode) => [node, state, status, said]
+    const { holders } = JSON.parse(stdout) as { holders: { nodes: readonly RespondedNode[] }[] }
+    const words = ({ node, state, status, code: said }: RespondedNode) => [node, state, status, said]
     return holders
       .flatMap(({ nodes }) => nodes.map((node) => words(node).filter((word) => word !== undefined)))
       .map((each) => each.join(' '))

@@ -48,8 +48,8 @@ beforeEach(async () => {
 })
 afterEach(() => tree.close())
 
-async function listen(answer: (request: IncomingMessage, response: ServerResponse) => void): Promise<string> {
-  return `http://127.0.0.1:${await listenOnFreePort(createServer(answer))}`
+async function listen(reply: (request: IncomingMessage, response: ServerResponse) => void): Promise<string> {
+  return `http://127.0.0.1:${await listenOnFreePort(createServer(reply))}`
 }
 
 function run(...args: string[]): Promise<CommandResult> {
@@ -119,13 +119,13 @@ test('status computes the problems itself if no coordinator reports them', async
 
 test('status shows what a coordinator reports', async () => {
   const alarm = { code: 'OF_LATER', severity: 'info', sinceMs: 0, message: 'It rains', remedy: 'Wait.' }
-  const answer = {
+  const reply = {
     alarms: [alarm],
     underReplicated: 7,
     shards: [{ id: '1', underReplicated: 7, repair: null }],
   }
   await setUpShard()
-  const url = await listen((_request, response) => response.end(JSON.stringify(answer)))
+  const url = await listen((_request, response) => response.end(JSON.stringify(reply)))
   await registerDaemon(tree, { kind: 'coordinator', url, packageVersion: '1.2.3' })
   const { stdout } = await run('status')
   expect(stdout).toMatch(/INFO: It rains \(for \d+ d\)\n {4}Wait\./)

@@ -59,8 +59,8 @@ beforeAll(async () => {
   url = (await coordinator.listen({ host: '127.0.0.1', port: 0 })).url.replace(/\/$/, '')
   await coordinator.put(name, Buffer.from('meow'), { shardId: '1', copies: 2 })
   await until(async () => {
-    const answer = await fetch(`${url}/-/explain`)
-    const { shards } = (await answer.json()) as { shards: { nodes: { blobs: number | null }[] }[] }
+    const response = await fetch(`${url}/-/explain`)
+    const { shards } = (await response.json()) as { shards: { nodes: { blobs: number | null }[] }[] }
     return (
       shards
         .flatMap(({ nodes }) => nodes.map(({ blobs }) => blobs ?? 'unknown'))

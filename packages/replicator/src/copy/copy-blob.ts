@@ -30,7 +30,7 @@ interface CopyRequest {
   readonly details?: string | undefined
 }
 
-interface UpgradeQuestion {
+interface UpgradeCheck {
   readonly path: string
   readonly source: ServerNode
   readonly target: ServerNode
@@ -219,7 +219,7 @@ async function isSettled(
  */
 async function waitForUpgrade(
   { nodes }: Pick<CopyContext, 'nodes'>,
-  { path, source, target, signal }: UpgradeQuestion,
+  { path, source, target, signal }: UpgradeCheck,
 ): Promise<TaskResult | undefined> {
   if (!nodes.dropsDetails(target)) return undefined
   let head: HeadResult

@@ -6,7 +6,7 @@ import type { CopyContext } from './copy-context.js'
 import { sourceFailure, targetFailure } from './node-failures.js'
 import { done, type TaskResult } from './task-result.js'
 
-export interface Around {
+export interface ProbedReplicas {
   /** What the target has. Undefined if it does not report that. */
   readonly there?: HeadResult | undefined
   /** The newest version of a blob or tombstone at the other nodes. */
@@ -15,7 +15,7 @@ export interface Around {
   readonly details?: string | undefined
 }
 
-export interface LookRequest {
+export interface ProbeRequest {
   readonly path: string
   /** The version that the task names. */
   readonly version: string | undefined
@@ -30,8 +30,8 @@ export interface LookRequest {
 /** Probes all nodes concurrently. Returns a result instead if no copy is needed or the target fails. */
 export async function probeReplicas(
   context: CopyContext,
-  { path, version, target, source, others, signal }: LookRequest,
-): Promise<Around | { readonly result: TaskResult }> {
+  { path, version, target, source, others, signal }: ProbeRequest,
+): Promise<ProbedReplicas | { readonly result: TaskResult }> {
   const { breakers, limits } = context
   const probe = (node: ServerNode) =>
     breakers.has(node.id) ? undefined : within(limits.compareMs, headAt(context, node, path, signal))
@@ -72,7 +72,7 @@ function hasCopy(
   return there?.outcome !== 'found' || (there.blob.detailsChecksum ?? '') >= details
 }
 
-function newestAmong(heads: readonly (HeadResult | undefined)[]): Pick<Around, 'newest' | 'details'> {
+function newestAmong(heads: readonly (HeadResult | undefined)[]): Pick<ProbedReplicas, 'newest' | 'details'> {
   const newest = newestOf(heads.map(versionIn))
   const details = heads.map((head) =>
     head?.outcome === 'found' && head.blob.version === newest ? head.blob.detailsChecksum : undefined,

@@ -25,18 +25,18 @@ const reportSchema: z.ZodType<LineageReport> = z.object({
 })
 
 /** 'silent': the store is unreachable. 'unknown': it is of an earlier release. */
-export type NodeNews = LineageReport | 'silent' | 'unknown'
+export type PollResult = LineageReport | 'silent' | 'unknown'
 
-export function isReport(news: NodeNews | undefined): news is LineageReport {
-  return typeof news === 'object'
+export function isReport(polled: PollResult | undefined): polled is LineageReport {
+  return typeof polled === 'object'
 }
 
-export function answers(news: NodeNews | undefined): boolean {
-  return news !== undefined && news !== 'silent'
+export function isReachable(polled: PollResult | undefined): boolean {
+  return polled !== undefined && polled !== 'silent'
 }
 
-export function isBack(before: NodeNews | undefined, now: NodeNews): boolean {
-  return isReport(before) && isReport(now) ? before.run !== now.run : before === 'silent' && answers(now)
+export function isBack(before: PollResult | undefined, now: PollResult): boolean {
+  return isReport(before) && isReport(now) ? before.run !== now.run : before === 'silent' && isReachable(now)
 }
 
 export interface NodeWatchContext {
@@ -44,39 +44,43 @@ export interface NodeWatchContext {
   readonly node: ServerNode
   readonly jobs: Jobs
   /** The next request waits for this callback. Must not reject. */
-  readonly onNews: (news: NodeNews) => Promise<void>
+  readonly onPoll: (polled: PollResult) => Promise<void>
 }
 
 /** Watches until the returned job is closed. */
 export function watchNode(context: NodeWatchContext): PeriodicJob {
-  let news: NodeNews = 'silent'
+  let polled: PollResult = 'silent'
   const job = context.jobs.start({
     name: `epoch-watch:${context.node.id}`,
     failure: 'the epoch history of a node is not checked',
-    waitMs: () => (news === 'unknown' ? pollOldStoreMs : retryMs),
+    waitMs: () => (polled === 'unknown' ? pollOldStoreMs : retryMs),
     run: async (signal) => {
-      news = await queryNodeState(context, { waitMs: isReport(news) ? holdMs : 0, signal })
+      polled = await queryNodeState(context, { waitMs: isReport(polled) ? holdMs : 0, signal })
       if (signal.aborted) return
-      await context.onNews(news)
+      await context.onPoll(polled)
       // The store does the waiting.
-      if (isReport(news)) void job.runNow()
+      if (isReport(polled)) void job.runNow()
     },
   })
   void job.runNow()
   return job
 }
 
-/** The store responds after `waitMs`. Never rejects: if there is no response, `onSilent` is called with the error. */
+/** The store responds after `waitMs`. Never rejects: if there is no response, `onUnreachable` is called with the error. */
 export async function queryNodeState(
   { nodes, node }: Pick<NodeWatchContext, 'nodes' | 'node'>,
-  { waitMs, signal, onSilent }: { waitMs: number; signal: AbortSignal; onSilent?: (error: unknown) => void },
-): Promise<NodeNews> {
+  {
+    waitMs,
+    signal,
+    onUnreachable,
+  }: { waitMs: number; signal: AbortSignal; onUnreachable?: (error: unknown) => void },
+): Promise<PollResult> {
   try {
     const response = await nodes.getJson(node, `${lineageTarget}?wait=${waitMs}`, signal)
     return reportSchema.safeParse(response).data ?? 'unknown'
   } catch (error) {
     if (detailOf(error, 'status') === 404) return 'unknown'
-    onSilent?.(error)
+    onUnreachable?.(error)
     return 'silent'
   }
 }

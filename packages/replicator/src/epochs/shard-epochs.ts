@@ -6,12 +6,12 @@ import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
 import { judgeEpochs, type EpochProblem, type EpochRecords } from './judge-epochs.js'
-import { answers, queryNodeState, isBack, isReport, type NodeNews, watchNode } from './node-watch.js'
+import { isReachable, queryNodeState, isBack, isReport, type PollResult, watchNode } from './node-watch.js'
 
 /** The last change of a healthy node is recorded only this often, because each write stays in ZooKeeper's log permanently. */
 const recordEveryMs = 10 * 60_000
 /** After this time an unresponsive node counts as unreachable. A restored node then serves reads in its place. */
-const silentMsMax = 10_000
+const unreachableMsMax = 10_000
 
 export interface ShardEpochsContext {
   readonly records: Pick<EpochRecords, 'read' | 'write'>
@@ -31,16 +31,16 @@ export interface ShardEpochsContext {
 interface KnownNode {
   node: ServerNode
   readonly watch: PeriodicJob
-  news: NodeNews | undefined
-  answeredAtMs: number
-  past: EpochRecord | undefined
-  /** The last report that `past` takes into account. Undefined until `past` was read from the tree. */
+  polled: PollResult | undefined
+  respondedAtMs: number
+  record: EpochRecord | undefined
+  /** The last report that `record` takes into account. Undefined until `record` was read from the tree. */
   judged: LineageReport | undefined
-  notedAtMs: number
+  recordedAtMs: number
   /** False if the record in the tree may still differ. */
-  isNoted: boolean
+  isRecorded: boolean
   /** The last verdict sent to the store, and in which epoch. */
-  told: string
+  sentVerdict: string
   /** The store's epoch and count of detected damage when the node was last healed. */
   healed: string
   /** There is more damage than the store lists. */
@@ -78,46 +78,50 @@ export class ShardEpochs {
   /** The nodes that are reachable and must be compared. None if there is no other node to compare them with. */
   inNeed(): ServerNode[] {
     const all = [...this.#known.values()]
-    if (all.filter(({ news }) => answers(news)).length < 2) return []
-    return all.flatMap(({ node, news, past, hasMoreDamage }) => {
-      const isMisplaced = past?.problem === 'misplaced'
-      const isInNeed = hasMoreDamage || past?.problem !== undefined
-      return isInNeed && !isMisplaced && isReport(news) ? [node] : []
+    if (all.filter(({ polled }) => isReachable(polled)).length < 2) return []
+    return all.flatMap(({ node, polled, record, hasMoreDamage }) => {
+      const isMisplaced = record?.problem === 'misplaced'
+      const isInNeed = hasMoreDamage || record?.problem !== undefined
+      return isInNeed && !isMisplaced && isReport(polled) ? [node] : []
     })
   }
 
   /** Whether there are several nodes, and all of them are reachable. */
   canAllBeCompared(): boolean {
     const all = [...this.#known.values()]
-    return all.length > 1 && all.every(({ news }) => answers(news))
+    return all.length > 1 && all.every(({ polled }) => isReachable(polled))
   }
 
   /**
    * Nodes with the disk of another shard. They must not be compared: their photos would go to the wrong shard. All are queried now,
-   * because a disk may have been swapped since their last report. For the same reason those that are `silent` now must be excluded.
+   * because a disk may have been swapped since their last report. For the same reason those that are `unreachable` now must be excluded.
    */
   async findMisplaced(nodes: readonly ServerNode[], signal: AbortSignal) {
     const misplaced = new Set(this.#having('misplaced'))
-    const silent = new Map<string, unknown>()
+    const unreachable = new Map<string, unknown>()
     const query = async (node: ServerNode) => {
-      const onSilent = (error: unknown) => silent.set(node.id, error)
-      const news = await queryNodeState({ nodes: this.#context.nodes, node }, { waitMs: 0, signal, onSilent })
-      if (isReport(news) && news.node !== undefined && this.#isForeign(news.node)) misplaced.add(node.id)
+      const onUnreachable = (error: unknown) => unreachable.set(node.id, error)
+      const polled = await queryNodeState(
+        { nodes: this.#context.nodes, node },
+        { waitMs: 0, signal, onUnreachable },
+      )
+      if (isReport(polled) && polled.node !== undefined && this.#isForeign(polled.node))
+        misplaced.add(node.id)
     }
     await Promise.all(nodes.filter(({ id }) => !misplaced.has(id)).map(query))
-    return { misplaced, silent }
+    return { misplaced, unreachable }
   }
 
   /** Nodes that may have photos that were deleted since their backup. */
-  putBack(): ReadonlySet<string> {
+  restored(): ReadonlySet<string> {
     return this.#having('put back')
   }
 
   /** Call it before a comparison, and pass the result to settle(). */
   begin(): BegunRepair {
     const begun = new Map<string, { run: string; healed: string }>()
-    for (const [id, { news, healed }] of this.#known)
-      if (isReport(news)) begun.set(id, { run: news.run, healed })
+    for (const [id, { polled, healed }] of this.#known)
+      if (isReport(polled)) begun.set(id, { run: polled.run, healed })
     return begun
   }
 
@@ -128,60 +132,60 @@ export class ShardEpochs {
   async settle(begun: BegunRepair): Promise<boolean> {
     let areNotified = true
     for (const [id, known] of this.#known) {
-      const { past, news } = known
+      const { record, polled } = known
       // Damage that was found meanwhile may have come too late for the comparison.
       if (begun.get(id)?.healed === known.healed) known.hasMoreDamage = false
-      if (past?.problem === undefined || past.problem === 'misplaced') continue
-      if (!isReport(news) || begun.get(id)?.run !== news.run) continue
+      if (record?.problem === undefined || record.problem === 'misplaced') continue
+      if (!isReport(polled) || begun.get(id)?.run !== polled.run) continue
       if (!(await this.#sendVerdict(known, 'sound'))) {
         areNotified = false
         continue
       }
       this.#context.log.info(
-        { node: id, shard: this.#shardId, was: past.problem },
+        { node: id, shard: this.#shardId, was: record.problem },
         'a node is complete again',
       )
-      await this.#record(known, { run: news.run, changedAtMs: news.changedAtMs })
+      await this.#record(known, { run: polled.run, changedAtMs: polled.changedAtMs })
     }
     return areNotified
   }
 
   #watch(node: ServerNode): void {
-    const onNews = async (news: NodeNews) => {
+    const onPoll = async (polled: PollResult) => {
       const known = this.#known.get(node.id)
       if (known?.watch !== watch) return
-      const wasSilent = !isReport(known.news)
+      const wasUnreachable = !isReport(known.polled)
       const before = needOf(known)
-      if (isBack(known.news, news)) this.#context.onBack?.()
-      known.news = news
-      if (news !== 'silent') known.answeredAtMs = performance.now()
-      if (isReport(news)) await this.#judge(known, news)
+      if (isBack(known.polled, polled)) this.#context.onBack?.()
+      known.polled = polled
+      if (polled !== 'silent') known.respondedAtMs = performance.now()
+      if (isReport(polled)) await this.#judge(known, polled)
       await this.#sendVerdicts()
-      if (isReport(news)) await this.#heal(known, news)
-      if ((wasSilent || needOf(known) !== before) && this.inNeed().length > 0) this.#context.onNeed()
+      if (isReport(polled)) await this.#heal(known, polled)
+      if ((wasUnreachable || needOf(known) !== before) && this.inNeed().length > 0) this.#context.onNeed()
     }
-    const watch: PeriodicJob = watchNode({ ...this.#context, node, onNews })
+    const watch: PeriodicJob = watchNode({ ...this.#context, node, onPoll })
     this.#known.set(node.id, {
       ...{
         node,
         watch,
-        news: undefined,
-        answeredAtMs: Number.NEGATIVE_INFINITY,
-        past: undefined,
+        polled: undefined,
+        respondedAtMs: Number.NEGATIVE_INFINITY,
+        record: undefined,
         judged: undefined,
-        notedAtMs: 0,
-        isNoted: true,
-        told: '',
+        recordedAtMs: 0,
+        isRecorded: true,
+        sentVerdict: '',
       },
       ...{ healed: '', hasMoreDamage: false },
     })
   }
 
   async #heal(known: KnownNode, { run, damagesNoted }: LineageReport): Promise<void> {
-    const { node, watch, past } = known
+    const { node, watch, record } = known
     const found = `${run} ${damagesNoted}`
     // The photos on a disk of another shard are not those of this one.
-    if (damagesNoted === 0 || known.healed === found || past?.problem === 'misplaced') return
+    if (damagesNoted === 0 || known.healed === found || record?.problem === 'misplaced') return
     const siblings = [...this.#known.values()].flatMap((each) => (each === known ? [] : [each.node]))
     try {
       const left = await healDamage(this.#context, { shardId: this.#shardId, node, siblings }, watch.signal)
@@ -196,36 +200,36 @@ export class ShardEpochs {
   async #judge(known: KnownNode, report: LineageReport): Promise<void> {
     const { id } = known.node
     try {
-      if (known.judged === undefined) known.past = await this.#context.records.read(id)
+      if (known.judged === undefined) known.record = await this.#context.records.read(id)
     } catch {
       // Without the tree nobody leads a shard. This is retried with the next report.
       return
     }
     known.judged = report
-    const { past } = known
-    const judged = judgeEpochs(past, report, (nodeId) => this.#isForeign(nodeId))
+    const { record } = known
+    const judged = judgeEpochs(record, report, (nodeId) => this.#isForeign(nodeId))
     if (judged === undefined) {
       const isDue =
-        !known.isNoted ||
-        (performance.now() - known.notedAtMs > recordEveryMs && past?.changedAtMs !== report.changedAtMs)
+        !known.isRecorded ||
+        (performance.now() - known.recordedAtMs > recordEveryMs && record?.changedAtMs !== report.changedAtMs)
       const next = { run: report.run, changedAtMs: report.changedAtMs }
-      if (past?.run !== report.run || past.problem !== undefined || isDue) await this.#record(known, next)
-      else known.past = next
+      if (record?.run !== report.run || record.problem !== undefined || isDue) await this.#record(known, next)
+      else known.record = next
       return
     }
     // The first problem detected remains the reason: a wiped node is no longer empty once its refill has begun.
     const isWorse = judged === 'misplaced' || report.inDoubt
-    const problem = isWorse ? judged : (past?.problem ?? judged)
+    const problem = isWorse ? judged : (record?.problem ?? judged)
     // There is nothing to compare it with until the shard has another node.
     if (problem === 'new' && this.#known.size < 2) return
-    if (problem === past?.problem) {
-      if (!known.isNoted) await this.#record(known, past)
+    if (problem === record?.problem) {
+      if (!known.isRecorded) await this.#record(known, record)
       return
     }
     const about = { node: id, shard: this.#shardId, problem }
     if (problem === 'new') this.#context.log.info(about, 'a node was never compared with its shard')
     else this.#context.log.warn(about, 'a node is not what it was')
-    await this.#record(known, { ...past, problem, sinceMs: Date.now() })
+    await this.#record(known, { ...record, problem, sinceMs: Date.now() })
   }
 
   /** A node that is in no shard any more, or in this one, may have been given another id. */
@@ -234,15 +238,15 @@ export class ShardEpochs {
     return shardId !== undefined && shardId !== this.#shardId
   }
 
-  async #record(known: KnownNode, past: EpochRecord): Promise<void> {
-    known.past = past
-    known.notedAtMs = performance.now()
+  async #record(known: KnownNode, record: EpochRecord): Promise<void> {
+    known.record = record
+    known.recordedAtMs = performance.now()
     try {
-      await this.#context.records.write(known.node.id, past)
-      known.isNoted = true
+      await this.#context.records.write(known.node.id, record)
+      known.isRecorded = true
     } catch (err) {
       // The next check writes it.
-      known.isNoted = false
+      known.isRecorded = false
       this.#context.log.info({ err, node: known.node.id }, 'the past of a node was not noted')
     }
   }
@@ -251,24 +255,24 @@ export class ShardEpochs {
     const all = [...this.#known.values()]
     const canOthersServe = all.some(canServeReads)
     for (const known of all) {
-      const problem = known.past?.problem
+      const problem = known.record?.problem
       if (problem === 'misplaced') await this.#sendVerdict(known, 'misplaced')
       else if (problem === 'put back') await this.#sendVerdict(known, canOthersServe ? 'doubt' : 'alone')
-      else if (known.judged?.awaitsVerdict === true && known.judged === known.news)
+      else if (known.judged?.awaitsVerdict === true && known.judged === known.polled)
         await this.#sendVerdict(known, 'known')
     }
   }
 
   /** Returns whether the store has received the verdict. */
   async #sendVerdict(known: KnownNode, verdict: LineageVerdict): Promise<boolean> {
-    const { node, news } = known
-    if (!isReport(news)) return false
-    const sent = `${news.run} ${verdict}`
-    if (known.told === sent) return true
+    const { node, polled } = known
+    if (!isReport(polled)) return false
+    const sent = `${polled.run} ${verdict}`
+    if (known.sentVerdict === sent) return true
     try {
-      const query = new URLSearchParams({ node: node.id, verdict, run: news.run })
+      const query = new URLSearchParams({ node: node.id, verdict, run: polled.run })
       await this.#context.nodes.post(node, `${lineageTarget}?${query.toString()}`)
-      known.told = sent
+      known.sentVerdict = sent
       return true
     } catch (err) {
       this.#context.log.info({ err, node: node.id }, 'a node could not be told what it is')
@@ -277,18 +281,18 @@ export class ShardEpochs {
   }
 
   #having(problem: EpochProblem): ReadonlySet<string> {
-    return new Set([...this.#known].flatMap(([id, { past }]) => (past?.problem === problem ? [id] : [])))
+    return new Set([...this.#known].flatMap(([id, { record }]) => (record?.problem === problem ? [id] : [])))
   }
 }
 
 /** Whether this node can serve reads instead of a restored one. A node that is only slow, or was not queried yet, also counts. */
-function canServeReads({ news, answeredAtMs, past }: KnownNode): boolean {
-  if (news === 'silent') return performance.now() - answeredAtMs < silentMsMax
-  if (!isReport(news)) return true
-  const problem = past?.problem
-  return problem === undefined || (problem === 'new' && !news.isEmpty)
+function canServeReads({ polled, respondedAtMs, record }: KnownNode): boolean {
+  if (polled === 'silent') return performance.now() - respondedAtMs < unreachableMsMax
+  if (!isReport(polled)) return true
+  const problem = record?.problem
+  return problem === undefined || (problem === 'new' && !polled.isEmpty)
 }
 
-function needOf({ past, hasMoreDamage }: KnownNode): string {
-  return `${past?.problem} ${hasMoreDamage}`
+function needOf({ record, hasMoreDamage }: KnownNode): string {
+  return `${record?.problem} ${hasMoreDamage}`
 }

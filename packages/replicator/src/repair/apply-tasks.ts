@@ -21,7 +21,7 @@ export type CopyBatch = (
 /** How many batches are copied concurrently. While one is read, another one is stored. */
 const groupsAtOnce = 3
 
-export interface RepairTasksOptions {
+export interface TaskApplierOptions {
   readonly copyTask: CopyTask
   /** Default: everything is copied one by one. */
   readonly copyBatch?: CopyBatch | undefined
@@ -38,13 +38,13 @@ interface TaskGroups {
   readonly others: Task[]
 }
 
-export class RepairTasks {
-  readonly #options: RepairTasksOptions
+export class TaskApplier {
+  readonly #options: TaskApplierOptions
   /** By node: the failures since its last success. */
   readonly #failures = new Map<string, number>()
   readonly counts = { copied: 0, deleted: 0, failed: 0 }
 
-  constructor(options: RepairTasksOptions) {
+  constructor(options: TaskApplierOptions) {
     this.#options = options
   }
 

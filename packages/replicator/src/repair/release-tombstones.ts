@@ -4,7 +4,7 @@ import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { differenceIn, type RepairReport } from './report/outcome.js'
 import type { ShardLeadership } from './schedule/shard-leadership.js'
-import { type ShardTombstones, tellTombstones } from './shard-tombstones.js'
+import { type ShardTombstones, sendTombstoneTime } from './shard-tombstones.js'
 import { bucketOfName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
 import { type DigestQuery, readDigest, readListing } from './compare/query-digests.js'
 import type { ComparedBucket } from './compare/compare-digests.js'
@@ -20,7 +20,7 @@ export interface Compared {
   readonly tombstones: ShardTombstones
 }
 
-interface ReleaseParts {
+interface ReleaseContext {
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly nodes: Pick<NodeClient, 'post' | 'getStream' | 'lookUp' | 'delete'>
   readonly keepTombstonesMs: number
@@ -39,7 +39,7 @@ interface AcrossOptions extends DigestQuery {
 export async function releaseTombstones(
   shard: Shard,
   { report, tombstones, beforeMs }: Compared & { readonly beforeMs: number },
-  { nodes, watch, keepTombstonesMs, log, leadership }: ReleaseParts,
+  { nodes, watch, keepTombstonesMs, log, leadership }: ReleaseContext,
 ): Promise<string | undefined> {
   // The model omits a node that it cannot read.
   const [problem] = watch.snapshot.problems
@@ -60,7 +60,7 @@ export async function releaseTombstones(
     tombstones.obstacle ??
     difference ??
     (problem === undefined ? undefined : `the model has a problem: ${problem}`) ??
-    (await tellTombstones(shard.nodes, safeBeforeMs, { nodes, signal }))
+    (await sendTombstoneTime(shard.nodes, safeBeforeMs, { nodes, signal }))
   if (reason !== undefined) {
     const level = reason === leadership.tombstonesStay ? 'info' : 'warn'
     log[level]({ shard: shard.id, reason }, 'the stores of a shard may drop no further tombstones for now')

@@ -12,13 +12,13 @@ import {
 import { codeOf } from '@backpack/protocol'
 import { EpochRecords } from '../epochs/judge-epochs.js'
 import { ShardEpochs } from '../epochs/shard-epochs.js'
-import { EndedCoordinators } from './schedule/exited-coordinators.js'
-import { RepairRequests, type WaitingRepair } from './schedule/admin-requests.js'
+import { ExitedCoordinators } from './schedule/exited-coordinators.js'
+import { AdminRequests, type WaitingRepair } from './schedule/admin-requests.js'
 import type { RepairLimits } from './sync-replicas.js'
-import { RepairStates, thisProcess } from './report/state-publisher.js'
+import { StatePublisher, thisProcess } from './report/state-publisher.js'
 import { ShardLeadership } from './schedule/shard-leadership.js'
-import { ShardRepairs, type ShardRepairsOptions } from './repair-runner.js'
-import { SharedWork } from './schedule/shard-balancer.js'
+import { RepairRunner, type RepairRunnerOptions } from './repair-runner.js'
+import { ShardBalancer } from './schedule/shard-balancer.js'
 
 const secondMs = 1_000
 
@@ -40,7 +40,7 @@ export const repairLoopLimits = {
 
 export type RepairLoopLimits = { readonly [Limit in keyof typeof repairLoopLimits]: number }
 
-export interface RepairLoopOptions extends Omit<ShardRepairsOptions, 'queue' | 'limits'> {
+export interface RepairLoopOptions extends Omit<RepairRunnerOptions, 'queue' | 'limits'> {
   readonly tree: ClusterTree
   readonly jobs: Jobs
   readonly queue: Pick<ReplicationQueue, 'figures' | 'beginRepair' | 'endRepair'>
@@ -60,10 +60,10 @@ export class RepairLoop {
   readonly #options: RepairLoopOptions
   readonly #limits: RepairLoopLimits
   readonly #shards = new Map<string, ShardLeadership>()
-  readonly #states: RepairStates
-  readonly #repairs: ShardRepairs
-  readonly #requests: RepairRequests
-  readonly #work: SharedWork
+  readonly #states: StatePublisher
+  readonly #repairs: RepairRunner
+  readonly #requests: AdminRequests
+  readonly #balancer: ShardBalancer
   readonly #job: PeriodicJob
 
   /** Starts at once. No error stops it before close(). */
@@ -72,10 +72,10 @@ export class RepairLoop {
     this.#limits = { ...repairLoopLimits, ...options.limits }
     const { tree, log, watch, jobs } = options
     const { writeStateEveryMs: writeEveryMs, settleMs, shareEveryMs } = this.#limits
-    this.#states = new RepairStates({ tree, log, jobs, writeEveryMs })
-    this.#repairs = new ShardRepairs(options, { states: this.#states, settleMs })
-    this.#requests = new RepairRequests(tree, log, () => this.#checkSoon())
-    this.#work = new SharedWork(watch, shareEveryMs)
+    this.#states = new StatePublisher({ tree, log, jobs, writeEveryMs })
+    this.#repairs = new RepairRunner(options, { states: this.#states, settleMs })
+    this.#requests = new AdminRequests(tree, log, () => this.#checkSoon())
+    this.#balancer = new ShardBalancer(watch, shareEveryMs)
     this.#job = jobs.start({
       name: 'repair-scheduling',
       failure: 'repairs are delayed',
@@ -118,7 +118,7 @@ export class RepairLoop {
     for (const { shard, leadership } of led) {
       const nodes = inNeed(shard, needing)
       const request = requested.get(shard.id)
-      const isNeeded = nodes.length > 0 || leadership.past.inNeed().length > 0
+      const isNeeded = nodes.length > 0 || leadership.epochs.inNeed().length > 0
       if (request !== undefined && (leadership.mayRetry() || !leadership.hasFailed))
         this.#start(leadership, () => this.#handleRequest({ shard, leadership }, request, nodes))
       else if (isNeeded && leadership.mayRetry())
@@ -126,7 +126,11 @@ export class RepairLoop {
     }
     for (const { shard, leadership } of led) {
       if (leadership.isDue()) this.#start(leadership, () => this.#repairs.round(shard, leadership))
-      else if (leadership.coordinators.isDue() && leadership.past.canAllBeCompared() && leadership.mayRetry())
+      else if (
+        leadership.coordinators.isDue() &&
+        leadership.epochs.canAllBeCompared() &&
+        leadership.mayRetry()
+      )
         this.#start(leadership, () => this.#repairs.afterCoordinators(shard, leadership))
     }
     await this.#share(led)
@@ -138,7 +142,7 @@ export class RepairLoop {
     const led: LedShard[] = []
     for (const [id, leadership] of this.#shards) {
       const shard = leadership.held() ? shards.get(id) : undefined
-      await leadership.past.follow(shard ?? { nodes: [] })
+      await leadership.epochs.follow(shard ?? { nodes: [] })
       if (shard === undefined) leadership.isTaken = false
       else led.push({ shard, leadership })
       if (shard === undefined || leadership.isTaken) continue
@@ -154,14 +158,14 @@ export class RepairLoop {
     request: WaitingRepair,
     needing: readonly ServerNode[],
   ): Promise<void> {
-    const result = await this.#repairs.asked(shard, leadership, { ...request, needing })
-    if (result !== undefined) await this.#requests.answer(request, result)
+    const result = await this.#repairs.requested(shard, leadership, { ...request, needing })
+    if (result !== undefined) await this.#requests.respond(request, result)
   }
 
   /** Lets another replicator lead a shard if this one leads more than its share. */
   async #share(led: readonly LedShard[]): Promise<void> {
     const idle = led.filter(({ leadership }) => leadership.running === undefined)
-    const given = this.#work.toGive(
+    const given = this.#balancer.toGive(
       led.map(({ shard }) => shard.id),
       idle.map(({ shard }) => shard.id),
     )
@@ -186,13 +190,13 @@ export class RepairLoop {
       // Leaders of earlier releases ignore requests.
       const who = Buffer.from(JSON.stringify({ ...thisProcess, takesRequests: true }))
       const leaveToOthersMs = () =>
-        this.#work.leaveToOthersMs([...this.#shards.values()].filter((each) => each.held()).length)
+        this.#balancer.leaveToOthersMs([...this.#shards.values()].filter((each) => each.held()).length)
       const onTakenOver = () => this.#checkSoon()
       const node = keepNode(tree, `${treePaths.repairs}/${id}`, who, { leaveToOthersMs, onTakenOver })
       // Stores that have just started delay reads until the leader's verdict.
       void node.tried().then(() => node.held() && this.#checkSoon())
       const epochs = this.#watchEpochs(id)
-      const coordinators = new EndedCoordinators(tree, id)
+      const coordinators = new ExitedCoordinators(tree, id)
       this.#shards.set(
         id,
         new ShardLeadership(node, epochs, coordinators, { repairEveryMs, ...this.#limits }),

@@ -15,8 +15,8 @@ import { type Compared, releaseTombstones } from './release-tombstones.js'
 import { RepairProgress } from './report/progress.js'
 import type { WaitingRepair } from './schedule/admin-requests.js'
 import { resultOf, differenceIn, isWhole, type RepairReport } from './report/outcome.js'
-import { type RepairLimits, repairShard } from './sync-replicas.js'
-import { type RepairStates, thisProcess } from './report/state-publisher.js'
+import { type RepairLimits, syncReplicas } from './sync-replicas.js'
+import { type StatePublisher, thisProcess } from './report/state-publisher.js'
 import type { CopyTask, CopyBatch } from './apply-tasks.js'
 import type { ShardLeadership } from './schedule/shard-leadership.js'
 import { queryTombstones } from './shard-tombstones.js'
@@ -24,7 +24,7 @@ import { queryTombstones } from './shard-tombstones.js'
 /** A dry run omits younger photos, because they may still be in flight. */
 const inFlightMs = 10_000
 
-export interface ShardRepairsOptions {
+export interface RepairRunnerOptions {
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly queue: Pick<ReplicationQueue, 'beginRepair' | 'endRepair'>
   readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'>
@@ -45,19 +45,19 @@ export interface ShardRepairsOptions {
 interface RepairKind {
   readonly beforeMs: number
   /** Whether somebody waits for the result. */
-  readonly isAsked?: boolean
+  readonly isRequested?: boolean
   readonly onlyTo?: string | undefined
   readonly dryRun?: boolean
 }
 
-export class ShardRepairs {
-  readonly #options: ShardRepairsOptions
-  readonly #states: RepairStates
+export class RepairRunner {
+  readonly #options: RepairRunnerOptions
+  readonly #states: StatePublisher
   readonly #settleMs: number
 
   constructor(
-    options: ShardRepairsOptions,
-    { states, settleMs }: { states: RepairStates; settleMs: number },
+    options: RepairRunnerOptions,
+    { states, settleMs }: { states: StatePublisher; settleMs: number },
   ) {
     this.#options = options
     this.#states = states
@@ -82,9 +82,9 @@ export class ShardRepairs {
 
   /** For nodes that missed too much for the queue, and wiped, restored or replaced ones. Returns false if all are unreachable. */
   async inNeed(shard: Shard, leadership: ShardLeadership, nodes: readonly ServerNode[]): Promise<boolean> {
-    const answering = await this.#reachable(nodes, leadership.signal)
-    if (answering.length === 0 && leadership.past.inNeed().length === 0) return false
-    await this.#complete(shard, leadership, { answering })
+    const reachable = await this.#reachable(nodes, leadership.signal)
+    if (reachable.length === 0 && leadership.epochs.inNeed().length === 0) return false
+    await this.#complete(shard, leadership, { reachable })
     return true
   }
 
@@ -98,37 +98,38 @@ export class ShardRepairs {
   }
 
   /** Undefined if it ended early, because this process no longer leads the shard. Another replicator must then continue. */
-  async asked(
+  async requested(
     shard: Shard,
     leadership: ShardLeadership,
     { node, dryRun, needing }: Pick<WaitingRepair, 'node' | 'dryRun'> & { needing: readonly ServerNode[] },
   ): Promise<RepairResult | undefined> {
     if (node === undefined && !dryRun) {
-      const answering = await this.#reachable(needing, leadership.signal)
-      return this.#complete(shard, leadership, { answering, isAsked: true })
+      const reachable = await this.#reachable(needing, leadership.signal)
+      return this.#complete(shard, leadership, { reachable, isRequested: true })
     }
     const beforeMs = dryRun ? Date.now() - inFlightMs : versionMsEnd
-    return (await this.#repair(shard, leadership, { beforeMs, dryRun, onlyTo: node, isAsked: true })).result
+    return (await this.#repair(shard, leadership, { beforeMs, dryRun, onlyTo: node, isRequested: true }))
+      .result
   }
 
   /** From beginRepair() on, the queue keeps tasks for the node again. The comparison finds what the node missed before. */
   async #complete(
     shard: Shard,
     leadership: ShardLeadership,
-    { answering, isAsked = false }: { answering: readonly ServerNode[]; isAsked?: boolean },
+    { reachable, isRequested = false }: { reachable: readonly ServerNode[]; isRequested?: boolean },
   ): Promise<RepairResult | undefined> {
     const { queue } = this.#options
-    for (const { id } of answering) await queue.beginRepair(id)
-    const begun = leadership.past.begin()
-    const { report, result } = await this.#repair(shard, leadership, { beforeMs: versionMsEnd, isAsked })
+    for (const { id } of reachable) await queue.beginRepair(id)
+    const begun = leadership.epochs.begin()
+    const { report, result } = await this.#repair(shard, leadership, { beforeMs: versionMsEnd, isRequested })
     if (!isWhole(report)) {
       leadership.retryLater()
       // Regular rounds wait until the nodes are complete.
       leadership.tombstonesStay = differenceIn(report)
       return result
     }
-    for (const { id } of answering) await queue.endRepair(id)
-    if (await leadership.past.settle(begun)) leadership.done()
+    for (const { id } of reachable) await queue.endRepair(id)
+    if (await leadership.epochs.settle(begun)) leadership.done()
     else leadership.retryLater()
     return result
   }
@@ -136,28 +137,31 @@ export class ShardRepairs {
   async #repair(
     given: Shard,
     leadership: ShardLeadership,
-    { beforeMs, isAsked = false, onlyTo, dryRun = false }: RepairKind,
+    { beforeMs, isRequested = false, onlyTo, dryRun = false }: RepairKind,
   ): Promise<Compared & { readonly result: RepairResult | undefined }> {
     const whole = (await this.#options.prepare?.(given, leadership.signal)) ?? given
     const leaving = whole.leaving ?? []
     const all = [...whole.nodes, ...leaving]
-    const { misplaced, silent } = await leadership.past.findMisplaced(all, leadership.signal)
+    const { misplaced, unreachable } = await leadership.epochs.findMisplaced(all, leadership.signal)
     const shard = { ...whole, nodes: all.filter(({ id }) => !misplaced.has(id)) }
-    const mended = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
+    const targets = new Set(onlyTo === undefined ? whole.nodes.map(({ id }) => id) : [onlyTo])
     const { nodes, copyTask, copyBatch, keepsDetails, keepTombstonesMs, limits = {} } = this.#options
     const { signal } = leadership
     const queried = await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
     const obstacle = obstacleOf(leaving, misplaced) ?? queried.obstacle
     const tombstones = { ...queried, obstacle }
     const { damage } = tombstones
-    const progress = new RepairProgress(mended, damage)
+    const progress = new RepairProgress(targets, damage)
     const mayGoOn = () => leadership.held()
     this.#states.begin({ shardId: shard.id, progress, dryRun, mayWrite: mayGoOn })
-    if (isAsked) await this.#states.writeNow(shard.id)
-    const putBack = { nodeIds: leadership.past.putBack(), forget: (task: Task) => this.#forget(shard, task) }
-    const report = await repairShard({
-      ...{ shard, nodes, beforeMs, copyTask, copyBatch, keepsDetails, tombstones, putBack },
-      ...{ silent, mended, dryRun, progress, signal, mayGoOn, limits },
+    if (isRequested) await this.#states.writeNow(shard.id)
+    const restored = {
+      nodeIds: leadership.epochs.restored(),
+      forget: (task: Task) => this.#forget(shard, task),
+    }
+    const report = await syncReplicas({
+      ...{ shard, nodes, beforeMs, copyTask, copyBatch, keepsDetails, tombstones, restored },
+      ...{ unreachable, targets, dryRun, progress, signal, mayGoOn, limits },
     }).catch(async (error: unknown) => {
       await this.#states.leave(shard.id)
       throw error
@@ -173,7 +177,7 @@ export class ShardRepairs {
     if (result === undefined) await this.#states.leave(shard.id)
     else {
       this.#states.end(shard.id, result)
-      if (isAsked) await this.#states.writeNow(shard.id)
+      if (isRequested) await this.#states.writeNow(shard.id)
     }
     if (!dryRun) this.#report(report, tombstones.outdated)
     return { report, tombstones, result }
@@ -202,17 +206,17 @@ export class ShardRepairs {
 
   /** An unreachable node is not repaired: the queue would keep its tasks again, and they would only pile up. */
   async #reachable(nodes: readonly ServerNode[], signal: AbortSignal): Promise<ServerNode[]> {
-    const answering: ServerNode[] = []
+    const reachable: ServerNode[] = []
     for (const node of nodes) {
       try {
         await this.#options.nodes.getJson(node, '/-/ready', signal)
-        answering.push(node)
+        reachable.push(node)
       } catch (error) {
         const reason = messageOf(error)
         this.#options.log.info({ nodeId: node.id, reason }, 'a node that needs a repair is away')
       }
     }
-    return answering
+    return reachable
   }
 }
 

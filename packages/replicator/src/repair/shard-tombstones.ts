@@ -59,7 +59,7 @@ export async function queryTombstones(
 }
 
 /** Returns why a node did not accept the time. */
-export async function tellTombstones(
+export async function sendTombstoneTime(
   shardNodes: readonly ServerNode[],
   safeBeforeMs: number,
   { nodes, signal }: { nodes: Pick<NodeClient, 'post'>; signal: AbortSignal },

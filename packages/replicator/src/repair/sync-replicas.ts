@@ -21,7 +21,7 @@ import {
   type Slice,
 } from './compare/plan-slices.js'
 import type { RepairReport } from './report/outcome.js'
-import { type CopyTask, RepairTasks, type CopyBatch } from './apply-tasks.js'
+import { type CopyTask, TaskApplier, type CopyBatch } from './apply-tasks.js'
 import type { NodeClient } from '@backpack/store-client'
 import type { RepairProgress } from './report/progress.js'
 import type { ShardTombstones } from './shard-tombstones.js'
@@ -47,7 +47,7 @@ export const repairLimits = {
 
 export type RepairLimits = { readonly [Limit in keyof typeof repairLimits]: number }
 
-export interface RepairOptions {
+export interface SyncOptions {
   readonly shard: Pick<Shard, 'id' | 'nodes'>
   readonly nodes: Pick<NodeClient, 'getStream'>
   /**
@@ -62,11 +62,11 @@ export interface RepairOptions {
   /** Default: no node has dropped any. */
   readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined
   /** Nodes that were restored from a backup, and how to delete a photo there. Default: there are none. */
-  readonly putBack?: { readonly nodeIds: ReadonlySet<string>; readonly forget: CopyTask } | undefined
+  readonly restored?: { readonly nodeIds: ReadonlySet<string>; readonly forget: CopyTask } | undefined
   /** The errors of nodes that count as unreachable from the start, by id. */
-  readonly silent?: ReadonlyMap<string, unknown>
+  readonly unreachable?: ReadonlyMap<string, unknown>
   /** Only these nodes get what they lack. Default: all nodes do. */
-  readonly mended?: ReadonlySet<string> | undefined
+  readonly targets?: ReadonlySet<string> | undefined
   /** Finds the differences, but copies nothing. */
   readonly dryRun?: boolean | undefined
   /** Receives the differences that are found. */
@@ -78,14 +78,14 @@ export interface RepairOptions {
 }
 
 /** Never rejects because of a node. When the signal aborts, it ends early with an incomplete report. */
-export async function repairShard(options: RepairOptions): Promise<RepairReport> {
-  return new ShardRepair(options).run()
+export async function syncReplicas(options: SyncOptions): Promise<RepairReport> {
+  return new ReplicaSync(options).run()
 }
 
-class ShardRepair {
-  readonly #options: RepairOptions
+class ReplicaSync {
+  readonly #options: SyncOptions
   readonly #limits: RepairLimits
-  readonly #tasks: RepairTasks
+  readonly #tasks: TaskApplier
   readonly #unreachable = new Map<string, string>()
   /** Deletes of photos that exist only on nodes restored from a backup. */
   readonly #forgotten = new WeakSet<Task>()
@@ -95,15 +95,15 @@ class ShardRepair {
   #compared = 0
   #revived = 0
 
-  constructor(options: RepairOptions) {
-    const { signal, copyBatch, putBack } = options
+  constructor(options: SyncOptions) {
+    const { signal, copyBatch, restored } = options
     const copyTask: CopyTask = (task, taskSignal) =>
-      (this.#forgotten.has(task) && putBack ? putBack.forget : options.copyTask)(task, taskSignal)
+      (this.#forgotten.has(task) && restored ? restored.forget : options.copyTask)(task, taskSignal)
     this.#options = options
     this.#limits = { ...repairLimits, ...options.limits }
     const leaveOut = (nodeId: string, reason: string) => this.#unreachable.set(nodeId, reason)
-    for (const [nodeId, error] of options.silent ?? []) leaveOut(nodeId, messageOf(error))
-    this.#tasks = new RepairTasks({ ...this.#limits, copyTask, copyBatch, signal, leaveOut })
+    for (const [nodeId, error] of options.unreachable ?? []) leaveOut(nodeId, messageOf(error))
+    this.#tasks = new TaskApplier({ ...this.#limits, copyTask, copyBatch, signal, leaveOut })
     if (options.progress !== undefined) options.progress.counts = this.#tasks.counts
   }
 
@@ -164,9 +164,11 @@ class ShardRepair {
   }
 
   async #repairSlice(slice: Pick<Slice, 'names'>, listings: ReadonlyMap<string, Listing>): Promise<void> {
-    const { shard, progress, mended, dryRun } = this.#options
+    const { shard, progress, targets, dryRun } = this.#options
     const found = compareNames(shard.id, listings, await this.#droppersIn(listings))
-    const tasks = [...this.#withoutRevived(found)].filter(({ to }) => mended === undefined || mended.has(to))
+    const tasks = [...this.#withoutRevived(found)].filter(
+      ({ to }) => targets === undefined || targets.has(to),
+    )
     progress?.listed(slice, tasks, listings)
     if (dryRun !== true) await this.#tasks.run(tasks)
   }
@@ -265,7 +267,7 @@ class ShardRepair {
    * nodes were restored from a backup. Otherwise it may have been stored manually, and is copied.
    */
   *#withoutRevived(tasks: Iterable<Task>): Generator<Task, void, undefined> {
-    const { tombstones: { droppedBeforeMs = 0, outdated } = {}, putBack } = this.#options
+    const { tombstones: { droppedBeforeMs = 0, outdated } = {}, restored } = this.#options
     if (droppedBeforeMs === 0) {
       yield* tasks
       return
@@ -279,7 +281,7 @@ class ShardRepair {
         continue
       }
       const wasDeleted =
-        outdated?.has(task.to) === false && from.every((id) => putBack?.nodeIds.has(id) === true)
+        outdated?.has(task.to) === false && from.every((id) => restored?.nodeIds.has(id) === true)
       if (!wasDeleted) {
         this.#revived++
         yield task

@@ -14,8 +14,8 @@ export interface SettleContext {
 }
 
 /** Rejects as the queue's methods do. Then the task is due again when its lease ends. */
-export async function settleTask(parts: SettleContext, claim: Claim, result: TaskResult): Promise<void> {
-  const { queue, acknowledger, notes, counters } = parts
+export async function settleTask(context: SettleContext, claim: Claim, result: TaskResult): Promise<void> {
+  const { queue, acknowledger, notes, counters } = context
   switch (result.outcome) {
     case 'done':
       count(counters, result)
@@ -23,11 +23,11 @@ export async function settleTask(parts: SettleContext, claim: Claim, result: Tas
       return acknowledger.complete(claim.id)
     case 'failed':
       counters.failed++
-      if (claim.attempts + 1 >= result.attemptsMax) return park(parts, claim, result.reason)
+      if (claim.attempts + 1 >= result.attemptsMax) return park(context, claim, result.reason)
       return queue.fail(claim.id, claim.attempts)
     case 'refused':
       counters.failed++
-      return park(parts, claim, result.reason)
+      return park(context, claim, result.reason)
     case 'target-away':
       // The pause of the target has already released most of its tasks.
       return giveBack(queue, claim)

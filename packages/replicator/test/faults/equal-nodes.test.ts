@@ -2,7 +2,7 @@
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { expect, test } from 'vitest'
-import { repairShard } from '../../src/repair/sync-replicas.js'
+import { syncReplicas } from '../../src/repair/sync-replicas.js'
 import { hoursAgo, openClient, startNodes } from '../repair/store-nodes.js'
 
 /** A digest has lines for each hour, so photos of many years are the worst case. */
@@ -33,7 +33,7 @@ test('comparing two equal nodes transfers a few kilobytes, however many photos t
     )
     return { id, host, port: proxy.port, url: proxy.url }
   })
-  const report = await repairShard({
+  const report = await syncReplicas({
     shard: { id: '1', nodes: await Promise.all(nodes) },
     nodes: openClient(),
     beforeMs: Date.now(),

@@ -1,6 +1,6 @@
 // Every task completes, whatever the network does to its connections.
 import { hashOf, LocalCluster } from '@backpack/test-cluster/local-cluster'
-import type { Weather } from '@backpack/test-cluster/weather-proxy'
+import type { NetworkFaults } from '@backpack/test-cluster/fault-proxy'
 import { expect, test } from 'vitest'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { printedRandom, type SeededRandom } from '@backpack/test-cluster/seeded-random'
@@ -9,7 +9,7 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 const ids = ['1', '2', '3']
 
 /** Every connection is cut sooner or later: a third at its beginning, a third late enough for the largest blob. */
-function storm(random: SeededRandom): Weather {
+function storm(random: SeededRandom): NetworkFaults {
   const ranges = [
     { least: 1, most: 2_000 },
     { least: 2_000, most: 200_000 },
@@ -44,7 +44,7 @@ test('all tasks succeed over a network that cuts connections at random', async (
     }
   }
   await Promise.all(Array.from({ length: 16 }, upload))
-  for (const id of ids) cluster.proxy(id).weather = storm(random)
+  for (const id of ids) cluster.proxy(id).faults = storm(random)
   const replicator = await cluster.replicate({
     // Cuts alone may fail a large blob more often than a task is tried by default.
     limits: { probeEveryMs: 100, pauseMsMin: 100, pauseMsMax: 400, pollMsMax: 100, attemptsMax: 1_000 },

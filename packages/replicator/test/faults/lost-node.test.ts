@@ -2,7 +2,7 @@
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
-import { repairShard } from '../../src/repair/sync-replicas.js'
+import { syncReplicas } from '../../src/repair/sync-replicas.js'
 import { contentsOf, hoursAgo, openClient, plainCopies, startNodes } from '../repair/store-nodes.js'
 
 const blobs = fullFaults ? 20_000 : 100
@@ -28,7 +28,7 @@ test(`a lost node of ${blobs} blobs is refilled while photos are uploaded, overw
   const { copyTask } = plainCopies(nodes, client)
   let copies = 0
   const repair = () =>
-    repairShard({
+    syncReplicas({
       shard: { id: '1', nodes },
       nodes: client,
       beforeMs: Date.now() + 60_000,

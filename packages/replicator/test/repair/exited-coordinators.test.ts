@@ -2,7 +2,7 @@
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
-import { EndedCoordinators } from '../../src/repair/schedule/exited-coordinators.js'
+import { ExitedCoordinators } from '../../src/repair/schedule/exited-coordinators.js'
 import { begin } from './loop-of-stores.js'
 import { contentsOf, startNodes } from './store-nodes.js'
 
@@ -47,7 +47,7 @@ test.each(['alone', 'with the leader of the shard', 'with a node'])(
 
 test('a coordinator that starts costs nothing, and one that exits during a comparison needs another one', async () => {
   const { openTree } = await begin([])
-  const ended = new EndedCoordinators(await openTree(), '1')
+  const ended = new ExitedCoordinators(await openTree(), '1')
   await ended.follow(coordinators('a'))
   await ended.follow(coordinators('a', 'b'))
   expect(ended.isDue()).toBe(false)

@@ -6,12 +6,12 @@ import { queryTombstones } from '../../src/repair/shard-tombstones.js'
 const dayMs = 86_400_000
 
 /** A stats response for each node, or an error. */
-function ask(answers: readonly unknown[]) {
-  const nodes = answers.map((_, at) => ({ id: String(at), host: 'h', port: 1, url: 'http://h:1' }))
+function query(responses: readonly unknown[]) {
+  const nodes = responses.map((_, at) => ({ id: String(at), host: 'h', port: 1, url: 'http://h:1' }))
   const getJson = async ({ id }: { id: string }) => {
-    const answer = answers[Number(id)]
-    if (answer instanceof Error) throw answer
-    return answer
+    const response = responses[Number(id)]
+    if (response instanceof Error) throw response
+    return response
   }
   const { signal } = new AbortController()
   return queryTombstones(nodes, { nodes: { getJson }, keepTombstonesMs: 10 * dayMs, signal })
@@ -19,7 +19,7 @@ function ask(answers: readonly unknown[]) {
 
 test('the latest time and the slowest clock count', async () => {
   const nowMs = Date.now()
-  const said = await ask([
+  const said = await query([
     { tombstonesSafeBeforeMs: 5, standalone: false, clockMs: nowMs - dayMs },
     { tombstonesSafeBeforeMs: 7, standalone: false, clockMs: nowMs + 30 * dayMs },
   ])
@@ -30,20 +30,20 @@ test('the latest time and the slowest clock count', async () => {
 
 test('a node is outdated when it may lack deletions that others have forgotten', async () => {
   const times = [0, 20 * dayMs, 10 * dayMs, 9 * dayMs]
-  const { outdated } = await ask(times.map((tombstonesSafeBeforeMs) => ({ tombstonesSafeBeforeMs })))
+  const { outdated } = await query(times.map((tombstonesSafeBeforeMs) => ({ tombstonesSafeBeforeMs })))
   expect([...outdated]).toEqual(['0', '3'])
 })
 
 test.each([
-  { what: 'is of an earlier release', answer: { keepsDetails: true }, canBeLeftOut: false },
+  { what: 'is of an earlier release', response: { keepsDetails: true }, canBeLeftOut: false },
   {
     what: 'was started as standalone',
-    answer: { tombstonesSafeBeforeMs: Date.now(), standalone: true },
+    response: { tombstonesSafeBeforeMs: Date.now(), standalone: true },
     canBeLeftOut: true,
   },
-  { what: 'does not answer', answer: new ClusterError('NODE_AWAY', 'gone'), canBeLeftOut: true },
-])('a node that $what blocks dropping tombstones', async ({ what, answer, canBeLeftOut }) => {
-  const said = await ask([{ tombstonesSafeBeforeMs: 5 }, answer])
+  { what: 'does not answer', response: new ClusterError('NODE_AWAY', 'gone'), canBeLeftOut: true },
+])('a node that $what blocks dropping tombstones', async ({ what, response, canBeLeftOut }) => {
+  const said = await query([{ tombstonesSafeBeforeMs: 5 }, response])
   expect(said).toMatchObject({ droppedBeforeMs: 5, canBeLeftOut })
   expect(said.obstacle).toContain(`store 1 ${what}`)
 })

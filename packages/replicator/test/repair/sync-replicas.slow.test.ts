@@ -10,7 +10,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError } from '@backpack/protocol'
-import { type RepairOptions, repairShard } from '../../src/repair/sync-replicas.js'
+import { type SyncOptions, syncReplicas } from '../../src/repair/sync-replicas.js'
 import { contentsOf, hourMs, hoursAgo, openClient, plainCopies, startNodes } from './store-nodes.js'
 
 const oddNames = [
@@ -38,8 +38,8 @@ async function putOn(
 function setUp(nodes: readonly ServerNode[]) {
   const client = openClient()
   const copies = plainCopies(nodes, client)
-  const repair = (options: Partial<RepairOptions> = {}) =>
-    repairShard({
+  const repair = (options: Partial<SyncOptions> = {}) =>
+    syncReplicas({
       shard: { id: '1', nodes },
       nodes: client,
       beforeMs: Date.now() + 1,
@@ -458,7 +458,7 @@ test('equal nodes are compared with one line each, however many photos they have
       return stream
     },
   }
-  const report = await repairShard({
+  const report = await syncReplicas({
     ...{ shard: { id: '1', nodes }, nodes: counting, beforeMs: Date.now() },
     copyTask: () => Promise.resolve('failed'),
     signal: new AbortController().signal,

@@ -3,12 +3,12 @@ import { Acknowledger } from '../../src/work/settle-task.js'
 
 test('tasks that finish while a batch is in flight form the next batch, and each gets its own result', async () => {
   const batches: (readonly string[])[] = []
-  const answers: ((error?: Error) => void)[] = []
+  const responses: ((error?: Error) => void)[] = []
   const acknowledger = new Acknowledger({
     complete: (ids) => {
       batches.push(ids)
       return new Promise((resolve, reject) => {
-        answers.push((error) => (error === undefined ? resolve() : reject(error)))
+        responses.push((error) => (error === undefined ? resolve() : reject(error)))
       })
     },
   })
@@ -17,10 +17,10 @@ test('tasks that finish while a batch is in flight form the next batch, and each
   const second = [acknowledger.complete('b'), acknowledger.complete('c')]
   await new Promise(setImmediate)
   expect(batches).toEqual([['a']])
-  answers[0]?.(new Error('away'))
+  responses[0]?.(new Error('away'))
   await expect(first).rejects.toThrow('away')
   await new Promise(setImmediate)
   expect(batches).toEqual([['a'], ['b', 'c']])
-  answers[1]?.()
+  responses[1]?.()
   await Promise.all(second)
 })

@@ -100,15 +100,15 @@ async function releaseToOthers(
   )
   const returned = new Map<Claim, number>()
   for (const [at, { claim }] of candidates.entries()) {
-    const turns = servers.fairOrderOf(claim.id)
-    const own = turns[server] as number
+    const ranks = servers.fairOrderOf(claim.id)
+    const own = ranks[server] as number
     const isHeld = elsewhere.some((found, other) => {
-      return found[at] === '2' || (found[at] === '1' && (turns[other] as number) < own)
+      return found[at] === '2' || (found[at] === '1' && (ranks[other] as number) < own)
     })
     if (isHeld) returned.set(claim, Math.max(1, own))
   }
   if (returned.size > 0) {
-    const args = [...returned].flatMap(([{ id, task }, turn]) => [task.to, 0, turn * laterServerMs, id])
+    const args = [...returned].flatMap(([{ id, task }, rank]) => [task.to, 0, rank * laterServerMs, id])
     // If this fails, the lease ends by itself.
     await servers.links[server]?.run('release', ['', ...args]).catch(() => undefined)
   }

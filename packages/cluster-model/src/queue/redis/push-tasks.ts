@@ -16,7 +16,7 @@ export interface Member {
   readonly id: string
   readonly to: string
   /** The position of each server in the task's order. */
-  readonly turns: readonly number[]
+  readonly ranks: readonly number[]
 }
 
 /**
@@ -31,7 +31,7 @@ export async function pushTasks(
 ): Promise<void> {
   const members = tasks.map((task): Member => {
     const id = encodeTask(task)
-    return { id, to: task.to, turns: servers.turnsNow(id) }
+    return { id, to: task.to, ranks: servers.fairOrderNow(id) }
   })
   let accepted = servers.links.map((_, server) => server)
   for (let from = 0; from < members.length; from += tasksPerScriptMax) {
@@ -59,12 +59,12 @@ async function hasten(
   laterServerMs: number,
 ): Promise<void> {
   const argsOf = new Map<number, (string | number)[]>()
-  for (const { id, to, turns } of members) {
-    const turnOf = (server: number) => turns[server] as number
-    const next = responded.reduce((one, other) => (turnOf(other) < turnOf(one) ? other : one))
-    if (turnOf(next) === 0) continue
+  for (const { id, to, ranks } of members) {
+    const rankOf = (server: number) => ranks[server] as number
+    const next = responded.reduce((one, other) => (rankOf(other) < rankOf(one) ? other : one))
+    if (rankOf(next) === 0) continue
     const args = argsOf.get(next) ?? []
-    args.push(to, turnOf(next) * laterServerMs, id)
+    args.push(to, rankOf(next) * laterServerMs, id)
     argsOf.set(next, args)
   }
   await Promise.all(
@@ -116,11 +116,11 @@ export async function retryParked(
 export function membersOf(servers: RedisServers, ids: readonly string[]): Member[] {
   return ids.flatMap((id) => {
     const task = decodeTask(id)
-    return isTask(task) ? [{ id, to: task.to, turns: servers.fairOrderOf(id) }] : []
+    return isTask(task) ? [{ id, to: task.to, ranks: servers.fairOrderOf(id) }] : []
   })
 }
 
 /** A task as most scripts take it: to, this server's deferral in ms, member. */
-export function deferralArgs({ id, to, turns }: Member, server: number, laterServerMs: number) {
-  return [to, (turns[server] as number) * laterServerMs, id]
+export function deferralArgs({ id, to, ranks }: Member, server: number, laterServerMs: number) {
+  return [to, (ranks[server] as number) * laterServerMs, id]
 }

@@ -23,7 +23,7 @@ import {
   deferralArgs,
 } from './push-tasks.js'
 import type { RedisServerLinkOptions } from './redis-server-link.js'
-import { type Answer, RedisServers } from './redis-servers.js'
+import { type ServerReply, RedisServers } from './redis-servers.js'
 import type {
   Claim,
   ClaimOptions,
@@ -151,8 +151,8 @@ export class RedisQueue implements ReplicationQueue {
     await this.#runWith(
       'release',
       [id],
-      ({ to, turns }, server) => {
-        return [to, delayMs, Math.max(1, turns[server] as number) * laterServerMs, id]
+      ({ to, ranks }, server) => {
+        return [to, delayMs, Math.max(1, ranks[server] as number) * laterServerMs, id]
       },
       [attempts + 1],
     )
@@ -233,7 +233,7 @@ export class RedisQueue implements ReplicationQueue {
     }
   }
 
-  #run(script: ScriptName, argsFor: () => readonly (string | number)[]): Promise<Answer[]> {
+  #run(script: ScriptName, argsFor: () => readonly (string | number)[]): Promise<ServerReply[]> {
     this.#assertOpen()
     return this.#servers.runOnAll(script, argsFor)
   }

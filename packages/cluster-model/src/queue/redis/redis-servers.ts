@@ -3,7 +3,7 @@ import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import type { ScriptName } from './scripts.js'
 import { RedisServerLink, type RedisServerLinkOptions, type ScriptArgument } from './redis-server-link.js'
 
-export interface Answer {
+export interface ServerReply {
   readonly server: number
   readonly reply: unknown
 }
@@ -43,13 +43,13 @@ export class RedisServers {
   }
 
   /** As fairOrderOf(), for a new task. Unreachable servers come last, so that the task does not wait for one of them. */
-  turnsNow(member: string): number[] {
-    const turns = this.fairOrderOf(member)
+  fairOrderNow(member: string): number[] {
+    const ranks = this.fairOrderOf(member)
     const usable = this.links.map(({ isUsable }) => isUsable)
-    if (!usable.includes(false)) return turns
-    return turns.map((own, at) => {
-      return turns.filter((turn, other) => {
-        return usable[other] === usable[at] ? turn < own : usable[other] === true
+    if (!usable.includes(false)) return ranks
+    return ranks.map((own, at) => {
+      return ranks.filter((rank, other) => {
+        return usable[other] === usable[at] ? rank < own : usable[other] === true
       }).length
     })
   }
@@ -58,9 +58,9 @@ export class RedisServers {
   async runOnAll(
     script: ScriptName,
     argsFor: (server: number) => readonly ScriptArgument[],
-  ): Promise<Answer[]> {
+  ): Promise<ServerReply[]> {
     const results = await Promise.all(
-      this.links.map(async (link, server): Promise<Answer | Failure> => {
+      this.links.map(async (link, server): Promise<ServerReply | Failure> => {
         try {
           return { server, reply: await link.run(script, argsFor(server)) }
         } catch (error) {
@@ -94,9 +94,9 @@ export function fairOrderOf(member: string, servers: readonly string[]): number[
   const weights = servers.map((server) => hash(`${server} ${member}`))
   return servers.map((server, at) => {
     const own = weights[at] as number
-    return weights.reduce((turn, weight, other) => {
+    return weights.reduce((rank, weight, other) => {
       const sooner = weight > own || (weight === own && (servers[other] as string) < server)
-      return sooner ? turn + 1 : turn
+      return sooner ? rank + 1 : rank
     }, 0)
   })
 }

@@ -75,7 +75,7 @@ function otherHolder(processes: TreeProcesses, own: string): string | undefined 
 }
 
 function isAlive(processes: TreeProcesses, identity: string): boolean {
-  const liveness = processes.lifeOf(identity)
+  const liveness = processes.livenessOf(identity)
   if (liveness === 'alive') return true
   const path = lockPath(processes.path, identity)
   const stat = fs.statSync(path, { throwIfNoEntry: false })

@@ -30,7 +30,7 @@ export function pidOf(identity: string): number {
 }
 
 /** 'foreign': the process is of another host, boot or container, so nothing is known about it. */
-export function lifeOf(identity: string): 'alive' | 'dead' | 'foreign' {
+export function livenessOf(identity: string): 'alive' | 'dead' | 'foreign' {
   const [, pid, start, place] = identityPattern.exec(identity) ?? []
   if (place !== ownPlace) return 'foreign'
   const present = Number(pid) === process.pid ? ownStart() : startOf(Number(pid))

@@ -4,7 +4,7 @@
 import { ClusterError } from '@backpack/protocol'
 import { findProcessFiles, isFlocked, livingOwnerOf, ProcessFile, privateFileMode } from '@backpack/system'
 import { basename, dirname } from 'node:path'
-import { identitiesBeside, lifeOf, newIdentity, pidOf } from './process-identity.js'
+import { identitiesBeside, livenessOf, newIdentity, pidOf } from './process-identity.js'
 import fs from 'node:fs'
 
 /**
@@ -38,8 +38,8 @@ export class TreeProcesses {
   }
 
   /** 'foreign': a process of an earlier release on another host or in another container. Nothing is known about it. */
-  lifeOf(identity: string): 'alive' | 'dead' | 'foreign' {
-    const liveness = lifeOf(identity)
+  livenessOf(identity: string): 'alive' | 'dead' | 'foreign' {
+    const liveness = livenessOf(identity)
     const id = writerOf(identity)
     if (liveness === 'dead' || !fs.existsSync(this.#writerPath(id))) return liveness
     return this.#isAlive(id) ? 'alive' : 'dead'
@@ -139,7 +139,7 @@ export class TreeOwner {
 export function isOwnerGone(processes: TreeProcesses, identity: string): boolean {
   const stat = fs.statSync(ownerPath(processes.path, identity), { throwIfNoEntry: false })
   if (stat === undefined) return true
-  const liveness = processes.lifeOf(identity)
+  const liveness = processes.livenessOf(identity)
   if (liveness === 'foreign') return Date.now() - stat.mtimeMs > foreignStaleMs
   return liveness === 'dead'
 }

@@ -57,14 +57,21 @@ export interface ZooKeeperClient {
   /** Whether the client sets its watches again after a reconnection. Otherwise the caller must. */
   readonly restoresWatches: boolean
   /** Later reads see everything that was done anywhere before this call. */
-  sync(): Promise<Answer<void>>
-  get(path: string): Promise<Answer<ZooKeeperNode>>
-  exists(path: string, options?: { readonly watch?: boolean }): Promise<Answer<ZooKeeperStat>>
-  children(path: string, options?: { readonly watch?: boolean }): Promise<Answer<ZooKeeperChildren>>
-  create(path: string, data: Buffer, options: { readonly ephemeral: boolean }): Promise<Answer<void>>
-  set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>>
+  sync(): Promise<ZooKeeperResponse<void>>
+  get(path: string): Promise<ZooKeeperResponse<ZooKeeperNode>>
+  exists(path: string, options?: { readonly watch?: boolean }): Promise<ZooKeeperResponse<ZooKeeperStat>>
+  children(
+    path: string,
+    options?: { readonly watch?: boolean },
+  ): Promise<ZooKeeperResponse<ZooKeeperChildren>>
+  create(
+    path: string,
+    data: Buffer,
+    options: { readonly ephemeral: boolean },
+  ): Promise<ZooKeeperResponse<void>>
+  set(path: string, data: Buffer, version: number): Promise<ZooKeeperResponse<ZooKeeperStat>>
   /** Without `version`, any version is deleted. */
-  delete(path: string, version?: number): Promise<Answer<void>>
+  delete(path: string, version?: number): Promise<ZooKeeperResponse<void>>
   /**
    * Ends the session if there is a connection, and waits some seconds at most for the server to confirm that. Idempotent. Must not
    * be called from within an event or response of the client.
@@ -100,7 +107,7 @@ const outcomeByCode = new Map<number, Outcome>([
   [-111, 'notEmpty'],
 ])
 
-export interface Answer<Value> {
+export interface ZooKeeperResponse<Value> {
   readonly outcome: Outcome
   readonly code: number
   /** Set when the outcome is 'done'. */
@@ -108,13 +115,13 @@ export interface Answer<Value> {
 }
 
 /** Drops the value unless the request is done: the client then gives null or parts of it. */
-export function responseOf<Value>(code: number, value?: Value): Answer<Value> {
+export function responseOf<Value>(code: number, value?: Value): ZooKeeperResponse<Value> {
   const outcome = outcomeByCode.get(code) ?? 'refused'
   return { outcome, code, value: outcome === 'done' ? value : undefined }
 }
 
 /** For responses that are neither done nor lost. `path` is that of the request. */
-export function errorOf({ outcome, code }: Answer<unknown>, path: string): Error {
+export function errorOf({ outcome, code }: ZooKeeperResponse<unknown>, path: string): Error {
   switch (outcome) {
     case 'missing':
       return treeErrors.missing(path)

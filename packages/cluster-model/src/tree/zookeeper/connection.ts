@@ -2,7 +2,7 @@
 // fault ends it, so nothing of a broken connection reaches the next one.
 import { connect, type Socket } from 'node:net'
 import type { HostAndPort } from '@backpack/protocol'
-import { type ChangeEvent, type Answer, responseOf } from './client.js'
+import { type ChangeEvent, type ZooKeeperResponse, responseOf } from './client.js'
 import { encodeFrame, type Field, type FrameReader, opcodes, readFrames } from './wire.js'
 
 export const connectionLoss = -4
@@ -69,7 +69,7 @@ export class ZooKeeperConnection {
     opcode: number,
     fields: readonly Field[],
     decode: (frame: FrameReader) => Value,
-  ): Promise<Answer<Value>> {
+  ): Promise<ZooKeeperResponse<Value>> {
     if (!this.#isEstablished || this.#socket.destroyed) return Promise.resolve(responseOf(connectionLoss))
     const xid = (this.#lastXid % xidMax) + 1
     this.#socket.write(encodeFrame([xid, opcode, ...fields]))

@@ -10,7 +10,7 @@ import {
   type ZooKeeperClient,
   type ZooKeeperNode,
   type ZooKeeperStat,
-  type Answer,
+  type ZooKeeperResponse,
   responseOf,
 } from './client.js'
 import { connectionLoss, type Session, ZooKeeperConnection } from './connection.js'
@@ -47,37 +47,41 @@ export class JavaScriptZooKeeperClient implements ZooKeeperClient {
     return this.#session.id.toString(16)
   }
 
-  sync(): Promise<Answer<void>> {
+  sync(): Promise<ZooKeeperResponse<void>> {
     return this.#request(opcodes.sync, ['/'], ignoreBody)
   }
 
-  get(path: string): Promise<Answer<ZooKeeperNode>> {
+  get(path: string): Promise<ZooKeeperResponse<ZooKeeperNode>> {
     return this.#request(opcodes.getData, [path, false], (frame) => ({
       data: frame.buffer(),
       stat: frame.stat(),
     }))
   }
 
-  exists(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperStat>> {
+  exists(path: string, { watch = false } = {}): Promise<ZooKeeperResponse<ZooKeeperStat>> {
     return this.#request(opcodes.exists, [path, watch], (frame) => frame.stat())
   }
 
-  children(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperChildren>> {
+  children(path: string, { watch = false } = {}): Promise<ZooKeeperResponse<ZooKeeperChildren>> {
     return this.#request(opcodes.getChildren2, [path, watch], (frame) => ({
       names: frame.strings(),
       stat: frame.stat(),
     }))
   }
 
-  create(path: string, data: Buffer, { ephemeral }: { readonly ephemeral: boolean }): Promise<Answer<void>> {
+  create(
+    path: string,
+    data: Buffer,
+    { ephemeral }: { readonly ephemeral: boolean },
+  ): Promise<ZooKeeperResponse<void>> {
     return this.#request(opcodes.create, [path, data, ...openAcl, ephemeral ? ephemeralFlag : 0], ignoreBody)
   }
 
-  set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>> {
+  set(path: string, data: Buffer, version: number): Promise<ZooKeeperResponse<ZooKeeperStat>> {
     return this.#request(opcodes.setData, [path, data, version], (frame) => frame.stat())
   }
 
-  delete(path: string, version = anyVersion): Promise<Answer<void>> {
+  delete(path: string, version = anyVersion): Promise<ZooKeeperResponse<void>> {
     return this.#request(opcodes.delete, [path, version], ignoreBody)
   }
 
@@ -97,7 +101,7 @@ export class JavaScriptZooKeeperClient implements ZooKeeperClient {
     opcode: number,
     fields: readonly Field[],
     decode: (frame: FrameReader) => Value,
-  ): Promise<Answer<Value>> {
+  ): Promise<ZooKeeperResponse<Value>> {
     if (this.#closing.signal.aborted || this.#connection === undefined) return responseOf(connectionLoss)
     return this.#connection.request(opcode, fields, decode)
   }

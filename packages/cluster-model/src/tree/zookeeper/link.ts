@@ -289,7 +289,7 @@ class ServerAddresses {
   #lookUp(name: string): Promise<void> {
     const present = this.#lookups.get(name)
     if (present !== undefined) return present
-    const looking = lookup(name, { all: true })
+    const lookingUp = lookup(name, { all: true })
       .then(
         (found) => {
           const addresses = found.map(({ address }) => address)
@@ -301,8 +301,8 @@ class ServerAddresses {
       .then(() => {
         this.#lookups.delete(name)
       })
-    this.#lookups.set(name, looking)
-    return looking
+    this.#lookups.set(name, lookingUp)
+    return lookingUp
   }
 }
 

@@ -10,7 +10,7 @@ import {
   type ZooKeeperClient,
   type ZooKeeperNode,
   type ZooKeeperStat,
-  type Answer,
+  type ZooKeeperResponse,
   responseOf,
 } from './client.js'
 
@@ -100,13 +100,13 @@ class NativeZooKeeperClient implements ZooKeeperClient {
     return this.#native.client_id
   }
 
-  sync(): Promise<Answer<void>> {
+  sync(): Promise<ZooKeeperResponse<void>> {
     return this.#request((done) => {
       return this.#native.a_sync('/', (code) => done(code))
     })
   }
 
-  get(path: string): Promise<Answer<ZooKeeperNode>> {
+  get(path: string): Promise<ZooKeeperResponse<ZooKeeperNode>> {
     return this.#request((done) => {
       return this.#native.a_get(path, false, (code, _, stat, data) => {
         done(code, { stat, data: data ?? Buffer.alloc(0) })
@@ -114,31 +114,35 @@ class NativeZooKeeperClient implements ZooKeeperClient {
     })
   }
 
-  exists(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperStat>> {
+  exists(path: string, { watch = false } = {}): Promise<ZooKeeperResponse<ZooKeeperStat>> {
     return this.#request((done) => {
       return this.#native.a_exists(path, watch, (code, _, stat) => done(code, stat))
     })
   }
 
-  children(path: string, { watch = false } = {}): Promise<Answer<ZooKeeperChildren>> {
+  children(path: string, { watch = false } = {}): Promise<ZooKeeperResponse<ZooKeeperChildren>> {
     return this.#request((done) => {
       return this.#native.a_get_children2(path, watch, (code, _, names, stat) => done(code, { names, stat }))
     })
   }
 
-  create(path: string, data: Buffer, { ephemeral }: { readonly ephemeral: boolean }): Promise<Answer<void>> {
+  create(
+    path: string,
+    data: Buffer,
+    { ephemeral }: { readonly ephemeral: boolean },
+  ): Promise<ZooKeeperResponse<void>> {
     return this.#request((done) => {
       return this.#native.a_create(path, data, ephemeral ? ephemeralFlag : 0, (code) => done(code))
     })
   }
 
-  set(path: string, data: Buffer, version: number): Promise<Answer<ZooKeeperStat>> {
+  set(path: string, data: Buffer, version: number): Promise<ZooKeeperResponse<ZooKeeperStat>> {
     return this.#request((done) => {
       return this.#native.a_set(path, data, version, (code, _, stat) => done(code, stat))
     })
   }
 
-  delete(path: string, version = anyVersion): Promise<Answer<void>> {
+  delete(path: string, version = anyVersion): Promise<ZooKeeperResponse<void>> {
     return this.#request((done) => this.#native.a_delete_(path, version, (code) => done(code)))
   }
 
@@ -149,7 +153,9 @@ class NativeZooKeeperClient implements ZooKeeperClient {
     this.#native.close()
   }
 
-  #request<Value>(request: (done: (code: number, value?: Value) => void) => number): Promise<Answer<Value>> {
+  #request<Value>(
+    request: (done: (code: number, value?: Value) => void) => number,
+  ): Promise<ZooKeeperResponse<Value>> {
     const invalidState = -9
     return new Promise((resolve) => {
       if (this.#closed) {

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { operationMs, treeErrors } from '../tree-rules.js'
-import { type ZooKeeperClient, type ZooKeeperNode, type Answer, errorOf } from './client.js'
+import { type ZooKeeperClient, type ZooKeeperNode, type ZooKeeperResponse, errorOf } from './client.js'
 import type { ZooKeeperLink } from './link.js'
 
 /** The wait after a lost request. The client reports the request before it reports the lost connection. */
@@ -61,7 +61,7 @@ export class ZooKeeperRequests {
   }
 
   async create(path: string, data: Buffer, { ephemeral }: { readonly ephemeral: boolean }): Promise<void> {
-    let last: Promise<Answer<void>> | undefined
+    let last: Promise<ZooKeeperResponse<void>> | undefined
     let session = ''
     try {
       await this.#run(path, async ({ client, wasLost, isLate }) => {
@@ -82,7 +82,7 @@ export class ZooKeeperRequests {
       const unknownToCaller = codeOf(error) === 'TREE_AWAY'
       if (ephemeral && unknownToCaller && last !== undefined) {
         this.#unconfirmed.set(path, session)
-        void last.then(() => this.settleDoubts())
+        void last.then(() => this.removeUnconfirmedNodes())
       }
       throw error
     }
@@ -106,7 +106,7 @@ export class ZooKeeperRequests {
   }
 
   /** Call this when the connection is back. Never throws. */
-  settleDoubts(): void {
+  removeUnconfirmedNodes(): void {
     for (const path of this.#unconfirmed.keys()) {
       this.#link.client(performance.now() + operationMs).then(
         (client) => this.#removeUnconfirmed(client, path),
@@ -130,7 +130,10 @@ export class ZooKeeperRequests {
     this.#unconfirmed.delete(path)
   }
 
-  async #run<Value>(path: string, attempt: (given: Attempt) => Promise<Answer<Value>>): Promise<Value> {
+  async #run<Value>(
+    path: string,
+    attempt: (given: Attempt) => Promise<ZooKeeperResponse<Value>>,
+  ): Promise<Value> {
     const deadlineMs = performance.now() + operationMs
     const isLate = () => performance.now() >= deadlineMs
     let wasLost = false
@@ -150,14 +153,14 @@ export class ZooKeeperRequests {
   }
 }
 
-const lostResponse: Answer<undefined> = { outcome: 'lost', code: -4, value: undefined }
+const lostResponse: ZooKeeperResponse<undefined> = { outcome: 'lost', code: -4, value: undefined }
 
-function done<Value>(value: Value): Answer<Value> {
+function done<Value>(value: Value): ZooKeeperResponse<Value> {
   return { outcome: 'done', code: 0, value }
 }
 
 /** The same response without its value. */
-function failed({ outcome, code }: Answer<unknown>): Answer<never> {
+function failed({ outcome, code }: ZooKeeperResponse<unknown>): ZooKeeperResponse<never> {
   return { outcome, code, value: undefined }
 }
 

@@ -46,7 +46,7 @@ export class ZooKeeperTree implements ClusterTree {
       stateChanged: (state) => this.#listeners.ofState.call(state),
       connected: (client) => {
         this.#watches.connected(client)
-        this.#requests.settleDoubts()
+        this.#requests.removeUnconfirmedNodes()
       },
       changed: (event, path) => {
         if (path === this.#prefix) this.#watches.changed(event, '/')

@@ -12,7 +12,7 @@ const identitySchema = z.object({ proof: z.string().optional() })
 
 export interface StoreFacts {
   readonly id: string
-  readonly answers: boolean
+  readonly isReachable: boolean
   readonly hasSecret?: boolean | undefined
   /** Undefined if no secret was given. */
   readonly hasOurSecret?: boolean | undefined
@@ -37,9 +37,9 @@ async function factsOf(
   try {
     const hasSecret = await requiresSignature(client, node, signal)
     const hasOurSecret = secret && (await client.identify(node, signal)) !== undefined
-    return { id, answers: true, hasSecret, hasOurSecret }
+    return { id, isReachable: true, hasSecret, hasOurSecret }
   } catch {
-    return { id, answers: false }
+    return { id, isReachable: false }
   }
 }
 
@@ -62,7 +62,7 @@ async function requiresSignature(
 /** Pure. */
 export function judgeSecret(facts: readonly StoreFacts[]): Finding {
   const check = 'cluster secret'
-  const reachable = facts.filter(({ answers }) => answers)
+  const reachable = facts.filter(({ isReachable }) => isReachable)
   const open = reachable.filter(({ hasSecret }) => hasSecret !== true)
   const others = reachable.filter(({ hasOurSecret }) => hasOurSecret === false)
   if (open.length > 0) {

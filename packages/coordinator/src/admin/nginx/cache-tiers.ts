@@ -7,7 +7,7 @@ import {
   quote,
   rangeHeaders,
   requestHeaders,
-  saidControl,
+  upstreamCacheControl,
   serversOf,
   upstream,
   type TierText,
@@ -97,7 +97,7 @@ export function cacheTier(options: NginxOptions): TierText {
       'proxy_no_cache $backpack_uncached;',
       '# How long browsers may keep a photo is not how long it is kept here. If it has an end, X-Accel-Expires says that.',
       `proxy_ignore_headers Cache-Control Expires${ofImages ? ' Vary' : ''};`,
-      ...saidControl,
+      ...upstreamCacheControl,
       // The time until expiry was correct when the photo was fetched. From then on browsers revalidate each time.
       ...block(
         'map "$upstream_cache_status $upstream_http_x_backpack_expires_at" $backpack_cache_control',

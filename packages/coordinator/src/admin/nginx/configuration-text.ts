@@ -88,7 +88,7 @@ export const passCacheTime = ['proxy_pass_header X-Accel-Expires;']
  * A photo with an Expires of its own, and no Cache-Control, comes without one. Here browsers get the usual time for it. Otherwise a
  * deleted photo could be seen for longer than --cache-valid-seconds.
  */
-export const saidControl = block(
+export const upstreamCacheControl = block(
   'map "$upstream_http_cache_control $upstream_http_expires" $backpack_said_control',
   'default $upstream_http_cache_control;',
   `"~^ ." "${photoCacheControl}";`,

@@ -7,7 +7,7 @@ import {
   passCacheTime,
   rangeHeaders,
   requestHeaders,
-  saidControl,
+  upstreamCacheControl,
   upstream,
   type TierText,
 } from './configuration-text.js'
@@ -75,7 +75,7 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
         groups.map(({ id, name, servers }) => `${matchId(id)} ${servers.length > 0 ? name : noNodes};`),
       ),
       '',
-      ...saidControl,
+      ...upstreamCacheControl,
       ...block(
         'map "$upstream_http_x_backpack_cache_control$upstream_http_x_backpack_expires_at" $backpack_own_time',
         'default " own";',

@@ -36,14 +36,14 @@ export interface FollowOptions {
   /** Default: until the end. */
   readonly waitMsMax?: number
   /** Called after each poll of the tree. */
-  readonly onLook: (views: readonly ShardRepairView[]) => void
+  readonly onPoll: (views: readonly ShardRepairView[]) => void
 }
 
 /** Resolves when all repairs have ended or the timeout expires. Throws CliError if no replicator continues them, and TREE_AWAY. */
 export async function followRepairs(
   tree: ClusterTree,
   requested: readonly RequestedShard[],
-  { dryRun, signal, waitMsMax = Infinity, onLook }: FollowOptions,
+  { dryRun, signal, waitMsMax = Infinity, onPoll }: FollowOptions,
 ): Promise<readonly ShardRepairView[]> {
   const views = new Map<string, ShardRepairView>()
   const startedAtMs = performance.now()
@@ -52,7 +52,7 @@ export async function followRepairs(
     for (const each of requested)
       if (views.get(each.shard)?.finished !== true) views.set(each.shard, await poll(tree, each, dryRun))
     const all = [...views.values()]
-    onLook(all)
+    onPoll(all)
     const left = all.find(({ finished }) => !finished)
     if (left === undefined || performance.now() - startedAtMs > waitMsMax) return all
     if ((await readLeader(tree, left.shard)) !== undefined) ledAtMs = performance.now()

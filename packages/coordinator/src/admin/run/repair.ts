@@ -80,7 +80,7 @@ async function follow(
   }
   try {
     return await followRepairs(tree, requested, {
-      ...{ dryRun, signal, onLook: show },
+      ...{ dryRun, signal, onPoll: show },
       ...(isToTheEnd ? {} : { waitMsMax: shortMs }),
     })
   } catch (error) {

@@ -97,7 +97,7 @@ async function compare(
   try {
     const [view] = await followRepairs(tree, [{ shard, ...requested }], {
       ...{ dryRun, signal },
-      onLook: (views) => {
+      onPoll: (views) => {
         if (!isQuiet) lines.show(views.filter(({ finished }) => !finished).map(renderProgress))
       },
     })

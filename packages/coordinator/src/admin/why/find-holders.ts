@@ -26,7 +26,7 @@ export interface ShardHolders {
   readonly nodes: readonly NodeResponse[]
 }
 
-export interface HoldersQuestion {
+export interface HoldersQuery {
   readonly name: string
   /** Stores may refuse every request without it. */
   readonly clusterSecret: Secret | undefined
@@ -36,7 +36,7 @@ export interface HoldersQuestion {
 /** Returns all shards, even those that do not have the blob. */
 export async function findHolders(
   shards: Iterable<Shard>,
-  { name, clusterSecret, signal }: HoldersQuestion,
+  { name, clusterSecret, signal }: HoldersQuery,
 ): Promise<ShardHolders[]> {
   await using client = new HttpNodeClient({ clusterSecret })
   const all = [...shards]

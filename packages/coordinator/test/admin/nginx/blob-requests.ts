@@ -2,7 +2,7 @@ import { type Answer, send } from '@backpack/test-cluster/http-request'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 
 /** `path` is the target on the request line, byte for byte. */
-export function ask(
+export function requestBlob(
   port: number,
   path: string,
   {

@@ -14,7 +14,7 @@ import {
   type SmallGateway,
   smallGateway,
 } from '../../gateway/small-gateway.js'
-import { ask } from './blob-requests.js'
+import { requestBlob } from './blob-requests.js'
 import { keysOf } from './cached-keys.js'
 import { imageSize } from './image-size.js'
 import { snapshotOf } from './snapshots.js'
@@ -52,13 +52,13 @@ test('a signed link stops working once its user may not read, however it is spel
   const cache = await startTier({ tier: 'cache', storage: [gateway.address] })
   const links = spellingsOf(linkOf(mary))
   for (const link of links) {
-    const { status, headers, body } = await ask(cache.port, link)
+    const { status, headers, body } = await requestBlob(cache.port, link)
     expect([link, status, headers['cache-control']]).toEqual([link, 200, personal])
     expect(body.equals(photo)).toBe(true)
   }
   await gateway.setAcl('1', [aclLine('john')])
-  await expect.poll(async () => (await ask(gateway.gatewayPort, linkOf(mary))).status).toBe(403)
-  for (const link of links) expect([link, (await ask(cache.port, link)).status]).toEqual([link, 403])
+  await expect.poll(async () => (await requestBlob(gateway.gatewayPort, linkOf(mary))).status).toBe(403)
+  for (const link of links) expect([link, (await requestBlob(cache.port, link)).status]).toEqual([link, 403])
   expect(keysOf(cache)).toEqual([])
 })
 
@@ -66,16 +66,16 @@ test('HEAD, ranges and conditions of a signed link reach the gateway, and its er
   const gateway = await guardedGateway()
   const cache = await startTier({ tier: 'cache', storage: [gateway.address] })
   const link = linkOf(mary)
-  const head = await ask(cache.port, link, { method: 'HEAD' })
+  const head = await requestBlob(cache.port, link, { method: 'HEAD' })
   expect([head.status, head.headers['content-length']]).toEqual([200, String(photo.length)])
-  const part = await ask(cache.port, link, { headers: { Range: 'bytes=3-5' } })
+  const part = await requestBlob(cache.port, link, { headers: { Range: 'bytes=3-5' } })
   expect([part.status, part.body]).toEqual([206, photo.subarray(3, 6)])
   const etag = String(head.headers['etag'])
-  expect((await ask(cache.port, link, { headers: { 'If-None-Match': etag } })).status).toBe(304)
-  expect((await ask(cache.port, link, { headers: { Range: 'bytes=999999999-' } })).status).toBe(416)
-  expect((await ask(cache.port, linkOf({ ...mary, path: '/get/1/none' }))).status).toBe(404)
-  expect((await ask(cache.port, linkOf({ ...mary, expires: inSeconds(-9) }))).status).toBe(403)
-  expect((await ask(cache.port, path)).status).toBe(403)
+  expect((await requestBlob(cache.port, link, { headers: { 'If-None-Match': etag } })).status).toBe(304)
+  expect((await requestBlob(cache.port, link, { headers: { Range: 'bytes=999999999-' } })).status).toBe(416)
+  expect((await requestBlob(cache.port, linkOf({ ...mary, path: '/get/1/none' }))).status).toBe(404)
+  expect((await requestBlob(cache.port, linkOf({ ...mary, expires: inSeconds(-9) }))).status).toBe(403)
+  expect((await requestBlob(cache.port, path)).status).toBe(403)
   expect(keysOf(cache)).toEqual([])
 })
 
@@ -84,8 +84,8 @@ test('open photos of the same gateway are cached', async () => {
   const cache = await startTier({ tier: 'cache', storage: [gateway.address] })
   for (const target of [`/get/2/${key}`, `/get/2/${key}?v=2`]) {
     const seen = [
-      await ask(cache.port, target),
-      await ask(cache.port, target, { headers: { Range: 'bytes=0-1' } }),
+      await requestBlob(cache.port, target),
+      await requestBlob(cache.port, target, { headers: { Range: 'bytes=0-1' } }),
     ]
     expect(seen.map(({ status, headers }) => [status, headers['x-backpack-cache']])).toEqual([
       [200, 'MISS'],
@@ -108,13 +108,13 @@ test('variants and error responses of a resizer for a signed link are not cached
   for (const [link, status] of links) {
     for (const spelling of spellingsOf(link)) {
       for (const { port } of [cache, resizer]) {
-        const answer = await ask(port, `${spelling}?w=100`)
-        expect([spelling, answer.status, answer.headers['cache-control']]).toEqual([
+        const response = await requestBlob(port, `${spelling}?w=100`)
+        expect([spelling, response.status, response.headers['cache-control']]).toEqual([
           spelling,
           status,
           personal,
         ])
-        if (status === 200) expect(imageSize(answer.body).width).toBe(100)
+        if (status === 200) expect(imageSize(response.body).width).toBe(100)
       }
     }
   }
@@ -133,13 +133,13 @@ test("a store's link is fetched again each time, through all tiers", async () =>
   const cache = await startTier({ tier: 'cache', storage: [storage.address] })
   const frontend = await startTier({ tier: 'frontend', caches: [cache.address] })
   for (const headers of [{}, { Range: 'bytes=0-9' }, {}]) {
-    const answer = await ask(frontend.port, link, { headers })
-    expect([answer.status, answer.headers['cache-control']]).toEqual([
+    const response = await requestBlob(frontend.port, link, { headers })
+    expect([response.status, response.headers['cache-control']]).toEqual([
       'Range' in headers ? 206 : 200,
       personal,
     ])
   }
-  expect((await ask(frontend.port, `/1:${key}`)).status).toBe(403)
+  expect((await requestBlob(frontend.port, `/1:${key}`)).status).toBe(403)
   expect(keysOf(cache)).toEqual([])
 })
 
@@ -157,10 +157,10 @@ test('a cache that stores all it may never shares a signed response, or serves a
   )
   onTestFinished(() => cache.close())
   const headers = { Authorization: authorizationOf(mary) }
-  const statusOf = async (options = {}) => (await ask(cache.port, path, options)).status
+  const statusOf = async (options = {}) => (await requestBlob(cache.port, path, options)).status
   expect(await statusOf({ headers })).toBe(200)
   expect(await statusOf()).toBe(403)
   expect(await statusOf({ headers })).toBe(200)
-  expect((await ask(cache.port, `/get/2/${key}`)).status).toBe(200)
+  expect((await requestBlob(cache.port, `/get/2/${key}`)).status).toBe(200)
   await expect.poll(() => keysOf(cache)).toEqual([`http://127.0.0.1:${gateway.gatewayPort}/get/2/${key}`])
 })

@@ -6,7 +6,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { ask, putOn } from './blob-requests.js'
+import { requestBlob, putOn } from './blob-requests.js'
 import { addShardOn, describeCluster, run } from './run-nginx-command.js'
 import { unresolvableHost } from './snapshots.js'
 
@@ -29,7 +29,7 @@ test('the written configuration is served, with all nginx files in the work dire
   )
   expect([exitCode, stdout, stderr]).toEqual([0, '', `${nginx.configPath} is written.\n`])
   await nginx.restart()
-  expect((await ask(nginx.port, '/1:a?b')).body.toString()).toBe('here')
+  expect((await requestBlob(nginx.port, '/1:a?b')).body.toString()).toBe('here')
 })
 
 test('--check: a configuration that nginx rejects is neither printed nor written', async () => {
@@ -59,10 +59,10 @@ test('--watch lets a running nginx follow the model until Ctrl-C', async () => {
   const place = ['--work-dir', nginx.directory, '--output', nginx.configPath]
   const listen = ['--listen', `127.0.0.1:${nginx.port}`]
   const running = run('--file', file, '--watch', ...listen, ...place)
-  const answer = async (target: string) => (await ask(nginx.port, target)).body.toString()
-  await expect.poll(() => answer('/1:a')).toBe('of the first')
+  const response = async (target: string) => (await requestBlob(nginx.port, target)).body.toString()
+  await expect.poll(() => response('/1:a')).toBe('of the first')
   await addShardOn(tree, '2', second)
-  await expect.poll(() => answer('/2:a')).toBe('of the second')
+  await expect.poll(() => response('/2:a')).toBe('of the second')
   process.emit('SIGINT')
   const { exitCode, stdout, stderr } = await running
   expect([exitCode, stdout]).toEqual([0, ''])

@@ -5,7 +5,7 @@ import { StoreNode } from '@backpack/test-cluster/store-node'
 import { readFileSync } from 'node:fs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { smallGateway } from '../../gateway/small-gateway.js'
-import { ask } from './blob-requests.js'
+import { requestBlob } from './blob-requests.js'
 import { keysOf } from './cached-keys.js'
 import { imageSize } from './image-size.js'
 import { shardOf } from './snapshots.js'
@@ -52,23 +52,23 @@ test('every tier returns the headers of a photo for full, range, HEAD, variant a
   await node.store.put('ending.jpg', photo, { expiresAtMs: Date.now() + hourMs })
   const tiers = await startTiers(node)
   for (const { port } of Object.values(tiers)) {
-    const answers = [
-      await ask(port, '/1:a.jpg'),
-      await ask(port, '/1:a.jpg'),
-      await ask(port, '/1:a.jpg', { method: 'HEAD' }),
-      await ask(port, '/1:a.jpg', { headers: { Range: 'bytes=2-4' } }),
+    const replies = [
+      await requestBlob(port, '/1:a.jpg'),
+      await requestBlob(port, '/1:a.jpg'),
+      await requestBlob(port, '/1:a.jpg', { method: 'HEAD' }),
+      await requestBlob(port, '/1:a.jpg', { headers: { Range: 'bytes=2-4' } }),
     ]
-    expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 206])
-    for (const { headers } of answers) {
+    expect(replies.map(({ status }) => status)).toEqual([200, 200, 200, 206])
+    for (const { headers } of replies) {
       expect(headers).toMatchObject({ ...kept, 'cache-control': own })
       expect(headers).not.toHaveProperty('x-backpack-cache-control')
     }
     // The cache time of the shard applies to photos that set none themselves.
-    expect((await ask(port, '/1:plain.jpg')).headers['cache-control']).toBe('max-age=86400')
-    expect((await ask(port, '/1:five-minutes.jpg')).headers['cache-control']).toBe('max-age=300')
-    expect((await ask(port, '/1:ending.jpg')).headers['cache-control']).toMatch(/^max-age=300$|^no-cache$/)
+    expect((await requestBlob(port, '/1:plain.jpg')).headers['cache-control']).toBe('max-age=86400')
+    expect((await requestBlob(port, '/1:five-minutes.jpg')).headers['cache-control']).toBe('max-age=300')
+    expect((await requestBlob(port, '/1:ending.jpg')).headers['cache-control']).toMatch(/^max-age=300$|^no-cache$/)
   }
-  const small = await ask(tiers.resizer.port, '/1:a.jpg?w=100')
+  const small = await requestBlob(tiers.resizer.port, '/1:a.jpg?w=100')
   expect(small.headers).toMatchObject({ ...kept, 'cache-control': own })
   expect(imageSize(small.body).width).toBe(100)
 })
@@ -78,16 +78,16 @@ test('through the edge, a photo with only an Expires is cached no longer than ot
   await node.store.put('a.jpg', photo, { headers: { expires: kept.expires } })
   for (const { port } of Object.values(await startTiers(node))) {
     for (let round = 0; round < 2; round++) {
-      const { headers } = await ask(port, '/1:a.jpg')
+      const { headers } = await requestBlob(port, '/1:a.jpg')
       expect(headers).toMatchObject({ expires: kept.expires, 'cache-control': 'max-age=300' })
     }
-    expect((await ask(port, '/1:none')).headers['cache-control']).toBe('max-age=5')
+    expect((await requestBlob(port, '/1:none')).headers['cache-control']).toBe('max-age=5')
   }
   const gateway = await smallGateway({ nodesPerShard: [1] })
   await gateway.node('11').store.put('a.jpg', photo, { headers: { expires: kept.expires } })
   const storage = [{ host: '127.0.0.1', port: gateway.gatewayPort }]
   const cache = await startTier({ tier: 'cache', storage })
-  expect((await ask(cache.port, '/get/1/a.jpg')).headers['cache-control']).toBe('max-age=300')
+  expect((await requestBlob(cache.port, '/get/1/a.jpg')).headers['cache-control']).toBe('max-age=300')
 })
 
 test('a photo with the maximum of stored headers and the longest name passes', async () => {
@@ -103,9 +103,9 @@ test('a photo with the maximum of stored headers and the longest name passes', a
   await node.store.put(name, photo, { headers, contentType, expiresAtMs: Date.now() + hourMs })
   for (const { port } of Object.values(await startTiers(node))) {
     for (let round = 0; round < 2; round++) {
-      const answer = await ask(port, `/1:${encodeURIComponent(name)}`)
-      expect(answer.status).toBe(200)
-      expect(answer.headers).toMatchObject({ 'x-amz-meta-69': headers['x-amz-meta-69'] })
+      const response = await requestBlob(port, `/1:${encodeURIComponent(name)}`)
+      expect(response.status).toBe(200)
+      expect(response.headers).toMatchObject({ 'x-amz-meta-69': headers['x-amz-meta-69'] })
     }
   }
 })
@@ -121,11 +121,11 @@ test('no tier caches a photo or its variants beyond its expiry', async () => {
     expiresAtMs: Date.now() + secondsLeft * 1000,
     contentType: 'image/jpeg',
   })
-  const responses = await Promise.all(targets.map((target) => ask(port, target)))
+  const responses = await Promise.all(targets.map((target) => requestBlob(port, target)))
   for (const { status, headers } of responses)
     expect([status, headers['cache-control']]).toEqual([200, `max-age=${secondsLeft}`])
   vi.setSystemTime(Date.now() + (secondsLeft + 1) * 1000)
-  for (const target of targets) await expect.poll(async () => (await ask(port, target)).status).toBe(410)
+  for (const target of targets) await expect.poll(async () => (await requestBlob(port, target)).status).toBe(410)
 })
 
 test('a photo with a later expiry is cached, and browsers request it each time', async () => {
@@ -136,7 +136,7 @@ test('a photo with a later expiry is cached, and browsers request it each time',
   })
   const { frontend, cache } = await startTiers(node)
   const told = async () => {
-    const { headers } = await ask(frontend.port, '/1:a.jpg')
+    const { headers } = await requestBlob(frontend.port, '/1:a.jpg')
     return [headers['x-backpack-cache'], headers['cache-control']]
   }
   expect(await told()).toEqual(['MISS', own])
@@ -153,7 +153,7 @@ test('a cache in front of a gateway caches no photo beyond its expiry either', a
   })
   freezeDate()
   await gateway.node('11').store.put('a', photo, { expiresAtMs: Date.now() + 1_000 })
-  expect((await ask(cache.port, '/get/1/a')).status).toBe(200)
+  expect((await requestBlob(cache.port, '/get/1/a')).status).toBe(200)
   vi.setSystemTime(Date.now() + 2_000)
-  await expect.poll(async () => (await ask(cache.port, '/get/1/a')).status).toBe(404)
+  await expect.poll(async () => (await requestBlob(cache.port, '/get/1/a')).status).toBe(404)
 })

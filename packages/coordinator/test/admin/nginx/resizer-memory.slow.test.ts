@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { crc32, deflateSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { ask, putOn } from './blob-requests.js'
+import { requestBlob, putOn } from './blob-requests.js'
 import { imageSize } from './image-size.js'
 import { snapshotOf } from './snapshots.js'
 import { startTier } from './start-tier.js'
@@ -56,7 +56,7 @@ test('an image that exceeds the memory limit of a worker gets 415, and later one
     .split(' ')
   for (const pid of workers) limit(pid)
   for (let round = 0; round < 5; round++) {
-    expect((await ask(resizer.port, '/1:huge.png?w=100')).status).toBe(415)
-    expect(imageSize((await ask(resizer.port, '/1:cat.jpg?w=100')).body).width).toBe(100)
+    expect((await requestBlob(resizer.port, '/1:huge.png?w=100')).status).toBe(415)
+    expect(imageSize((await requestBlob(resizer.port, '/1:cat.jpg?w=100')).body).width).toBe(100)
   }
 })

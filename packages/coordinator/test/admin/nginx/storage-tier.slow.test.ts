@@ -4,8 +4,8 @@ import { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
 import { shardOf, snapshotOf } from './snapshots.js'
 import { startTier } from './start-tier.js'
-import { ask, putOn } from './blob-requests.js'
-import { startAnswering } from './strange-server.js'
+import { requestBlob, putOn } from './blob-requests.js'
+import { startResponding } from './misbehaving-server.js'
 
 /** As a client writes them into the target. */
 const oddNames = [
@@ -53,7 +53,7 @@ test('unusual names pass through the edge byte for byte', async () => {
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
   for (const name of oddNames) {
     await putOn(node, `/${name}`, Buffer.from(`of ${name}`))
-    const { status, body } = await ask(edge.port, `/1:${name}`)
+    const { status, body } = await requestBlob(edge.port, `/1:${name}`)
     expect({ name, status, body: body.toString() }).toEqual({ name, status: 200, body: `of ${name}` })
   }
 })
@@ -64,7 +64,7 @@ test('photos are cached for as long as their shard specifies', async () => {
   const times: Readonly<Record<string, number>> = { 1: 3_600, A: 0 }
   const timed = shards.map((shard) => [shard.id, { ...shard, maxAgeSeconds: times[shard.id] }] as const)
   const edge = await startTier({}, { shards: new Map(timed) })
-  const told = async (target: string) => (await ask(edge.port, target)).headers['cache-control']
+  const told = async (target: string) => (await requestBlob(edge.port, target)).headers['cache-control']
   for (const node of nodes) await putOn(node, '/x', Buffer.from('x'))
   expect(await told('/1:x')).toBe('max-age=3600')
   expect(await told('/A:x')).toBe('max-age=0')
@@ -76,15 +76,15 @@ test('nginx responds with 400 to a name that leads above the root, whatever the 
   const node = await StoreNode.start()
   await putOn(node, '/a/../../b', Buffer.from('reachable through the coordinator only'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
-  expect((await ask(edge.port, '/1:a/../../b')).status).toBe(400)
+  expect((await requestBlob(edge.port, '/1:a/../../b')).status).toBe(400)
 })
 
 test('HEAD gets the same response as GET, without a body', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('12345'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
-  const answer = await ask(edge.port, '/1:a', { method: 'HEAD' })
-  expect(answer).toMatchObject({ status: 200, headers: { 'content-length': '5' }, body: Buffer.alloc(0) })
+  const response = await requestBlob(edge.port, '/1:a', { method: 'HEAD' })
+  expect(response).toMatchObject({ status: 200, headers: { 'content-length': '5' }, body: Buffer.alloc(0) })
 })
 
 test('methods other than GET and HEAD are refused with 403', async () => {
@@ -92,17 +92,17 @@ test('methods other than GET and HEAD are refused with 403', async () => {
   await putOn(node, '/a', Buffer.from('here'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
   for (const method of ['PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'PROPFIND']) {
-    const answers = [
-      await ask(edge.port, '/1:a', { method }),
-      await ask(edge.port, '/1:b', { method, body: Buffer.alloc(1000) }),
-      await ask(edge.port, '/unknown:b', { method }),
+    const responses = [
+      await requestBlob(edge.port, '/1:a', { method }),
+      await requestBlob(edge.port, '/1:b', { method, body: Buffer.alloc(1000) }),
+      await requestBlob(edge.port, '/unknown:b', { method }),
     ]
     expect(
-      answers.map(({ status }) => status),
+      responses.map(({ status }) => status),
       method,
     ).toEqual([403, 403, 403])
-    expect((await ask(node.port, '/a')).status, method).toBe(200)
-    expect((await ask(node.port, '/b')).status, method).toBe(404)
+    expect((await requestBlob(node.port, '/a')).status, method).toBe(200)
+    expect((await requestBlob(node.port, '/b')).status, method).toBe(404)
   }
 })
 
@@ -128,7 +128,7 @@ test('a target that names no shard gets 404', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('here'))
   const edge = await startTier({}, snapshotOf({ 1: [node], 7: [] }))
-  for (const target of targets) expect((await ask(edge.port, target)).status, target).toBe(404)
+  for (const target of targets) expect((await requestBlob(edge.port, target)).status, target).toBe(404)
 })
 
 test("a store's own pages are not exposed", async () => {
@@ -147,9 +147,9 @@ test("a store's own pages are not exposed", async () => {
   const node = await StoreNode.start()
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
   for (const name of names) {
-    const answer = await ask(edge.port, `/1:${name}`)
-    expect(answer.status, name).toBe(404)
-    expect(answer.body.toString(), name).toContain('nginx')
+    const response = await requestBlob(edge.port, `/1:${name}`)
+    expect(response.status, name).toBe(404)
+    expect(response.body.toString(), name).toContain('nginx')
   }
 })
 
@@ -160,13 +160,13 @@ test('ids of every kind lead to their own shard', async () => {
   const edge = await startTier({}, snapshotOf(Object.fromEntries(ids.map((id) => [id, [node]]))))
   for (const id of ids) {
     await putOn(node, `/${id}`, Buffer.from(id))
-    const { status, body } = await ask(edge.port, `/${id}:${id}`)
+    const { status, body } = await requestBlob(edge.port, `/${id}:${id}`)
     expect({ id, status, body: body.toString() }).toEqual({ id, status: 200, body: id })
   }
   await putOn(others, '/x', Buffer.from('of A'))
   const split = await startTier({}, snapshotOf({ a: [node], A: [others] }))
-  expect((await ask(split.port, '/a:x')).status).toBe(404)
-  expect((await ask(split.port, '/A:x')).body.toString()).toBe('of A')
+  expect((await requestBlob(split.port, '/a:x')).status).toBe(404)
+  expect((await requestBlob(split.port, '/A:x')).body.toString()).toBe('of A')
 })
 
 test('a shard without nodes gets 503, the others are served', async () => {
@@ -177,36 +177,36 @@ test('a shard without nodes gets 503, the others are served', async () => {
     ['2', shardOf('2', [])],
   ])
   const edge = await startTier({}, { shards })
-  expect((await ask(edge.port, '/2:a')).status).toBe(503)
-  expect((await ask(edge.port, '/1:a')).status).toBe(200)
+  expect((await requestBlob(edge.port, '/2:a')).status).toBe(503)
+  expect((await requestBlob(edge.port, '/1:a')).status).toBe(200)
 })
 
 test('a target with scheme and host requests the same photo (RFC 9112, 3.2.2)', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a//b?c', Buffer.from('here'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
-  expect((await ask(edge.port, 'http://photos.example.com/1:a//b?c')).body.toString()).toBe('here')
-  expect((await ask(edge.port, 'http://photos.example.com')).status).toBe(404)
+  expect((await requestBlob(edge.port, 'http://photos.example.com/1:a//b?c')).body.toString()).toBe('here')
+  expect((await requestBlob(edge.port, 'http://photos.example.com')).status).toBe(404)
 })
 
 test('ranges and conditions reach the store', async () => {
   const node = await StoreNode.start()
   await putOn(node, '/a', Buffer.from('0123456789'))
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
-  const part = await ask(edge.port, '/1:a', { headers: { Range: 'bytes=2-4' } })
+  const part = await requestBlob(edge.port, '/1:a', { headers: { Range: 'bytes=2-4' } })
   expect([part.status, part.body.toString()]).toEqual([206, '234'])
   const etag = String(part.headers['etag'])
-  expect((await ask(edge.port, '/1:a', { headers: { 'If-None-Match': etag } })).status).toBe(304)
+  expect((await requestBlob(edge.port, '/1:a', { headers: { 'If-None-Match': etag } })).status).toBe(304)
 })
 
 test('other headers and a body are not forwarded', async () => {
-  const node = await startAnswering(200)
+  const node = await startResponding(200)
   const edge = await startTier({}, snapshotOf({ 1: [node] }))
-  const answer = await ask(edge.port, '/1:a', {
+  const response = await requestBlob(edge.port, '/1:a', {
     headers: { 'Content-Length': '5', Cookie: 'a=b', 'X-Backpack-Version': 'nonsense', Range: 'bytes=0-1' },
     body: Buffer.from('12345'),
   })
-  expect(answer.status).toBe(200)
+  expect(response.status).toBe(200)
   expect(node.headers).toEqual([{ host: 'backpack-shard-1', range: 'bytes=0-1' }])
 })
 
@@ -215,7 +215,7 @@ test('with a server name, requests for other hosts are refused with 421', async 
   await putOn(node, '/a', Buffer.from('here'))
   const serverNames = ['photos.example.com', '*.img.example.com']
   const edge = await startTier({ serverNames }, snapshotOf({ 1: [node] }))
-  const statusFor = async (host: string) => (await ask(edge.port, '/1:a', { headers: { Host: host } })).status
+  const statusFor = async (host: string) => (await requestBlob(edge.port, '/1:a', { headers: { Host: host } })).status
   expect(await statusFor('photos.example.com')).toBe(200)
   expect(await statusFor('a.img.example.com')).toBe(200)
   expect(await statusFor('example.com')).toBe(421)
@@ -229,6 +229,6 @@ test('every tier may have the same server name', async () => {
   const resizer = await startTier({ tier: 'resizer', serverNames, storage: [storage.address] })
   const cache = await startTier({ tier: 'cache', serverNames, resizers: [resizer.address] })
   const frontend = await startTier({ tier: 'frontend', serverNames, caches: [cache.address] })
-  const answer = await ask(frontend.port, '/1:a', { headers: { Host: 'photos.example.com' } })
-  expect([answer.status, answer.body.toString()]).toEqual([200, 'here'])
+  const response = await requestBlob(frontend.port, '/1:a', { headers: { Host: 'photos.example.com' } })
+  expect([response.status, response.body.toString()]).toEqual([200, 'here'])
 })

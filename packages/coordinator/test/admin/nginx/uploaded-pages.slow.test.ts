@@ -5,10 +5,10 @@ import { openBrowser } from '@backpack/test-cluster/browser'
 import type { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { expect, test } from 'vitest'
-import { ask } from './blob-requests.js'
+import { requestBlob } from './blob-requests.js'
 import { snapshotOf } from './snapshots.js'
 import { startTier } from './start-tier.js'
-import { startAnswering } from './strange-server.js'
+import { startResponding } from './misbehaving-server.js'
 
 const mark = 'document.documentElement.id = "ran"'
 const pages = [
@@ -43,20 +43,20 @@ test('every tier sends the policy of a page with full, range, HEAD and cached re
   const tiers = await startTiers(node)
   for (const { port } of tiers) {
     for (const [name, contentType] of pages) {
-      const whole = await ask(port, `/1:${name}`)
+      const whole = await requestBlob(port, `/1:${name}`)
       const etag = String(whole.headers['etag'])
-      const answers = [
+      const responses = [
         whole,
-        await ask(port, `/1:${name}`),
-        await ask(port, `/1:${name}`, { method: 'HEAD' }),
-        await ask(port, `/1:${name}`, { headers: { Range: 'bytes=0-20' } }),
+        await requestBlob(port, `/1:${name}`),
+        await requestBlob(port, `/1:${name}`, { method: 'HEAD' }),
+        await requestBlob(port, `/1:${name}`, { headers: { Range: 'bytes=0-20' } }),
       ]
-      expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 206])
-      for (const { headers } of answers) {
+      expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 206])
+      for (const { headers } of responses) {
         expect(headers).toMatchObject({ 'content-type': contentType, 'x-content-type-options': 'nosniff' })
         expect(headers['content-security-policy']).toMatch(policy)
       }
-      const unchanged = await ask(port, `/1:${name}`, { headers: { 'If-None-Match': etag } })
+      const unchanged = await requestBlob(port, `/1:${name}`, { headers: { 'If-None-Match': etag } })
       expect(unchanged.status).toBe(304)
       // A browser's cached copy keeps its policy, unless a 304 brings another one.
       expect(
@@ -65,7 +65,7 @@ test('every tier sends the policy of a page with full, range, HEAD and cached re
     }
   }
   const [, cache] = tiers
-  const later = () => ask(cache?.port ?? 0, '/1:page.html')
+  const later = () => requestBlob(cache?.port ?? 0, '/1:page.html')
   await expect.poll(async () => (await later()).headers['x-backpack-cache']).toBe('REVALIDATED')
   expect((await later()).headers['content-security-policy']).toMatch(policy)
 })
@@ -92,13 +92,13 @@ test('Chromium runs no script of the page through any tier, and shows an SVG as 
 
 test('a page from an older store, or cached from it, gets the policy at the edge', async () => {
   const type = { 'Content-Type': 'text/html', ETag: '"1"' }
-  const old = await startAnswering(200, type)
-  const photos = await startAnswering(200, { ...type, 'Content-Type': 'image/jpeg' })
+  const old = await startResponding(200, type)
+  const photos = await startResponding(200, { ...type, 'Content-Type': 'image/jpeg' })
   const storage = await startTier({}, snapshotOf({ 1: [old], 2: [photos] }))
   // The cache fetches directly from the old store, as it did before the storage edge was upgraded.
   const cache = await startTier({ tier: 'cache', storage: [old] })
   for (const { port } of [storage, cache, cache]) {
-    expect((await ask(port, '/1:page')).headers['content-security-policy']).toMatch(policy)
+    expect((await requestBlob(port, '/1:page')).headers['content-security-policy']).toMatch(policy)
   }
-  expect((await ask(storage.port, '/2:cat.jpg')).headers['content-security-policy']).toBeUndefined()
+  expect((await requestBlob(storage.port, '/2:cat.jpg')).headers['content-security-policy']).toBeUndefined()
 })

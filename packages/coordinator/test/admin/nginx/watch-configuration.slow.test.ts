@@ -10,7 +10,7 @@ import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { followModel, InstalledConfiguration } from '../../../src/admin/nginx/watch-configuration.js'
 import { nginxOptions, snapshotOf, unresolvableHost } from './snapshots.js'
 import { startTier } from './start-tier.js'
-import { ask, putOn } from './blob-requests.js'
+import { requestBlob, putOn } from './blob-requests.js'
 
 const said: string[] = []
 
@@ -78,13 +78,13 @@ test('the running nginx follows the model: a shard is added, moved and removed w
   const statuses = new Set<number>()
   const load = (async () => {
     while (!ending.signal.aborted) {
-      statuses.add((await ask(edge.port, '/1:a')).status)
+      statuses.add((await requestBlob(edge.port, '/1:a')).status)
       await setTimeout(2)
     }
   })()
   const poll = (target: string) => {
     return expect.poll(async () => {
-      const { status, body } = await ask(edge.port, target)
+      const { status, body } = await requestBlob(edge.port, target)
       return status === 200 ? body.toString() : status
     })
   }
@@ -139,7 +139,7 @@ test('a configuration that nginx rejects does not replace the file, and is logge
   expect(await kept.bringUpTo(refused)).toBe(false)
   expect(readFileSync(edge.configPath, 'utf8')).toBe(before)
   expect(readdirSync(edge.directory).filter((name) => name.endsWith('.new'))).toEqual([])
-  expect((await ask(edge.port, '/1:a')).status).toBe(200)
+  expect((await requestBlob(edge.port, '/1:a')).status).toBe(200)
   expect(said.filter((text) => text.includes('nginx refuses the new one'))).toHaveLength(1)
   expect(said.join('\n')).toContain('host not found in upstream')
 })
@@ -159,7 +159,7 @@ test('nginx is not running: the file is written, the reload is retried', async (
   expect(await kept.bringUpTo(modelOf({ 1: [second] }))).toBe(false)
   expect(said.join('\n')).toContain('nginx cannot be told to reload')
   await edge.restart()
-  expect((await ask(edge.port, '/1:a')).body.toString()).toBe('of the second')
+  expect((await requestBlob(edge.port, '/1:a')).body.toString()).toBe('of the second')
   expect(await kept.bringUpTo(modelOf({ 1: [second] }))).toBe(true)
   expect(said.at(-1)).toBe('nginx reloads.')
 })
@@ -202,5 +202,5 @@ test('a half-written candidate of a killed process is not mistaken for the file'
   const { first, edge, kept } = await startEdge()
   writeFileSync(`${edge.configPath}.1.new`, 'half')
   expect(await kept.bringUpTo(modelOf({ 1: [first] }))).toBe(true)
-  expect((await ask(edge.port, '/1:a')).status).toBe(200)
+  expect((await requestBlob(edge.port, '/1:a')).status).toBe(200)
 })

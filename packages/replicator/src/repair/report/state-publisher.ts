@@ -13,7 +13,7 @@ import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import { hostname } from 'node:os'
 import type { RepairProgress } from './progress.js'
 
-export interface RepairStatesContext {
+export interface StatePublisherContext {
   readonly tree: ClusterTree
   readonly log: Pick<DaemonLog, 'info'>
   readonly jobs: Jobs
@@ -38,15 +38,15 @@ interface Shown extends ShownRepair {
 
 export const thisProcess = { hostname: hostname(), pid: process.pid }
 
-export class RepairStates {
-  readonly #context: RepairStatesContext
+export class StatePublisher {
+  readonly #context: StatePublisherContext
   /** By shard: the repair that is running, or has ended and is not written yet. The most recently written one is last. */
   readonly #shown = new Map<string, Shown>()
   readonly #job: PeriodicJob
   /** One write at a time: of two concurrent writes for the same shard, one would fail. */
   #writing: Promise<void> = Promise.resolve()
 
-  constructor(context: RepairStatesContext) {
+  constructor(context: StatePublisherContext) {
     this.#context = context
     this.#job = context.jobs.start({
       name: 'repair-progress',

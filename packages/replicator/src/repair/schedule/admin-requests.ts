@@ -18,7 +18,7 @@ export interface WaitingRepair extends Pick<RepairRequest, 'node' | 'dryRun'> {
   readonly paths: readonly string[]
 }
 
-export class RepairRequests {
+export class AdminRequests {
   readonly #tree: ClusterTree
   readonly #log: Pick<DaemonLog, 'warn'>
   readonly #stopWatching: () => void
@@ -55,7 +55,7 @@ export class RepairRequests {
   }
 
   /** Throws TREE_AWAY, TREE_CLOSED, and VERSION_MISMATCH if somebody changed a request meanwhile. */
-  async answer({ paths }: Pick<WaitingRepair, 'paths'>, result: RepairResult): Promise<void> {
+  async respond({ paths }: Pick<WaitingRepair, 'paths'>, result: RepairResult): Promise<void> {
     for (const path of paths) {
       const node = await this.#tree.get(path)
       const request = node && repairRequestCodec.decode(path, node.data)

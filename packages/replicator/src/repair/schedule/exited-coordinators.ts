@@ -16,7 +16,7 @@ const noteSchema = z.object({
 
 type Note = z.infer<typeof noteSchema>
 
-export class EndedCoordinators {
+export class ExitedCoordinators {
   readonly #tree: ClusterTree
   readonly #path: string
   #note: Note = { running: [], ended: 0 }

@@ -8,7 +8,7 @@ const leaveMsMax = 5_000
 /** If nobody takes a shard, the others cannot repair. They are tried again after this time at the latest. */
 const tryAgainMsMax = 60 * 60 * 1_000
 
-export class SharedWork {
+export class ShardBalancer {
   readonly #watch: Pick<ClusterWatch, 'snapshot'>
   readonly #everyMs: number
   #waitMs: number

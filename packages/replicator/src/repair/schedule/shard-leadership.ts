@@ -1,7 +1,7 @@
 // One shard in the repair loop: whether this process leads it, and when its next repair is due.
 import type { KeptNode, RepairState } from '@backpack/cluster-model'
 import type { ShardEpochs } from '../../epochs/shard-epochs.js'
-import type { EndedCoordinators } from './exited-coordinators.js'
+import type { ExitedCoordinators } from './exited-coordinators.js'
 
 export interface ShardTimes {
   readonly repairEveryMs: number
@@ -26,8 +26,8 @@ export class ShardLeadership {
   readonly #leadership: KeptNode
   readonly #times: ShardTimes
   /** The epoch history and current state of its nodes. */
-  readonly past: ShardEpochs
-  readonly coordinators: EndedCoordinators
+  readonly epochs: ShardEpochs
+  readonly coordinators: ExitedCoordinators
   /** On the clock of performance.now(). */
   #dueAtMs: number
   /** Undefined until the first follow(). */
@@ -37,9 +37,14 @@ export class ShardLeadership {
   /** Whether a node has come back since the last repair began. */
   #isNodeBack = false
 
-  constructor(leadership: KeptNode, epochs: ShardEpochs, coordinators: EndedCoordinators, times: ShardTimes) {
+  constructor(
+    leadership: KeptNode,
+    epochs: ShardEpochs,
+    coordinators: ExitedCoordinators,
+    times: ShardTimes,
+  ) {
     this.coordinators = coordinators
-    this.past = epochs
+    this.epochs = epochs
     this.#leadership = leadership
     this.#times = times
     this.#retryMs = times.retryMsMin
@@ -120,7 +125,7 @@ export class ShardLeadership {
   /** Aborts the running repair and lets another replicator lead. `last` is called before that. */
   async close(last?: () => Promise<void>): Promise<void> {
     this.#closing.abort(new Error('The shard is not repaired here any more'))
-    await Promise.all([this.running, this.past.close()])
+    await Promise.all([this.running, this.epochs.close()])
     await last?.()
     await this.#leadership.release()
   }

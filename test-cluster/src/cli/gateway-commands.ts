@@ -29,13 +29,14 @@ export async function guardShard(cluster: TestCluster): Promise<void> {
     directory.remove()
   }
   for (const gateway of cluster.gateways.values()) {
-    const isGuarded = async () => (await cluster.ask(gateway, { path: `/get/${shardId}/any` })).status === 403
+    const isGuarded = async () =>
+      (await cluster.request(gateway, { path: `/get/${shardId}/any` })).status === 403
     await until(isGuarded, `${gateway.name} knows who may use shard ${shardId}`)
   }
 }
 
 /** As describeTrials(). Empty without gateways. */
-export function describeGatewayTrials(cluster: TestCluster): string[] {
+export function describeGatewayCommands(cluster: TestCluster): string[] {
   const [gateway] = cluster.gateways.values()
   if (gateway === undefined) return []
   const where = `--zookeeper ${cluster.zookeeperServers} --root ${cluster.root}`

@@ -2,25 +2,25 @@
 import type { Socket } from 'node:net'
 import { TcpProxy } from './tcp-proxy.js'
 
-export interface Weather {
+export interface NetworkFaults {
   /** Called for each connection: after how many bytes it is cut, counting both directions; undefined: never. */
   cutAfterBytes?: () => number | undefined
   /** Connections are accepted, but no data is forwarded. */
   silent?: boolean
   /** Changes what the store sends. */
-  onAnswer?: (chunk: Buffer) => Buffer
+  onResponse?: (chunk: Buffer) => Buffer
 }
 
-export class WeatherProxy {
-  weather: Weather = {}
+export class FaultProxy {
+  faults: NetworkFaults = {}
   /** The data sent to the store. */
   toStoreBytes = 0
   #proxy: TcpProxy | undefined
 
   private constructor() {}
 
-  static async start(storePort: () => number): Promise<WeatherProxy> {
-    const proxy = new WeatherProxy()
+  static async start(storePort: () => number): Promise<FaultProxy> {
+    const proxy = new FaultProxy()
     proxy.#proxy = await TcpProxy.start(storePort, (client, store) => proxy.#passOn(client, store))
     return proxy
   }
@@ -35,7 +35,7 @@ export class WeatherProxy {
   }
 
   #passOn(client: Socket, store: Socket): void {
-    const { silent = false, cutAfterBytes } = this.weather
+    const { silent = false, cutAfterBytes } = this.faults
     if (silent) {
       client.resume()
       return
@@ -51,8 +51,8 @@ export class WeatherProxy {
       if (passes(chunk.length) && !store.write(chunk)) client.pause()
     })
     store.on('data', (chunk: Buffer) => {
-      const answer = this.weather.onAnswer?.(chunk) ?? chunk
-      if (passes(chunk.length) && !client.write(answer)) store.pause()
+      const response = this.faults.onResponse?.(chunk) ?? chunk
+      if (passes(chunk.length) && !client.write(response)) store.pause()
     })
     store.on('drain', () => client.resume())
     client.on('drain', () => store.resume())

@@ -14,7 +14,7 @@ import type { Gateway } from './gateway.js'
 import { ServerGroup } from './server-group.js'
 import { findProgram } from './workspace-programs.js'
 
-export class ClusterParts {
+export class ClusterProcesses {
   /** In order, beginning with server 1. */
   readonly servers: readonly ServerGroup[]
   readonly stores = new Map<number, Daemon>()

@@ -38,7 +38,7 @@ describe('a cluster of two servers', () => {
   it('keeps what one store has over SIGKILL and restart, at the same address', async () => {
     const store = cluster.store(2)
     const { pid, url } = store
-    await cluster.ask(store, { method: 'PUT', path: '/a%20b%3Fc', body: 'kept' })
+    await cluster.request(store, { method: 'PUT', path: '/a%20b%3Fc', body: 'kept' })
     await store.kill()
     expect(isAlive(pid)).toBe(false)
     expect(store.running).toBe(false)
@@ -53,7 +53,7 @@ describe('a cluster of two servers', () => {
   it('sends names as they are, dots and slashes included', async () => {
     for (const name of ['..', 'a/../b', 'é 😀%2F?x=1']) {
       const path = `/${encodeURIComponent(name).replaceAll('%2F', '/')}`
-      await cluster.ask(cluster.store(1), { method: 'PUT', path, body: name })
+      await cluster.request(cluster.store(1), { method: 'PUT', path, body: name })
       expect((await cluster.getFrom(1, name)).body.toString()).toBe(name)
     }
   })
@@ -75,7 +75,7 @@ describe('a cluster of two servers', () => {
   it('takes a store more at run time', async () => {
     expect(await cluster.addStore(2)).toBe(3)
     expect(cluster.server(2).members.map(({ name }) => name)).toContain('store 3')
-    expect((await cluster.ask(cluster.store(3), { path: '/-/ready' })).status).toBe(200)
+    expect((await cluster.request(cluster.store(3), { path: '/-/ready' })).status).toBe(200)
   })
 
   it('says what it does not have', () => {

@@ -6,21 +6,21 @@ import type { Address } from '../../../src/admin/nginx/nginx-options.js'
 
 const host = '127.0.0.1'
 
-export interface StrangeServer extends Address {
+export interface MisbehavingServer extends Address {
   /** Targets, or first lines, of the requests it was sent. */
   readonly asked: readonly string[]
 }
 
-export interface AnsweringServer extends StrangeServer {
+export interface RespondingServer extends MisbehavingServer {
   /** Headers of these requests. */
   readonly headers: readonly IncomingHttpHeaders[]
 }
 
 /** Responds to every request with this status. */
-export async function startAnswering(
+export async function startResponding(
   status: number,
   sent: Record<string, string> = {},
-): Promise<AnsweringServer> {
+): Promise<RespondingServer> {
   const asked: string[] = []
   const headers: IncomingHttpHeaders[] = []
   const server = createServer((request, response) => {
@@ -32,7 +32,7 @@ export async function startAnswering(
 }
 
 /** Accepts connections and data, and never responds. */
-export async function startSilent(): Promise<StrangeServer> {
+export async function startSilent(): Promise<MisbehavingServer> {
   const asked: string[] = []
   const server = createTcpServer((socket) => {
     socket.on('error', () => socket.destroy())

@@ -6,7 +6,7 @@ import { photoPath } from './describe-cluster.js'
 const bucket = 'photos'
 
 /** Creates an open bucket over all shards and starts an image server. Resolves with sample commands once all coordinators serve it. */
-export async function prepareS3Trials(cluster: TestCluster): Promise<string[]> {
+export async function prepareS3Commands(cluster: TestCluster): Promise<string[]> {
   await cluster.admin('bucket', 'add', bucket)
   const urls = [...cluster.s3Urls.values()].map((url) => `${url}/${bucket}`)
   for (const url of urls)
