@@ -117,7 +117,9 @@ export class ChangingPhotos {
   /** Undefined if the client must try again. */
   async #request(httpRequest: HttpRequest): Promise<HttpResponse | undefined> {
     const running = [...this.#cluster.coordinators.values()].filter((each) => each.running)
-    const response = await this.#cluster.request(this.#random.pick(running), httpRequest).catch(() => undefined)
+    const response = await this.#cluster
+      .request(this.#random.pick(running), httpRequest)
+      .catch(() => undefined)
     if (response !== undefined && response.status < 500) return response
     this.counts[response === undefined ? 'broken' : 'refused']++
     return undefined

@@ -33,19 +33,19 @@ async function settledShard(count: number, options?: NodeOptions, loopOptions?: 
   const { openTree, start, ...rest } = await begin(nodes)
   const tree = await openTree()
   const { reports, loop } = start(tree, loopOptions)
-  const pastOf = async (id: string) => {
+  const recordOf = async (id: string) => {
     const node = await tree.get(`/lineage/${id}`)
     return node && epochRecordCodec.decode('', node.data)
   }
   const settled = async () => {
-    const pasts = await Promise.all(nodes.map(({ id }) => pastOf(id)))
-    return pasts.every((past) => past?.run !== undefined && past.problem === undefined)
+    const records = await Promise.all(nodes.map(({ id }) => recordOf(id)))
+    return records.every((record) => record?.run !== undefined && record.problem === undefined)
   }
   await until(settled, 'all nodes are known')
-  return { ...rest, nodes, reports, loop, settled, pastOf, start, openTree }
+  return { ...rest, nodes, reports, loop, settled, recordOf, start, openTree }
 }
 
-async function putBack(node: StoreNode, backup: string): Promise<void> {
+async function restoreBackup(node: StoreNode, backup: string): Promise<void> {
   await node.stop()
   await rm(node.path, { recursive: true })
   await cp(backup, node.path, { recursive: true, preserveTimestamps: true })
@@ -102,14 +102,14 @@ test('the only node of a shard is not reported as one that must be compared', as
 })
 
 test('an ordinary restart costs nothing', async () => {
-  const { nodes, reports, pastOf } = await settledShard(2)
+  const { nodes, reports, recordOf } = await settledShard(2)
   const before = reports.length
-  const { run } = (await pastOf('2'))!
+  const { run } = (await recordOf('2'))!
   await nodes[1].store.put('late', Buffer.from('late'))
   await nodes[0].store.put('late', Buffer.from('late'))
   await nodes[1].restart()
-  await until(async () => (await pastOf('2'))?.run !== run, 'the new run is known')
-  expect((await pastOf('2'))?.problem).toBeUndefined()
+  await until(async () => (await recordOf('2'))?.run !== run, 'the new run is known')
+  expect((await recordOf('2'))?.problem).toBeUndefined()
   expect(reports.length).toBe(before)
 })
 
@@ -124,7 +124,7 @@ test.each([
   await cp(two.path, backup, { recursive: true, preserveTimestamps: true })
   for (const { store } of nodes) await store.delete('a', { version: 8n << 16n })
   if (isOther) await loop.close()
-  await putBack(two, backup)
+  await restoreBackup(two, backup)
   if (isOther) start(await openTree())
   const statuses = new Set<number>()
   const read = async () => {
@@ -141,13 +141,13 @@ test.each([
   ['the same replicator', false],
   ['a replicator that comes later', true],
 ])('a disk rolled back to a snapshot never serves what was deleted since: %s', async (_, isLater) => {
-  const { nodes, settled, loop, start, openTree, pastOf } = await settledShard(2, patient)
+  const { nodes, settled, loop, start, openTree, recordOf } = await settledShard(2, patient)
   const [one, two] = nodes
   const restore = await takeSnapshot(two.path)
   for (const { store } of nodes) await store.delete('a', { version: 8n << 16n })
   await two.restart()
   const { run } = two.store.lineage.report()
-  await until(async () => (await pastOf('2'))?.run === run, 'the new run is known')
+  await until(async () => (await recordOf('2'))?.run === run, 'the new run is known')
   if (isLater) await loop.close()
   await two.stop()
   await restore()
@@ -179,14 +179,14 @@ test('an old backup does not bring back what all nodes have forgotten since', as
     return !(await contentsOf(one.store)).has('a')
   }
   await until(isForgotten, 'the tombstone is gone')
-  await putBack(two, backup)
+  await restoreBackup(two, backup)
   await until(async () => !two.store.lineage.inDoubt && (await settled()), 'the node was compared')
   expect([await one.read('a'), await two.read('a')]).toEqual([undefined, undefined])
   expect((await two.read('b'))?.toString()).toBe('photo b')
 })
 
 test('the disk of another shard is not mixed with this one', async () => {
-  const { nodes, settled, watch, pastOf } = await settledShard(4)
+  const { nodes, settled, watch, recordOf } = await settledShard(4)
   const [one, two, three] = nodes as [StoreNode, StoreNode, StoreNode]
   watch.snapshot = snapshotOf({ '1': nodes.slice(0, 2), '2': nodes.slice(2) })
   await three.store.put('only here', Buffer.from('of shard 2'))
@@ -195,7 +195,7 @@ test('the disk of another shard is not mixed with this one', async () => {
   await rm(two.path, { recursive: true })
   await cp(three.path, two.path, { recursive: true, preserveTimestamps: true })
   await two.restart()
-  await until(async () => (await pastOf('2'))?.problem === 'misplaced', 'the wrong disk is noticed')
+  await until(async () => (await recordOf('2'))?.problem === 'misplaced', 'the wrong disk is noticed')
   await until(() => two.store.lineage.isMisplaced, 'it knows that')
   await delay(200)
   expect(await one.read('only here')).toBeUndefined()
@@ -213,7 +213,7 @@ test('a restored node responds if no other node can', async () => {
   await delay(copyAgeMs)
   await cp(two.path, backup, { recursive: true, preserveTimestamps: true })
   await one.stop()
-  await putBack(two, backup)
+  await restoreBackup(two, backup)
   // A silent node counts as unreachable after ten seconds.
   advanceClock(10_000)
   await until(async () => (await fetch(`${two.url}/b`)).status === 200, 'the node answers')

@@ -14,7 +14,7 @@ test('a failed write to the tree is retried at the next check, even if nothing c
   const { client, release } = openHeldClient()
   const written = new Map<string, EpochRecord>()
   let failures = 0
-  const past = new ShardEpochs('1', {
+  const epochs = new ShardEpochs('1', {
     jobs: new Jobs(silentLog),
     nodes: client,
     records: {
@@ -32,11 +32,11 @@ test('a failed write to the tree is retried at the next check, even if nothing c
     onNeed: () => undefined,
     log: silentLog,
   })
-  onTestFinished(() => past.close())
-  await past.follow({ nodes })
+  onTestFinished(() => epochs.close())
+  await epochs.follow({ nodes })
   const problems = () => nodes.map(({ id }) => written.get(id)?.problem)
   await until(() => problems().every((problem) => problem === 'new'), 'both are new')
-  await past.settle(past.begin())
+  await epochs.settle(epochs.begin())
   expect([failures, problems()]).toEqual([2, ['new', 'new']])
   release()
   await until(() => problems().every((problem) => problem === undefined), 'both are known')

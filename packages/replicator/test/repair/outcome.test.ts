@@ -9,7 +9,7 @@ const report = {
 }
 
 test.each([
-  ['was mended beside the comparison', 0, []],
+  ['was repaired outside the comparison', 0, []],
   ['is nowhere else', 1, ['server 2 has 1 damaged photo that no other server can give']],
 ])('damage that %s', (_, left, problems) => {
   const damage = damagedAt2(1)

@@ -65,7 +65,9 @@ describe('nothing is cached twice', () => {
     const head = await requestBlob(frontend.port, '/1:a', { method: 'HEAD' })
     expect([head.status, head.headers['content-length'], statusOf(head)]).toEqual([200, '10', 'HIT'])
     const etag = String(head.headers['etag'])
-    expect((await requestBlob(frontend.port, '/1:a', { headers: { 'If-None-Match': etag } })).status).toBe(304)
+    expect((await requestBlob(frontend.port, '/1:a', { headers: { 'If-None-Match': etag } })).status).toBe(
+      304,
+    )
     expect((await requestBlob(frontend.port, '/1:a', { headers: { Range: 'bytes=99-' } })).status).toBe(416)
     expect((await requestBlob(frontend.port, '/1:a')).body.toString()).toBe('0123456789')
     expect(node.store.gets.count).toBe(1)
@@ -80,7 +82,8 @@ describe('nothing is cached twice', () => {
     const requestAll = async (members: readonly NginxProcess[]) => {
       const frontend = await startTier({ tier: 'frontend', caches: members.map(({ address }) => address) })
       let misses = 0
-      for (const name of names) if (statusOf(await requestBlob(frontend.port, `/1:${name}`)) === 'MISS') misses++
+      for (const name of names)
+        if (statusOf(await requestBlob(frontend.port, `/1:${name}`)) === 'MISS') misses++
       return misses
     }
     await requestAll(caches)

@@ -66,7 +66,9 @@ test('every tier returns the headers of a photo for full, range, HEAD, variant a
     // The cache time of the shard applies to photos that set none themselves.
     expect((await requestBlob(port, '/1:plain.jpg')).headers['cache-control']).toBe('max-age=86400')
     expect((await requestBlob(port, '/1:five-minutes.jpg')).headers['cache-control']).toBe('max-age=300')
-    expect((await requestBlob(port, '/1:ending.jpg')).headers['cache-control']).toMatch(/^max-age=300$|^no-cache$/)
+    expect((await requestBlob(port, '/1:ending.jpg')).headers['cache-control']).toMatch(
+      /^max-age=300$|^no-cache$/,
+    )
   }
   const small = await requestBlob(tiers.resizer.port, '/1:a.jpg?w=100')
   expect(small.headers).toMatchObject({ ...kept, 'cache-control': own })
@@ -125,7 +127,8 @@ test('no tier caches a photo or its variants beyond its expiry', async () => {
   for (const { status, headers } of responses)
     expect([status, headers['cache-control']]).toEqual([200, `max-age=${secondsLeft}`])
   vi.setSystemTime(Date.now() + (secondsLeft + 1) * 1000)
-  for (const target of targets) await expect.poll(async () => (await requestBlob(port, target)).status).toBe(410)
+  for (const target of targets)
+    await expect.poll(async () => (await requestBlob(port, target)).status).toBe(410)
 })
 
 test('a photo with a later expiry is cached, and browsers request it each time', async () => {

@@ -107,7 +107,8 @@ test('sizes from 1 to 2000 are allowed', async () => {
   const queries = ['?w=1', '?w=9', '?w=10', '?w=999', '?w=1000', '?w=1999', '?w=2000', '?w=1&h=2000', '?h=1']
   const { node, resizer } = await startEdge()
   await putOn(node, '/a.png', png)
-  for (const query of queries) expect((await requestBlob(resizer.port, `/1:a.png${query}`)).status, query).toBe(200)
+  for (const query of queries)
+    expect((await requestBlob(resizer.port, `/1:a.png${query}`)).status, query).toBe(200)
 })
 
 test('other sizes are refused with 400, and nothing is fetched for them', async () => {
@@ -124,7 +125,8 @@ test('other sizes are refused with 400, and nothing is fetched for them', async 
   ]
   const { node, resizer } = await startEdge()
   await putOn(node, '/a.png', png)
-  for (const query of queries) expect((await requestBlob(resizer.port, `/1:a.png${query}`)).status, query).toBe(400)
+  for (const query of queries)
+    expect((await requestBlob(resizer.port, `/1:a.png${query}`)).status, query).toBe(400)
   expect(node.store.gets.count).toBe(0)
 })
 

@@ -215,7 +215,8 @@ test('with a server name, requests for other hosts are refused with 421', async 
   await putOn(node, '/a', Buffer.from('here'))
   const serverNames = ['photos.example.com', '*.img.example.com']
   const edge = await startTier({ serverNames }, snapshotOf({ 1: [node] }))
-  const statusFor = async (host: string) => (await requestBlob(edge.port, '/1:a', { headers: { Host: host } })).status
+  const statusFor = async (host: string) =>
+    (await requestBlob(edge.port, '/1:a', { headers: { Host: host } })).status
   expect(await statusFor('photos.example.com')).toBe(200)
   expect(await statusFor('a.img.example.com')).toBe(200)
   expect(await statusFor('example.com')).toBe(421)
