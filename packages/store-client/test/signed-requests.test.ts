@@ -160,7 +160,8 @@ describe('a store whose UUID is not in the model', () => {
       clusterSecret,
     })
     onTestFinished(() => requests.close())
-    const header = await text((await requests.get(node, '/a')).body)
+    const { body } = await requests.ask(node, { method: 'GET', path: '/a', headers: {}, mayRepeat: 'freely' })
+    const header = await text(body)
     const signed = { method: 'GET', target: '/a', sizeBytes: 0, version: undefined, contentType: undefined }
     const isValid = (storeUuid: string) =>
       checkDaemonSignature(clusterSecret, { ...signed, storeUuid }, { header }).valid

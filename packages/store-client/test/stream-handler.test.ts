@@ -1,4 +1,4 @@
-// StoreRequests.get(): bodies in reused memory, and streams that one side abandons.
+// Responses as streams: bodies in reused memory, and streams that one side abandons.
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -15,7 +15,7 @@ async function storeThat(answers: RequestListener) {
     server.close()
   })
   const node = { id: '1', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }
-  return async (path: string) => (await requests.get(node, path)).body
+  return async (path: string) => (await requests.ask(node, { method: 'GET', path, headers: {}, mayRepeat: 'freely' })).body
 }
 
 test.each([0, 20_000, 100_000, 1_000_000])(

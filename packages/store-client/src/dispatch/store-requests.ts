@@ -27,7 +27,6 @@ import { StoreIdentities, type StoreIdentity } from './store-identities.js'
 /** A request target: a slash, then only printable ASCII. Any other character could smuggle in a second request. */
 const targetPattern = /^\/[\u0021-\u007e]*$/
 
-const noHeaders = {}
 const noop = () => undefined
 const unbound: StoreIdentity = {}
 
@@ -85,11 +84,6 @@ export class StoreRequests {
     return new Promise((resolve, reject) => {
       this.dispatch(node, request, new StreamHandler({ resolve, reject }, request.mayRepeat === 'freely'))
     })
-  }
-
-  /** Like ask() for a GET without headers that may be repeated freely. */
-  get(node: StoreNode, path: string): Promise<NodeResponse> {
-    return this.ask(node, { method: 'GET', path, headers: noHeaders, mayRepeat: 'freely' })
   }
 
   /** Resolves with the response and at most `bytesMax` of its body. */

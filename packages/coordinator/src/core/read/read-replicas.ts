@@ -151,10 +151,8 @@ async function readNeedleAt(
   if (range !== undefined) headers['Range'] = `bytes=${range.start}-${range.end}`
   if (etag !== undefined) headers['If-Match'] = etag
   const path = pathOfName(name)
-  const isPlain = range === undefined && etag === undefined
-  const response = await (isPlain
-    ? stores.get(node, path)
-    : stores.ask(node, { method: 'GET', path, headers }))
+  const mayRepeat = range === undefined && etag === undefined ? 'freely' : undefined
+  const response = await stores.ask(node, { method: 'GET', path, headers, mayRepeat })
   const { status, body } = response
   if (status === 404 || status === 410 || status === 412) {
     await drain(response)
