@@ -42,7 +42,6 @@ export type { PutReceipt, PutRequest } from './upload/handle-put.js'
 
 // Pure functions and errors
 export { accessDenied, asIn2013 } from './placement/placement-errors.js'
-export { formatChecksum } from './receive/receive-upload.js'
 export { UploadMoved } from './receive/upload-counters.js'
 export { parseBucketAddress } from './bucket/bucket.js'
 

@@ -9,9 +9,17 @@ import {
   FastPathRequest,
   type OwnHeaders,
 } from '@backpack/http-server'
-import { checkName, copiesWanted, crc32, pathOfName, reasonFields, ReusedBuffers } from '@backpack/protocol'
+import {
+  formatChecksum,
+  checkName,
+  copiesWanted,
+  crc32,
+  pathOfName,
+  reasonFields,
+  ReusedBuffers,
+} from '@backpack/protocol'
 import { KnownHeads, readPlainly } from '@backpack/store-client'
-import { asIn2013, formatChecksum, type ReceivedBody } from '../../core/index.js'
+import { asIn2013, type ReceivedBody } from '../../core/index.js'
 import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'
 import { blobMissing, type JsonResponse, responseTo } from '../common/responses.js'
 import { responseOf } from './serve-photo.js'

@@ -1,7 +1,6 @@
 // Receives the parts of an upload, and makes a photo of them without copying any data.
-import { ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
+import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
-import { formatChecksum } from '../receive/receive-upload.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type {
   CompleteOptions,

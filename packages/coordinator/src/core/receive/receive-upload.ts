@@ -2,7 +2,7 @@
 // memory as one Buffer. Larger ones go to a spool file, and so do all while memory is short.
 import type { ResendableBody } from '@backpack/store-client'
 import { type BodyErrors, type BodyReader, type BodySender, FairShares } from '@backpack/http-server'
-import { ClusterError, crc32 } from '@backpack/protocol'
+import { formatChecksum, ClusterError, crc32 } from '@backpack/protocol'
 import type { SpaceGuard } from '@backpack/system'
 import type { IncomingMessage } from 'node:http'
 import type { CoordinatorLimits } from '../limits.js'
@@ -243,10 +243,6 @@ function arrivingIn(spool: SpoolFile, sizeBytes: number): ArrivingBody {
     letGo: () => spool.letGo(),
     cutOff: () => spool.cutOff(),
   }
-}
-
-export function formatChecksum(checksum: number): string {
-  return checksum.toString(16).padStart(8, '0')
 }
 
 export const bodyErrors: BodyErrors = {

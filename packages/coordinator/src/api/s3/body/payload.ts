@@ -1,12 +1,7 @@
 // The body of a request, without its framing, verified against everything that the headers and trailers declare.
-import { crc32 } from '@backpack/protocol'
+import { formatChecksum, crc32 } from '@backpack/protocol'
 import { createHash } from 'node:crypto'
-import {
-  type BodyReceiver,
-  formatChecksum,
-  type ReceivedBody,
-  type UploadSender,
-} from '../../../core/index.js'
+import { type BodyReceiver, type ReceivedBody, type UploadSender } from '../../../core/index.js'
 import type { SignatureChain } from '../../auth/sigv4.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../../common/messages.js'
