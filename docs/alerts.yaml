@@ -1,4 +1,4 @@
-# Alerts for Prometheus: name this file in `rule_files`. docs/coordinator-metrics.md explains them.
+# Alerts for Prometheus: name this file in `rule_files`. docs/operations/monitoring.md explains them.
 #
 # A coordinator has a series of backpack_coordinator_alarms for each thing that is wrong. All coordinators see the same, so max() makes
 # one alert of their series.

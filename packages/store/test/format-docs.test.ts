@@ -1,4 +1,4 @@
-// The worked examples in docs/formats are what the code writes, in both formats of volumes, and reads.
+// The worked examples in docs/design/formats are what the code writes, in both formats of volumes, and reads.
 import { encodeBatch } from '@backpack/protocol'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -50,7 +50,7 @@ function workedExamples(page: string): string[] {
   })
 }
 
-test('the first volume in docs/formats/volume.md is byte for byte what the code writes', () => {
+test('the first volume in docs/design/formats/volume.md is byte for byte what the code writes', () => {
   const written = [
     encodeSuperblock({ ...superblock, format: 2, writer: 'small' }),
     encodeNeedle(needle, data, place),
@@ -58,7 +58,7 @@ test('the first volume in docs/formats/volume.md is byte for byte what the code 
   expect(workedExamples('volume.md')[0]).toBe(Buffer.concat(written).toString('hex'))
 })
 
-test('the second volume in docs/formats/volume.md has format 1 and is read', () => {
+test('the second volume in docs/design/formats/volume.md has format 1 and is read', () => {
   const bytes = Buffer.from(workedExamples('volume.md')[1] ?? '', 'hex')
   expect(decodeSuperblock(bytes)).toEqual({ ...superblock, format: 1 })
   const header = readNeedleHeader(bytes, superblockBytes, place)
@@ -71,7 +71,7 @@ test('the second volume in docs/formats/volume.md has format 1 and is read', () 
   expect(bytes).toHaveLength(superblockBytes + header.lengthBytes)
 })
 
-test('the third volume in docs/formats/volume.md is the first one after its blob was erased', () => {
+test('the third volume in docs/design/formats/volume.md is the first one after its blob was erased', () => {
   const bytes = Buffer.from(workedExamples('volume.md')[2] ?? '', 'hex')
   const erased = encodeErasedPrefix({ ...needle, lengthBytes: 96 }, place)
   const written = [encodeSuperblock({ ...superblock, format: 2, writer: 'small' }), erased]
@@ -87,7 +87,7 @@ test.each([
   { format: 2, lengthBytes: 96 },
   { format: 1, lengthBytes: 56 },
 ] as const)(
-  'the index log of format $format in docs/formats/index.md is byte for byte what the code writes',
+  'the index log of format $format in docs/design/formats/index.md is byte for byte what the code writes',
   ({ format, lengthBytes }) => {
     const written = Buffer.concat([
       encodeIndexHeader({ ...superblock, format }),
@@ -97,7 +97,7 @@ test.each([
   },
 )
 
-test('the batch in docs/formats/batch.md is byte for byte what the code writes', () => {
+test('the batch in docs/design/formats/batch.md is byte for byte what the code writes', () => {
   const texts = { name: 'hi.txt', contentType: 'text/plain', details: needle.details as Buffer }
   const { version, endSeconds } = needle
   expect(workedExamples('batch.md')).toEqual([
@@ -105,7 +105,7 @@ test('the batch in docs/formats/batch.md is byte for byte what the code writes',
   ])
 })
 
-test('the sums in docs/formats/digest.md are those of the needles that the page names', () => {
+test('the sums in docs/design/formats/digest.md are those of the needles that the page names', () => {
   const version = 0x0196_f0a1_b2c3_0001n
   const cat = indexRecord({ version, dataChecksum: 0x89ab_cdef, name: Buffer.from('pets/cat.jpg') })
   const deleted = { ...cat, tombstone: true, dataChecksum: 0 }

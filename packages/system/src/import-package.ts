@@ -15,7 +15,7 @@ export interface PackageImport {
   readonly entry?: string
 }
 
-/** The names of 2013, under which docs/install.md lets users install the tarballs. */
+/** The names of 2013, under which docs/start/install.md lets users install the tarballs. */
 const aliases = { store: 'backpack', coordinator: 'backpack-coordinator', replicator: 'backpack-replicator' }
 
 /** Throws PACKAGE_MISSING, with what to install. */

@@ -14,7 +14,7 @@ export const connectionErrors: ReadonlySet<string> = new Set([
   'ETIMEDOUT',
 ])
 
-/** The code is one of docs/errors.md, or the one with which a source or a target has rejected a request. */
+/** The code is one of docs/reference/errors.md, or the one with which a source or a target has rejected a request. */
 export class TransferError extends Error {
   override readonly name = 'TransferError'
   readonly code: string

@@ -1,4 +1,4 @@
-// Reads and ages the tasks in the Redis servers without the code of the queue. docs/formats/queue.md names the keys.
+// Reads and ages the tasks in the Redis servers without the code of the queue. docs/design/formats/queue.md names the keys.
 import { Redis } from 'ioredis'
 import { range } from '../../src/cluster/cluster-layout.js'
 import { pollUntil } from '../../src/cluster/poll-until.js'

@@ -1,4 +1,4 @@
-// Every command in docs/operations-cluster.md does what the page says.
+// Every command in docs/operations/recovery.md does what the page says.
 // @module-tag redis
 // @module-tag rsync
 // @module-tag zookeeper

@@ -1,4 +1,4 @@
-// The programs of docs/works-with.md, and the backup of a bucket in docs/operations.md.
+// The programs of docs/guides/s3-clients.md, and the backup of a bucket in docs/operations.md.
 // @module-tag openssl
 // @module-tag rclone
 // @module-tag restic

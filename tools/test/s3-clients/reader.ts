@@ -1,4 +1,4 @@
-// Simulates a reader of docs/works-with.md: the cluster of `npm start`, a key, and a home directory with the page's files.
+// Simulates a reader of docs/guides/s3-clients.md: the cluster of `npm start`, a key, and a home directory with the page's files.
 import { readPage, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'

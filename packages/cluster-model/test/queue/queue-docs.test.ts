@@ -1,4 +1,4 @@
-// docs/formats/queue.md matches what is written.
+// docs/design/formats/queue.md matches what is written.
 // @module-tag redis
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { claimAll } from './queue-contract.js'
 import { copyTask, copyTasks } from './some-tasks.js'
 import { TestServers } from './test-servers.js'
 
-const text = readFileSync(join(import.meta.dirname, '../../../../docs/formats/queue.md'), 'utf8')
+const text = readFileSync(join(import.meta.dirname, '../../../../docs/design/formats/queue.md'), 'utf8')
 const servers = new TestServers(2)
 
 test('every key that a queue creates is documented, with its type', async () => {

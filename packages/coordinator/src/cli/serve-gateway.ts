@@ -40,7 +40,7 @@ export class GatewayCommand {
 
   #configurationError(problems: readonly string[], cause?: unknown): CliError {
     return new CliError([`${this.#configFile} is not accepted:`, ...problems].join('\n'), {
-      advice: 'docs/gateway-configuration.md explains every name.',
+      advice: 'docs/guides/gateway.md explains every name.',
       exitCode: exitCodes.usage,
       cause,
     })

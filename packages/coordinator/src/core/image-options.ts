@@ -20,7 +20,7 @@ export const imageLimits = {
 
 export type ImageLimits = Readonly<typeof imageLimits>
 
-/** docs/images.md explains them. */
+/** docs/guides/images.md explains them. */
 export interface ImageOptions {
   /** A YAML or JSON file that has these options. Those that are given here take precedence. */
   readonly configFile?: string | undefined

@@ -1,4 +1,4 @@
-// docs/coordinator-metrics.md, the alerts for Prometheus and the source name the same alarms.
+// docs/operations/monitoring.md, the alerts for Prometheus and the source name the same alarms.
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
@@ -6,7 +6,7 @@ import { parse } from 'yaml'
 import { alarmKinds } from '../../src/core/alarms/alarm.js'
 
 const rulesFile = fileURLToPath(new URL('../../../../docs/alerts.yaml', import.meta.url))
-const docs = readFileSync(new URL('../../../../docs/coordinator-metrics.md', import.meta.url), 'utf8')
+const docs = readFileSync(new URL('../../../../docs/operations/monitoring.md', import.meta.url), 'utf8')
 
 interface Rule {
   readonly alert: string

@@ -1,4 +1,4 @@
-// docs/coordinator.md and docs/coordinator-metrics.md, the catalogue and the source name the same codes and metrics.
+// docs/reference/plain-api.md and docs/operations/monitoring.md, the catalogue and the source name the same codes and metrics.
 import { clusterErrorCatalogue } from '@backpack/protocol'
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -6,8 +6,8 @@ import { responseCatalogue } from '../../src/api/common/responses.js'
 
 /** The coordinator, and the private packages that throw for it. */
 const sources = ['coordinator', 'protocol'].map((name) => new URL(`../../../${name}/src/`, import.meta.url))
-const docs = readFileSync(new URL('../../../../docs/coordinator.md', import.meta.url), 'utf8')
-const metrics = readFileSync(new URL('../../../../docs/coordinator-metrics.md', import.meta.url), 'utf8')
+const docs = readFileSync(new URL('../../../../docs/reference/plain-api.md', import.meta.url), 'utf8')
+const metrics = readFileSync(new URL('../../../../docs/operations/monitoring.md', import.meta.url), 'utf8')
 
 const text = sources
   .flatMap((source) =>

@@ -1,4 +1,4 @@
-// The table "Expiry" of docs/s3.md, for the operations of S3 and of the library.
+// The table "Expiry" of docs/reference/s3.md, for the operations of S3 and of the library.
 import { expect, test } from 'vitest'
 import { advanceClock } from '../helpers/advance-clock.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'

@@ -1,4 +1,4 @@
-// Many photos in one body, as daemons send them to each other. Requests and responses have the same form; docs/formats/batch.md
+// Many photos in one body, as daemons send them to each other. Requests and responses have the same form; docs/design/formats/batch.md
 // describes every byte. All heads come first, so that their checksum, with the checksums of the data in them, covers everything.
 import { isUtf8 } from 'node:buffer'
 import { crc32 } from '../checksums.js'

@@ -1,4 +1,4 @@
-// A store's copy of the model of a one-process server: its file, and how it is encrypted in transit. See docs/formats/model-copy.md.
+// A store's copy of the model of a one-process server: its file, and how it is encrypted in transit. See docs/design/formats/model-copy.md.
 import { type Secret, signText } from '@backpack/protocol'
 import { replacePrivateFile } from '@backpack/system'
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'

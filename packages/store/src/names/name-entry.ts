@@ -1,4 +1,4 @@
-// The keys and values of the name index. No I/O here; docs/formats/names.md describes them.
+// The keys and values of the name index. No I/O here; docs/design/formats/names.md describes them.
 import { crc32 } from 'node:zlib'
 import type { NeedleRank } from '../engine/volume/blob-version.js'
 import { type IndexRecord, needsNewerRelease } from '../engine/volume/index-format.js'

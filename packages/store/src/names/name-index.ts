@@ -1,5 +1,5 @@
 // The ordered index of a store's names, as the store sees it. The work is done by a worker, from the index logs. See
-// docs/formats/names.md.
+// docs/design/formats/names.md.
 import { messageOf } from '@backpack/protocol'
 import { findBuiltFile, type SpaceGuard } from '@backpack/system'
 import { existsSync } from 'node:fs'

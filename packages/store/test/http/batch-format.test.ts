@@ -14,7 +14,7 @@ const photo: BatchRecord = {
   data: Buffer.from('hello'),
 }
 
-/** The worked example in docs/formats/batch.md. */
+/** The worked example in docs/design/formats/batch.md. */
 const golden =
   '50424154010001004d000000578f788707007090a97c9b010500000086a6103680977e6906001d000a0000000000000068692e747874746578742f70' +
   '6c61696e63616368652d636f6e74726f6c3a206d61782d6167653d333630300d0a68656c6c6f'

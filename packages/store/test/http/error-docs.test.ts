@@ -1,4 +1,4 @@
-// docs/errors.md, the catalogues and the source name the same codes.
+// docs/reference/errors.md, the catalogues and the source name the same codes.
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { errorCatalogue } from '../../src/errors.js'
@@ -7,7 +7,7 @@ import { responseCatalogue } from '../../src/http/response-codes.js'
 const source = new URL('../../src/', import.meta.url)
 /** Invalid requests are reported by the rules that all listeners share. */
 const rules = new URL('../../../http-server/src/', import.meta.url)
-const docs = readFileSync(new URL('../../../../docs/errors.md', import.meta.url), 'utf8')
+const docs = readFileSync(new URL('../../../../docs/reference/errors.md', import.meta.url), 'utf8')
 
 /** Code → status of the table below a heading. */
 function tableBelow(heading: string): Record<string, number> {

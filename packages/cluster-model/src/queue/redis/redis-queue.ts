@@ -1,5 +1,5 @@
 // The queue of a cluster. Every task is on each of N independent Redis servers, so that any one of them may fail. A task is due at
-// once on one server and later on the others. Before a later server hands it out, the others are queried. docs/formats/queue.md
+// once on one server and later on the others. Before a later server hands it out, the others are queried. docs/design/formats/queue.md
 // describes the keys.
 import { randomUUID } from 'node:crypto'
 import { ClusterError, type HostAndPort } from '@backpack/protocol'

@@ -1,5 +1,5 @@
 // What a needle says about its photo. The needle of a multipart photo is empty, and has a header that points to the part list.
-// docs/formats/buckets.md describes both. Pure.
+// docs/design/formats/buckets.md describes both. Pure.
 import { type BlobHeaders, msOfVersion, namespaceOf } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { ListedPhoto, Photo } from './bucket.js'

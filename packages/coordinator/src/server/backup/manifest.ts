@@ -1,4 +1,4 @@
-// `backup.json`, which lists everything in a backup. docs/formats/backup.md is the specification.
+// `backup.json`, which lists everything in a backup. docs/design/formats/backup.md is the specification.
 import { replacePrivateFile } from '@backpack/system'
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'

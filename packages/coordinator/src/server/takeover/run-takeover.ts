@@ -108,7 +108,7 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
   if (nodes === null)
     refuse(
       `The server of ${directory} has moved to ZooKeeper`,
-      'Run backpack-coordinator on another machine instead: see docs/operations-cluster.md.',
+      'Run backpack-coordinator on another machine instead: see docs/operations/recovery.md.',
     )
   return { ...copy, nodes }
 }

@@ -1,4 +1,4 @@
-// Numbers the versions of a server's model, and builds the copy that its stores hold. See docs/formats/model-copy.md.
+// Numbers the versions of a server's model, and builds the copy that its stores hold. See docs/design/formats/model-copy.md.
 import {
   type ClusterTree,
   loadModel,

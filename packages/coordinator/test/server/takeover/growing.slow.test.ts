@@ -1,7 +1,7 @@
 // @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
-// Runs the commands of docs/growing.md. Each machine is a directory, and its ports are free ports of 127.0.0.1.
+// Runs the commands of docs/operations/capacity.md. Each machine is a directory, and its ports are free ports of 127.0.0.1.
 import { createKey, revokeKey } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'

@@ -19,7 +19,7 @@ import {
 } from './servers.js'
 
 const specification = readFileSync(
-  new URL('../../../../../docs/formats/model-copy.md', import.meta.url),
+  new URL('../../../../../docs/design/formats/model-copy.md', import.meta.url),
   'utf8',
 )
 const example = parseModelCopy(/```json\n([^`]*)/.exec(specification)?.[1] ?? '') as ModelCopy

@@ -1,4 +1,4 @@
-// The bytes of an index log. No I/O here; docs/formats/index.md shows a worked example.
+// The bytes of an index log. No I/O here; docs/design/formats/index.md shows a worked example.
 //
 // Header (40 bytes): "BPINDEX2", then bytes 8..39 hold u32 volume id, u32 store id, salt (16 bytes),
 //   u32 zero, u32 CRC-32 of bytes 0..35. It repeats the volume's superblock and can stand in for it.

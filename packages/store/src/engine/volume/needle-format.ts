@@ -1,4 +1,4 @@
-// The bytes of a needle: a blob's record in a volume. No I/O here; docs/formats/volume.md shows a worked example.
+// The bytes of a needle: a blob's record in a volume. No I/O here; docs/design/formats/volume.md shows a worked example.
 //
 //  0 u32 magic            16 u32 data length       26 u8 content type length   30 u16 metadata length
 //  4 u32 header checksum  20 u32 data checksum     27 u8 flags                 32 u32 needle length / 8

@@ -1,5 +1,5 @@
 // POST /-/blobs stores many small photos that came in one body, POST /-/blobs/read returns them in one, and POST /-/blobs/head reports
-// which exist. So one request, one signature, one write and one sync serve them all. docs/formats/batch.md has the format. Most
+// which exist. So one request, one signature, one write and one sync serve them all. docs/design/formats/batch.md has the format. Most
 // batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress } from '@backpack/http-server'
 import { ReusedBuffers, batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'

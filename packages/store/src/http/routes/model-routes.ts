@@ -1,4 +1,4 @@
-// GET and POST of /-/model: the store's copy of a server's buckets and keys. See docs/formats/model-copy.md.
+// GET and POST of /-/model: the store's copy of a server's buckets and keys. See docs/design/formats/model-copy.md.
 import { type BodyReader, expectsContinue } from '@backpack/http-server'
 import { challengePattern } from '@backpack/protocol'
 import {

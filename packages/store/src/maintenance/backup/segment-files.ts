@@ -29,7 +29,7 @@ export interface Segment {
   readonly damagedBytes: number
 }
 
-/** What the manifest of a backup records about a volume. docs/formats/backup.md is the specification. */
+/** What the manifest of a backup records about a volume. docs/design/formats/backup.md is the specification. */
 export interface VolumeBackup {
   readonly id: number
   /** In hex. */
