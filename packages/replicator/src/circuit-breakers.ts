@@ -12,17 +12,17 @@ const epochHistorySchema = z.object({ node: z.string().optional() })
 /** Notifies the rest of the cluster. */
 export interface UnreachableListener {
   /** Do not use the node for this long. Called again while the node is still unreachable. */
-  away(nodeId: string, pauseMs: number, reason: string): void
-  back(nodeId: string): void
+  paused(nodeId: string, pauseMs: number, reason: string): void
+  resumed(nodeId: string): void
 }
 
 export type NodeUse = 'read' | 'write'
 
 interface NodeState {
   /** Consecutive failures of a node that reports being ready. */
-  readonly hiccups: Record<NodeUse, number>
+  readonly failures: Record<NodeUse, number>
   pauseMs: number
-  away: { readonly why: 'silent' | 'failing' | 'full'; untilMs: number } | undefined
+  paused: { readonly why: 'silent' | 'failing' | 'full'; untilMs: number } | undefined
   probe: Promise<boolean> | undefined
 }
 
@@ -44,14 +44,14 @@ export class CircuitBreakers {
       limits,
       jobs,
       addressOf,
-      areTogether,
+      areInSameShard,
     }: {
       nodes: Pick<NodeClient, 'getJson'>
       limits: Limits
       jobs: Jobs
       addressOf: (nodeId: string) => ServerNode | undefined
       /** False if both are in shards, but not in the same one. */
-      areTogether: (oneId: string, otherId: string) => boolean
+      areInSameShard: (oneId: string, otherId: string) => boolean
     },
     listener: UnreachableListener,
   ) {
@@ -59,7 +59,7 @@ export class CircuitBreakers {
     this.#limits = limits
     this.#listener = listener
     this.#addressOf = addressOf
-    this.#areInSameShard = areTogether
+    this.#areInSameShard = areInSameShard
     this.#job = jobs.start({
       name: 'circuit-breakers',
       failure: 'unreachable nodes are not probed',
@@ -69,17 +69,17 @@ export class CircuitBreakers {
   }
 
   has(nodeId: string): boolean {
-    return this.#states.get(nodeId)?.away !== undefined
+    return this.#states.get(nodeId)?.paused !== undefined
   }
 
   ids(): string[] {
-    return [...this.#states].filter(([, { away }]) => away !== undefined).map(([id]) => id)
+    return [...this.#states].filter(([, { paused }]) => paused !== undefined).map(([id]) => id)
   }
 
   noteSuccess(nodeId: string, use: NodeUse): void {
     const state = this.#states.get(nodeId)
     if (state === undefined) return
-    state.hiccups[use] = 0
+    state.failures[use] = 0
     if (use === 'write') state.pauseMs = 0
   }
 
@@ -89,26 +89,26 @@ export class CircuitBreakers {
    */
   async noteFailure(node: ServerNode, use: NodeUse, reason: string): Promise<void> {
     const state = this.#stateOf(node.id)
-    if (state.away !== undefined) return
+    if (state.paused !== undefined) return
     const ready = await this.#isReady(node, state)
     if (this.has(node.id)) return
     if (!ready) this.#pause(node.id, state, 'silent', reason)
-    else if (++state.hiccups[use] >= this.#limits.hiccupsMax) {
+    else if (++state.failures[use] >= this.#limits.hiccupsMax) {
       this.#pause(node.id, state, 'failing', reason)
     }
   }
 
   noteFull({ id }: ServerNode, reason: string): void {
     const state = this.#stateOf(id)
-    if (state.away === undefined) this.#pause(id, state, 'full', reason)
+    if (state.paused === undefined) this.#pause(id, state, 'full', reason)
   }
 
   /** For a repair: ends the pauses of nodes that respond now, whatever failed before. Never rejects. */
   async tryAgain(nodes: readonly ServerNode[]): Promise<void> {
     const check = async (node: ServerNode) => {
       const state = this.#states.get(node.id)
-      if (state?.away === undefined || !(await this.#isReady(node, state))) return
-      if (state.away !== undefined) this.#endPause(node.id, state)
+      if (state?.paused === undefined || !(await this.#isReady(node, state))) return
+      if (state.paused !== undefined) this.#endPause(node.id, state)
     }
     await Promise.all(nodes.map(check))
   }
@@ -121,24 +121,29 @@ export class CircuitBreakers {
     const known = this.#states.get(nodeId)
     if (known !== undefined) return known
     const state: NodeState = {
-      hiccups: { read: 0, write: 0 },
+      failures: { read: 0, write: 0 },
       pauseMs: 0,
-      away: undefined,
+      paused: undefined,
       probe: undefined,
     }
     this.#states.set(nodeId, state)
     return state
   }
 
-  #pause(nodeId: string, state: NodeState, why: NonNullable<NodeState['away']>['why'], reason: string): void {
+  #pause(
+    nodeId: string,
+    state: NodeState,
+    why: NonNullable<NodeState['paused']>['why'],
+    reason: string,
+  ): void {
     const { pauseMsMin, pauseMsMax } = this.#limits
     state.pauseMs = Math.min(pauseMsMax, Math.max(pauseMsMin, state.pauseMs * 2))
-    state.away = { why, untilMs: performance.now() + state.pauseMs }
-    this.#listener.away(nodeId, state.pauseMs, reason)
+    state.paused = { why, untilMs: performance.now() + state.pauseMs }
+    this.#listener.paused(nodeId, state.pauseMs, reason)
   }
 
   #checkAll(): void {
-    for (const [id, state] of this.#states) if (state.away !== undefined) void this.#check(id, state)
+    for (const [id, state] of this.#states) if (state.paused !== undefined) void this.#check(id, state)
   }
 
   /** An unresponsive node recovers when it reports being ready. A full one, or one that failed while ready, does after its pause. */
@@ -150,21 +155,21 @@ export class CircuitBreakers {
     }
     if (state.probe !== undefined) return
     const ready = await this.#isReady(node, state)
-    const { away } = state
-    if (away === undefined) return
-    const over = performance.now() >= away.untilMs
-    if (ready && (away.why === 'silent' || over)) {
+    const { paused } = state
+    if (paused === undefined) return
+    const over = performance.now() >= paused.untilMs
+    if (ready && (paused.why === 'silent' || over)) {
       this.#endPause(nodeId, state)
     } else if (over) {
-      this.#pause(nodeId, state, away.why, 'it is still away')
+      this.#pause(nodeId, state, paused.why, 'it is still away')
     }
   }
 
   #endPause(nodeId: string, state: NodeState): void {
-    state.away = undefined
-    state.hiccups.read = 0
-    state.hiccups.write = 0
-    this.#listener.back(nodeId)
+    state.paused = undefined
+    state.failures.read = 0
+    state.failures.write = 0
+    this.#listener.resumed(nodeId)
   }
 
   /** One request at a time. All callers share it. */

@@ -7,7 +7,7 @@ import {
   readCluster,
 } from '@backpack/cluster-model'
 
-export class PresentModel {
+export class CurrentModel {
   readonly #tree: ClusterTree
   readonly #watch: Pick<ClusterWatch, 'snapshot' | 'hasCluster'>
   readonly #freshMs: number

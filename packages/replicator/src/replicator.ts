@@ -1,5 +1,5 @@
 // A replicator from open to close. A task goes through work/work-loop.ts, copy/run-task.ts and work/settle-task.ts.
-import { Jobs, Throttle, type JobStatus } from '@backpack/system'
+import { Jobs, Throttle, type JobStatus, versionOf } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -17,14 +17,13 @@ import { runTask } from './copy/run-task.js'
 import { ReplicatorCounters, type ReplicatorStats } from './counters.js'
 import type { StatusServer } from './http/status-server.js'
 import { type ReplicatorOptions, resolveOptions, type ResolvedOptions } from './options.js'
-import { packageVersion } from './package-version.js'
 import type { CopyContext } from './copy/copy-context.js'
 import { areInOneShard } from './copy/place-task.js'
-import { PresentModel } from './current-model.js'
+import { CurrentModel } from './current-model.js'
 import { learnUuids } from './repair/learn-uuids.js'
 import { RepairLoop } from './repair/repair-loop.js'
 import { Acknowledger } from './work/settle-task.js'
-import { TargetNotes } from './work/target-reporter.js'
+import { TargetReporter } from './work/target-reporter.js'
 import { WorkLoop } from './work/work-loop.js'
 
 /** Connections to one node for repairs, in addition to those for tasks of the queue. */
@@ -59,7 +58,8 @@ export class Replicator implements AsyncDisposable {
       const registration = await registerDaemon(cluster.tree, {
         kind: 'replicator',
         url: server?.url,
-        packageVersion: packageVersion(),
+        // 'unknown' if this package was bundled into another one.
+        packageVersion: versionOf('@backpack/replicator', import.meta.url),
       })
       closers.push(() => registration.close())
       return new Replicator(server?.url, context, closers)
@@ -125,20 +125,30 @@ function startContext(
   })
   closers.push(() => nodes.close())
   const jobs = new Jobs(log)
-  const model = new PresentModel(tree, watch, limits.freshModelMs)
-  const notes = new TargetNotes(queue, { answeringEveryMs: limits.answeringEveryMs, log })
+  const model = new CurrentModel(tree, watch, limits.freshModelMs)
+  const reporter = new TargetReporter(queue, { answeringEveryMs: limits.answeringEveryMs, log })
   const addressOf = (nodeId: string) => model.snapshot.servers.get(nodeId)
-  const areTogether = (one: string, other: string) => areInOneShard(one, other, model.snapshot.shards)
-  const breakers = new CircuitBreakers({ nodes, limits, jobs, addressOf, areTogether }, notes)
+  const areInSameShard = (one: string, other: string) => areInOneShard(one, other, model.snapshot.shards)
+  const breakers = new CircuitBreakers({ nodes, limits, jobs, addressOf, areInSameShard }, reporter)
   closers.push(async () => {
     await breakers.close()
-    await notes.idle()
+    await reporter.idle()
   })
   const bandwidth = new Throttle(bandwidthBytesPerSecond, { burstMs: 100, chunkBytes: 64 * 1024 })
   const copy: CopyContext = { model, nodes, batches: nodes.batches, breakers, bandwidth, limits, log }
   const counters = new ReplicatorCounters()
   const acknowledger = new Acknowledger(queue)
-  const loop = new WorkLoop({ copy, queue, acknowledger, notes, counters, log, jobs, concurrency, leaseMs })
+  const loop = new WorkLoop({
+    copy,
+    queue,
+    acknowledger,
+    reporter,
+    counters,
+    log,
+    jobs,
+    concurrency,
+    leaseMs,
+  })
   closers.push(() => loop.close(limits.closeMs))
   return { queue, copy, counters, loop, jobs, repairs: undefined }
 }

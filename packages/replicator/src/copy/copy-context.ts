@@ -3,10 +3,10 @@ import type { NodeClient, PhotoBatches } from '@backpack/store-client'
 import type { CircuitBreakers } from '../circuit-breakers.js'
 import type { ReplicatorLimits } from '../limits.js'
 import type { DaemonLog, Throttle } from '@backpack/system'
-import type { PresentModel } from '../current-model.js'
+import type { CurrentModel } from '../current-model.js'
 
 export interface CopyContext {
-  readonly model: PresentModel
+  readonly model: CurrentModel
   readonly nodes: NodeClient
   readonly batches: Pick<PhotoBatches, 'knows' | 'fetch' | 'store'>
   readonly breakers: CircuitBreakers

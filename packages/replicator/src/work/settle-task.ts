@@ -3,23 +3,23 @@ import type { Claim, ReplicationQueue } from '@backpack/cluster-model'
 import type { TaskResult } from '../copy/task-result.js'
 import type { ReplicatorCounters } from '../counters.js'
 import type { DaemonLog } from '@backpack/system'
-import type { TargetNotes } from './target-reporter.js'
+import type { TargetReporter } from './target-reporter.js'
 
 export interface SettleContext {
   readonly queue: ReplicationQueue
   readonly acknowledger: Acknowledger
-  readonly notes: TargetNotes
+  readonly reporter: TargetReporter
   readonly counters: ReplicatorCounters
   readonly log: DaemonLog
 }
 
 /** Rejects as the queue's methods do. Then the task is due again when its lease ends. */
 export async function settleTask(context: SettleContext, claim: Claim, result: TaskResult): Promise<void> {
-  const { queue, acknowledger, notes, counters } = context
+  const { queue, acknowledger, reporter, counters } = context
   switch (result.outcome) {
     case 'done':
       count(counters, result)
-      if (result.how !== 'gone') notes.answered(claim.task.to)
+      if (result.how !== 'gone') reporter.noteReachable(claim.task.to)
       return acknowledger.complete(claim.id)
     case 'failed':
       counters.failed++

@@ -4,10 +4,10 @@ import type { ReplicationQueue } from '@backpack/cluster-model'
 import type { UnreachableListener } from '../circuit-breakers.js'
 import type { DaemonLog } from '@backpack/system'
 
-export class TargetNotes implements UnreachableListener {
+export class TargetReporter implements UnreachableListener {
   readonly #queue: ReplicationQueue
   readonly #log: DaemonLog
-  readonly #answeringEveryMs: number
+  readonly #reachableEveryMs: number
   /** When the queue was last told that a node is reachable, on the clock of performance.now(). */
   readonly #notifiedMs = new Map<string, number>()
   readonly #unreachable = new Set<string>()
@@ -19,10 +19,10 @@ export class TargetNotes implements UnreachableListener {
   ) {
     this.#queue = queue
     this.#log = log
-    this.#answeringEveryMs = answeringEveryMs
+    this.#reachableEveryMs = answeringEveryMs
   }
 
-  away(nodeId: string, pauseMs: number, reason: string): void {
+  paused(nodeId: string, pauseMs: number, reason: string): void {
     if (!this.#unreachable.has(nodeId))
       this.#log.warn({ node: nodeId, reason }, 'a node is away; its tasks wait')
     this.#unreachable.add(nodeId)
@@ -33,7 +33,7 @@ export class TargetNotes implements UnreachableListener {
     })
   }
 
-  back(nodeId: string): void {
+  resumed(nodeId: string): void {
     if (this.#unreachable.delete(nodeId)) this.#log.info({ node: nodeId }, 'a node is back')
     this.#notify(async () => {
       await this.#queue.markTarget(nodeId, 'answering')
@@ -42,10 +42,10 @@ export class TargetNotes implements UnreachableListener {
   }
 
   /** Call this when a task of the target succeeded. Another replicator may have marked the target as failing, and died. */
-  answered(nodeId: string): void {
+  noteReachable(nodeId: string): void {
     const notifiedMs = this.#notifiedMs.get(nodeId)
     const nowMs = performance.now()
-    if (notifiedMs !== undefined && nowMs - notifiedMs < this.#answeringEveryMs) return
+    if (notifiedMs !== undefined && nowMs - notifiedMs < this.#reachableEveryMs) return
     this.#notifiedMs.set(nodeId, nowMs)
     this.#notify(() => this.#queue.markTarget(nodeId, 'answering'))
   }

@@ -85,8 +85,8 @@ export class WorkLoop {
   async #run(): Promise<void> {
     const { concurrency, leaseMs, copy } = this.#context
     while (!this.#closing) {
-      const underWay = [...this.#inFlight.values()].map(({ claim }) => claim.task.to)
-      const room = roomFor({ concurrency, underWay, away: this.#breakers.ids() })
+      const inFlight = [...this.#inFlight.values()].map(({ claim }) => claim.task.to)
+      const room = roomFor({ concurrency, inFlight, unreachable: this.#breakers.ids() })
       if (room.limit === 0) {
         await this.#pause(leaseMs)
         continue

@@ -1,6 +1,0 @@
-import { versionOf } from '@backpack/system'
-
-/** 'unknown' if this package was bundled into another one. */
-export function packageVersion(): string {
-  return versionOf('@backpack/replicator', import.meta.url)
-}
