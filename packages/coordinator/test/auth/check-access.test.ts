@@ -16,7 +16,7 @@ function aclOf(entries: Readonly<Record<string, number>>) {
   return { users: new Map(users) }
 }
 
-interface Asked {
+interface TestRequest {
   readonly method?: string
   readonly path?: string
   readonly query?: RequestTarget['query']
@@ -32,7 +32,7 @@ function credentialsOf({
   opaque,
   authorization,
   headers = [],
-}: Asked) {
+}: TestRequest) {
   const rawHeaders = [...headers, ...(authorization === undefined ? [] : ['Authorization', authorization])]
   const byName: Record<string, string> = {}
   for (let at = 0; at < rawHeaders.length; at += 2) {
@@ -44,7 +44,7 @@ function credentialsOf({
   )
 }
 
-function may(access: Parameters<typeof mayAccess>[0], asked: Asked, right: Right = 'read') {
+function may(access: Parameters<typeof mayAccess>[0], asked: TestRequest, right: Right = 'read') {
   return mayAccess(access, { credentials: credentialsOf(asked), right, nowMs })
 }
 
@@ -143,7 +143,7 @@ describe('the signature', () => {
     expect(may(acl, { authorization: signedHead })).toBe(false)
   })
 
-  it.each<[string, Asked]>([
+  it.each<[string, TestRequest]>([
     ['method', { method: 'POST' }],
     ['path', { path: '/get/1/a%20b' }],
     ['query', { query: [['offset', '1']] }],

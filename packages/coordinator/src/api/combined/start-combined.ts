@@ -11,7 +11,7 @@ import { ApiError } from '../common/api-error.js'
 import { ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
 import type { ApiRequest } from '../common/messages.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
-import { sendCode, sendJson, sendThrown } from '../common/responses.js'
+import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
 import { serveHttp } from '../common/serve-http.js'
 import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, openImageService, variantParameters } from '../images/index.js'
@@ -55,10 +55,7 @@ export async function startCombined(
     response.setHeader('Cache-Control', uncached)
     if (!statusPaths.has(path))
       return sendCode(response, 'NOT_FOUND', `This port has ${[...statusPaths].join(', ')}`)
-    if (method !== 'GET' && method !== 'HEAD') {
-      response.setHeader('Allow', 'GET, HEAD')
-      return sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
-    }
+    if (method !== 'GET' && method !== 'HEAD') return sendWrongMethod(response, 'GET, HEAD')
     if (path === '/-/live') return sendJson(response, 200, { live: true })
     if (path === '/-/ready') {
       const ready = !isDraining() && (await core.status.readiness.isReady()) && !isDraining()

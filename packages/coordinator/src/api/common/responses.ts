@@ -43,6 +43,11 @@ export function sendCode(response: ServerResponse, code: ResponseCode, error: st
   )
 }
 
+export function sendWrongMethod(response: ServerResponse, allowed: string): void {
+  response.setHeader('Allow', allowed)
+  sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
+}
+
 export const blobMissing: JsonResponse = {
   status: responseCatalogue.NOT_FOUND,
   value: { error: 'There is no blob of this name', code: 'NOT_FOUND' },

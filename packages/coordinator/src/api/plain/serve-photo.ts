@@ -19,7 +19,7 @@ import { proxyRead } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { asIn2013, type ChoiceExplanation, type Core, type PutReceipt } from '../../core/index.js'
 import { checkPlainAccess, mayWritePlainly, checkPlainRead } from '../auth/plain-access.js'
-import { sendCode, type JsonResponse, sendJson, sendThrown } from '../common/responses.js'
+import { sendCode, type JsonResponse, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
 
 export async function servePhoto(
   core: Core,
@@ -35,8 +35,7 @@ export async function servePhoto(
     case 'DELETE':
       return serveDelete(core, request, response)
     default:
-      response.setHeader('Allow', 'GET, HEAD, PUT, DELETE')
-      sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
+      return sendWrongMethod(response, 'GET, HEAD, PUT, DELETE')
   }
 }
 
@@ -46,10 +45,7 @@ async function serveDelete(core: Core, request: IncomingMessage, response: Serve
   const access = core.snapshot().shards.get(shardId)?.access ?? 'open'
   checkPlainAccess(access, request, 'write')
   const receipt = await core.shard(shardId).delete(name)
-  if (receipt.outcome === 'missing') {
-    sendCode(response, 'NOT_FOUND', 'There is no blob of this name')
-    return
-  }
+  if (receipt.outcome === 'missing') return sendCode(response, 'NOT_FOUND', 'There is no blob of this name')
   response.writeHead(204, { [versionHeader]: receipt.version })
   response.end()
 }
@@ -109,10 +105,8 @@ export function responseOf({ shardId, version, etag, copies, image }: PutReceipt
 async function serveBlob(core: Core, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { shardId, name } = addressOfTarget(request.url ?? '')
   const shard = core.shard(shardId).model()
-  if (shard === undefined) {
-    sendCode(response, 'NOT_FOUND', `There is no shard ${JSON.stringify(shardId)}`)
-    return
-  }
+  if (shard === undefined)
+    return sendCode(response, 'NOT_FOUND', `There is no shard ${JSON.stringify(shardId)}`)
   checkPlainRead(shard.access, request, response)
   const bufferBytesMax = core.limits.answerBufferBytesMax
   const method = request.method === 'HEAD' ? 'HEAD' : 'GET'

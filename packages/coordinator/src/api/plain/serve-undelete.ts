@@ -14,7 +14,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
 import { type Core, type CoreShard, parseBucketAddress } from '../../core/index.js'
 import { checkPlainAccess } from '../auth/plain-access.js'
-import { sendCode, sendJson } from '../common/responses.js'
+import { sendCode, sendJson, sendWrongMethod } from '../common/responses.js'
 
 interface RequestedPhoto {
   /** As it appears in responses. */
@@ -40,11 +40,7 @@ export async function serveUndelete(
   isAdmin: () => boolean,
 ): Promise<void> {
   const { method, url = '' } = request
-  if (method !== 'GET' && method !== 'POST') {
-    response.setHeader('Allow', 'GET, POST')
-    sendCode(response, 'METHOD_NOT_ALLOWED', 'This method is not served')
-    return
-  }
+  if (method !== 'GET' && method !== 'POST') return sendWrongMethod(response, 'GET, POST')
   const allowedPhoto = () => {
     const photo = photoAt(core, url.slice(undeleteTarget.length - 1))
     if (!isAdmin()) checkPlainAccess(photo.access, request, 'write')
@@ -55,10 +51,7 @@ export async function serveUndelete(
   refuseConditions(request.headers)
   if (expectsContinue(request)) response.writeContinue()
   const options = readOptions(await textOf(request))
-  if ('problem' in options) {
-    sendCode(response, 'BAD_REQUEST', options.problem)
-    return
-  }
+  if ('problem' in options) return sendCode(response, 'BAD_REQUEST', options.problem)
   // The shard or its access list may have been added while the body arrived.
   return sendWhenDone(core, response, undelete(allowedPhoto(), options.version))
 }
@@ -123,10 +116,7 @@ function readOptions(text: string | undefined): z.output<typeof optionsSchema> |
 /** Throws errors that occur before the response has begun. */
 async function sendWhenDone({ log }: Core, response: ServerResponse, work: Promise<object>): Promise<void> {
   const result = await withinHeartbeat(work)
-  if (result !== undefined) {
-    sendJson(response, 200, result)
-    return
-  }
+  if (result !== undefined) return sendJson(response, 200, result)
   await sendLateJson(response, work, (thrown) => {
     const { status, error, code } = errorResponseOf(thrown)
     if (status >= 500) logFailure(log, thrown, {}, 'a photo was not brought back')

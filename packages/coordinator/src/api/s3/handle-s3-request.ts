@@ -12,6 +12,7 @@ import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue 
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
 import { crc32Header } from './body/checksums.js'
 import { hasBody, refuseBody, checkBucketConfiguration, pathStyleRequired } from './body/unexpected-body.js'
+import { allowedBucket, type Call } from './call.js'
 import {
   deleteBucketCors,
   getBucketCors,
@@ -20,7 +21,6 @@ import {
   deleteBucket,
   listBuckets,
 } from './operations/buckets.js'
-import { allowedBucket, type Call } from './operations/call.js'
 import { completeMultipartUpload } from './operations/complete-upload.js'
 import { checkVersionId } from './operations/conditions.js'
 import { copyObject, copySourceHeader, uploadPartCopy } from './operations/copy-object.js'

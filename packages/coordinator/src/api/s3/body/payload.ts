@@ -1,15 +1,24 @@
 // The body of a request, without its framing, verified against everything that the headers and trailers declare.
 import { formatChecksum, crc32 } from '@backpack/protocol'
 import { createHash } from 'node:crypto'
-import { type BodyReceiver, type ReceivedBody, type UploadSender } from '../../../core/index.js'
-import type { SignatureChain } from '../../auth/sigv4.js'
+import { buffer } from 'node:stream/consumers'
+import {
+  type BodyReceiver,
+  type PutRequest,
+  type ReceivedBody,
+  type UploadSender,
+} from '../../../core/index.js'
+import { verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
+import { SignatureChain } from '../../auth/sigv4.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
+import { allowedBucket, type Call } from '../call.js'
+import { parseXml, type XmlElement } from '../xml.js'
 import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
 import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
 
-export interface PayloadOptions {
+interface PayloadOptions {
   /** The value from the signature or from x-amz-content-sha256. */
   readonly payloadHash: string
   /** Called if the chunks are signed. */
@@ -18,6 +27,11 @@ export interface PayloadOptions {
   readonly ignoresChecksums: boolean
   /** For a document. The receiver knows the limit for a photo. */
   readonly bytesMax: number
+}
+
+interface BodyRules {
+  readonly bytesMax: number
+  readonly ignoresChecksums?: boolean
 }
 
 interface Check {
@@ -32,7 +46,61 @@ const hashHeader = 'x-amz-content-sha256'
 const signedChunks = /^STREAMING-AWS4-HMAC-SHA256-PAYLOAD(?:-TRAILER)?$/
 const noTrailers: ReadonlyMap<string, string> = new Map()
 
-export class Payload {
+/** Documents are parsed one after the other, so that only one of those in spool files is in memory. */
+let parsing: Promise<unknown> = Promise.resolve()
+
+/** The body of PutObject or UploadPart. The bucket calls `receive` when it has admitted the upload. */
+export function uploadOf(call: Call): { readonly payload: Payload; readonly receive: PutRequest['receive'] } {
+  const { headers } = call.request
+  if (!headers.has('content-length') && !headers.has('transfer-encoding'))
+    throw new ApiError('MissingContentLength', 'An upload needs a Content-Length')
+  const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY })
+  call.core.receiver.checkSize(payload.sizeBytes)
+  const receive: PutRequest['receive'] = async (onArriving) => {
+    const received = await payload.receive(call.core.receiver, onArriving)
+    try {
+      // The user may have lost the permission while the body was arriving.
+      allowedBucket(call)
+      return received
+    } catch (error) {
+      received.release()
+      throw error
+    }
+  }
+  return { payload, receive }
+}
+
+/** Receives and checks the body like that of an upload, and parses it. */
+export async function documentOf(call: Call, root: string, rules: BodyRules): Promise<XmlElement> {
+  const received = await payloadOf(call, rules).receive(call.core.receiver)
+  try {
+    allowedBucket(call)
+    const { body } = received
+    if (Buffer.isBuffer(body) && body.length <= 32 * 1024) return await parseXml(body, root)
+    const parsed = parsing.then(async () =>
+      parseXml(Buffer.isBuffer(body) ? body : await buffer(body()), root),
+    )
+    parsing = Promise.allSettled([parsed]).then(() => undefined)
+    return await parsed
+  } finally {
+    received.release()
+  }
+}
+
+function payloadOf(call: Call, { bytesMax, ignoresChecksums = false }: BodyRules): Payload {
+  const { request, signature, core } = call
+  const signed = signature?.claim.payloadHash ?? 'UNSIGNED-PAYLOAD'
+  const payloadHash =
+    signed === 'UNSIGNED-PAYLOAD' ? (request.headers.get('x-amz-content-sha256') ?? signed) : signed
+  const chain = () => {
+    const entry =
+      verifiedIn(allowedBucket(call).access, signature) ?? verifiedAnywhere(core.snapshot(), signature)
+    return entry && signature && new SignatureChain(signature.claim, entry.token)
+  }
+  return new Payload(request, { payloadHash, chain, ignoresChecksums, bytesMax })
+}
+
+class Payload {
   /** Without framing. Undefined if the client does not declare it. */
   readonly sizeBytes: number | undefined
   /** The checksums that were verified, for the response. */

@@ -14,6 +14,8 @@ import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
+import { documentOf } from '../body/payload.js'
+import { bucketOf, type Call, allowedBucket } from '../call.js'
 import {
   childrenOf,
   malformedXml,
@@ -24,7 +26,6 @@ import {
   xmlResponse,
   xmlTime,
 } from '../xml.js'
-import { bucketOf, type Call, allowedBucket, documentOf } from './call.js'
 import { owner } from './fixed-responses.js'
 
 const corsBytesMax = 64 * 1024

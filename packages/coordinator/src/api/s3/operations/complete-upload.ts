@@ -1,6 +1,9 @@
 // CompleteMultipartUpload: checks the list of parts and what the client declares about the whole object, and creates the object.
 import { parseEtag, quoteEtag } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
+import { ApiError } from '../../common/api-error.js'
+import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
+import { encodePath, wholeNumberIn } from '../../common/target.js'
 import {
   checksumKinds,
   crc32Header,
@@ -8,11 +11,9 @@ import {
   decodeDigest,
   checkWholeChecksum,
 } from '../body/checksums.js'
-import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
+import { documentOf } from '../body/payload.js'
+import { bucketOf, type Call } from '../call.js'
 import { childrenOf, malformedXml, textOf, type XmlElement, fields, xmlResponse } from '../xml.js'
-import { ApiError } from '../../common/api-error.js'
-import { encodePath, wholeNumberIn } from '../../common/target.js'
-import { bucketOf, type Call, documentOf } from './call.js'
 import { writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'
 import { statedExpiryOf } from './put-object.js'

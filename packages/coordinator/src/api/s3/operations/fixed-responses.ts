@@ -1,9 +1,9 @@
 // Bucket and object properties that tools query before they start, and that are the same for all buckets and objects here.
 import { may } from '../../auth/bucket-rights.js'
-import type { ApiResponse } from '../../common/messages.js'
 import { noSuchKey } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
+import { allowedBucket, bucketOf, type Call } from '../call.js'
 import { element, fields, xmlResponse } from '../xml.js'
-import { allowedBucket, bucketOf, type Call } from './call.js'
 
 /** Nothing records who uploaded an object. */
 export const ownerFields = fields({ ID: 'backpack', DisplayName: 'backpack' })

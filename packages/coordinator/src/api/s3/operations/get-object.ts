@@ -19,7 +19,7 @@ import { noSuchKey, ApiError } from '../../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { crc32Header, crc32InBase64 } from '../body/checksums.js'
-import { bucketOf, type Call, allowedBucket } from './call.js'
+import { bucketOf, type Call, allowedBucket } from '../call.js'
 import { hasReadConditions, isUnchanged } from './conditions.js'
 
 /** How many times the conditions are checked again because the object was replaced meanwhile. */

@@ -3,8 +3,8 @@ import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/index.js
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
+import { bucketOf, type Call } from '../call.js'
 import { element, fields, xmlResponse, xmlTime } from '../xml.js'
-import { bucketOf, type Call } from './call.js'
 import { owner, ownerFields } from './fixed-responses.js'
 
 const entriesMax = 1_000

@@ -2,7 +2,8 @@
 import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
 import { headersOfFacts, type PhotoOptions } from '../../../core/index.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
-import { bucketOf, type Call, uploadOf } from './call.js'
+import { uploadOf } from '../body/payload.js'
+import { bucketOf, type Call } from '../call.js'
 import { writeConditionsOf } from './conditions.js'
 
 const expireAfter = 'x-backpack-expire-after'

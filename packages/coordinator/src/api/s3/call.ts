@@ -1,0 +1,27 @@
+// The argument of every operation, and helpers to access its bucket.
+import type { NamedBucket } from '@backpack/cluster-model'
+import type { Core, CoreBucket } from '../../core/index.js'
+import { checkRight, type Right } from '../auth/bucket-rights.js'
+import type { Signature } from '../auth/sigv4.js'
+import type { ApiRequest } from '../common/messages.js'
+import type { Target } from '../common/target.js'
+
+export interface Call {
+  readonly core: Core
+  /** Its headers include those that a link has in its query. */
+  readonly request: ApiRequest
+  readonly target: Target
+  /** Undefined if the request is anonymous. */
+  readonly signature: Signature | undefined
+  /** The permission that the operation needs on the bucket. Undefined if it checks access itself. */
+  readonly right: Right | undefined
+}
+
+/** Checks the sender's permission against the current model. Throws like checkRight(). */
+export function allowedBucket({ core, signature, target, right = 'manage' }: Call): NamedBucket {
+  return checkRight(core.snapshot(), signature, target.bucket, right)
+}
+
+export function bucketOf({ core, target }: Call): CoreBucket {
+  return core.bucket(target.bucket)
+}
