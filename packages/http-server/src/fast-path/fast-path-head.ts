@@ -7,20 +7,25 @@ export type HeaderLine = readonly [name: string, value: string]
 
 export interface HeadRules<Headers> {
   readonly headBytesMax: number
+  /** Whether a tab or a byte beyond ASCII in a header leaves the request to node:http. Default: false. */
+  readonly isAsciiOnly?: boolean
   /** Returns undefined if node:http must handle the request. The result is reused for requests with the same lines. */
   readonly accept: (lines: readonly HeaderLine[], isPut: boolean) => Headers | undefined
 }
 
 /** Headers that were accepted before. Most clients send the same headers every time. */
 interface KnownHeaders<Headers> {
+  /** Begins with their lines and the empty line, which have `length` bytes. */
   readonly bytes: Buffer
-  readonly headers: Headers
+  length: number
+  headers: Headers | undefined
 }
 
 const space = 0x20
 const headEnd = Buffer.from('\r\n\r\n')
 const versionEnd = Buffer.from(' HTTP/1.1\r\n')
 const linesPattern = /^(?:[\w-]+:[\t -~\x80-\xff]*\r\n)+$/
+const asciiLinesPattern = /^(?:[\w-]+:[ -~]*\r\n)+$/
 
 export class FastPathHead<Headers extends { readonly bodyBytes: number }> {
   method: NonNullable<ReturnType<typeof methodOf>> = 'GET'
@@ -33,11 +38,13 @@ export class FastPathHead<Headers extends { readonly bodyBytes: number }> {
   /** How much of the body is not in the chunk. */
   missingBytes = 0
   readonly #rules: HeadRules<Headers>
-  #known: KnownHeaders<Headers> | undefined
-  #knownOfPut: KnownHeaders<Headers> | undefined
+  readonly #known: KnownHeaders<Headers>
+  readonly #knownOfPut: KnownHeaders<Headers>
 
   constructor(rules: HeadRules<Headers>) {
     this.#rules = rules
+    this.#known = { bytes: Buffer.alloc(rules.headBytesMax), length: 0, headers: undefined }
+    this.#knownOfPut = { bytes: Buffer.alloc(rules.headBytesMax), length: 0, headers: undefined }
   }
 
   /** Returns true if `chunk` begins with an ordinary request line. Then the fields for the method and the target are set. */
@@ -59,18 +66,19 @@ export class FastPathHead<Headers extends { readonly bodyBytes: number }> {
     this.method = method
     this.targetStart = start
     this.targetEnd = at
-    return matchesAt(chunk, at, versionEnd)
+    return matchesAt(chunk, at, versionEnd, versionEnd.length)
   }
 
   /** Call it after readRequestLine(). If it returns the headers, the fields for the body are set. */
   readHeaders(chunk: Buffer): Headers | undefined {
     const start = this.targetEnd + versionEnd.length
-    let known = this.method === 'PUT' ? this.#knownOfPut : this.#known
-    if (known === undefined || !matchesAt(chunk, start, known.bytes)) known = this.#readNew(chunk, start)
-    if (known === undefined) return undefined
-    this.bodyStart = start + known.bytes.length
-    this.missingBytes = this.bodyStart + known.headers.bodyBytes - chunk.length
-    return this.missingBytes < 0 ? undefined : known.headers
+    const known = this.method === 'PUT' ? this.#knownOfPut : this.#known
+    const isKnown = known.headers !== undefined && matchesAt(chunk, start, known.bytes, known.length)
+    const headers = isKnown ? known.headers : this.#readNew(chunk, start, known)
+    if (headers === undefined) return undefined
+    this.bodyStart = start + known.length
+    this.missingBytes = this.bodyStart + headers.bodyBytes - chunk.length
+    return this.missingBytes < 0 || this.bodyStart > this.#rules.headBytesMax ? undefined : headers
   }
 
   /** Returns the target of the request in `chunk` as it was sent. */
@@ -78,23 +86,29 @@ export class FastPathHead<Headers extends { readonly bodyBytes: number }> {
     return chunk.toString('latin1', this.targetStart, this.targetEnd)
   }
 
-  #readNew(chunk: Buffer, start: number): KnownHeaders<Headers> | undefined {
-    const isPut = this.method === 'PUT'
-    const end = chunk.subarray(0, this.#rules.headBytesMax).indexOf(headEnd, start) + 2
-    const lines = end < start ? undefined : readHeaderLines(chunk, start, end)
-    const headers = lines && this.#rules.accept(lines, isPut)
+  /** Headers that are accepted replace the `known` ones. */
+  #readNew(chunk: Buffer, start: number, known: KnownHeaders<Headers>): Headers | undefined {
+    const { headBytesMax, isAsciiOnly, accept } = this.#rules
+    const end = chunk.indexOf(headEnd, start) + headEnd.length
+    if (end < start || end > headBytesMax) return undefined
+    const lines = readHeaderLines(chunk, start, end - 2, isAsciiOnly)
+    const headers = lines && accept(lines, this.method === 'PUT')
     if (headers === undefined) return undefined
-    const known = { headers, bytes: Buffer.from(chunk.subarray(start, end + 2)) }
-    if (isPut) this.#knownOfPut = known
-    else this.#known = known
-    return known
+    known.length = chunk.copy(known.bytes, 0, start, end)
+    known.headers = headers
+    return headers
   }
 }
 
 /** Reads the lines in `bytes[start..end)`, each with its line end. Undefined if one is malformed or unusual. */
-export function readHeaderLines(bytes: Buffer, start: number, end: number): HeaderLine[] | undefined {
+export function readHeaderLines(
+  bytes: Buffer,
+  start: number,
+  end: number,
+  isAsciiOnly = false,
+): HeaderLine[] | undefined {
   const text = bytes.toString('latin1', start, end)
-  if (!linesPattern.test(text)) return undefined
+  if (!(isAsciiOnly ? asciiLinesPattern : linesPattern).test(text)) return undefined
   const lines: HeaderLine[] = []
   for (let at = 0; at < text.length; ) {
     const colon = text.indexOf(':', at)
@@ -105,9 +119,9 @@ export function readHeaderLines(bytes: Buffer, start: number, end: number): Head
   return lines
 }
 
-function matchesAt(chunk: Buffer, start: number, bytes: Buffer): boolean {
-  const end = start + bytes.length
-  return end <= chunk.length && chunk.compare(bytes, 0, bytes.length, start, end) === 0
+function matchesAt(chunk: Buffer, start: number, bytes: Buffer, length: number): boolean {
+  const end = start + length
+  return end <= chunk.length && chunk.compare(bytes, 0, length, start, end) === 0
 }
 
 /** Compares the first four bytes as a little-endian number. */

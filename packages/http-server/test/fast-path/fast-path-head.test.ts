@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest'
 import { FastPathHead } from '../../src/fast-path/fast-path-head.js'
 
-function parse(text: string) {
+const newHead = (isAsciiOnly = false) =>
+  new FastPathHead({ headBytesMax: 64, isAsciiOnly, accept: (lines) => ({ lines, bodyBytes: 0 }) })
+
+function parse(text: string, head = newHead()) {
   const bytes = Buffer.from(text, 'latin1')
-  const head = new FastPathHead({ headBytesMax: 64, accept: (lines) => ({ lines, bodyBytes: 0 }) })
   const headers = head.readRequestLine(bytes) ? head.readHeaders(bytes) : undefined
   return headers && { method: head.method, target: head.targetText(bytes), lines: headers.lines }
 }
@@ -30,4 +32,16 @@ test.each([
   ['too many bytes', `GET /a HTTP/1.1\r\nHost: ${'a'.repeat(38)}\r\n\r\n`],
 ])('a head with %s is declined', (_, text) => {
   expect(parse(text)).toBeUndefined()
+})
+
+test('the size limit also holds for a head with known headers', () => {
+  const head = newHead()
+  expect(parse('GET /a HTTP/1.1\r\nHost: a\r\n\r\n', head)).toBeDefined()
+  expect(parse(`GET /${'a'.repeat(40)} HTTP/1.1\r\nHost: a\r\n\r\n`, head)).toBeUndefined()
+})
+
+test('a byte beyond ASCII is declined only if the rules say so', () => {
+  const text = 'GET /a HTTP/1.1\r\nHost: \xe4\r\n\r\n'
+  expect(parse(text)).toBeDefined()
+  expect(parse(text, newHead(true))).toBeUndefined()
 })

@@ -36,6 +36,8 @@ type HandlerFactory = (fastPath: FastPath) => FastPathHandler
 
 /** For a body that ApiHandler receives. A slower one goes to node:http, where it holds memory only if its sender may write. */
 const bodyMsMax = 250
+/** The parser reserves memory for heads of this size. */
+const headBytesMax = 64 * 1024
 const nothing: HeldBytes = { bytes: Buffer.alloc(0), release: () => undefined }
 /** These headers affect the connection, or how the body is read. */
 const forNodeHttp: ReadonlySet<string> = new Set([
@@ -161,7 +163,8 @@ export class ApiHandler implements FastPathHandler {
     this.#fastPath = fastPath
     this.#api = api
     this.#head = new FastPathHead({
-      headBytesMax: headerBytesMax,
+      headBytesMax: Math.min(headerBytesMax, headBytesMax),
+      isAsciiOnly: true,
       accept: (lines) => (lines.length > headersCountMax ? undefined : acceptHeaders(lines)),
     })
   }
@@ -296,7 +299,7 @@ export class ReadingClient implements PlainClient {
 function acceptHeaders(lines: readonly HeaderLine[]) {
   const headers = new Map<string, string>()
   for (const [name, value] of lines) {
-    if (forNodeHttp.has(name) || /[^ -~]/.test(value)) return undefined
+    if (forNodeHttp.has(name)) return undefined
     headers.set(name, value)
   }
   if (lines.length > headers.size || !headers.has('host')) return undefined
