@@ -41,7 +41,7 @@ export function passOnBatch(
     answered.push(place)
     if (response.readUInt16LE(headAt + 26) !== 200) return undefined
     places.push(place)
-    at = writeNamed(memory, at, { answer: response, headAt, name })
+    at = writeNamed(memory, at, { response, headAt, name })
     if (dataEnd === dataAt) return undefined
     if (firstAt < 0) firstAt = endAt = dataAt
     // The error text for a missing photo may lie between two photos.
@@ -80,7 +80,7 @@ function roomFor(response: Buffer, names: readonly string[]): number {
 function writeNamed(
   memory: Buffer,
   at: number,
-  { answer: response, headAt, name }: { answer: Buffer; headAt: number; name: string },
+  { response, headAt, name }: { response: Buffer; headAt: number; name: string },
 ): number {
   const nameLength = memory.write(name, at + headBytes, 'utf8')
   // Version, data length, checksum and expiry stay as they are.

@@ -52,40 +52,40 @@ interface Waiting<Result> {
 }
 
 /** For callers that have many requests, and prefer few batches to early responses. */
-export interface Patience {
+export interface Linger {
   /** A batch waits until it has this many requests, */
   readonly together: number
   /** but not longer than this. */
   readonly waitMs: number
 }
 
-const noPatience: Patience = { together: 1, waitMs: 0 }
+const noLinger: Linger = { together: 1, waitMs: 0 }
 
 /** The requests that are queued or in flight for one store. */
 interface StoreQueue<Result> {
   node: StoreNode
-  underWay: number
+  inFlight: number
   waiting: Waiting<Result>[]
   isSending: boolean
-  patience: NodeJS.Timeout | undefined
+  timer: NodeJS.Timeout | undefined
 }
 
 export class BatchedRequests<Result> {
   readonly #batchSupport: SupportCheck
   readonly #send: SendBatch<Result>
-  readonly #patience: Patience
+  readonly #linger: Linger
   /** By address, as long as a request is queued or in flight. */
   readonly #queues = new Map<string, StoreQueue<Result>>()
 
-  constructor(batchSupport: SupportCheck, send: SendBatch<Result>, patience = noPatience) {
+  constructor(batchSupport: SupportCheck, send: SendBatch<Result>, linger = noLinger) {
     this.#batchSupport = batchSupport
     this.#send = send
-    this.#patience = patience
+    this.#linger = linger
   }
 
   ask(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
     const queue = this.#queueOf(node)
-    const isIdle = this.#patience.together === 1 && queue.underWay === 0 && queue.waiting.length === 0
+    const isIdle = this.#linger.together === 1 && queue.inFlight === 0 && queue.waiting.length === 0
     if (isIdle || photo.signal?.aborted === true || !this.#batchSupport.has(node)) {
       return this.#trackInFlight(queue, photo.alone)
     }
@@ -122,35 +122,35 @@ export class BatchedRequests<Result> {
   #queueOf(node: StoreNode): StoreQueue<Result> {
     let queue = this.#queues.get(node.url)
     if (queue === undefined) {
-      queue = { node, underWay: 0, waiting: [], isSending: false, patience: undefined }
+      queue = { node, inFlight: 0, waiting: [], isSending: false, timer: undefined }
       this.#queues.set(node.url, queue)
     }
     return queue
   }
 
   async #trackInFlight<Value>(queue: StoreQueue<Result>, work: () => Promise<Value>): Promise<Value> {
-    queue.underWay++
+    queue.inFlight++
     try {
       return await work()
     } finally {
-      queue.underWay--
-      clearTimeout(queue.patience)
-      queue.patience = undefined
+      queue.inFlight--
+      clearTimeout(queue.timer)
+      queue.timer = undefined
       if (queue.waiting.length > 0) this.#sendSoon(queue)
-      else if (queue.underWay === 0) this.#queues.delete(queue.node.url)
+      else if (queue.inFlight === 0) this.#queues.delete(queue.node.url)
     }
   }
 
   /** Requests that arrive in the same iteration of the event loop are batched. */
   #sendSoon(queue: StoreQueue<Result>): void {
     if (queue.isSending) return
-    const isBusy = queue.underWay >= inFlightMax
-    if (isBusy || queue.waiting.length < this.#patience.together) {
+    const isBusy = queue.inFlight >= inFlightMax
+    if (isBusy || queue.waiting.length < this.#linger.together) {
       const sendNext = () => {
-        queue.patience = undefined
+        queue.timer = undefined
         this.#sendNext(queue)
       }
-      queue.patience ??= setTimeout(sendNext, isBusy ? stallTimeoutMs : this.#patience.waitMs)
+      queue.timer ??= setTimeout(sendNext, isBusy ? stallTimeoutMs : this.#linger.waitMs)
       return
     }
     queue.isSending = true

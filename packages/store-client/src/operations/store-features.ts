@@ -84,9 +84,9 @@ export function needsUpgrade(error: unknown): boolean {
 }
 
 interface CachedSupport {
-  readonly takes: boolean
+  readonly isSupported: boolean
   /** On the clock of performance.now(). */
-  readonly saidMs: number
+  readonly reportedMs: number
 }
 
 /** A store is queried while photos are sent to it one by one, so no upload ever waits for the response. */
@@ -103,8 +103,8 @@ export class BatchSupport {
   /** Also false while the store's support is unknown. */
   has(node: StoreNode): boolean {
     const known = this.#known.get(node.url)
-    if (known?.takes === true) return true
-    const isOld = known === undefined || performance.now() - known.saidMs >= requeryMs
+    if (known?.isSupported === true) return true
+    const isOld = known === undefined || performance.now() - known.reportedMs >= requeryMs
     if (isOld && !this.#pending.has(node.url)) this.#pending.set(node.url, this.#query(node))
     return false
   }
@@ -127,7 +127,7 @@ export class BatchSupport {
     this.#record(node, (stats as { takesBatches?: unknown } | null | undefined)?.takesBatches === true)
   }
 
-  #record({ url }: StoreNode, takes: boolean): void {
-    this.#known.set(url, { takes, saidMs: performance.now() })
+  #record({ url }: StoreNode, isSupported: boolean): void {
+    this.#known.set(url, { isSupported, reportedMs: performance.now() })
   }
 }
