@@ -6,7 +6,7 @@ import { pipeline as pipe, type Readable, Transform, type Writable } from 'node:
 import { pipeline } from 'node:stream/promises'
 import {
   type BlobAddress,
-  Daemon,
+  type Daemon,
   droppedText,
   errorBodyBytesMax,
   errorResponseText,

@@ -3,7 +3,7 @@ import { CliError } from '@backpack/command-line'
 import { checksumOfBytes, crc32, formatChecksum } from '@backpack/protocol'
 import { createHash } from 'node:crypto'
 import { readFrom } from '../sources/listed-source.js'
-import { checksumHeader, S3Photos } from '../sources/s3-photos.js'
+import { checksumHeader, type S3Photos } from '../sources/s3-photos.js'
 import { TransferError } from '../transfer-error.js'
 import type { BlobTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
 
